@@ -29,6 +29,8 @@ mod merge;
 mod outputs;
 mod pages;
 mod pages_as_written;
+mod pages_copies;
+mod pages_fallback;
 mod pages_warnings;
 mod plan;
 mod playground;

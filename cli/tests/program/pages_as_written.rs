@@ -8,7 +8,7 @@ use swarmlab_core::simulation::Budget;
 
 use crate::pages::play;
 
-fn page(blocks: &[&str]) -> String {
+pub(crate) fn page(blocks: &[&str]) -> String {
     format!("```sh\n{}\n```\n", blocks.join("\n```\n```sh\n"))
 }
 
@@ -445,4 +445,122 @@ fn a_constraint_gives_a_page_a_machine_only_if_the_page_passes_with_it() {
     // A page that fails on both clusters is reported on the inferred one.
     let (out, code) = play(&page(&[create, "false"]), &[]);
     assert!(code == Some(1) && out.contains("name: gpu1"), "{out}");
+}
+
+#[test]
+fn a_reader_pastes_the_only_token_that_the_page_has_printed() {
+    let manager = "docker swarm join-token manager";
+    let both = "docker swarm join-token worker\ndocker swarm join-token manager";
+    for (asked, prose, token, role) in [
+        (manager, "Paste it.", "<TOKEN>", "manager"),
+        (manager, "Now add the workers.", "<TOKEN>", "worker"),
+        (manager, "Paste it.", "<WORKER-TOKEN>", "worker"),
+        (both, "Paste it.", "<TOKEN>", "worker"),
+        ("true", "Paste it.", "<TOKEN>", "worker"),
+    ] {
+        let founding = page(&["docker swarm init --advertise-addr <IP>", asked]);
+        let join = page(&[&format!("docker swarm join --token {token} <IP>:2377")]);
+
+        let (out, code) = play(&format!("{founding}\n{prose}\n\n{join}"), &[]);
+        assert_eq!(code, Some(0), "{out}");
+        assert!(
+            out.contains(&format!("joined a swarm as a {role}")),
+            "{out}"
+        );
+    }
+}
+
+#[test]
+fn repairs_reach_the_engine_that_a_variable_names() {
+    let create = "docker service create -d --name site nginx";
+    for choice in [
+        "eval $(docker-machine env swarm-worker1)",
+        "export DOCKER_HOST=ssh://swarm-worker1",
+    ] {
+        let blocks = [
+            choice,
+            "docker swarm init",
+            create,
+            create,
+            "docker stack deploy -d -c none.yml shop",
+            "docker node ls | grep Leader | grep swarm-worker1",
+            "docker node ls | grep Ready | grep swarm-manager",
+        ];
+        let cluster = "<!-- swarmlab cluster\ncluster: {managers: [{name: swarm-manager}], workers: [{name: swarm-worker1}]}\n-->\n";
+
+        let (out, code) = play(&format!("{cluster}{}", page(&blocks)), &["--repair"]);
+        assert_eq!(code, Some(0), "{out}");
+        assert!(
+            out.contains("dissolves the swarm that swarm-worker1"),
+            "{out}"
+        );
+    }
+}
+
+#[test]
+fn a_placeholder_inside_a_word_keeps_its_value() {
+    for word in ["site-<name>", "<user>_site"] {
+        let create = format!("docker service create -d --name {word} nginx");
+        let remove = format!("docker service ps {word}\ndocker service rm {word}");
+        passed(&[&create, &remove], &["--repair"]);
+    }
+
+    let blocks = page(&[
+        "docker service create -d --name site-<name> nginx",
+        "docker service rm site-<name>",
+    ]);
+    let (out, _) = play(&format!("<!-- swarmlab '<name>=ana' -->\n{blocks}"), &[]);
+    assert!(
+        out.contains("$ docker service rm site-ana\nsite-ana\n"),
+        "{out}"
+    );
+}
+
+#[test]
+fn only_a_failure_with_later_problems_is_called_their_possible_cause() {
+    let note = "note: a.md:4: this block is the first to fail";
+    for (last, has_note) in [("false", true), ("true", false)] {
+        let (out, _) = play(&page(&["true", "false", last]), &["--quiet"]);
+        assert_eq!(out.contains(note), has_note, "{out}");
+    }
+}
+
+#[test]
+fn bash_that_is_not_simulated_is_no_syntax_error() {
+    for line in [
+        "HOSTS=(oak elm)",
+        "HOSTS+=(ash)",
+        "declare -a HOSTS=(oak elm)",
+        "echo ${HOSTS[@]}",
+        "echo ${#HOSTS[@]}",
+        "echo ${X/a/b}",
+        "echo ${X:0:12}",
+        "echo ${X^^}",
+        "echo ${!X}",
+        "cat <(echo a)",
+        "cat < <(echo a)",
+        "echo a | tee >(cat)",
+        "for ((i = 0; i < 3; i++)); do echo $i; done",
+        "time for i in 1 2; do echo $i; done",
+        "case a in a) echo a ;& b) echo b ;; esac",
+        "case a in a) echo a ;;& b) echo b ;; esac",
+        "echo $((2 ** 3))",
+    ] {
+        let (out, _) = play(&page(&[&format!("$ {line}")]), &[]);
+        assert!(
+            out.contains("needs something that is not simulated"),
+            "{out}"
+        );
+        assert!(!out.contains("syntax error"), "{out}");
+    }
+
+    for line in [
+        "echo a=(b)",
+        "echo a ;& echo b",
+        "echo ${X Y}",
+        "echo $((2 +))",
+    ] {
+        let (out, code) = play(&page(&[&format!("$ {line}")]), &[]);
+        assert!(code == Some(1) && !out.contains("not simulated"), "{out}");
+    }
 }

@@ -742,6 +742,8 @@ export interface MarkdownPage {
   content: PageNode[];
   /** The name of the bundled scenario on which the page starts. */
   example: string | null;
+  /** The note that the page has the machines or the timing of an earlier release, if it does. */
+  fallback: Message | null;
   /** Whether the scenario was inferred from the page's prompts, commands and output. */
   is_cluster_inferred: boolean;
   /** Whether the page has the mark `exact`, so that nothing is inferred for its blocks. */
@@ -3657,6 +3659,15 @@ export interface MessageArgs {
   /** A docker command is in a place where nothing is run.
    * @example `{beginning} ...` is not run; put it into a block of the language sh, or mark its block with `skip` */
   "page.command_dropped": { beginning: string };
+  /** A page does better without a machine that was inferred from a constraint.
+   * @example The page runs on the default machines, because it is not as expected with the machine that only its constraint on `node.hostname` names. */
+  "page.without_constrained_machine": Record<never, never>;
+  /** A page passes only with the machines and the timing of version 0.4.
+   * @example The page fails with today's machines and timing, so it runs as in swarmlab 0.4, where the commands of a block follow each other at once and no wait is taken from the text. */
+  "page.as_in_0_4": Record<never, never>;
+  /** A page passes only with the machines and the timing of version 0.3.
+   * @example The page fails with today's machines and timing, so it runs as in swarmlab 0.3, on the default machines and without time between the commands of a block. */
+  "page.as_in_0_3": Record<never, never>;
   /** A block shows only a part of a stack file.
    * @example the block is only a part of {file}, so that file is not changed; print the whole file, or mark the block with `skip` */
   "page.excerpt_dropped": { file: string };
@@ -3874,6 +3885,8 @@ export interface PageBlock {
   fails: boolean;
   /** The file name, if the block is a file. */
   file: string | null;
+  /** Whether no command waits for the output that the page prints, as in version 0.4. */
+  has_earlier_timing: boolean | null;
   /** The nodes and services to highlight in the playground's picture of the swarm. */
   highlight: string[];
   /** Whether a mark says not to compare the output that the page prints. */

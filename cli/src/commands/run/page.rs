@@ -6,11 +6,16 @@ use std::path::Path;
 
 use swarmlab_core::console::Console;
 use swarmlab_core::diagnostic::Diagnostics;
-use swarmlab_core::pages::{BlockFailure, BlockRun, MarkdownPage, PageBlock, PageRepairKind};
+use swarmlab_core::pages::{
+    BlockFailure, BlockRun, MarkdownPage, PageBlock, PageRepairKind, PlayedPage,
+};
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::bring_files;
 
 use crate::args::{Color, Format, Run};
 use crate::examples;
 use crate::exit_code::ExitCode;
+use crate::loader::Loader;
 use crate::output::{SafeStdout, complain};
 use crate::{files, input, mask};
 
@@ -31,24 +36,26 @@ pub(super) fn run(
         complain!("swarmlab: {why}");
         None
     });
-    let Some((text, mut page, mut console)) = opened else {
+    let Some((text, page, console)) = opened else {
         return Ok(ExitCode::Input);
     };
-    let mut start = console.clone();
-    let mut runs = play(&page, path, &mut console, arguments.repair);
-    if let Some(better) = try_default_cluster(&text, path, &runs, arguments) {
-        (page, start, console, runs) = better;
-        writeln!(
-            out,
-            "The page runs on the default machines, because it is not as expected with the machine that only its constraint on `node.hostname` names.\n"
-        )?;
-    }
+
+    let PlayedPage {
+        page,
+        start,
+        session,
+        mut runs,
+        ..
+    } = page.play_with_fallback(
+        Some(&text),
+        console,
+        &|yaml| start(yaml, path, arguments).ok()?.ok(),
+        &|page, console| play(page, path, console, arguments.repair),
+    );
     mask::learn(|values| {
-        values.add_scenario(&console.saved());
+        values.add_scenario(&session);
         page.show_in(values);
     });
-    let has_expectations = !console.source().expectations.is_empty();
-    drop(console);
     let copy = (arguments.write_marked.as_ref())
         .map(|target| (target, marked_copy(&page, &text, path, &start, &runs)));
     if !arguments.repair {
@@ -57,9 +64,14 @@ pub(super) fn run(
     for run in &mut runs {
         run.hide_values(&mask::current());
     }
+
+    if let Some(note) = &page.fallback {
+        writeln!(out, "{note}\n")?;
+    }
     write_inferred(out, path, &page, &runs, arguments.repair)?;
     write_blocks(out, path, &page, &runs, arguments)?;
     write_remarks(out, path, &page, &runs, arguments.repair)?;
+    write_first_failure(out, path, &page, &runs)?;
     if page.text_block_count > 0 {
         writeln!(
             out,
@@ -67,18 +79,15 @@ pub(super) fn run(
             blocks(page.text_block_count as usize)
         )?;
     }
-    if has_expectations {
+    if !start.source().expectations.is_empty() {
         writeln!(out, "not judged: `expect` of the cluster")?;
     }
     let code = write_verdict(out, path, &page, &runs, arguments)?;
+
     match copy {
         Some((target, Ok(copy))) => {
-            files::write(target, &copy)?;
-            writeln!(
-                out,
-                "wrote {}, which gives the same transcript from its marks alone",
-                target.display()
-            )?;
+            out.flush()?;
+            copy.write(out, path, target)?;
         }
         Some((target, Err(why))) => {
             out.flush()?;
@@ -94,6 +103,56 @@ pub(super) fn run(
     Ok(code)
 }
 
+/// A page with all its marks.
+struct MarkedCopy {
+    text: String,
+    /// The files that its cluster and its commands look for in its folder.
+    file_names: BTreeSet<String>,
+}
+
+impl MarkedCopy {
+    /// Writes the copy, and says whether it finds the same files at `target` as at `original`.
+    fn write(&self, out: &mut SafeStdout, original: &Path, target: &Path) -> io::Result<()> {
+        files::write(target, &self.text)?;
+
+        let old_folder = input::loader().beside(original);
+        let new_folder = input::loader().beside(target);
+        let target = target.display();
+        let mut has_same_files = true;
+        for name in &self.file_names {
+            let found = new_folder.read(name).ok().flatten();
+            if found == old_folder.read(name).ok().flatten() {
+                continue;
+            }
+
+            has_same_files = false;
+            let problem = if found.is_some() {
+                "is not the same in"
+            } else {
+                "is missing from"
+            };
+            let name = mask::current().text(name).into_owned();
+            writeln!(
+                out,
+                "! {target}: the page reads {name}, which {problem} the folder of the copy"
+            )?;
+        }
+
+        if has_same_files {
+            writeln!(
+                out,
+                "wrote {target}, which gives the same transcript from its marks alone"
+            )
+        } else {
+            writeln!(
+                out,
+                "wrote {target}, which needs the files of {} beside it",
+                original.display()
+            )
+        }
+    }
+}
+
 /// Returns the copy of a page with all its marks, once a run of it has given the same transcript.
 fn marked_copy(
     page: &MarkdownPage,
@@ -101,43 +160,38 @@ fn marked_copy(
     path: &Path,
     start: &Console,
     runs: &[BlockRun],
-) -> Result<String, String> {
+) -> Result<MarkedCopy, String> {
     let copy = page.marked_copy(text, runs).map_err(|why| why.message)?;
     let marked = MarkdownPage::parse(&copy).map_err(|why| why.message)?;
-    let again = play(&marked, path, &mut start.clone(), false);
+
+    let loader = input::loader().beside(path);
+    let mut file_names = BTreeSet::new();
+    if let Ok((mut cluster, _)) = ParsedScenario::parse(&marked.scenario) {
+        bring_files(&mut cluster, |name| {
+            file_names.insert(name.to_owned());
+            loader.read(name).ok().flatten()
+        });
+    }
+    let again = marked.play(&mut start.clone(), &mut |console, line| {
+        file_names.extend(bring_line_files(&loader, console, line)?);
+        Ok(())
+    });
+
     let mut blocks = page.blocks.iter().zip(runs.iter().zip(&again));
     match blocks.find(|(_, (first, second))| first.commands != second.commands) {
         Some((block, _)) => Err(format!(
             "marks cannot repeat the block in line {}",
             block.line
         )),
-        None => Ok(copy),
+        None => Ok(MarkedCopy {
+            text: copy,
+            file_names,
+        }),
     }
 }
 
 fn has_failed(run: &BlockRun, arguments: &Run) -> bool {
     run.failure.is_some() || (arguments.strict && !run.warnings.is_empty())
-}
-
-/// Plays a page that is not as expected without the machines that only its constraints name, as version 0.3 did. Returns
-/// the page, its console before and after, and its result, if no block fails there and the result is better.
-fn try_default_cluster(
-    text: &str,
-    path: &Path,
-    runs: &[BlockRun],
-    arguments: &Run,
-) -> Option<(MarkdownPage, Console, Console, Vec<BlockRun>)> {
-    let fails = |runs: &[BlockRun]| runs.iter().any(|it| it.failure.is_some());
-    let warning_count = |runs: &[BlockRun]| runs.iter().map(|it| it.warnings.len()).sum::<usize>();
-    if !fails(runs) && warning_count(runs) == 0 {
-        return None;
-    }
-    let page = MarkdownPage::parse_for_default_cluster(text)?;
-    let first = start(&page.scenario, path, arguments).ok()?.ok()?;
-    let mut console = first.clone();
-    let own = play(&page, path, &mut console, arguments.repair);
-    let is_better = !fails(&own) && (fails(runs) || warning_count(&own) < warning_count(runs));
-    is_better.then_some((page, first, console, own))
 }
 
 fn start(yaml: &str, path: &Path, arguments: &Run) -> io::Result<Result<Console, Diagnostics>> {
@@ -165,15 +219,47 @@ fn play(
 /// Returns a function that gives a console the files which a line reads, from the folder of a page.
 fn page_file_loader(path: &Path) -> impl FnMut(&mut Console, &str) -> Result<(), String> {
     let loader = input::loader().beside(path);
-    move |console, line| {
-        let mut asked = BTreeSet::new();
-        while let Some(name) = input::first_new(console.files_of(line), &mut asked) {
-            if let Some(text) = loader.read(&name).map_err(|why| why.for_program())? {
-                console.try_bring(line, &name, &text)?;
-            }
+    move |console, line| bring_line_files(&loader, console, line).map(drop)
+}
+
+/// Gives a console the files that a line reads. Returns all names that were looked for.
+fn bring_line_files(
+    loader: &Loader,
+    console: &mut Console,
+    line: &str,
+) -> Result<BTreeSet<String>, String> {
+    let mut asked = BTreeSet::new();
+    while let Some(name) = input::first_new(console.files_of(line), &mut asked) {
+        if let Some(text) = loader.read(&name).map_err(|why| why.for_program())? {
+            console.try_bring(line, &name, &text)?;
         }
-        Ok(())
     }
+    Ok(asked)
+}
+
+/// Points to the first failed block, if more goes wrong after it.
+fn write_first_failure(
+    out: &mut SafeStdout,
+    path: &Path,
+    page: &MarkdownPage,
+    runs: &[BlockRun],
+) -> io::Result<()> {
+    let Some(first) = runs.iter().position(|run| run.failure.is_some()) else {
+        return Ok(());
+    };
+
+    let mut later = runs[first + 1..]
+        .iter()
+        .filter(|run| run.failure != Some(BlockFailure::NotReached));
+    if later.any(|run| run.failure.is_some() || !run.warnings.is_empty()) {
+        writeln!(
+            out,
+            "note: {}:{}: this block is the first to fail, and later results may only follow from that",
+            path.display(),
+            page.blocks[first].line
+        )?;
+    }
+    Ok(())
 }
 
 /// Writes the warnings, the notes, and the repairs for blocks that have not failed, in the order of the page.

@@ -35,6 +35,12 @@ messages! {
     block_dropped(#[quoted] beginning: &str) = "the block is not run, because `{beginning} ...` is not simulated; mark it with `skip` if that is right";
     /// A docker command is in a place where nothing is run.
     command_dropped(#[quoted] beginning: &str) = "`{beginning} ...` is not run; put it into a block of the language sh, or mark its block with `skip`";
+    /// A page does better without a machine that was inferred from a constraint.
+    without_constrained_machine() = "The page runs on the default machines, because it is not as expected with the machine that only its constraint on `node.hostname` names.";
+    /// A page passes only with the machines and the timing of version 0.4.
+    as_in_0_4() = "The page fails with today's machines and timing, so it runs as in swarmlab 0.4, where the commands of a block follow each other at once and no wait is taken from the text.";
+    /// A page passes only with the machines and the timing of version 0.3.
+    as_in_0_3() = "The page fails with today's machines and timing, so it runs as in swarmlab 0.3, on the default machines and without time between the commands of a block.";
     /// A block shows only a part of a stack file.
     excerpt_dropped(file: &str) = "the block is only a part of {file}, so that file is not changed; print the whole file, or mark the block with `skip`";
 }

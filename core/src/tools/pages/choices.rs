@@ -86,7 +86,7 @@ impl PlaceholderKind {
             .find(|it| it.is_named_by(name))
     }
 
-    fn is_named_by(self, name: &str) -> bool {
+    pub(super) fn is_named_by(self, name: &str) -> bool {
         let name = name.to_ascii_lowercase();
         let has = |word: &&str| match word.len() {
             ..=2 => name

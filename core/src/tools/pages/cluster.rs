@@ -58,17 +58,18 @@ struct ClusterReader<'p> {
     machines: Vec<PageMachine>,
 }
 
+/// Which signs in a page count for its cluster.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum ClusterRules {
+    All,
+    /// A constraint on `node.hostname` adds no machine.
+    WithoutConstraints,
+    /// A machine with a manager's command starts as one even if the page promotes it, as in 0.4.
+    WithoutPromotions,
+}
+
 /// Returns the YAML of the scenario inferred for a page, or `None` if the default cluster fits the page.
-pub(super) fn infer(blocks: &[DraftBlock], markdown: &str) -> Option<String> {
-    read(blocks, markdown, true)
-}
-
-/// Whether the inferred cluster has a machine that only a constraint names.
-pub(super) fn has_constrained_machine(blocks: &[DraftBlock], markdown: &str) -> bool {
-    read(blocks, markdown, true) != read(blocks, markdown, false)
-}
-
-fn read(blocks: &[DraftBlock], markdown: &str, reads_constraints: bool) -> Option<String> {
+pub(super) fn infer(blocks: &[DraftBlock], markdown: &str, rules: ClusterRules) -> Option<String> {
     let commands: Vec<_> = blocks.iter().flat_map(DraftBlock::working).collect();
     let first = commands
         .iter()
@@ -87,8 +88,8 @@ fn read(blocks: &[DraftBlock], markdown: &str, reads_constraints: bool) -> Optio
     if founding.is_none() && reader.is_written_for_default() {
         return None;
     }
-    reader.add_named(is_listed, reads_constraints);
-    reader.choose_first();
+    reader.add_named(is_listed, rules != ClusterRules::WithoutConstraints);
+    reader.choose_first(rules);
     if !is_listed {
         reader.add_unnamed();
     }
@@ -260,7 +261,7 @@ impl<'p> ClusterReader<'p> {
     }
 
     /// Moves the machine that creates or leads the swarm to the front.
-    fn choose_first(&mut self) {
+    fn choose_first(&mut self, rules: ClusterRules) {
         let managing = self.commands.iter().filter(|it| it.call.needs_manager());
         let managing: Vec<usize> = managing.filter_map(|it| self.find(it.host()?)).collect();
         let first = (self.founding.and_then(|it| self.find(host(it)?)))
@@ -279,7 +280,8 @@ impl<'p> ClusterReader<'p> {
         let promoted = self.promoted();
         for &index in managing.iter().filter(|_| self.founding.is_none()) {
             let machine = &mut self.machines[index];
-            machine.is_manager |= !promoted.contains(&machine.name.as_str());
+            machine.is_manager |= rules == ClusterRules::WithoutPromotions
+                || !promoted.contains(&machine.name.as_str());
         }
         let machine = match first {
             Some(index) => self.machines.remove(index),

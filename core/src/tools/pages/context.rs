@@ -5,12 +5,13 @@ use std::net::Ipv4Addr;
 use serde::{Deserialize, Serialize};
 
 use super::call::{WrittenCall, addresses, names};
-use super::cluster::{PageMachine, is_manager_name};
+use super::cluster::PageMachine;
 use super::draft::DraftBlock;
 use super::facts::OutputKind;
 use super::files::PrintedFiles;
 use super::placeholders::{MarkedTexts, PlaceholderFinder};
 use super::printed::{self, PrintedObjects};
+use super::tokens::PrintedTokens;
 use super::transcript::{TranscriptEntry, has_bare_lines};
 use super::{CarriedFile, PageBlock, PageError, PageFile, PagePlace, exact, places, waits};
 use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _};
@@ -93,8 +94,7 @@ struct ContextReader<'p> {
     printed: PrintedObjects,
     /// The names of the objects and variables that earlier commands have defined.
     given: BTreeSet<&'p str>,
-    /// The printed join tokens, each with whether it is for managers.
-    tokens: BTreeMap<&'p str, bool>,
+    tokens: PrintedTokens<'p>,
     /// The indices in `machines` of those that have yet to join the swarm that the page created last.
     outside: Vec<usize>,
     files: PrintedFiles,
@@ -110,10 +110,11 @@ struct ContextReader<'p> {
 
 /// Returns the blocks that have commands or a file. If `machines` is empty, no machine is inferred for them.
 /// `awaited` has the machines that the page has to let join before it creates a service.
-pub(super) fn blocks(
-    drafts: &[DraftBlock],
+pub(super) fn blocks<'p>(
+    drafts: &'p [DraftBlock],
     machines: &[PageMachine],
     awaited: &[String],
+    tokens: PrintedTokens<'p>,
 ) -> Result<Vec<PageBlock>, PageError> {
     let entries: Vec<_> = drafts.iter().flat_map(|it| &it.entries).collect();
     let hosts = entries
@@ -124,6 +125,7 @@ pub(super) fn blocks(
     let mut reader = ContextReader {
         machines,
         awaited,
+        tokens,
         files: PrintedFiles::new(drafts),
         has_several_hosts: hosts.len() > 1,
         later: &entries,
@@ -258,7 +260,7 @@ impl<'p> ContextReader<'p> {
                 machines,
                 printed: &self.printed,
                 is_given: &|it| self.given.contains(it),
-                joins_as_manager: false,
+                joins_as_manager: self.tokens.has_only_manager_token(entry, draft),
                 is_literal: block.fails
                     || context
                         .error
@@ -274,7 +276,7 @@ impl<'p> ContextReader<'p> {
             }
             self.printed
                 .learn(&entry.call, &entry.output, &|it| self.given.contains(it));
-            self.tokens.extend(printed::tokens(entry));
+            self.tokens.learn(entry);
             if entry.call.creates_swarm() && !block.fails {
                 let founder = marked.or(named).unwrap_or(0);
                 self.outside = (0..machines.len()).filter(|&it| it != founder).collect();
@@ -295,6 +297,7 @@ impl<'p> ContextReader<'p> {
         named: Option<usize>,
     ) {
         let entry = finder.entry;
+        let has_only_manager_token = finder.joins_as_manager;
         let stated_ns = if entry.call.word(0) == "sleep" {
             0
         } else {
@@ -304,7 +307,10 @@ impl<'p> ContextReader<'p> {
             let is_manager = named
                 .or(node)
                 .is_some_and(|it| self.machines[it].is_manager);
-            finder.joins_as_manager = self.joins_as_manager(entry).unwrap_or(is_manager);
+            finder.joins_as_manager = self
+                .tokens
+                .joins_as_manager(entry)
+                .unwrap_or(is_manager || has_only_manager_token);
             let usual_ns = if block.commands.is_empty() {
                 0
             } else {
@@ -488,20 +494,10 @@ impl<'p> ContextReader<'p> {
         places::named(&removed.text, self.machines)
     }
 
-    /// Returns whether a `docker swarm join` adds a manager, or `None` if neither its output nor its token shows that.
-    fn joins_as_manager(&self, entry: &TranscriptEntry) -> Option<bool> {
-        let token = entry.call.flag("token").map_or(&entry.text, |it| &it.text);
-        let role = entry.output.split_once("joined a swarm as a ");
-        (role.map(|(_, role)| role.starts_with("manager")))
-            .or_else(|| is_manager_name(token).then_some(true))
-            .or_else(|| token.to_lowercase().contains("worker").then_some(false))
-            .or_else(|| names(token).find_map(|it| self.tokens.get(it).copied()))
-    }
-
     /// Returns the machines that run a `docker swarm join` that names none. Authors show the command once, so the last
     /// join for a role stands for all machines of that role that are still outside of the swarm.
     fn joiners(&self, entry: &TranscriptEntry, prose: &str) -> Vec<Option<usize>> {
-        let is_manager = self.joins_as_manager(entry) == Some(true);
+        let is_manager = self.tokens.joins_as_manager(entry) == Some(true);
         let later = self
             .later
             .iter()
@@ -509,7 +505,7 @@ impl<'p> ContextReader<'p> {
         let later: Vec<_> = later.filter(|it| it.call.is_swarm("join")).collect();
         let is_last = later
             .iter()
-            .all(|it| (self.joins_as_manager(it) == Some(true)) != is_manager);
+            .all(|it| (self.tokens.joins_as_manager(it) == Some(true)) != is_manager);
         let named = [&entry.comment, prose].map(|it| places::mentioned(it, self.machines, false));
         let outside = || self.outside.iter().copied();
         let mut found: Vec<usize> = (named.iter())

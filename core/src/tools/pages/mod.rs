@@ -6,12 +6,12 @@
 //! Reading a page needs no simulation. `content` reads the Markdown, and `marks` the `<!-- swarmlab ... -->` comments.
 //! `draft` classifies the code blocks, and `transcript` splits a block into commands and output, which `call` and
 //! `printed` parse. `cluster` infers the machines. `context` then gives each command its machine (`places`), its
-//! `placeholders`, its `files` and its `waits`. For a block that is `exact`, all of these come from marks.
+//! `placeholders`, `tokens`, `files` and `waits`. In an `exact` block, these come from marks.
 //!
 //! Running a page needs a console. `step` decides where and with which values (`choices`) a command is typed, `compare`
 //! checks the `facts` in its output against the page, and `repairs` lists the steps that a page leaves out. Both the
 //! playground and `play` use these. From the result of `play`, `suggest` finds the repairs that help, and `copy` writes
-//! an exact page.
+//! an exact page. `fallback` plays a page that fails as earlier releases did.
 
 mod call;
 mod choices;
@@ -24,6 +24,7 @@ mod draft;
 mod earlier;
 mod exact;
 mod facts;
+mod fallback;
 mod files;
 mod marks;
 mod members;
@@ -35,6 +36,7 @@ mod repairs;
 mod result;
 mod step;
 mod suggest;
+mod tokens;
 mod transcript;
 mod waits;
 
@@ -45,6 +47,7 @@ use serde::{Deserialize, Serialize};
 pub use choices::{PlaceholderChoice, PlaceholderKind};
 pub use content::{PageNode, PageTag};
 pub use context::{CommandContext, PageShell};
+pub use fallback::PlayedPage;
 pub use files::{CarriedFile, PageFile};
 pub use marks::PagePane;
 pub use placeholders::{CommandPiece, PlaceholderTarget};
@@ -60,8 +63,9 @@ use crate::run::mask::KnownValues;
 use crate::run::scenario::ParsedScenario;
 use crate::state::message::{Message, page};
 use crate::state::model::NodeRole;
-use cluster::PageMachine;
+use cluster::{ClusterRules, PageMachine};
 use draft::DraftBlock;
+use tokens::PrintedTokens;
 
 const BYTES_MAX: usize = 256 << 10;
 const COMMAND_COUNT_MAX: usize = 1_000;
@@ -95,6 +99,8 @@ pub struct MarkdownPage {
     pub shown: Vec<ShownLine>,
     /// Whether the page has the mark `exact`, so that nothing is inferred for its blocks.
     pub is_exact: bool,
+    /// The note that the page has the machines or the timing of an earlier release, if it does.
+    pub fallback: Option<Message>,
 }
 
 /// A line in a block of code that is not run.
@@ -252,6 +258,9 @@ pub struct PageBlock {
     /// [`PageStep::remembered`].
     #[serde(default)]
     pub earlier_values: BTreeMap<String, String>,
+    /// Whether no command waits for the output that the page prints, as in version 0.4.
+    #[serde(default)]
+    pub has_earlier_timing: bool,
 }
 
 impl PageBlock {
@@ -335,17 +344,6 @@ impl MarkdownPage {
         )
     }
 
-    /// Parses a page for the default cluster, if only a constraint such as `node.hostname==gpu1` gives it one of its
-    /// inferred machines. Such a page may mean to show a constraint that no node meets, which only a run can tell.
-    #[doc(hidden)]
-    pub fn parse_for_default_cluster(text: &str) -> Option<Self> {
-        Self::parse(text).ok().filter(|it| it.is_cluster_inferred)?;
-        let (_, mut drafts, _) = content::read(text.trim_start_matches('\u{feff}'), false).ok()?;
-        draft::read(&mut drafts).ok()?;
-        cluster::has_constrained_machine(&drafts, text)
-            .then(|| Self::read(text, Some(course_beginning()), false).ok())?
-    }
-
     /// Keeps the paths and the words of the shell in the page's commands from being masked. A sample password may
     /// consist of such words, and the page shows them to everybody.
     pub fn show_in(&self, values: &mut KnownValues) {
@@ -407,7 +405,9 @@ impl MarkdownPage {
         if page.example.is_none() {
             if cluster_line.is_none() {
                 page.scenario = stored
-                    .or_else(|| cluster::infer(&drafts, text).filter(|_| !page.is_exact))
+                    .or_else(|| {
+                        cluster::infer(&drafts, text, ClusterRules::All).filter(|_| !page.is_exact)
+                    })
                     .unwrap_or_else(course_beginning);
                 page.is_cluster_inferred = page.scenario != course_beginning();
             }
@@ -426,7 +426,9 @@ impl MarkdownPage {
             .iter()
             .filter(|it| page.is_cluster_inferred && it.is_outside && text.contains(&it.name));
         let awaited: Vec<String> = awaited.map(|it| it.name.clone()).collect();
-        page.blocks = context::blocks(&drafts, &machines[..count], &awaited)?;
+        let has_cluster = cluster_line.is_some() || page.example.is_some();
+        let tokens = PrintedTokens::new(&drafts, cluster_line.is_some());
+        page.blocks = context::blocks(&drafts, &machines[..count], &awaited, tokens)?;
         page.text_block_count = u32::try_from(drafts.len() - page.blocks.len()).unwrap_or(u32::MAX);
         for block in &page.blocks {
             if page.example.is_none() {
@@ -436,7 +438,6 @@ impl MarkdownPage {
                 check_placeholders(block)?;
             }
         }
-        let has_cluster = cluster_line.is_some() || page.example.is_some();
         Ok((page, drafts, has_cluster))
     }
 }

@@ -34,6 +34,11 @@ impl CommandPiece {
     }
 }
 
+/// Returns whether a character continues a name.
+pub(super) fn is_in_word(letter: char) -> bool {
+    letter.is_alphanumeric() || letter == '_' || letter == '-'
+}
+
 /// The texts to which marks give a value. `'<NODE>=a'` means `<NODE>`, or the word `NODE` if its block has no `<NODE>`.
 #[derive(Default)]
 pub(super) struct MarkedTexts<'m>(Vec<(&'m str, &'m str)>);
@@ -53,7 +58,6 @@ impl<'m> MarkedTexts<'m> {
 
     /// Returns the places of these texts in a command, in order and apart, each with the key of its mark.
     pub(super) fn find(all: &[&Self], command: &str) -> Vec<(Range<usize>, &'m str)> {
-        let is_in_word = |it: char| it.is_alphanumeric() || it == '_' || it == '-';
         let is_border = |at: usize| {
             !(command[..at].ends_with(is_in_word) && command[at..].starts_with(is_in_word))
         };

@@ -7,6 +7,7 @@ use serde::Serialize;
 use super::call::WrittenCall;
 use super::choices::{ChoiceFinder, are_distinct};
 use super::facts::OutputKind;
+use super::placeholders::is_in_word;
 use super::{
     CommandContext, CommandPiece, PageBlock, PageFile, PageShell, PlaceholderChoice,
     PlaceholderKind, members,
@@ -127,7 +128,8 @@ impl PageBlock {
         }
         copy.type_line(&format!("on {}", quoted(step.machine())));
         let output = copy.type_line(&step.line).text;
-        (!copy.has_failed()).then(|| self.compare(index, copy, &output).is_empty())
+        (!copy.has_failed())
+            .then(|| self.has_earlier_timing || self.compare(index, copy, &output).is_empty())
     }
 
     /// Returns whether a command may have to wait for an earlier one to take effect. The first command of a block
@@ -140,7 +142,8 @@ impl PageBlock {
             ["node", _] | ["swarm", "leave"] | [.., "exec" | "cp" | "rm"] => index > 0,
             _ => index > 0 && matches!(call.word(0), "curl" | "wget"),
         };
-        let looks = OutputKind::of(&call).is_some_and(OutputKind::is_read_only);
+        let looks =
+            !self.has_earlier_timing && OutputKind::of(&call).is_some_and(OutputKind::is_read_only);
         !self.fails
             && !self.is_exact
             && self.contexts.get(index).is_some_and(|it| {
@@ -185,10 +188,13 @@ impl PageBlock {
             let machine = suitable(console, &call, &context, step.machine());
             step.node = machine.map(str::to_owned).or(step.node);
         }
-        for piece in pieces {
+        for (position, piece) in pieces.iter().enumerate() {
             let value = match (piece.placeholder, self.value(index, &piece.text)) {
                 (None, _) => None,
                 (Some(_), Some(value)) if self.is_exact => Some(value.clone()),
+                (Some(_), None) if !self.is_exact && is_inside_word(pieces, position) => step
+                    .fill_as_before(self, piece)
+                    .or_else(|| step.fill(self, piece, None, finder, is_free)),
                 (Some(_), chosen) => step.fill(self, piece, chosen, finder, is_free),
             };
             if let Some(value) = value.as_ref().filter(|_| piece.target.is_none()) {
@@ -238,6 +244,15 @@ impl PageBlock {
         }
         step
     }
+}
+
+/// Returns whether the piece at `position` is only a part of a name, as in `site-<name>`. The names
+/// that the cluster has are whole, so they do not fit there.
+fn is_inside_word(pieces: &[CommandPiece], position: usize) -> bool {
+    let before = pieces[..position].last();
+    let after = pieces.get(position + 1);
+    before.is_some_and(|it| it.text.ends_with(is_in_word))
+        || after.is_some_and(|it| it.text.starts_with(is_in_word))
 }
 
 /// Returns whether docker commands go to the engine of another machine than the one at which they are typed.
@@ -306,6 +321,14 @@ impl PageStep {
     /// The machine at which the line runs.
     pub(super) fn machine(&self) -> &str {
         self.node.as_ref().unwrap_or(&self.home)
+    }
+
+    /// Returns the value that a placeholder has had last, if it has had one.
+    fn fill_as_before(&mut self, block: &PageBlock, piece: &CommandPiece) -> Option<String> {
+        let in_command = self.remembered.get(&piece.text);
+        let value = in_command.or_else(|| block.earlier_values.get(&piece.text))?;
+        self.filled.push((piece.text.clone(), value.clone()));
+        Some(value.clone())
     }
 
     /// Returns the value of a placeholder. Returns `None` if the text stays as written, or if the reader has to choose,

@@ -1,6 +1,8 @@
 //! The time that passes between the commands of a page: what a person needs, or what the text says to wait.
 
+use super::PageBlock;
 use super::draft::DraftBlock;
+use super::marks::BlockMarks;
 use crate::base::time::{MINUTE, SECOND};
 
 /// The time that a person needs to read an output and type the next command of a block.
@@ -20,6 +22,19 @@ pub(super) fn keep_stated(drafts: &mut [DraftBlock]) {
             wait_ns = 0;
         }
         wait_ns = wait_ns.max(stated_ns(&draft.passage));
+    }
+}
+
+/// Gives a block the timing of version 0.4, which knew neither typing nor stated waits.
+pub(super) fn remove_inferred(block: &mut PageBlock) {
+    block.has_earlier_timing = true;
+    for context in &mut block.contexts {
+        context.delay_ns = 0;
+    }
+
+    if block.is_pause_guessed {
+        block.is_pause_guessed = false;
+        block.pause_ns = BlockMarks::default().block.pause_ns;
     }
 }
 

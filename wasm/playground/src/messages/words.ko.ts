@@ -907,6 +907,12 @@ export const ko: Wording = {
     `${code(`${beginning} ...`)} 명령은 시뮬레이션하지 않으므로 이 블록은 실행하지 않습니다. 맞다면 ${code("skip")}으로 표시하세요`,
   "page.command_dropped": ({ beginning }) =>
     `${code(`${beginning} ...`)} 명령은 실행하지 않습니다. sh 블록에 넣거나 블록을 ${code("skip")}으로 표시하세요`,
+  "page.without_constrained_machine": () =>
+    `${code("node.hostname")} 제약 조건에만 나오는 머신이 있으면 문서대로 되지 않아서 기본 머신에서 실행합니다.`,
+  "page.as_in_0_4": () =>
+    "현재의 머신과 타이밍으로는 문서가 실패해서 swarmlab 0.4처럼 실행합니다. 블록의 명령을 곧바로 이어서 실행하고, 본문에 적힌 대기 시간은 따르지 않습니다.",
+  "page.as_in_0_3": () =>
+    "현재의 머신과 타이밍으로는 문서가 실패해서 swarmlab 0.3처럼 실행합니다. 기본 머신에서 블록의 명령을 곧바로 이어서 실행합니다.",
   "page.excerpt_dropped": ({ file }) =>
     `이 블록은 ${file}의 일부일 뿐이어서 파일을 바꾸지 않습니다. 파일 전체를 싣거나 블록을 ${code("skip")}으로 표시하세요`,
   "check.failures": ({ first, others }) => `${say(first)}, ${say(others)}`,
