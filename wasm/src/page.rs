@@ -25,6 +25,29 @@ pub fn read_stored_page(markdown: &str, scenario: Option<String>) -> Result<Stri
     )?))
 }
 
+/// Reads a page with the machines and the timing that `swarmlab run` chooses for it. `yaml` is the
+/// scenario that `readPage` gives it, or that of its example.
+#[wasm_bindgen(js_name = fitPage)]
+pub fn fit_page(markdown: &str, yaml: &str) -> Result<String, JsError> {
+    let page = MarkdownPage::parse(markdown)?;
+    Ok(text(&page.for_reader(Some(markdown), yaml)))
+}
+
+/// Reads a page on its stored scenario, with the timing that `swarmlab run` chooses for it.
+#[wasm_bindgen(js_name = fitStoredPage)]
+#[expect(
+    clippy::needless_pass_by_value,
+    reason = "wasm-bindgen cannot borrow an optional text"
+)]
+pub fn fit_stored_page(
+    markdown: &str,
+    yaml: &str,
+    scenario: Option<String>,
+) -> Result<String, JsError> {
+    let page = MarkdownPage::parse_stored(markdown, scenario.as_deref())?;
+    Ok(text(&page.for_reader(None, yaml)))
+}
+
 /// Whether the reader of a page sees a command fail.
 #[wasm_bindgen(js_name = hasFailed)]
 pub fn has_failed(exit_code: u8, output: &str) -> bool {

@@ -217,6 +217,8 @@ export interface Questions {
   page(markdown: string): MarkdownPage;
   /** Reads a page on the scenario that was stored with it. Version 0.3 stored none. */
   storedPage(markdown: string, scenario: string | undefined): MarkdownPage;
+  /** Reads a page with the machines and the timing that it passes with. `scenario` is null for a new page. */
+  fittedPage(markdown: string, yaml: string, scenario: string | null | undefined): MarkdownPage;
   /** How to type a command of a block at a moment. */
   step(block: PageBlock, index: number, at: number): PageStep;
   /** How the line that was just typed for a command of a block contradicts the page. */

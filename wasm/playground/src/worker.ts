@@ -18,6 +18,8 @@ import {
   lintStack,
   prediction,
   questionAtNs,
+  fitPage,
+  fitStoredPage,
   readPage,
   readStoredPage,
   setVariantNumber,
@@ -370,6 +372,8 @@ const questions: { [M in Method]: (...args: Parameters<Questions[M]>) => ReturnT
   lint: (name, files, testsFixes) => JSON.parse(lintStack(name, JSON.stringify(files), testsFixes)),
   page: (markdown) => JSON.parse(readPage(markdown)),
   storedPage: (markdown, scenario) => JSON.parse(readStoredPage(markdown, scenario)),
+  fittedPage: (markdown, yaml, scenario) =>
+    JSON.parse(scenario === null ? fitPage(markdown, yaml) : fitStoredPage(markdown, yaml, scenario)),
   step: (block, index, at) => JSON.parse(standing(at).pageStep(JSON.stringify(block), index)),
   pageWarnings: (block, index, output, at) =>
     JSON.parse(standing(at).pageWarnings(JSON.stringify(block), index, output)),

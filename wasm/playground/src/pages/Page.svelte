@@ -60,6 +60,7 @@
   </div>
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
   <div class="scroll" tabindex="0" use:showNext>
+    {#if page.fallback}<p class="muted"><Prose text={words(page.fallback.text, page.fallback)} /></p>{/if}
     {#if page.is_cluster_inferred}<details class="muted">
         <summary>{texts.inferred}</summary>
         <pre>{`<!-- swarmlab cluster\n${page.scenario}-->`}</pre>

@@ -34,12 +34,16 @@ function runsIn({ blocks }: MarkdownPage, { source, runs }: Reading) {
 export async function openPage(player: Player, reading: Reading, at?: number): Promise<Reader | null> {
   const texts = async () => (await import("../texts")).texts;
   try {
-    const page = await find(player, reading);
+    let page = await find(player, reading);
     if (!page) return null;
-    const yaml = page.example === null ? page.scenario : await load(page.example);
+    let yaml = page.example === null ? page.scenario : await load(page.example);
     if (yaml === null) throw new Error((await texts()).noExample(page.example ?? ""));
     if (hasVariants(yaml)) throw new Error((await texts()).hasVariants);
     player.isPlaying = false;
+    if ("markdown" in reading.source) {
+      page = await player.sim.ask("fittedPage", reading.source.markdown, yaml, reading.scenario);
+      if (page.example === null) yaml = page.scenario;
+    }
     if (!(await player.open(yaml, at ?? page.begins_ns))) throw new Error((await texts()).noCluster);
     const reader = new Reader(player, page, reading.source);
     if (reading.log.length > 0) await reader.resume({ log: reading.log, runs: runsIn(page, reading) }, player.now);
