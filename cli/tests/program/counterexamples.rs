@@ -60,7 +60,7 @@ expect: [{always: {from: 1m}, service: erp, pending: 0, tolerate: 30s}]";
         The shortest counterexample:
         at first erp on w1
         1. update erp, then erp on w1, 1 pending
-        during step 1: pending 1 to the end of the run, so for at least 31s
+        during step 1: pending 1, for at least 31s (until the run ended)
         the update of erp is stuck because the scheduler answered "no suitable node (1 node not
           available for new tasks; insufficient resources on 1 node)" for erp.1 at 1m1s.
         erp stays stuck until an operator acts."#]]
@@ -83,14 +83,14 @@ expect: [{always: {from: 1m}, service: web, per: node, serving: {at_most: 1}}]";
         1. w3 loses power at 1m40.2s
         at 2m40.2s, w3 comes back
         in the end web on w2×2
-        during step 1: web w2×2 to the end of the run, so for at least 48.2s"#]]
+        during step 1: web w2×2, for at least 48.2s (until the run ended)"#]]
     .assert_eq(&counterexample(3, scenario, FAILURES));
     expect![[r#"
         The shortest counterexample:
         at 1m40s, `docker node update --availability drain w1` runs
         then web on w2 w3
         1. maintain w2, then web on w3×2
-        during step 1: web w3×2 to the end of the run, so for at least 59.1s"#]]
+        during step 1: web w3×2, for at least 59.1s (until the run ended)"#]]
     .assert_eq(&counterexample(3, scenario, SEQUENCES));
 }
 

@@ -69,7 +69,7 @@ fn each_verdict_names_a_service_that_never_had_a_node() -> Result<(), Error> {
         assert!(sequences.hold());
         assert_eq!(never_placed(&sequences.verdict), reason);
         assert!(
-            sequences.to_string().contains("no task on any node"),
+            sequences.to_string().contains("never had a task on a node"),
             "{sequences}"
         );
 
@@ -282,6 +282,7 @@ fn an_update_that_does_not_finish_fails_the_test_and_its_file() -> Result<(), Er
                 2s  so far, and the new container of web.1 has not started
           the update of web is paused because web.1 failed with "task: non-zero exit (1)" at 4.2s.
           web stays stuck until an operator acts.
+          web: web.1 fails every 5.7s, indefinitely: task: non-zero exit (1).
         a property is broken:
           at first web on manager1
           1. run docker service update -d --entrypoint false web, then web on manager1

@@ -839,10 +839,10 @@ export interface MessageArgs {
    * @example {seen} for {lasting_ns} */
   "check.seen_for": { seen: Message; lasting_ns: number };
   /** What was seen instead, if it had not ended when the run did.
-   * @example {seen} to the end of the run, so for at least {lasting_ns} */
+   * @example {seen}, for at least {lasting_ns} (until the run ended) */
   "check.seen_to_end": { seen: Message; lasting_ns: number };
   /** No task served, and none did when the run ended.
-   * @example no task serves to the end of the run, so for at least {lasting_ns} */
+   * @example no task serves for at least {lasting_ns} (until the run ended) */
   "check.nobody_serves_to_end": { lasting_ns: number };
   /** The state of an update that has not completed.
    * @example {state} */
