@@ -248,3 +248,18 @@ test("a block says where its run is not what the page prints, also after a reloa
   await page.reload();
   await expect(warning).toContainText("web 3/3");
 });
+
+test("a page that needs the timing of 0.4 gets it, also after a reload", async ({ page }) => {
+  await open(page);
+  await drop(page, {
+    "a.md": sh("docker service create -d --name web --replicas 3 nginx\ndocker service ls | grep 0/3"),
+  });
+  await expect(page.getByText("runs as in swarmlab 0.4")).toBeVisible();
+  await run(page, 1);
+  await expect(block(page, 1)).toContainText(/replicated\s+0\/3/);
+
+  await expect.poll(() => page.evaluate(() => localStorage.getItem("swarmlab.works") ?? "")).toContain('"end":2');
+  await page.reload();
+  await expect(page.getByText("runs as in swarmlab 0.4")).toBeVisible();
+  await expect(block(page, 1)).toContainText(/replicated\s+0\/3/);
+});
