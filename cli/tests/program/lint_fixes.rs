@@ -272,6 +272,7 @@ fn a_patch_restarts_no_service_whose_data_is_in_doubt() {
         format!("image: 'postgres:16', {password}, {parent}"),
         format!("image: 'postgres:${{UNSET_TAG}}', {password}, {parent}"),
         "image: nginx, volumes: ['/srv/uploads:/uploads']".to_owned(),
+        "image: nginx, volumes: ['/mnt/ssd/uploads:/uploads']".to_owned(),
     ] {
         assert!(!is_restarted(&program), "{program}");
     }
@@ -279,7 +280,7 @@ fn a_patch_restarts_no_service_whose_data_is_in_doubt() {
         "image: 'postgres:18', {password}, {parent}"
     )));
     assert!(is_restarted(
-        "image: nginx, volumes: ['/mnt/nfs/uploads:/uploads']"
+        "image: nginx, volumes: ['/srv/site:/site:ro']"
     ));
 }
 

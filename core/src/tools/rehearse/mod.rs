@@ -19,8 +19,7 @@ mod unplaced;
 
 pub(crate) use clients::{ClientProfile, complete_entrances, open_entrances, proxy_wait_ns};
 pub(crate) use data::{
-    StorageReach, database_mount, is_database, mount_fits_only_new_versions, seems_shared,
-    unsaved_data,
+    database_mount, is_database, mount_fits_only_new_versions, seems_shared, unsaved_data,
 };
 pub(crate) use domains::{
     FailureDomain, is_meant, is_zone_key, live_nodes, nodes_named, zone_keys,

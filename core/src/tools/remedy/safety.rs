@@ -8,8 +8,8 @@ use std::sync::Arc;
 use super::{RemedyChange, TrialCluster};
 use crate::state::model::{Service, ServiceSpec, SpecEdit, SpecRepair, TaskSpec};
 use crate::swarm::ServiceStatus;
-use crate::swarm::local_data::{has_local_data, is_local_data, is_written_storage};
-use crate::tools::rehearse::{StorageReach, mount_fits_only_new_versions, unsaved_data};
+use crate::swarm::local_data::{has_local_data, is_written_storage};
+use crate::tools::rehearse::{mount_fits_only_new_versions, unsaved_data};
 
 /// Why the new task of a service may lack the data of the old one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -108,15 +108,10 @@ impl TrialCluster<'_> {
             return None;
         }
 
-        let mut mounts = running.spec.task.container.mounts.iter();
-        let has_data_on_one_node = mounts
-            .any(|it| is_local_data(it) && StorageReach::of_mount(it) == StorageReach::OneNode);
-
         match unsaved_data(running) {
             Some(unsaved) if unsaved.is_certain => Some(RestartRisk::NoVolume),
-            _ if has_data_on_one_node && self.can_leave_data(running) => {
-                Some(RestartRisk::Unpinned)
-            }
+            // A path such as /mnt/data counts too: its name does not prove that nodes share it.
+            _ if self.can_leave_data(running) => Some(RestartRisk::Unpinned),
             Some(_) => Some(RestartRisk::DoubtfulVolume),
             None => mount_fits_only_new_versions(running).then_some(RestartRisk::DoubtfulVolume),
         }
