@@ -264,17 +264,20 @@ impl StackReader {
         for (name, paths) in stacks {
             self.stack(Some(name), &paths)?;
         }
+        self.note_unstated(path, file.excluded(path))
+    }
 
-        // A new stack that the owner has not stated yet must not go unchecked in silence.
-        match FolderSearch::run(path, file.excluded(path), &mut self.yaml_count) {
-            Ok(found) => {
-                for (stack_file, _) in found.folders.iter().flatten() {
-                    claims::input(stack_file)?;
-                    self.project
-                        .note_beside_stated(&stack_file.to_string_lossy());
-                }
-            }
-            Err(_) => self.project.add_unsearched(&path.to_string_lossy()),
+    /// Notes what else a folder has, so that a new stack does not go unchecked in silence.
+    fn note_unstated(&mut self, folder: &Path, excluded: Vec<PathBuf>) -> io::Result<()> {
+        // The stated stacks need no search, so a folder that is too large for one is no error.
+        let Ok(found) = FolderSearch::run(folder, excluded, &mut self.yaml_count) else {
+            self.project.add_unsearched(&folder.to_string_lossy());
+            return Ok(());
+        };
+
+        for (path, _) in found.folders.iter().flatten().chain(&found.unreadable) {
+            claims::input(path)?;
+            self.project.note_beside_stated(&path.to_string_lossy());
         }
         Ok(())
     }

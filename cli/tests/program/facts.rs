@@ -157,6 +157,10 @@ fn a_stack_file_that_is_not_stated_is_named() {
         No mistakes in 1 stack, without 1 other file.
     "#]].assert_eq(&project.run("lint").0);
     assert!(project.words("plan .").contains("new/web.yml"));
+
+    let latin_1 = b"services: {web: {image: app}} # caf\xe9";
+    std::fs::write(project.0.path().join("new/web.yml"), latin_1).expect("a file");
+    assert!(project.words("lint").contains("new/web.yml"));
 }
 
 #[test]

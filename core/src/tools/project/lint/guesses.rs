@@ -7,8 +7,8 @@ use crate::run::report::finding::{FindingKind, RatedFinding};
 use crate::run::report::verdict::{Assumption, AssumptionKind};
 use crate::tools::project::StackProject;
 
-/// With more stacks than this, the suggested file lists none. `stacks` turns off the search for
-/// stack files, so a shortened list would leave the other stacks unchecked.
+/// With more stacks than this, the suggested file lists none. `stacks` replaces the stacks that a
+/// search finds, so a shortened list would leave the other stacks unchecked.
 const STACKS_SHOWN: usize = 5;
 
 pub(super) fn assumed_nodes() -> Assumption {
