@@ -404,11 +404,12 @@ impl MarkdownPage {
         let mut machines = Vec::new();
         if page.example.is_none() {
             if cluster_line.is_none() {
-                page.scenario = stored
-                    .or_else(|| {
-                        cluster::infer(&drafts, text, ClusterRules::All).filter(|_| !page.is_exact)
-                    })
-                    .unwrap_or_else(course_beginning);
+                page.scenario = match stored {
+                    Some(scenario) => scenario,
+                    None if page.is_exact => course_beginning(),
+                    None => cluster::infer(&drafts, text, ClusterRules::All)
+                        .unwrap_or_else(course_beginning),
+                };
                 page.is_cluster_inferred = page.scenario != course_beginning();
             }
             machines = machines_of(&page.scenario, cluster_line.unwrap_or(1))?;
