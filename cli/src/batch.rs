@@ -117,8 +117,8 @@ pub(crate) enum End {
     Invalid(Invalid),
 }
 
-/// Runs what `parts` selects. `see` gets every summary and `sink` every record, starting with those in
-/// the file to resume.
+/// Runs what `parts` selects. `see` gets every summary and `sink` every record, starting with those
+/// in the file to resume.
 pub(crate) fn run<B: Batch>(
     batch: &B,
     parts: &Parts,
@@ -366,7 +366,8 @@ impl<B: Batch> Work<'_, B> {
     }
 }
 
-/// Refuses a shard whose records go nowhere, or that is to be reported as if it were the whole batch.
+/// Refuses a shard whose records go nowhere, or that is to be reported as if it were the whole
+/// batch.
 pub(crate) fn check_shard(parts: &Parts, streams: bool, reports: bool) -> io::Result<()> {
     if parts.shard.is_some() && (reports || !streams && parts.resume.is_none()) {
         return Err(io::Error::other(

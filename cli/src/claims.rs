@@ -1,8 +1,10 @@
-//! The files that a command reads and writes, so that no output replaces an input or another output.
+//! The files that a command reads and writes, so that no output replaces an input or another
+//! output.
 //!
-//! Outputs are claimed before anything is read. A clash, or a path that cannot be written, then ends the command before
-//! it has run anything or written a file. A command may go on after an input was refused, as a page
-//! does after a failed block, so each output is checked again when it is written.
+//! Outputs are claimed before anything is read. A clash, or a path that cannot be written, then
+//! ends the command before it has run anything or written a file. A command may go on after an
+//! input was refused, as a page does after a failed block, so each output is checked again when it
+//! is written.
 
 use std::io;
 use std::path::{Path, PathBuf};

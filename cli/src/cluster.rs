@@ -1,4 +1,5 @@
-//! The cluster that a question is about: a scenario file, or a snapshot that is taken from a real engine.
+//! The cluster that a question is about: a scenario file, or a snapshot that is taken from a real
+//! engine.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -70,8 +71,8 @@ pub(crate) fn imported(
     imported.scenario.map(ParsedScenario::from)
 }
 
-/// Points the cases of a document that have no place at the file of their cluster: at the line of their node, or at
-/// the first. Without a file, no case has a place.
+/// Points the cases of a document that have no place at the file of their cluster: at the line of
+/// their node, or at the first. Without a file, no case has a place.
 pub(crate) fn place_cases(document: &mut Document, file: Option<&Path>, scenario: &ParsedScenario) {
     for case in &mut document.cases {
         let node = scenario.nodes.iter().find(|it| it.name == case.name);

@@ -83,8 +83,8 @@ pub(crate) enum Encoding {
 }
 
 impl Encoding {
-    /// The encoding of a text by its first bytes. UTF-16 is recognized by its byte order mark, or by the
-    /// zero in its first character, since text starts with a character of ASCII here.
+    /// The encoding of a text by its first bytes. UTF-16 is recognized by its byte order mark, or
+    /// by the zero in its first character, since text starts with a character of ASCII here.
     pub(crate) fn of(start: &[u8]) -> Self {
         match start {
             [0xff, 0xfe, ..] => Self::Utf16Little,
@@ -104,7 +104,8 @@ impl Encoding {
         }
     }
 
-    /// Reads a line with its line break, as UTF-8. Returns it and how many bytes it has in the input.
+    /// Reads a line with its line break, as UTF-8. Returns it and how many bytes it has in the
+    /// input.
     pub(crate) fn read_line(self, input: &mut impl BufRead) -> io::Result<(Vec<u8>, u64)> {
         let unit: fn([u8; 2]) -> u16 = match self {
             Self::Utf8 => {
@@ -215,8 +216,8 @@ fn is_non_scenario_file(path: &Path) -> bool {
     }
 }
 
-/// Writes a file, for its owner alone if it shows a credential. An existing file keeps its content if the write
-/// fails.
+/// Writes a file, for its owner alone if it shows a credential. An existing file keeps its content
+/// if the write fails.
 pub(crate) fn write(path: &Path, text: &str) -> io::Result<()> {
     write_for(Readers::only_owner_if(shows_credentials(text)), path, text)
 }

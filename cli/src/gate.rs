@@ -74,8 +74,9 @@ impl<'a> Gate<'a> {
         Ok(())
     }
 
-    /// Returns the caller's own command with the options that accept its findings, if only trade-offs fail a verdict.
-    /// The IDs of findings hold the stack's name, so the command fixes a name that depends on the checkout.
+    /// Returns the caller's own command with the options that accept its findings, if only
+    /// trade-offs fail a verdict. The IDs of findings hold the stack's name, so the command fixes a
+    /// name that depends on the checkout.
     pub(crate) fn accepting_command(
         &self,
         verdict: &Verdict,
@@ -118,7 +119,8 @@ impl<'a> Gate<'a> {
         findings.iter().filter(|it| it.fails).count()
     }
 
-    /// Adds the findings that fail to the file as it is now: others may have changed it during the runs.
+    /// Adds the findings that fail to the file as it is now: others may have changed it during the
+    /// runs.
     fn write(&self, path: &Path, verdict: &Verdict, reason: &str) -> io::Result<AcceptedFindings> {
         let mut count = 0;
         let text = revise::file(path, |text| {

@@ -137,8 +137,8 @@ pub(crate) fn bring_files(scenario: &mut Scenario, path: &Path) -> io::Result<()
     brought.map_err(|why| io::Error::other(format!("{}: {}", path.display(), why.for_program())))
 }
 
-/// Parses the text of the scenario in a file with its `--set` values, and adds its files. Its values are hidden
-/// from then on.
+/// Parses the text of the scenario in a file with its `--set` values, and adds its files. Its
+/// values are hidden from then on.
 pub(crate) fn parse_beside(
     text: &str,
     settings: &[Setting],

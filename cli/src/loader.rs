@@ -1,7 +1,7 @@
 //! Reads the files that a scenario, a lesson or a stack file names. The Python package uses it too.
 //!
-//! Such a file is untrusted input, so it reads only below its own folder, its git work
-//! tree and the current directory, with links resolved. The last two do not count if they are the home or the
+//! Such a file is untrusted input, so it reads only below its own folder, its git work tree and the
+//! current directory, with links resolved. The last two do not count if they are the home or the
 //! root directory.
 
 use std::io::{self, Read as _};
@@ -134,8 +134,8 @@ impl Loader {
         refusal.map_or(Ok(()), Err)
     }
 
-    /// Reads a file that another file names. `None` if there is none. A name that ends with a slash asks for a
-    /// folder, whose text is empty.
+    /// Reads a file that another file names. `None` if there is none. A name that ends with a slash
+    /// asks for a folder, whose text is empty.
     pub fn read(&self, name: &str) -> Result<Option<String>, Refusal> {
         // The usual way to name an empty file.
         if name == "/dev/null" {

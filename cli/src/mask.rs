@@ -1,7 +1,8 @@
 //! The values that the running command keeps out of its output.
 //!
-//! Whatever loads a scenario or a stack file for a report adds its values here, and gives the mask to the scenario.
-//! The core then hides them where a result quotes something. `shell`, `serve` and `learn` add none: they stand in for docker.
+//! Whatever loads a scenario or a stack file for a report adds its values here, and gives the mask
+//! to the scenario. The core then hides them where a result quotes something. `shell`, `serve` and
+//! `learn` add none: they stand in for docker.
 
 use std::fmt::Display;
 use std::io;

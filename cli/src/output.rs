@@ -162,8 +162,8 @@ pub(crate) fn eprint_assumptions(assumed: &[Assumption]) {
     }
 }
 
-/// Drops the output for a while once its reader has left, as `head` does. A short command still comes to its
-/// verdict, and a long one stops.
+/// Drops the output for a while once its reader has left, as `head` does. A short command still
+/// comes to its verdict, and a long one stops.
 struct UntilClosed<W: Write> {
     inner: W,
     closed_at: Option<Instant>,

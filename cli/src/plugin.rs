@@ -1,4 +1,5 @@
-//! The program as a docker CLI plugin: installed as `docker-swarmlab`, it answers `docker swarmlab`.
+//! The program as a docker CLI plugin: installed as `docker-swarmlab`, it answers
+//! `docker swarmlab`.
 //!
 //! Upstream: docker/cli `cli-plugins/manager`. docker passes on its whole command line, including
 //! its own global options and the word `swarmlab`.

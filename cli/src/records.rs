@@ -20,8 +20,8 @@ pub struct Journal {
 }
 
 impl Journal {
-    /// Opens or creates the file, locks it, and hands each record to `read`. Once all are accepted, a
-    /// last line that was cut off is removed.
+    /// Opens or creates the file, locks it, and hands each record to `read`. Once all are accepted,
+    /// a last line that was cut off is removed.
     pub fn open(path: &Path, mut read: impl FnMut(&str) -> Result<(), String>) -> io::Result<Self> {
         let at_path = |error| explained(path, &error);
         if path == Path::new("-") || path.exists() && !path.is_file() {
@@ -80,8 +80,9 @@ impl Journal {
     }
 }
 
-/// Empties a file to resume if an earlier version has listed other runs in it, after copying it to a new file beside it.
-/// Returns what to tell the user. [`Journal::open`] reports a file that cannot be read or is in use.
+/// Empties a file to resume if an earlier version has listed other runs in it, after copying it to
+/// a new file beside it. Returns what to tell the user. [`Journal::open`] reports a file that
+/// cannot be read or is in use.
 pub fn set_aside_superseded(path: &Path, batch: &impl Batch) -> io::Result<Option<String>> {
     let open = || File::options().read(true).write(true).open(path).ok();
     let Some(mut file) = path.is_file().then(open).flatten() else {
@@ -147,8 +148,8 @@ impl fmt::Display for Place<'_> {
     }
 }
 
-/// Checks that the files hold exactly one batch, and returns its records in order. They are copied to a
-/// temporary file first, because the inputs may be pipes, or larger than the memory.
+/// Checks that the files hold exactly one batch, and returns its records in order. They are copied
+/// to a temporary file first, because the inputs may be pipes, or larger than the memory.
 pub fn merge(paths: &[PathBuf]) -> io::Result<impl Iterator<Item = io::Result<String>>> {
     let at_copy = |error| explained(&std::env::temp_dir(), &error);
     let mut copy = BufWriter::new(tempfile::tempfile().map_err(at_copy)?);

@@ -26,7 +26,8 @@ pub(crate) struct Report {
 }
 
 impl Report {
-    /// With stack files, the worst findings come first, and the rest is folded unless the caller asks for all.
+    /// With stack files, the worst findings come first, and the rest is folded unless the caller
+    /// asks for all.
     pub(crate) fn new(
         whole: Document,
         review: Option<&StackReview<'_>>,
@@ -72,8 +73,8 @@ impl Report {
     }
 }
 
-/// Writes a result to standard output and to the files that the caller names. `data` is the result as data.
-/// `suite` names its test report: unlike the title, it must not change from run to run.
+/// Writes a result to standard output and to the files that the caller names. `data` is the result
+/// as data. `suite` names its test report: unlike the title, it must not change from run to run.
 pub(crate) fn write(
     suite: &str,
     report: &Report,

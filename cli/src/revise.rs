@@ -9,11 +9,12 @@ use crate::claims;
 use crate::files::{self, Encoding, Readers, explained};
 
 const BYTE_ORDER_MARK: &str = "\u{feff}";
-/// How long to wait for the lock. swarmlab holds it only for one write, so after this the file is written without it.
+/// How long to wait for the lock. swarmlab holds it only for one write, so after this the file is
+/// written without it.
 const LOCK_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// Replaces the text of a file, which is empty if there is none, and returns the new one. The file keeps its encoding,
-/// its mode and the links to it.
+/// Replaces the text of a file, which is empty if there is none, and returns the new one. The file
+/// keeps its encoding, its mode and the links to it.
 pub(crate) fn file(
     path: &Path,
     edit: impl FnOnce(&str) -> io::Result<String>,
@@ -39,8 +40,8 @@ pub(crate) fn file(
     Ok(text)
 }
 
-/// Waits for other commands that change the file. The lock is on its folder, because the file itself is replaced. None
-/// where the system has no such locks.
+/// Waits for other commands that change the file. The lock is on its folder, because the file
+/// itself is replaced. None where the system has no such locks.
 fn lock(path: &Path) -> Option<File> {
     if claims::is_stream(path) {
         return None;

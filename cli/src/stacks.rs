@@ -1,4 +1,5 @@
-//! Reads the files and folders on a command line, and tells the scenario among them from the stack files.
+//! Reads the files and folders on a command line, and tells the scenario among them from the stack
+//! files.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -45,7 +46,8 @@ pub(crate) struct SeparateStacks {
     pub(crate) is_complete: bool,
 }
 
-/// The scenarios among the arguments, and the stacks if there are any. `settings` count as variables.
+/// The scenarios among the arguments, and the stacks if there are any. `settings` count as
+/// variables.
 pub(crate) fn read(
     inputs: &Inputs,
     plain: PlainFiles,
@@ -68,7 +70,8 @@ pub(crate) fn read(
     Ok((scenarios, reader.finish()?))
 }
 
-/// The stacks among the arguments, for a command that takes no scenario and looks at each stack alone.
+/// The stacks among the arguments, for a command that takes no scenario and looks at each stack
+/// alone.
 pub(crate) fn read_stacks(paths: &[PathBuf]) -> io::Result<SeparateStacks> {
     let mut reader = StackReader::new(&[])?;
     reader.project.take_all_versions();

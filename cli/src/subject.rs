@@ -1,5 +1,5 @@
-//! The one reader of `run`, `plan`, `check`, `maintain`, `size` and `sweep`: a scenario, an import or a real engine gives the
-//! cluster, and stack files are deployed to it or to a generated one.
+//! The one reader of `run`, `plan`, `check`, `maintain`, `size` and `sweep`: a scenario, an import
+//! or a real engine gives the cluster, and stack files are deployed to it or to a generated one.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -69,7 +69,8 @@ impl Sources {
         }))
     }
 
-    /// The cluster before the stacks are deployed, with their files. `make_up` gives one if the user does not.
+    /// The cluster before the stacks are deployed, with their files. `make_up` gives one if the
+    /// user does not.
     pub(crate) fn base_cluster(
         &mut self,
         color: Color,
@@ -148,7 +149,8 @@ impl Subject {
         Self::read_with(|_, _| Ok(()), inputs, overrides, varied, budget, color)
     }
 
-    /// Like [`Self::read`]. `finish` changes the scenario that deploys stack files, before the settings do.
+    /// Like [`Self::read`]. `finish` changes the scenario that deploys stack files, before the
+    /// settings do.
     pub(crate) fn read_with(
         finish: fn(&mut ParsedScenario, &RunOptions) -> Result<(), Diagnostics>,
         (inputs, made_up): (&Inputs, GeneratedClusterArgs),
@@ -212,7 +214,8 @@ impl Subject {
         review.transpose()
     }
 
-    /// Says what the stack files take for granted, for a format that has no place for it. Returns whether all are deployed.
+    /// Says what the stack files take for granted, for a format that has no place for it. Returns
+    /// whether all are deployed.
     pub(crate) fn eprint_stack_notes(&self) -> bool {
         self.project.as_ref().is_none_or(|project| {
             output::eprint_assumptions(&project.assumed());

@@ -1,4 +1,5 @@
-//! Finds out whether the outputs of a command can be written, before it spends time on them. Nothing is changed.
+//! Finds out whether the outputs of a command can be written, before it spends time on them.
+//! Nothing is changed.
 
 use std::fs::File;
 use std::io::{self, ErrorKind};

@@ -1,5 +1,6 @@
-//! A deterministic simulator of Docker Swarm, for tests. It runs docker commands, stack files and failures in simulated
-//! time. The same input and seed give the same run, and the crate does no I/O.
+//! A deterministic simulator of Docker Swarm, for tests. It runs docker commands, stack files and
+//! failures in simulated time. The same input and seed give the same run, and the crate does no
+//! I/O.
 //!
 #![doc = include_str!("front_page.md")]
 
@@ -76,7 +77,8 @@ pub mod results {
 }
 
 pub mod values {
-    //! Times, units, options, diagnostics and the state of a swarm, which scenarios and simulations take and return.
+    //! Times, units, options, diagnostics and the state of a swarm, which scenarios and simulations
+    //! take and return.
     //!
     //! ```
     //! use swarmlab_core::scenario::ParsedScenario;
@@ -102,7 +104,8 @@ pub mod values {
     pub use crate::units::{Bandwidth, Bytes, Cpus, Duration};
 }
 
-// Parts of the model and of the program. The listings of the releases guard what those had documented.
+// Parts of the model and of the program. The listings of the releases guard what those had
+// documented.
 #[cfg(feature = "schema")]
 #[doc(hidden)]
 pub use tools::playground_schema;

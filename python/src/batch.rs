@@ -1,5 +1,5 @@
-//! Sweeps, checks and searches. Threads and Dask workers turn ranges of runs into records, and [`Results`] reads
-//! them as it reads a resumed file.
+//! Sweeps, checks and searches. Threads and Dask workers turn ranges of runs into records, and
+//! [`Results`] reads them as it reads a resumed file.
 
 use std::cell::OnceCell;
 use std::io;
@@ -217,7 +217,8 @@ impl Batch {
             .map(|name| kind(name))
             .collect::<PyResult<_>>()?;
         search.lasting_ns = error::duration_ns(&lasting)?;
-        // The default stands for no `--runs`, with which a sample ends sooner than a search of every choice.
+        // The default stands for no `--runs`, with which a sample ends sooner than a search of
+        // every choice.
         search.sample_count_max = (runs != search.run_count_max).then_some(runs);
         (search.seed_count, search.run_count_max) = (seeds, runs);
         (search.only_expected, search.tries_remedies) = (only_expected, remedies);
@@ -343,7 +344,8 @@ impl Results {
         }
     }
 
-    /// Returns the results that a batch with the mask has. Only the runs that contain a value are simulated again.
+    /// Returns the results that a batch with the mask has. Only the runs that contain a value are
+    /// simulated again.
     fn masked<B: batch::Batch<Summary: Clone>>(
         &self,
         py: Python<'_>,

@@ -1,4 +1,5 @@
-//! Test cases of placement. The core gives the numbers of a case their odds and their meaning, and Hypothesis shrinks them.
+//! Test cases of placement. The core gives the numbers of a case their odds and their meaning, and
+//! Hypothesis shrinks them.
 
 use pyo3::prelude::*;
 use serde::de::DeserializeOwned;

@@ -11,7 +11,8 @@ use swarmlab_core::terminal::files_of;
 use crate::error;
 
 thread_local! {
-    /// The command that this thread runs. The core asks for a file by its name alone, and takes no error.
+    /// The command that this thread runs. The core asks for a file by its name alone, and takes no
+    /// error.
     static COMMAND: RefCell<Option<Command>> = const { RefCell::new(None) };
 }
 

@@ -137,9 +137,9 @@ impl Lab {
         py.detach(|| lab.to_yaml().map_err(error::of_lab))
     }
 
-    /// The text of a scenario with these choices, and with these services, which are given as JSON. The expectations
-    /// with the indices `settling` begin when the steps have settled, which both may delay: they get a new beginning,
-    /// and come last.
+    /// The text of a scenario with these choices, and with these services, which are given as JSON.
+    /// The expectations with the indices `settling` begin when the steps have settled, which both
+    /// may delay: they get a new beginning, and come last.
     fn amended(
         &self,
         py: Python<'_>,

@@ -1,7 +1,7 @@
 //! Reports with and without the values of variables.
 //!
-//! Python's data has all values, so a result is first made without a mask. If its report contains a value, the result is made
-//! again with the mask, which hides the value only where it is quoted.
+//! Python's data has all values, so a result is first made without a mask. If its report contains a
+//! value, the result is made again with the mask, which hides the value only where it is quoted.
 
 use pyo3::prelude::*;
 use swarmlab_core::mask::ValueMask;

@@ -163,7 +163,8 @@ impl Session {
     }
 }
 
-/// Calls an invariant. An exception cannot pass through the simulation, so it becomes the text of a violation.
+/// Calls an invariant. An exception cannot pass through the simulation, so it becomes the text of a
+/// violation.
 fn ask(py: Python<'_>, holds: &Py<PyAny>, cluster: String) -> Result<bool, Error> {
     let answer = holds.call1(py, (cluster,)).and_then(|it| it.is_truthy(py));
     answer.map_err(|error| {

@@ -8,8 +8,8 @@ use wasm_bindgen::prelude::*;
 use crate::console::Console;
 use crate::play::text;
 
-/// Imports the output of `docker inspect`, given as the JSON of an array of `[name, text]`. Returns the JSON of an
-/// `ImportView`.
+/// Imports the output of `docker inspect`, given as the JSON of an array of `[name, text]`. Returns
+/// the JSON of an `ImportView`.
 #[wasm_bindgen(js_name = importCluster)]
 pub fn import_cluster(sources: &str, redact: bool) -> Result<String, JsError> {
     let sources: Vec<(String, String)> = serde_json::from_str(sources)?;
@@ -18,8 +18,8 @@ pub fn import_cluster(sources: &str, redact: bool) -> Result<String, JsError> {
 
 #[wasm_bindgen]
 impl Console {
-    /// What `docker stack deploy` would do with some of `files()`, given as the JSON of an array of names.
-    /// Returns the JSON of a `DocumentView`.
+    /// What `docker stack deploy` would do with some of `files()`, given as the JSON of an array of
+    /// names. Returns the JSON of a `DocumentView`.
     pub fn plan(&self, files: &str, stack: String, prune: bool) -> Result<String, JsError> {
         let question = Deployment {
             stack,

@@ -40,12 +40,14 @@ impl Console {
         text(&course::goals(&self.console, language)[..])
     }
 
-    /// What happens from the beginning of the lesson to its end: the JSON of an array of `AccountEntry`.
+    /// What happens from the beginning of the lesson to its end: the JSON of an array of
+    /// `AccountEntry`.
     pub fn account(&self, language: &str) -> String {
         text(&Exercise::of(&self.console).account(&self.console, language)[..])
     }
 
-    /// Records for the hand-in how many hints were read, and whether the solution was. The most counts.
+    /// Records for the hand-in how many hints were read, and whether the solution was. The most
+    /// counts.
     #[wasm_bindgen(js_name = noteHelp)]
     pub fn note_help(&mut self, hint_count: u32, has_seen_solution: bool) {
         self.console.note_help(hint_count, has_seen_solution);
@@ -57,12 +59,14 @@ impl Console {
         Exercise::of(&self.console).is_repairable(&self.console)
     }
 
-    /// What has changed since a moment, as possible goals of a lesson: the JSON of an array of `PossibleGoal`.
+    /// What has changed since a moment, as possible goals of a lesson: the JSON of an array of
+    /// `PossibleGoal`.
     pub fn differences(&self, begins_ns: u64) -> String {
         text(&author::differences(&self.console, SimTime(begins_ns))[..])
     }
 
-    /// Makes a lesson from the session and a JSON object with the keys of `Draft` and `DraftTexts`. Returns its file.
+    /// Makes a lesson from the session and a JSON object with the keys of `Draft` and `DraftTexts`.
+    /// Returns its file.
     #[wasm_bindgen(js_name = makeLesson)]
     pub fn make_lesson(&self, draft: &str) -> Result<String, JsError> {
         let (draft, texts) = (serde_json::from_str(draft)?, serde_json::from_str(draft)?);

@@ -86,7 +86,8 @@ impl Experiment {
         self.runs.replay_file(variant, seed)
     }
 
-    /// The result so far, with its answers and the runs that can be played: the JSON of an `ExperimentBoard`.
+    /// The result so far, with its answers and the runs that can be played: the JSON of an
+    /// `ExperimentBoard`.
     pub fn board(&self) -> String {
         text(&ExperimentBoard::of(
             self.runs.result(&self.played),

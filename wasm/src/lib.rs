@@ -76,8 +76,9 @@ impl Simulation {
         self.simulation.run_to_end();
     }
 
-    /// The verdict on the whole run, as the JSON of `{passes, failed, not_simulated, cut_short, assumed}`. A copy
-    /// runs to the end, so the current moment stays.
+    /// The verdict on the whole run, as the JSON of
+    /// `{passes, failed, not_simulated, cut_short, assumed}`. A copy runs to the end, so the
+    /// current moment stays.
     pub fn verdict(&self) -> String {
         let mut copy = self.simulation.fork();
         let end = copy.run_to_end();
@@ -104,8 +105,8 @@ impl Simulation {
 
     /// The number of running tasks of each service over time, as the JSON of an array of `{service,
     /// lowest: {at_ns, running, of} | null, short_ns, short_count, is_short, has_served, series:
-    /// [{at_ns, running, desired}], uptime}`. Those numbers are Docker's; `uptime` has the outages and the tasks that
-    /// could answer, as in the verdict of a run.
+    /// [{at_ns, running, desired}], uptime}`. Those numbers are Docker's; `uptime` has the outages
+    /// and the tasks that could answer, as in the verdict of a run.
     pub fn availability(&self) -> String {
         running::json(&self.simulation)
     }
@@ -116,8 +117,9 @@ impl Simulation {
         traffic::json(&self.simulation)
     }
 
-    /// Explains why a task, such as `web.3`, is on its node, or why it has none, and why its service was down.
-    /// `undefined` if there is no such task, or if the scheduler has not decided about it.
+    /// Explains why a task, such as `web.3`, is on its node, or why it has none, and why its
+    /// service was down. `undefined` if there is no such task, or if the scheduler has not decided
+    /// about it.
     pub fn explain(&self, task: &str) -> Option<String> {
         let answer = why::ask_with_causes(&self.simulation, task).ok()?;
         answer.reason.is_some().then(|| answer.to_string())

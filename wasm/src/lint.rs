@@ -5,7 +5,8 @@ use wasm_bindgen::prelude::*;
 
 use crate::play::text;
 
-/// Lints a stack, given as the JSON of an array of `[name, text]`. Returns the JSON of a `LintView`.
+/// Lints a stack, given as the JSON of an array of `[name, text]`. Returns the JSON of a
+/// `LintView`.
 #[wasm_bindgen(js_name = lintStack)]
 pub fn lint_stack(name: &str, files: &str, tests_fixes: bool) -> Result<String, JsError> {
     let files: Vec<(String, String)> = serde_json::from_str(files)?;

@@ -69,7 +69,8 @@ impl Console {
         Ok(text(&block.step(index, &self.console)))
     }
 
-    /// How the last line, a command of the JSON of a `PageBlock`, contradicts the page: the JSON of an array of `Message`.
+    /// How the last line, a command of the JSON of a `PageBlock`, contradicts the page: the JSON of
+    /// an array of `Message`.
     #[wasm_bindgen(js_name = pageWarnings)]
     pub fn page_warnings(
         &self,
@@ -93,7 +94,8 @@ impl Console {
         text(&PageRepair::joins(&self.console)[..])
     }
 
-    /// The values for the JSON of a `PlaceholderKind` at a machine: the JSON of an array of `PlaceholderChoice`.
+    /// The values for the JSON of a `PlaceholderKind` at a machine: the JSON of an array of
+    /// `PlaceholderChoice`.
     pub fn choices(&self, kind: &str, machine: &str) -> Result<String, JsError> {
         let kind: PlaceholderKind = serde_json::from_str(kind)?;
         Ok(text(&kind.choices(&self.console, machine)[..]))

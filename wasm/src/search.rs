@@ -33,7 +33,8 @@ pub struct Search {
 
 #[wasm_bindgen]
 impl Search {
-    /// Prepares the search for a scenario. With `only_when_settled`, failures come only after its last change.
+    /// Prepares the search for a scenario. With `only_when_settled`, failures come only after its
+    /// last change.
     #[wasm_bindgen(constructor)]
     pub fn new(yaml: &str, only_when_settled: Option<bool>) -> Result<Self, JsError> {
         let wanted = Wanted {
@@ -50,8 +51,9 @@ impl Search {
             .map_err(|why| error(yaml, &why))
     }
 
-    /// Prepares the search of `swarmlab check` for a stack, given as the JSON of an array of `[name, text]`. If docker
-    /// refuses the stack, the JSON of a `StackMistake` is thrown as a string.
+    /// Prepares the search of `swarmlab check` for a stack, given as the JSON of an array of
+    /// `[name, text]`. If docker refuses the stack, the JSON of a `StackMistake` is thrown as a
+    /// string.
     #[wasm_bindgen(js_name = ofStack)]
     pub fn of_stack(name: &str, files: &str) -> Result<Self, JsValue> {
         let files: Vec<(String, String)> = serde_json::from_str(files).map_err(JsError::from)?;
@@ -108,7 +110,8 @@ impl Search {
         Some(text(&view))
     }
 
-    /// After `report`: the indexes of its findings by service, the worst first, as the JSON of an array of arrays.
+    /// After `report`: the indexes of its findings by service, the worst first, as the JSON of an
+    /// array of arrays.
     pub fn rows(&self) -> String {
         text(&self.rows)
     }
@@ -135,14 +138,16 @@ impl Search {
         )
     }
 
-    /// After `sheet`: tests a more careful client against a `promise`. The JSON of a `ClientRemedy`, or `null`.
+    /// After `sheet`: tests a more careful client against a `promise`. The JSON of a
+    /// `ClientRemedy`, or `null`.
     #[wasm_bindgen(js_name = clientRemedy)]
     pub fn client_remedy(&self, promise: usize) -> String {
         let findings = self.findings.as_ref();
         text(&findings.and_then(|it| it.client_remedy(promise)))
     }
 
-    /// After `sheet`: tests changes of the swarm against the worst findings. The JSON of an array of `CheckRemedy`.
+    /// After `sheet`: tests changes of the swarm against the worst findings. The JSON of an array
+    /// of `CheckRemedy`.
     pub fn remedies(&mut self) -> String {
         let remedies = self.findings.as_mut().map(|it| {
             it.try_remedies(&|_, _| true);

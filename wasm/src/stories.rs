@@ -42,7 +42,8 @@ impl Stories {
         self.0.story(index).map(|it| it.kept.to_yaml())
     }
 
-    /// Tries remedies for a story: the JSON of a `RemedyView`, or `null` if no operation is to blame.
+    /// Tries remedies for a story: the JSON of a `RemedyView`, or `null` if no operation is to
+    /// blame.
     pub fn remedy(&self, index: usize) -> String {
         text(&self.0.remedy(index))
     }

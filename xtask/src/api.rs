@@ -1,11 +1,12 @@
 //! `cargo xtask api`: compares the public API of the core with the listings of its releases.
 //!
-//! `rustdoc` turns rustdoc's JSON into a `listing`, `signature` writes the types in it, and `compare`
-//! has the rules. The first listing has the hidden items too, because programs could use them. Later
-//! listings have only what is documented. Hiding an item later does not release it from a listing.
+//! `rustdoc` turns rustdoc's JSON into a `listing`, `signature` writes the types in it, and
+//! `compare` has the rules. The first listing has the hidden items too, because programs could use
+//! them. Later listings have only what is documented. Hiding an item later does not release it from
+//! a listing.
 //!
-//! cargo-semver-checks skips hidden items and does not compare types. cargo-public-api prints a type by
-//! the place of its definition, so it reports every move as a change.
+//! cargo-semver-checks skips hidden items and does not compare types. cargo-public-api prints a
+//! type by the place of its definition, so it reports every move as a change.
 
 mod compare;
 mod listing;

@@ -1,4 +1,5 @@
-//! `cargo xtask book`: builds the website into `target/site`: the playground, and the manual in `manual`.
+//! `cargo xtask book`: builds the website into `target/site`: the playground, and the manual in
+//! `manual`.
 
 use std::io::Write as _;
 use std::path::PathBuf;

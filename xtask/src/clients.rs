@@ -1,4 +1,5 @@
-//! The tests in `xtask/clients/`: real clients against `swarmlab serve`, and stack files against the real docker.
+//! The tests in `xtask/clients/`: real clients against `swarmlab serve`, and stack files against
+//! the real docker.
 
 use std::path::Path;
 use std::process::Command;
@@ -11,7 +12,8 @@ use crate::{process, system};
 /// The docker client whose output the simulator reproduces.
 const DOCKER_VERSION: &str = "28.2.2";
 
-/// Installs the client libraries, and lints and runs their tests. `variables` give the laws their seed and extent.
+/// Installs the client libraries, and lints and runs their tests. `variables` give the laws their
+/// seed and extent.
 pub fn check(build: &TestBuild, variables: &[(&str, &str)]) -> anyhow::Result<String> {
     system::install(&[system::PYTHON, system::NODE, system::SHELLCHECK])?;
     let program = process::executable("debug", "swarmlab");
@@ -22,7 +24,8 @@ pub fn check(build: &TestBuild, variables: &[(&str, &str)]) -> anyhow::Result<St
         python.envs(variables.iter().copied());
         process::run(python.env("SWARMLAB", &program).env("PROMTOOL", &promtool))
     };
-    // The docker client waits five seconds after each change of a service; the builds use that time.
+    // The docker client waits five seconds after each change of a service; the builds use that
+    // time.
     let first = std::thread::scope(|scope| {
         let builds = scope.spawn(|| build_libraries(&work));
         if !work.join("venv/bin/pip").exists() {

@@ -25,8 +25,9 @@ pub fn check_path(build: &TestBuild) -> anyhow::Result<String> {
     Ok("--path; --thorough adds --git, .crate files and cargo add".to_owned())
 }
 
-/// Also installs the program from git and from the packaged crates, and uses the core from another project. Each
-/// compiles the core again, with the default features. The git sources are the last commit.
+/// Also installs the program from git and from the packaged crates, and uses the core from another
+/// project. Each compiles the core again, with the default features. The git sources are the last
+/// commit.
 pub fn check_each_way(build: &TestBuild) -> anyhow::Result<String> {
     check_path(build)?;
     let outside = tempfile::tempdir()?;

@@ -60,12 +60,14 @@ fn npm_with(arguments: &[&str], environment: &[(&str, &str)]) -> anyhow::Result<
         .context("the page is built by node and npm")
 }
 
-/// The limit on the compressed size of everything that is loaded before the first picture, in either language.
+/// The limit on the compressed size of everything that is loaded before the first picture, in
+/// either language.
 const FIRST_GZIP_BYTES_MAX: u64 = 700 * 1024;
 /// The names of the files that a Korean page also waits for begin with these.
 const KOREAN_FILES: [&str; 3] = ["ko-", "words.ko-", "first-minute.ko-"];
 
-/// Builds the page, and fails if it is too large. Returns the size of what it loads before the first picture.
+/// Builds the page, and fails if it is too large. Returns the size of what it loads before the
+/// first picture.
 pub fn build_small(package: &wasm::Package) -> anyhow::Result<u64> {
     install()?;
     npm(&["run", "build"])?;

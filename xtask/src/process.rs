@@ -91,7 +91,8 @@ pub fn run(command: &mut Command) -> anyhow::Result<String> {
     Ok(printed)
 }
 
-/// Returns the sorted names of the files in the checkout that git does not ignore, committed or not.
+/// Returns the sorted names of the files in the checkout that git does not ignore, committed or
+/// not.
 pub fn checkout_files() -> anyhow::Result<Vec<String>> {
     let arguments = ["ls-files", "-z", "-co", "--exclude-standard"];
     let list = run(program("git").args(arguments))?;

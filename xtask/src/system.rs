@@ -173,7 +173,8 @@ pub fn install_node() -> anyhow::Result<String> {
     Ok(version)
 }
 
-/// The path of promtool. Debian's package would start a server, so it is only unpacked into `folder`.
+/// The path of promtool. Debian's package would start a server, so it is only unpacked into
+/// `folder`.
 pub fn promtool(folder: &Path) -> anyhow::Result<PathBuf> {
     let unpacked = folder.join("usr/bin/promtool");
     if find("promtool").is_some() || find("apt-get").is_none() {

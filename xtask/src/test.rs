@@ -1,7 +1,8 @@
 //! `cargo xtask test`: all set-up and checks, in stages.
 //!
-//! Several stages run at a time, because most of them keep only one processor busy. Each shows its progress, and
-//! then prints one line with its time. A failure shows the output of its stage at once, and no further stage starts.
+//! Several stages run at a time, because most of them keep only one processor busy. Each shows its
+//! progress, and then prints one line with its time. A failure shows the output of its stage at
+//! once, and no further stage starts.
 
 mod changes;
 mod progress;
@@ -35,7 +36,8 @@ pub struct Arguments {
     /// Run only the stages that can be affected by the changes since they last passed
     #[arg(long, conflicts_with_all = ["only", "quick", "thorough"])]
     changed: bool,
-    /// Rewrite the formatting, the generated files, the expected texts and the examples in the manual
+    /// Rewrite the formatting, the generated files, the expected texts and the examples in the
+    /// manual
     #[arg(long, conflicts_with = "changed")]
     update: bool,
     /// Also run what takes long: all cases of the property tests, and each way of installing
@@ -78,8 +80,8 @@ enum Extent {
 }
 
 impl Extent {
-    /// The seed of the property tests, unless one is given. Usually it is fixed, so that the result only depends on
-    /// the code. A thorough run tries new cases.
+    /// The seed of the property tests, unless one is given. Usually it is fixed, so that the result
+    /// only depends on the code. A thorough run tries new cases.
     fn seed(self) -> u64 {
         match self {
             Self::Quick | Self::Usual => 1,

@@ -1,7 +1,8 @@
 //! The one build of the core that all test stages share.
 //!
-//! Compiling the core takes minutes, and cargo does it again for each set of features. So tests, installs and the wheel
-//! ask for the same features. All but `--quick` also optimise the core: that saves more time than it takes.
+//! Compiling the core takes minutes, and cargo does it again for each set of features. So tests,
+//! installs and the wheel ask for the same features. All but `--quick` also optimise the core: that
+//! saves more time than it takes.
 
 use std::collections::BTreeSet;
 use std::ffi::OsString;
@@ -67,7 +68,8 @@ impl TestBuild {
     }
 }
 
-/// Returns the names of the programs in the `tests` folders of the packages that [`TestBuild::cargo`] selects.
+/// Returns the names of the programs in the `tests` folders of the packages that
+/// [`TestBuild::cargo`] selects.
 pub(crate) fn test_programs() -> anyhow::Result<BTreeSet<String>> {
     let arguments = ["metadata", "--format-version=1", "--no-deps", "--quiet"];
     let metadata: Value = serde_json::from_str(&process::run(process::cargo().args(arguments))?)?;
@@ -82,7 +84,8 @@ pub(crate) fn test_programs() -> anyhow::Result<BTreeSet<String>> {
 
 /// Runs rustc, if cargo has called this program to do so.
 ///
-/// A profile would optimise the unit tests of the core as well, which compile all of it a second time and run for seconds.
+/// A profile would optimise the unit tests of the core as well, which compile all of it a second
+/// time and run for seconds.
 pub fn wrap_rustc() -> Option<anyhow::Result<ExitCode>> {
     std::env::var_os(AS_WRAPPER)?;
     let arguments: Vec<OsString> = std::env::args_os().skip(1).collect();
@@ -101,14 +104,15 @@ fn optimisations(arguments: &[OsString]) -> &'static [&'static str] {
         .any(|it| it == ["--crate-name", "swarmlab_core"]);
     if is_core && arguments.iter().all(|it| it != "--test") {
         &[
-            // Lower levels call the unoptimised copies of generic functions that the dependencies have.
+            // Lower levels call the unoptimised copies of generic functions that the dependencies
+            // have.
             "-Copt-level=2",
-            // Each module keeps a unit of its own, so an edit recompiles little. With fewer units, rustc merges them by
-            // size, and a small edit changes most.
+            // Each module keeps a unit of its own, so an edit recompiles little. With fewer units,
+            // rustc merges them by size, and a small edit changes most.
             "-Ccodegen-units=4096",
             "-Clto=off",
-            // Keep the core's assertions and overflow checks. `-Cdebug-assertions` would also check each pointer in the
-            // standard library, which only unsafe code can get wrong.
+            // Keep the core's assertions and overflow checks. `-Cdebug-assertions` would also check
+            // each pointer in the standard library, which only unsafe code can get wrong.
             "-Coverflow-checks",
             "--cfg=debug_assertions",
             "--allow=explicit_builtin_cfgs_in_flags",

@@ -4,9 +4,10 @@
 //! core reads no clock and no entropy is verified on the module itself: WebAssembly can only access
 //! its imports, and their list is checked.
 //!
-//! The module is built in two files. `visit.mjs` records what a first visit needs, and `split` puts those
-//! functions and their constants into the first file. The page loads the second file while it already shows a swarm.
-//! Both share one memory, and a call to a function that has not arrived yet waits for it, so the split does not change a run.
+//! The module is built in two files. `visit.mjs` records what a first visit needs, and `split` puts
+//! those functions and their constants into the first file. The page loads the second file while it
+//! already shows a swarm. Both share one memory, and a call to a function that has not arrived yet
+//! waits for it, so the split does not change a run.
 
 mod constants;
 mod paths;

@@ -1,5 +1,5 @@
-//! The links of the Markdown pages lead somewhere, the manual lists all its pages, and the files that a page shows
-//! are the ones that its examples run.
+//! The links of the Markdown pages lead somewhere, the manual lists all its pages, and the files
+//! that a page shows are the ones that its examples run.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -47,7 +47,8 @@ fn read(path: &Path) -> MarkdownPage {
     page
 }
 
-/// The project's own Markdown files, without those of recordings and those whose links rustdoc resolves.
+/// The project's own Markdown files, without those of recordings and those whose links rustdoc
+/// resolves.
 fn pages() -> Vec<PathBuf> {
     let names = process::checkout_files().expect("a checkout").into_iter();
     let own = names.filter(|it| {

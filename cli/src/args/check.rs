@@ -63,11 +63,13 @@ pub(crate) struct Check {
     pub(crate) overrides: Overrides,
     #[command(flatten)]
     pub(crate) limits: super::Limits,
-    /// Search sequences of up to N operations: maintenance, outage, update, rollback, scaling, a new node
+    /// Search sequences of up to N operations: maintenance, outage, update, rollback, scaling, a
+    /// new node
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u8).range(1..=8))]
     #[arg(conflicts_with = "moments", help_heading = SEARCH)]
     pub(crate) depth: Option<u8>,
-    /// Maximum number of failures in a run: at once, or a pair in a row. With --depth, the default is 0
+    /// Maximum number of failures in a run: at once, or a pair in a row. With --depth, the default
+    /// is 0
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u8).range(..=3))]
     #[arg(default_value_if("depth", ArgPredicate::IsPresent, "0"), help_heading = SEARCH)]
     pub(crate) faults: u8,
@@ -83,10 +85,12 @@ pub(crate) struct Check {
     /// Repeat everything with N random seeds, instead of searching the choices
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..=100_000_000), help_heading = SEARCH)]
     pub(crate) seeds: u32,
-    /// Number of runs to spend, random ones included. Default: 1000 to 2000, or about 5000 with --depth; up to 20 times as many if that covers every placement
+    /// Number of runs to spend, random ones included. Default: 1000 to 2000, or about 5000 with
+    /// --depth; up to 20 times as many if that covers every placement
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..), help_heading = SEARCH)]
     pub(crate) runs: Option<u32>,
-    /// Number of random runs in all, on top of --runs. Default: 20 for each failure and operation, as far as --runs allows
+    /// Number of random runs in all, on top of --runs. Default: 20 for each failure and operation,
+    /// as far as --runs allows
     #[arg(long, value_name = "N", help_heading = SEARCH)]
     pub(crate) random_runs: Option<u32>,
     /// Check only the scenario's own expectations

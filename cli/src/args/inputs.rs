@@ -9,10 +9,12 @@ use super::{Engine, nodes};
 /// A cluster, stack files, or both.
 #[derive(Debug, Args)]
 pub(crate) struct Inputs {
-    /// Scenario, stack files or folders of them; - is standard input. NAME=base.yml,override.yml is one stack
+    /// Scenario, stack files or folders of them; - is standard input. NAME=base.yml,override.yml is
+    /// one stack
     #[arg(required_unless_present_any = ["against", "from_docker"], value_name = "FILE")]
     pub(crate) files: Vec<PathBuf>,
-    /// Stack file, as for docker stack deploy; repeat it to override. FILE is then the name of the stack
+    /// Stack file, as for docker stack deploy; repeat it to override. FILE is then the name of the
+    /// stack
     #[arg(
         long,
         short = 'c',
@@ -21,10 +23,12 @@ pub(crate) struct Inputs {
         value_delimiter = ','
     )]
     pub(crate) compose_file: Vec<PathBuf>,
-    /// Take the files as one stack with this name, or name the stack at the top of the checkout; default: the name of its first file
+    /// Take the files as one stack with this name, or name the stack at the top of the checkout;
+    /// default: the name of its first file
     #[arg(long, value_name = "STACK")]
     pub(crate) name: Option<String>,
-    /// Scenario with the cluster to deploy to, after its steps have run; default: a generated cluster
+    /// Scenario with the cluster to deploy to, after its steps have run; default: a generated
+    /// cluster
     #[arg(long, value_name = "FILE", conflicts_with = "from_docker")]
     pub(crate) against: Option<PathBuf>,
     #[command(flatten)]

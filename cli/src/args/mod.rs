@@ -1,5 +1,5 @@
-//! Command-line arguments: definitions only, shared by the program, its completions and man pages. Each
-//! command has a file of its own.
+//! Command-line arguments: definitions only, shared by the program, its completions and man pages.
+//! Each command has a file of its own.
 
 mod check;
 mod compare;
@@ -279,7 +279,8 @@ impl Ties {
 /// What is known of images that a scenario does not describe.
 #[derive(Clone, Debug, Default, Args)]
 pub(crate) struct Images {
-    /// Size of images that the scenario does not describe, such as 300MB; default: pulls take no time
+    /// Size of images that the scenario does not describe, such as 300MB; default: pulls take no
+    /// time
     #[arg(long, value_name = "SIZE")]
     pub(crate) image_size: Option<Bytes>,
     /// Time from the start of their containers until they serve requests; default: 0s

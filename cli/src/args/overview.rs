@@ -1,4 +1,5 @@
-//! The list of commands in `swarmlab --help`, grouped as in the manual. Clap can only print one flat list.
+//! The list of commands in `swarmlab --help`, grouped as in the manual. Clap can only print one
+//! flat list.
 
 use std::fmt::Write as _;
 

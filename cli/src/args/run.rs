@@ -118,10 +118,12 @@ pub(crate) struct Run {
     /// For variants: print all evidence and assumptions, not only the main ones
     #[arg(long, conflicts_with = "quiet")]
     pub(crate) all: bool,
-    /// Also fail if the cluster refuses a command, a service lacks tasks at the end, or a page gets a warning
+    /// Also fail if the cluster refuses a command, a service lacks tasks at the end, or a page gets
+    /// a warning
     #[arg(long)]
     pub(crate) strict: bool,
-    /// For a page: add the steps that it leaves out, choose values for its placeholders, and name each
+    /// For a page: add the steps that it leaves out, choose values for its placeholders, and name
+    /// each
     #[arg(long)]
     pub(crate) repair: bool,
     /// For a page: write a copy in which marks state all that was inferred or repaired

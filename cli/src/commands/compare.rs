@@ -148,7 +148,8 @@ fn overrides(arguments: &Compare) -> Option<Both<Overrides>> {
         seed, ties, until, ..
     } = arguments;
     let is_twice = [seed.len(), ties.len(), until.len()].contains(&2);
-    // Without a second file or an option given twice, options apply to B alone, so that the runs differ.
+    // Without a second file or an option given twice, options apply to B alone, so that the runs
+    // differ.
     let is_for_b = arguments.other.is_none() && !is_twice;
     let seed = option_per_run(seed, is_for_b)?;
     let ties = option_per_run(ties, is_for_b)?;

@@ -77,8 +77,8 @@ fn sources(arguments: &args::Import) -> io::Result<Vec<(String, String)>> {
     files.iter().map(read).collect()
 }
 
-/// Prints what was imported and the next command, to standard error: the scenario may be on standard
-/// output.
+/// Prints what was imported and the next command, to standard error: the scenario may be on
+/// standard output.
 fn summarize(summary: &ImportSummary, arguments: &args::Import) {
     if !arguments.redact && !summary.passwords.is_empty() {
         let all = &summary.passwords;

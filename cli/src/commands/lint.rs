@@ -103,8 +103,8 @@ fn write_patch(lint: &LintReport) -> io::Result<()> {
     Ok(())
 }
 
-/// Returns the unified diff of a file. It has no `diff --git` line, with which git would take the path from the top of
-/// the repository instead of the current folder.
+/// Returns the unified diff of a file. It has no `diff --git` line, with which git would take the
+/// path from the top of the repository instead of the current folder.
 fn patch(file: &FixedFile) -> Option<String> {
     let bytes = Some(Path::new(&file.path))
         .filter(|it| it.is_file())

@@ -114,7 +114,8 @@ pub(crate) fn run(
     })
 }
 
-/// Writes the script to its file, or else into the document. After a failed set-up, it does neither.
+/// Writes the script to its file, or else into the document. After a failed set-up, it does
+/// neither.
 fn with_script(
     best: &Maintenance,
     others: &[Maintenance],

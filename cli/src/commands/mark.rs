@@ -26,7 +26,8 @@ pub(crate) fn run(arguments: &args::Mark, color: Color) -> io::Result<ExitCode> 
     }
     let budget = arguments.limits.budget().for_lesson();
     let mut sessions = many::map(&arguments.files, |path| {
-        // The playground gives every learner's file the same name; then the folders tell them apart.
+        // The playground gives every learner's file the same name; then the folders tell them
+        // apart.
         let is_namesake = |other: &PathBuf| other != path && other.file_stem() == path.file_stem();
         let name = path
             .file_stem()
@@ -69,7 +70,8 @@ pub(crate) fn run(arguments: &args::Mark, color: Color) -> io::Result<ExitCode> 
     })
 }
 
-/// The marks as a document: a row for each file with a column for each goal, then what is not reached.
+/// The marks as a document: a row for each file with a column for each goal, then what is not
+/// reached.
 fn document(sessions: &[MarkedSession], lessons: &[Exercise]) -> Document {
     let marks: Vec<&Mark> = sessions.iter().map(|it| &it.mark).collect();
     let mut table = Table::new(&["name", "lesson", "#goals", "#lines", "help"]);

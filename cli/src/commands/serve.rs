@@ -4,9 +4,9 @@
 //! printed as they happen. Lines typed at the terminal act on the same swarm, as in `swarmlab
 //! shell`.
 //!
-//! Upstream: moby `daemon/server`. Not supported: Unix sockets.
-//! `http` answers requests, `stream` those that are followed, `exec` those about `docker exec`.
-//! `archive` answers `docker cp`, and `ports` the requests to published ports. `guard` keeps web pages out.
+//! Upstream: moby `daemon/server`. Not supported: Unix sockets. `http` answers requests, `stream`
+//! those that are followed, `exec` those about `docker exec`. `archive` answers `docker cp`, and
+//! `ports` the requests to published ports. `guard` keeps web pages out.
 
 mod archive;
 mod attach;

@@ -58,7 +58,8 @@ pub(super) trait Guide {
     /// What it says after a line for the console has run.
     fn comment(&mut self, console: &Console) -> String;
 
-    /// Whether waiting at this prompt could spoil a lesson. Then only the swarm's work on the last command takes time.
+    /// Whether waiting at this prompt could spoil a lesson. Then only the swarm's work on the last
+    /// command takes time.
     fn holds_clock(&self, _: &Console) -> bool {
         false
     }

@@ -177,7 +177,8 @@ impl Host {
             "unix" => Some(Self::Unix(PathBuf::from(rest))),
             "tcp" | "http" | "https" => {
                 let rest = rest.split('/').next().unwrap_or_default();
-                // As docker/cli `opts/hosts.go`: `:2375` is on this machine, and `NAME:` has the usual port.
+                // As docker/cli `opts/hosts.go`: `:2375` is on this machine, and `NAME:` has the
+                // usual port.
                 let own = if rest.starts_with(':') && rest.rfind(':') == Some(0) {
                     "localhost"
                 } else {
@@ -304,8 +305,8 @@ struct DockerEndpoint {
     skips_verification: bool,
 }
 
-/// The engine of a context that `docker context create` has stored. Each has a folder for its data and
-/// one of the same name for its certificates.
+/// The engine of a context that `docker context create` has stored. Each has a folder for its data
+/// and one of the same name for its certificates.
 fn of_context(config: &Path, name: &str) -> io::Result<Endpoint> {
     let contexts = config.join("contexts");
     let stored = std::fs::read_dir(contexts.join("meta"));

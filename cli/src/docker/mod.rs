@@ -1,8 +1,8 @@
 //! Asks a real docker engine about its swarm. Only GET requests are sent.
 //!
-//! `endpoint` finds the engine as the docker client does, `connect` opens the connection. The crates
-//! for the Docker API decode answers into types of their own; here the answers go to the import as
-//! they are, so all that is needed is HTTP.
+//! `endpoint` finds the engine as the docker client does, `connect` opens the connection. The
+//! crates for the Docker API decode answers into types of their own; here the answers go to the
+//! import as they are, so all that is needed is HTTP.
 
 mod certificate;
 mod connect;
@@ -24,7 +24,8 @@ use swarmlab_core::import::{InspectOutput, unnamed_networks};
 
 pub(crate) use endpoint::Endpoint;
 
-/// What the import asks after `/info`, and whether it can do without. Socket proxies often refuse secrets.
+/// What the import asks after `/info`, and whether it can do without. Socket proxies often refuse
+/// secrets.
 const KINDS: [(&str, bool); 6] = [
     ("nodes", false),
     ("services", false),
@@ -125,7 +126,8 @@ impl<'e> Connection<'e> {
         })
     }
 
-    /// Uses the version of the engine in paths, as the docker client does: some proxies allow no others.
+    /// Uses the version of the engine in paths, as the docker client does: some proxies allow no
+    /// others.
     async fn negotiate(&mut self) -> io::Result<()> {
         let answer = self.send("/_ping").await?;
         let version = answer

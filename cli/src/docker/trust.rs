@@ -1,8 +1,9 @@
 //! Decides whether the certificate of an engine is trusted, as the docker client does.
 //!
-//! Upstream: Go's `crypto/x509/verify.go`. webpki checks the chain, the dates, the purpose and the name. Go differs
-//! from it in three ways: the engine's certificate may say `CA:TRUE`, it may itself be one of the roots, and a root
-//! counts only within its dates, and signs others only if it is an authority.
+//! Upstream: Go's `crypto/x509/verify.go`. webpki checks the chain, the dates, the purpose and the
+//! name. Go differs from it in three ways: the engine's certificate may say `CA:TRUE`, it may
+//! itself be one of the roots, and a root counts only within its dates, and signs others only if it
+//! is an authority.
 
 use std::io;
 use std::path::Path;
@@ -140,7 +141,8 @@ pub(super) fn refusal(why: &str) -> Error {
     Error::General(format!("its certificate {why}"))
 }
 
-/// The certificate as webpki gets it: with `CA:FALSE`, which it demands of a server, and otherwise unchanged.
+/// The certificate as webpki gets it: with `CA:FALSE`, which it demands of a server, and otherwise
+/// unchanged.
 #[derive(Debug)]
 struct ShownCertificate {
     whole: CertificateDer<'static>,

@@ -1,17 +1,22 @@
 //! The budget of a run: how much work it may do, and how much memory it may hold.
 //!
-//! Both are counted, not measured, so a run stops at the same point on every machine. The shell, the containers
-//! and the swarm pay into one [`Meter`]. Nesting is not counted but limited, as the stack cannot grow.
+//! Both are counted, not measured, so a run stops at the same point on every machine. The shell,
+//! the containers and the swarm pay into one [`Meter`]. Nesting is not counted but limited, as the
+//! stack cannot grow.
 
 use std::cell::Cell;
 
-/// Handling this many bytes of text is a step of work, like an event, a record or a command of a script.
+/// Handling this many bytes of text is a step of work, like an event, a record or a command of a
+/// script.
 pub(crate) const BYTES_PER_STEP: u64 = 32;
-/// What a task, a container, a node or a service takes, with its share of the indices and the agents.
+/// What a task, a container, a node or a service takes, with its share of the indices and the
+/// agents.
 pub(crate) const OBJECT_BYTES: u64 = 2 << 10;
-/// A text that a step only handles also counts as memory if it is longer: a script may hold on to it.
+/// A text that a step only handles also counts as memory if it is longer: a script may hold on to
+/// it.
 const PASSING_BYTES_MAX: u64 = 16 << 10;
-/// How deeply the conditions of `test`, braces, the blocks of templates and placement preferences may be nested.
+/// How deeply the conditions of `test`, braces, the blocks of templates and placement preferences
+/// may be nested.
 pub(crate) const NESTING_MAX: usize = 64;
 /// The maximum size of the input or the output of one program or template.
 pub(crate) const TEXT_BYTES_MAX: usize = 16 << 20;
@@ -278,7 +283,8 @@ impl Meter {
     }
 }
 
-/// What is left of a budget for one step of a script. Loops within the step pay here, and end when they cannot.
+/// What is left of a budget for one step of a script. Loops within the step pay here, and end when
+/// they cannot.
 #[derive(Debug)]
 pub(crate) struct Allowance {
     left: Expense,

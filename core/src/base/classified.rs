@@ -1,11 +1,12 @@
 //! Tells the errors of the simulator from those of the real programs.
 //!
-//! A scenario may expect that docker refuses a command, but never passes with one that is not simulated. A message can
-//! quote any words of the user, so the kind of an error travels beside it.
+//! A scenario may expect that docker refuses a command, but never passes with one that is not
+//! simulated. A message can quote any words of the user, so the kind of an error travels beside it.
 
 use std::fmt;
 
-/// An error with its kind. One that is converted with `?` or `into` is an error of the real program.
+/// An error with its kind. One that is converted with `?` or `into` is an error of the real
+/// program.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Classified<E = String> {
     pub(crate) error: E,

@@ -1,6 +1,8 @@
-//! Finds what looks like a credential in a text: by the name before it, by its place in a URL, or by its shape.
+//! Finds what looks like a credential in a text: by the name before it, by its place in a URL, or
+//! by its shape.
 //!
-//! This is a guess. It errs on the side of hiding, and cannot find a password that nothing points to.
+//! This is a guess. It errs on the side of hiding, and cannot find a password that nothing points
+//! to.
 
 use std::ops::Range;
 
@@ -224,7 +226,8 @@ fn after_name(text: &str, word: &Range<usize>, kind: TextKind) -> Option<Range<u
             let length = value.find(['"', '\'', '\n', BREAK]).filter(|it| *it > 0);
             return Some(at(value)..at(value) + length.unwrap_or(value_at(value, 0).end));
         }
-        // JSON on one line has no blank that would end such a value. These objects of docker only refer to credentials.
+        // JSON on one line has no blank that would end such a value. These objects of docker only
+        // refer to credentials.
         let is_constant = ["null", "true", "false"].iter().any(|it| {
             value
                 .strip_prefix(it)
@@ -236,7 +239,8 @@ fn after_name(text: &str, word: &Range<usize>, kind: TextKind) -> Option<Range<u
         {
             return None;
         }
-        // In `echo 'password:'; cat FILE`, the quote ends the label, and the shell's operator is no value.
+        // In `echo 'password:'; cat FILE`, the quote ends the label, and the shell's operator is no
+        // value.
         let value = match value.chars().next() {
             Some(quote @ ('"' | '\''))
                 if is_in_quotes(text, word.start, quote) && unquoted.len() == rest.len() =>
@@ -278,7 +282,8 @@ fn after_option(
 ) -> Option<Range<usize>> {
     let name = &text[word.clone()];
     let is_known = options.iter().any(|option| name.starts_with(option));
-    // Short options may be joined, as in `curl -su`. But the password in `mysql -pmenu` may end in that letter too.
+    // Short options may be joined, as in `curl -su`. But the password in `mysql -pmenu` may end in
+    // that letter too.
     let is_joined = name.ends_with('u') && name.rfind('-') == Some(0) && !is_known;
     if is_joined || matches!(name, "-u" | "--user" | "--proxy-user") {
         let value = match text[word.end..].strip_prefix('=') {
@@ -307,8 +312,8 @@ fn after_option(
     (is_known || is_likely(&value)).then_some(value)
 }
 
-/// The password in `scheme://USER:VALUE@host` or `USER:VALUE@tcp(host)`, or a token in place of the user. `at`
-/// is the place of the first colon.
+/// The password in `scheme://USER:VALUE@host` or `USER:VALUE@tcp(host)`, or a token in place of the
+/// user. `at` is the place of the first colon.
 fn in_url(text: &str, at: usize) -> Option<Range<usize>> {
     /// No user has a name this long.
     const TOKEN_BYTES_MIN: usize = 16;
@@ -375,7 +380,8 @@ fn next_word(text: &str, at: usize) -> Option<Range<usize>> {
         .then(|| value_at(text, text.len() - next.len()))
 }
 
-/// The value that begins at a place: a whole word of a command, a quoted text, or all up to a blank.
+/// The value that begins at a place: a whole word of a command, a quoted text, or all up to a
+/// blank.
 fn value_at(text: &str, at: usize) -> Range<usize> {
     let rest = &text[at..];
     let up_to = |from: usize, ends: &[char]| {

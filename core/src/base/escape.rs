@@ -1,17 +1,19 @@
 //! Escapes user text for each kind of output: terminals, HTML pages, spreadsheets.
 //!
-//! Names, titles and notes may contain anything. The reader of the escaped text shows it and does nothing
-//! else with it. Words of a command line are quoted by `shell::quoted`; JSON needs nothing, as serde
-//! escapes it.
+//! Names, titles and notes may contain anything. The reader of the escaped text shows it and does
+//! nothing else with it. Words of a command line are quoted by `shell::quoted`; JSON needs nothing,
+//! as serde escapes it.
 
 use std::borrow::Cow;
 use std::fmt::Write as _;
 
-/// What `clear` prints: the only control sequence of the simulated programs that a terminal may obey.
+/// What `clear` prints: the only control sequence of the simulated programs that a terminal may
+/// obey.
 pub const CLEAR_SCREEN: &str = "\u{1b}[H\u{1b}[2J\u{1b}[3J";
 
-/// Writes control characters as escapes (`\u001b`), so that a terminal shows them instead of obeying.
-/// Line endings and tabs stay. JSON keeps its value, because its strings have the same escapes.
+/// Writes control characters as escapes (`\u001b`), so that a terminal shows them instead of
+/// obeying. Line endings and tabs stay. JSON keeps its value, because its strings have the same
+/// escapes.
 pub fn terminal(text: &str) -> Cow<'_, str> {
     if !text.contains(is_control) {
         return text.into();
@@ -29,15 +31,15 @@ pub fn terminal(text: &str) -> Cow<'_, str> {
     shown.into()
 }
 
-/// Whether a terminal interprets a character instead of showing it. Marks that change the direction of
-/// writing can make a line look like another one.
+/// Whether a terminal interprets a character instead of showing it. Marks that change the direction
+/// of writing can make a line look like another one.
 fn is_control(letter: char) -> bool {
     let turns = matches!(letter, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
     turns || (letter.is_control() && !matches!(letter, '\n' | '\t'))
 }
 
-/// Escapes text for the content or an attribute of an HTML page or an SVG picture. Characters that XML
-/// forbids even as references are written as escapes (`\u001b`).
+/// Escapes text for the content or an attribute of an HTML page or an SVG picture. Characters that
+/// XML forbids even as references are written as escapes (`\u001b`).
 pub fn html(text: &str) -> Cow<'_, str> {
     const SPECIAL: [(char, &str); 5] = [
         ('&', "&amp;"),
@@ -67,8 +69,8 @@ pub fn html(text: &str) -> Cow<'_, str> {
     escaped.into()
 }
 
-/// Escapes a cell for spreadsheets: text that would be read as a formula gets an apostrophe in front. The
-/// caller puts quotes around cells.
+/// Escapes a cell for spreadsheets: text that would be read as a formula gets an apostrophe in
+/// front. The caller puts quotes around cells.
 pub fn cell(text: &str) -> Cow<'_, str> {
     let begins_formula = text.starts_with(['=', '+', '-', '@', '\t', '\r']);
     let is_number =

@@ -1,15 +1,19 @@
 //! The order in which Go iterates over a map.
 //!
-//! Upstream: `internal/runtime/maps` of Go 1.24 and later. A key keeps its slot until the map grows. Each iteration
-//! starts at a random slot and wraps around, so a key that follows empty slots comes first more often than the others.
+//! Upstream: `internal/runtime/maps` of Go 1.24 and later. A key keeps its slot until the map
+//! grows. Each iteration starts at a random slot and wraps around, so a key that follows empty
+//! slots comes first more often than the others.
 //!
-//! Not modelled: the marks that deleted keys leave in full groups, and the split into several tables above 896 keys.
+//! Not modelled: the marks that deleted keys leave in full groups, and the split into several
+//! tables above 896 keys.
 
 use super::rng::Stream;
 
-/// The number of slots in a group. A small map is a single group, so it keeps the order of insertion.
+/// The number of slots in a group. A small map is a single group, so it keeps the order of
+/// insertion.
 const GROUP_SLOTS: usize = 8;
-/// A map of several groups grows when it would have more keys than this per group (`maxAvgGroupLoad`).
+/// A map of several groups grows when it would have more keys than this per group
+/// (`maxAvgGroupLoad`).
 const GROUP_LOAD_MAX: usize = 7;
 
 /// The slots of a map whose keys are indices.
@@ -21,7 +25,8 @@ pub(crate) struct GoMap {
 }
 
 impl GoMap {
-    /// Creates a map and inserts distinct keys in order. As in Go, each map draws its own hash function.
+    /// Creates a map and inserts distinct keys in order. As in Go, each map draws its own hash
+    /// function.
     pub(crate) fn new(keys: impl IntoIterator<Item = usize>, stream: &mut Stream) -> Self {
         let mut map = Self {
             slots: vec![None; GROUP_SLOTS],

@@ -1,9 +1,9 @@
 //! Building blocks without swarm logic: time, IDs, random numbers, the simulation kernel, and the
 //! readers of YAML and Go templates.
 //!
-//! May use: nothing.
-//! Modules, each using only those before it: `budget`, `time`, `rng`, `go_map`, `collections`, `ids`, `units`, `escape`,
-//! `classified`, `credentials`, `kernel`, `diagnostic`, `mask`, `yaml`, `go_template`.
+//! May use: nothing. Modules, each using only those before it: `budget`, `time`, `rng`, `go_map`,
+//! `collections`, `ids`, `units`, `escape`, `classified`, `credentials`, `kernel`, `diagnostic`,
+//! `mask`, `yaml`, `go_template`.
 
 pub(crate) mod budget;
 pub(crate) mod classified;

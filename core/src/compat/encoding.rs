@@ -1,8 +1,9 @@
-//! Settings for which released types have no field, and cannot get one because programs write them as literals.
+//! Settings for which released types have no field, and cannot get one because programs write them
+//! as literals.
 //!
-//! In a [`Scenario`] and in [`Settings`], `well_known_images: true` is an image named `(well-known)`. In a
-//! [`NodeSetup`], the version of the engine is a plugin of the kind `Engine`. A [`ParsedScenario`] has neither: they
-//! are converted here, on the way in and out.
+//! In a [`Scenario`] and in [`Settings`], `well_known_images: true` is an image named
+//! `(well-known)`. In a [`NodeSetup`], the version of the engine is a plugin of the kind `Engine`.
+//! A [`ParsedScenario`] has neither: they are converted here, on the way in and out.
 
 use serde::{Serialize, Serializer};
 
@@ -33,7 +34,8 @@ impl From<Scenario> for ParsedScenario {
     }
 }
 
-/// Loses `operations`, `choices`, and the keys of `lesson` that a [`Lesson`](crate::run::scenario::Lesson) lacks.
+/// Loses `operations`, `choices`, and the keys of `lesson` that a
+/// [`Lesson`](crate::run::scenario::Lesson) lacks.
 impl From<ParsedScenario> for Scenario {
     fn from(parsed: ParsedScenario) -> Self {
         let mut scenario = parsed.scenario;
@@ -77,7 +79,8 @@ impl NodeSetup {
     }
 }
 
-/// Released functions such as `agent::early_stop` get nothing but the settings, so these have to carry the switch.
+/// Released functions such as `agent::early_stop` get nothing but the settings, so these have to
+/// carry the switch.
 impl Settings {
     pub(crate) fn uses_well_known_images(&self) -> bool {
         self.images.contains_key(WELL_KNOWN_IMAGES)

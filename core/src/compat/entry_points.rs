@@ -1,5 +1,5 @@
-//! The functions of earlier releases that take or return a [`Scenario`] where there is a [`ParsedScenario`] now, or
-//! take some of the [`RunOptions`] as arguments of their own.
+//! The functions of earlier releases that take or return a [`Scenario`] where there is a
+//! [`ParsedScenario`] now, or take some of the [`RunOptions`] as arguments of their own.
 
 use std::sync::Arc;
 

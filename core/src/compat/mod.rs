@@ -1,4 +1,5 @@
-//! What keeps the programs of earlier releases compiling. `cargo xtask test --only api` checks that nothing is missing.
+//! What keeps the programs of earlier releases compiling. `cargo xtask test --only api` checks that
+//! nothing is missing.
 //!
 //! The core uses none of it, except for the conversions in `encoding`.
 

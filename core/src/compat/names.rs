@@ -1,7 +1,8 @@
-//! The names that items had in a release. `in_run_report` has those of `run::report`, which ends by exporting them.
+//! The names that items had in a release. `in_run_report` has those of `run::report`, which ends by
+//! exporting them.
 //!
-//! A renamed type of 0.1.0 is a re-export, because a type alias cannot stand in for it in `use Enum::*`.
-//! Rust cannot deprecate a re-export; the other aliases warn.
+//! A renamed type of 0.1.0 is a re-export, because a type alias cannot stand in for it in
+//! `use Enum::*`. Rust cannot deprecate a re-export; the other aliases warn.
 
 // `base`
 

@@ -16,8 +16,8 @@ pub fn try_changes(scenario: &ParsedScenario, options: &RunOptions) -> Result<Ca
 }
 
 impl WhatIfCase {
-    /// The cells of its table row: failed requests of each client, then the duration of each update that
-    /// the first case has.
+    /// The cells of its table row: failed requests of each client, then the duration of each update
+    /// that the first case has.
     fn cells(&self, first: &Self) -> Vec<String> {
         let failed = self.traffic.iter().map(|client| {
             let counts = &client.counts;

@@ -1,6 +1,6 @@
 //! Docker as users see it. `cli` parses commands and prints results, `compose` reads stack files,
-//! `daemon` runs commands against a swarm, and `server` answers the Engine API with the same functions.
-//! `call` is the entry point for a program that a shell has called.
+//! `daemon` runs commands against a swarm, and `server` answers the Engine API with the same
+//! functions. `call` is the entry point for a program that a shell has called.
 //!
 //! May use: `base`, `shell`, `state`, `manager`, `node`, `swarm`.
 //! Modules, each using only those before it: `cli`, `compose`, `http`, `wait_step`, `container_fs`,

@@ -1,5 +1,5 @@
-//! What happens on the nodes: agents run containers, the routing mesh connects them, and clients send
-//! requests to them.
+//! What happens on the nodes: agents run containers, the routing mesh connects them, and clients
+//! send requests to them.
 //!
 //! May use: `base`, `shell`, `state`.
 //! Modules, each using only those before it: `proxy_config`, `agent`, `mesh`, `proxy`, `traffic`.

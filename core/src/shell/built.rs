@@ -1,7 +1,7 @@
 //! Puts lines together from values.
 //!
-//! Such a line runs from its tree, so no value is ever read as syntax. Its text is for the trace and for saved
-//! scenarios, and parses to the same commands.
+//! Such a line runs from its tree, so no value is ever read as syntax. Its text is for the trace
+//! and for saved scenarios, and parses to the same commands.
 
 use std::fmt::Write as _;
 use std::sync::Arc;

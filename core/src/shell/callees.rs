@@ -3,8 +3,8 @@
 use super::syntax::{Command, CommandKind, PartKind, Script, Word};
 
 impl Script {
-    /// Whether the first word of a command, at any depth, begins with a text that passes a test. Programs
-    /// that a variable, `xargs` or another script names are not found.
+    /// Whether the first word of a command, at any depth, begins with a text that passes a test.
+    /// Programs that a variable, `xargs` or another script names are not found.
     pub(crate) fn names_program(&self, is_meant: impl Fn(&str) -> bool + Copy) -> bool {
         let mut commands = self.items.iter().flat_map(|item| item.commands.iter());
         commands.any(|command| command.names_program(is_meant))

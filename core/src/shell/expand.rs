@@ -1,7 +1,7 @@
 //! Word expansion: variables, command substitution, field splitting, file names (POSIX.1 2.6).
 //!
-//! A command substitution may take simulated time. So an expansion stops at one whose output is missing, and
-//! starts again once the output is there.
+//! A command substitution may take simulated time. So an expansion stops at one whose output is
+//! missing, and starts again once the output is there.
 
 use std::cell::Cell;
 use std::sync::Arc;
@@ -20,7 +20,8 @@ pub(crate) const COMMAND_BYTES_MAX: usize = 1 << 20;
 const MADE_BYTES_MAX: usize = 8 * COMMAND_BYTES_MAX;
 /// What a list of words needs for each.
 const WORD_BYTES: usize = 16;
-/// The maximum length of a value in `${NAME#...}` and `${NAME%...}`, which try every possible length.
+/// The maximum length of a value in `${NAME#...}` and `${NAME%...}`, which try every possible
+/// length.
 const CUT_LENGTH_MAX: usize = 1 << 12;
 /// The maximum number of words from `{1..N}` and `{a,b}`.
 const BRACES_MAX: usize = 10_000;

@@ -1,12 +1,14 @@
 //! The files of a host or a container, by absolute path.
 //!
-//! Left out: owners, permissions, dates, links. A directory exists as soon as it contains something.
+//! Left out: owners, permissions, dates, links. A directory exists as soon as it contains
+//! something.
 
 use std::sync::Arc;
 
 use crate::base::collections::BTreeMap;
 
-/// Files by absolute path; the path of an empty directory ends with `/`. Clones share their contents.
+/// Files by absolute path; the path of an empty directory ends with `/`. Clones share their
+/// contents.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Files(Arc<BTreeMap<String, Arc<str>>>);
 
@@ -85,8 +87,8 @@ impl Files {
         self.0.keys().map(String::as_str)
     }
 
-    /// A file, or a directory with its contents: each path relative to `name`, with a leading slash. The path
-    /// of the file itself is empty, that of a directory ends with a slash.
+    /// A file, or a directory with its contents: each path relative to `name`, with a leading
+    /// slash. The path of the file itself is empty, that of a directory ends with a slash.
     pub fn tree(&self, name: &str) -> Vec<(String, Arc<str>)> {
         let mut tree = BTreeMap::new();
         if self.is_directory(name) {
@@ -124,7 +126,8 @@ impl Files {
     }
 }
 
-/// Resolves a path against a directory, without `.`, `..` and doubled slashes (Go's `filepath.Join`).
+/// Resolves a path against a directory, without `.`, `..` and doubled slashes (Go's
+/// `filepath.Join`).
 pub fn absolute(directory: &str, name: &str) -> String {
     let from = if name.starts_with('/') { "" } else { directory };
     let mut parts: Vec<&str> = Vec::new();
@@ -147,7 +150,8 @@ fn raw_byte(letter: char) -> Option<u8> {
     u32::from(letter).checked_sub(RAW_BYTES)?.try_into().ok()
 }
 
-/// The content of a file with these bytes. UTF-8 stays as it is; [`file_bytes`] restores all other bytes.
+/// The content of a file with these bytes. UTF-8 stays as it is; [`file_bytes`] restores all other
+/// bytes.
 pub fn file_text(bytes: &[u8]) -> String {
     let raw = |byte: u8| char::from_u32(RAW_BYTES + u32::from(byte));
     let mut text = String::with_capacity(bytes.len());
@@ -180,7 +184,8 @@ pub fn file_bytes(text: &str) -> Vec<u8> {
 pub(crate) struct ReadOnlyPaths(Vec<(String, bool)>);
 
 impl ReadOnlyPaths {
-    /// Takes mount points, inner ones last, and whether each is read-only. The root is the empty path.
+    /// Takes mount points, inner ones last, and whether each is read-only. The root is the empty
+    /// path.
     pub(crate) fn new(mounts: Vec<(String, bool)>) -> Self {
         Self(if mounts.iter().any(|(_, is_read_only)| *is_read_only) {
             mounts

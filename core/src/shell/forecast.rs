@@ -1,8 +1,9 @@
 //! Tells what a line may call, without running any of it.
 //!
-//! It expands words as the shell will, and follows `sudo`, `xargs`, `sh -c`, scripts and the like. All branches
-//! count. What only a run can tell, such as the output of `$(…)`, expands to [`UNKNOWN`], and a program whose
-//! name has that may be any. Such a value is taken to be one word without operators.
+//! It expands words as the shell will, and follows `sudo`, `xargs`, `sh -c`, scripts and the like.
+//! All branches count. What only a run can tell, such as the output of `$(…)`, expands to
+//! [`UNKNOWN`], and a program whose name has that may be any. Such a value is taken to be one word
+//! without operators.
 
 use std::sync::Arc;
 
@@ -26,10 +27,11 @@ pub(crate) struct Forecast {
     pub(crate) may_call: bool,
     /// Whether it reads the exit code of the line before it.
     pub(crate) reads_status: bool,
-    /// For each pipeline, the words of the program with which it begins, without `sudo`. There are none if it
-    /// begins with a compound command, a script, or another program that calls one.
+    /// For each pipeline, the words of the program with which it begins, without `sudo`. There are
+    /// none if it begins with a compound command, a script, or another program that calls one.
     pub(crate) heads: Vec<Vec<String>>,
-    /// Every word and input that its commands may get, after expansion. What comes through a pipe is [`UNKNOWN`].
+    /// Every word and input that its commands may get, after expansion. What comes through a pipe
+    /// is [`UNKNOWN`].
     pub(crate) texts: Vec<String>,
 }
 

@@ -1,7 +1,7 @@
 //! Files, shells and environment variables of the hosts on which commands run.
 //!
-//! Every host starts with the files of the scenario. Files that a command writes exist only on the host
-//! where it runs ([`HostShells::stand_at`]). Containers see them only through mounts.
+//! Every host starts with the files of the scenario. Files that a command writes exist only on the
+//! host where it runs ([`HostShells::stand_at`]). Containers see them only through mounts.
 
 use std::sync::Arc;
 

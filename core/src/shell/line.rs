@@ -15,7 +15,8 @@ pub struct Line {
 }
 
 impl Line {
-    /// Parses a line. A text with a syntax error is a line too: the shell reports the error when it runs.
+    /// Parses a line. A text with a syntax error is a line too: the shell reports the error when it
+    /// runs.
     pub fn new(text: impl Into<Arc<str>>) -> Self {
         let text = text.into();
         let script = parse_script(&text).map(Arc::new);
@@ -51,7 +52,8 @@ impl Line {
         words.collect()
     }
 
-    /// The pipelines of a one-line list, each with the operator before it. Anything else is returned whole.
+    /// The pipelines of a one-line list, each with the operator before it. Anything else is
+    /// returned whole.
     pub fn pipelines(&self) -> Vec<(ListOperator, Self)> {
         let items: &[Item] = self.script.as_ref().map_or(&[], |script| &script.items);
         let is_list = items.len() > 1 && !self.text.contains('\n');

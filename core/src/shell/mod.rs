@@ -1,8 +1,9 @@
-//! The shell: one grammar and one set of programs for typed lines, scripts in containers, and pasted text.
+//! The shell: one grammar and one set of programs for typed lines, scripts in containers, and
+//! pasted text.
 //!
 //! Upstream: POSIX.1 chapter 2, as implemented by dash and bash. A text is parsed once into a
-//! [`syntax::Script`]. A [`Process`] runs it and returns to its caller for everything outside of the shell:
-//! `docker`, the network, time.
+//! [`syntax::Script`]. A [`Process`] runs it and returns to its caller for everything outside of
+//! the shell: `docker`, the network, time.
 //!
 //! May use: `base`.
 

@@ -1,7 +1,7 @@
 //! Finds the commands in pasted text.
 //!
-//! Web pages show commands with a prompt, often followed by their output. If a line of the text has a
-//! prompt, lines without one are output, unless they continue a command.
+//! Web pages show commands with a prompt, often followed by their output. If a line of the text has
+//! a prompt, lines without one are output, unless they continue a command.
 
 use super::parse::parse_line;
 use super::prompt::{begins_with_program, prompt_length};
@@ -11,8 +11,8 @@ use super::prompt::{begins_with_program, prompt_length};
 pub struct Paste {
     /// Commands that can run as they are, in order; one may have several lines.
     pub commands: Vec<String>,
-    /// The rest, from the first command that the user has to complete: it is unfinished, no command, or has a
-    /// placeholder such as `<NODE>`. Empty if there is none.
+    /// The rest, from the first command that the user has to complete: it is unfinished, no
+    /// command, or has a placeholder such as `<NODE>`. Empty if there is none.
     pub rest: String,
 }
 
@@ -96,7 +96,8 @@ pub(crate) fn paste_with(text: &str, prompt_length: fn(&str) -> Option<usize>) -
 fn first_command(block: &str) -> &str {
     match parse_line(block) {
         Ok((_, length)) => block[..length].trim_end(),
-        // An incomplete command may take up the whole block; one with a syntax error ends with its line.
+        // An incomplete command may take up the whole block; one with a syntax error ends with its
+        // line.
         Err(why) if why.error.is_incomplete => block,
         Err(_) => block.lines().next().unwrap_or_default(),
     }

@@ -15,8 +15,8 @@ pub(super) fn begins_with_program(line: &str) -> bool {
         .is_some_and(|word| find(word).is_some())
 }
 
-/// The length of the prompt at the start of a line. A lone `#` or `>` is left to the caller, as it may begin a comment
-/// or continue a command.
+/// The length of the prompt at the start of a line. A lone `#` or `>` is left to the caller, as it
+/// may begin a comment or continue a command.
 pub(crate) fn prompt_length(line: &str) -> Option<usize> {
     bourne_prompt_length(line).or_else(|| {
         let shown = line.trim_start();
@@ -44,7 +44,8 @@ pub(crate) fn bourne_prompt_length(line: &str) -> Option<usize> {
     is_prompt.then(|| start + sign + 1 + usize::from(rest.starts_with(' ')))
 }
 
-/// The length of any other prompt that ends with a sign: `me@mac ~ % `, `/ # `, `PS C:\> `, `node1# `.
+/// The length of any other prompt that ends with a sign: `me@mac ~ % `, `/ # `, `PS C:\> `,
+/// `node1# `.
 fn signed_length(line: &str) -> Option<usize> {
     let (at, sign) = line
         .char_indices()

@@ -1,6 +1,7 @@
 //! Builds the commands that bring a shell or files from one state into another.
 //!
-//! A saved session has only commands, so a change that was computed elsewhere reaches a machine this way.
+//! A saved session has only commands, so a change that was computed elsewhere reaches a machine
+//! this way.
 
 use super::{BuiltPipeline, Files, Shell};
 

@@ -133,8 +133,8 @@ impl Shell {
         self.variables == other.variables && self.directory == other.directory
     }
 
-    /// The state after a line that began with `before` and has ended with `after`. What other lines have changed
-    /// meanwhile stays, unless this one has changed it too.
+    /// The state after a line that began with `before` and has ended with `after`. What other lines
+    /// have changed meanwhile stays, unless this one has changed it too.
     pub(crate) fn with_changes(&self, before: &Self, mut after: Self) -> Self {
         if after.directory == before.directory {
             after.directory = Arc::clone(&self.directory);

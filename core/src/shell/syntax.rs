@@ -1,4 +1,5 @@
-//! The syntax tree of a script (POSIX.1 2.9). Bodies are shared, so that a running script is cheap to copy.
+//! The syntax tree of a script (POSIX.1 2.9). Bodies are shared, so that a running script is cheap
+//! to copy.
 
 use std::ops::Range;
 use std::sync::Arc;

@@ -1,8 +1,8 @@
 //! The files that a real machine or its engine acts on, and a simulated one does not read.
 //!
-//! A change of one does nothing here. It is refused if the file decides something that is simulated, such as storage,
-//! names, ports or the engine. The rest are written, and a verdict lists them as an assumption.
-//! Other paths, such as `/etc/nginx`, hold data for mounts.
+//! A change of one does nothing here. It is refused if the file decides something that is
+//! simulated, such as storage, names, ports or the engine. The rest are written, and a verdict
+//! lists them as an assumption. Other paths, such as `/etc/nginx`, hold data for mounts.
 
 use super::programs::{find, name_of};
 use super::{Files, below, differing};
@@ -58,7 +58,8 @@ pub(crate) enum PathChange {
 }
 
 impl PathChange {
-    /// Why this is not simulated for a path of a machine. The path of a new directory ends with a slash.
+    /// Why this is not simulated for a path of a machine. The path of a new directory ends with a
+    /// slash.
     pub(crate) fn check(self, path: &str) -> Result<(), String> {
         let verb = match self {
             Self::Write => "changing",
@@ -93,7 +94,8 @@ impl PathChange {
         {
             return Some(ONLY_SERVICE);
         }
-        // A machine has the files of a home directory, and its own programs, only if a user writes them.
+        // A machine has the files of a home directory, and its own programs, only if a user writes
+        // them.
         let mut given = (starts()
             .map(|it| it.0)
             .chain(inert_starts())

@@ -1,7 +1,7 @@
 //! The variables of a shell.
 //!
-//! Each line and each subshell works on a copy of them. So they are kept in chunks, and a copy shares those that it has not
-//! changed.
+//! Each line and each subshell works on a copy of them. So they are kept in chunks, and a copy
+//! shares those that it has not changed.
 
 use std::sync::Arc;
 

@@ -1,7 +1,9 @@
-//! The endpoints that engines have announced: a row for each task with an overlay network or a published port.
+//! The endpoints that engines have announced: a row for each task with an overlay network or a
+//! published port.
 //!
-//! Upstream: moby `daemon/libnetwork/service_common.go`. A row has the ports and networks that its task was created
-//! with. It does not depend on the store, and it outlives its container for as long as a node may still list it.
+//! Upstream: moby `daemon/libnetwork/service_common.go`. A row has the ports and networks that its
+//! task was created with. It does not depend on the store, and it outlives its container for as
+//! long as a node may still list it.
 
 use std::sync::Arc;
 
@@ -43,7 +45,8 @@ pub(crate) struct EndpointRow {
 pub(crate) struct RowPorts {
     /// By published port.
     sorted: Vec<PortConfig>,
-    /// The same for all tasks of a service with the same ports on the routing mesh: the first of them.
+    /// The same for all tasks of a service with the same ports on the routing mesh: the first of
+    /// them.
     pub(crate) binding: TaskId,
 }
 
@@ -144,7 +147,8 @@ impl Endpoints {
         service.rows.insert(row.task.id, row);
     }
 
-    /// Notes that a node no longer has the container of a task. Returns whether it is time to [sweep](Self::sweep).
+    /// Notes that a node no longer has the container of a task. Returns whether it is time to
+    /// [sweep](Self::sweep).
     pub(crate) fn release(
         &mut self,
         service: ServiceId,

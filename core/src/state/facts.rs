@@ -1,7 +1,8 @@
-//! Collects what the future of a swarm at rest depends on, so that a search can tell when it has seen a state before.
+//! Collects what the future of a swarm at rest depends on, so that a search can tell when it has
+//! seen a state before.
 //!
-//! Each part of the swarm implements [`HasStateFacts`] by naming every one of its fields, without `..`. So a new field does not
-//! compile until it is added to the key or marked as ignored.
+//! Each part of the swarm implements [`HasStateFacts`] by naming every one of its fields, without
+//! `..`. So a new field does not compile until it is added to the key or marked as ignored.
 
 use std::hash::{DefaultHasher, Hash, Hasher as _};
 
@@ -25,7 +26,8 @@ impl<T: HasStateFacts> HasStateFacts for Option<T> {
     }
 }
 
-/// The facts about a swarm, in any order. They name no node and no slot, so that equal ones can be exchanged.
+/// The facts about a swarm, in any order. They name no node and no slot, so that equal ones can be
+/// exchanged.
 pub(crate) struct StateFacts<'s> {
     pub(crate) store: &'s Store,
     pub(crate) now: SimTime,

@@ -1,9 +1,9 @@
-//! What a swarm consists of: its objects, the store and the Raft group that hold them, the engines as
-//! data, and the `context` that every component is handed.
+//! What a swarm consists of: its objects, the store and the Raft group that hold them, the engines
+//! as data, and the `context` that every component is handed.
 //!
-//! May use: `base`, `shell`.
-//! Modules, each using only those before it: `network`, `request_stats`, `model`, `store`, `facts`, `endpoints`,
-//! `constraint`, `api`, `ca`, `message`, `engine`, `chance`, `raft`, `observed`, `context`, `naming`, `registry`, `template`, `payload`.
+//! May use: `base`, `shell`. Modules, each using only those before it: `network`, `request_stats`,
+//! `model`, `store`, `facts`, `endpoints`, `constraint`, `api`, `ca`, `message`, `engine`,
+//! `chance`, `raft`, `observed`, `context`, `naming`, `registry`, `template`, `payload`.
 
 pub mod api;
 pub mod ca;

@@ -1,5 +1,5 @@
-//! What a snapshot of a real cluster has shown that is no object of the swarm: the answers of its registries, and
-//! tasks that keep failing.
+//! What a snapshot of a real cluster has shown that is no object of the swarm: the answers of its
+//! registries, and tasks that keep failing.
 
 use std::net::Ipv4Addr;
 use std::sync::Arc;
@@ -34,13 +34,15 @@ pub(crate) struct Observed {
     /// The platforms of images, by `repository@digest` and by repository.
     pub(crate) platforms: FlatMap<String, Vec<Platform>>,
     pub(crate) failures: Vec<Arc<ObservedFailure>>,
-    /// The fields of each service of which it is unknown whether they were unset or had their default.
+    /// The fields of each service of which it is unknown whether they were unset or had their
+    /// default.
     pub(crate) unsure: FlatMap<ServiceId, Vec<DefaultedField>>,
     /// Services with an update in progress or a task that had not started yet.
     pub(crate) unfinished: Vec<String>,
     /// The kinds of objects that the engine did not show.
     pub(crate) unread: Vec<String>,
-    /// Whether an overlay network or an address pool overlaps [`DEFAULT_BRIDGE`], so that the engines must use another.
+    /// Whether an overlay network or an address pool overlaps [`DEFAULT_BRIDGE`], so that the
+    /// engines must use another.
     pub(crate) has_other_bridge: bool,
     /// What the import could not keep.
     pub(crate) left_out: Vec<String>,

@@ -3,8 +3,8 @@
 //! Upstream: `template/getter.go`, `template/context.go`, `manager/dispatcher/assignments.go`; moby
 //! `daemon/container_operations_unix.go`.
 //!
-//! Not modelled: the content of a removed secret or config that a node still holds, and that a node forgets such an
-//! object when its session ends.
+//! Not modelled: the content of a removed secret or config that a node still holds, and that a node
+//! forgets such an object when its session ends.
 
 use super::context::Context;
 use super::model::{Task, TaskSpec, TaskState};
@@ -39,8 +39,9 @@ fn references(spec: &TaskSpec) -> impl Iterator<Item = ObjectId> {
     files.filter_map(|it| it.id)
 }
 
-/// Returns the error with which a task will fail if its node does not get one of its secrets or configs along with it.
-/// The dispatcher skips an object that has been removed, but a node keeps its copy while another task uses it.
+/// Returns the error with which a task will fail if its node does not get one of its secrets or
+/// configs along with it. The dispatcher skips an object that has been removed, but a node keeps
+/// its copy while another task uses it.
 pub(crate) fn undelivered(context: &Context, node: NodeId, task: &Task) -> Option<String> {
     let store = &context.store;
     references(&task.spec).find_map(|id| {

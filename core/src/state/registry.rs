@@ -1,6 +1,7 @@
 //! The names of images, and what the scenario declares about them.
 //!
-//! Upstream: `distribution/reference`. Registries have every image that the scenario does not call missing.
+//! Upstream: `distribution/reference`. Registries have every image that the scenario does not call
+//! missing.
 
 use crate::state::context::{Context, Settings};
 use crate::state::engine::{ALL_OTHER_IMAGES, Image, WellKnownImage, split_name};
@@ -35,7 +36,8 @@ pub(crate) fn image_key(name: &str, image: &Image) -> String {
     }
 }
 
-/// How the image of a task behaves: as the scenario declares, or as is typical for it if the scenario asks for that.
+/// How the image of a task behaves: as the scenario declares, or as is typical for it if the
+/// scenario asks for that.
 pub(crate) fn image_of<'s>(settings: &'s Settings, spec: &TaskSpec) -> Option<&'s Image> {
     let declared = declared_image(settings, spec.container.origin());
     if !uses_well_known(settings) || declared.is_some_and(Image::describes_process) {
@@ -120,7 +122,8 @@ pub(crate) fn lacked_program(container: &ContainerSpec) -> Option<&str> {
     program.filter(|it| WellKnownImage::has_program(container, it) == Some(false))
 }
 
-/// The version that the image of a service is taken to have, if that matters and its tag does not say it.
+/// The version that the image of a service is taken to have, if that matters and its tag does not
+/// say it.
 pub(crate) fn assumed_version(service: &Service) -> Option<String> {
     let container = &service.spec.task.container;
     let image = WellKnownImage::of(container.origin())?;

@@ -18,7 +18,8 @@ use crate::state::context::Context;
 use crate::state::model::{ContainerSpec, Labels, Mount, Task, TaskSpec};
 use crate::state::naming::container_name;
 
-/// The spec of a task with its templates expanded. In the network `host`, it has the node's hostname by default.
+/// The spec of a task with its templates expanded. In the network `host`, it has the node's
+/// hostname by default.
 pub(crate) fn expand_templates(
     context: &Context,
     node: NodeId,

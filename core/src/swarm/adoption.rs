@@ -1,8 +1,8 @@
 //! A swarm that already has tasks when the simulation begins.
 //!
-//! A new leader finds such tasks in the store and adopts them (`orchestrator::task_init`), whether or
-//! not the scheduler would place them there now. The allocator gives them addresses first. A task that had a
-//! node and was not running yet starts there from the beginning.
+//! A new leader finds such tasks in the store and adopts them (`orchestrator::task_init`), whether
+//! or not the scheduler would place them there now. The allocator gives them addresses first. A
+//! task that had a node and was not running yet starts there from the beginning.
 
 use std::sync::Arc;
 
@@ -110,8 +110,8 @@ const fn message(state: TaskState) -> Text {
 }
 
 impl Swarm {
-    /// Creates tasks on their nodes, the oldest of a slot first, then lets a new leader take over. No component
-    /// may have seen their services yet.
+    /// Creates tasks on their nodes, the oldest of a slot first, then lets a new leader take over.
+    /// No component may have seen their services yet.
     pub(crate) fn adopt(&mut self, old: &[OldTask]) {
         let settings = Arc::make_mut(&mut self.kernel.settings);
         let components = std::mem::replace(&mut settings.components, Components::ALLOCATOR);
@@ -137,7 +137,8 @@ impl Swarm {
                     TaskState::Assigned
                 };
                 task.status.message = message(task.status.state);
-                // The allocator has given it the present endpoint, but an update compares the one that it was made for.
+                // The allocator has given it the present endpoint, but an update compares the one
+                // that it was made for.
                 let earlier = old.spec.as_ref().and_then(|it| it.endpoint.as_ref());
                 if let Some((endpoint, earlier)) = task.endpoint.as_mut().zip(earlier) {
                     Arc::make_mut(endpoint).spec.clone_from(earlier);

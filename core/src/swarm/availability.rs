@@ -1,8 +1,10 @@
-//! The one definition of availability: a task is available while it could answer a new connection to its service.
+//! The one definition of availability: a task is available while it could answer a new connection
+//! to its service.
 //!
-//! The client stands outside of every partition, and enters the swarm at a node whose engine and overlay network work.
-//! Nodes learn of a change at different times, so a task counts from when the first load balancer lists it until the
-//! last one has dropped it. That makes an outage a time in which no such client can connect, whatever the seed.
+//! The client stands outside of every partition, and enters the swarm at a node whose engine and
+//! overlay network work. Nodes learn of a change at different times, so a task counts from when the
+//! first load balancer lists it until the last one has dropped it. That makes an outage a time in
+//! which no such client can connect, whatever the seed.
 
 use super::Swarm;
 use crate::base::collections::{FlatSet, StableSort as _};
@@ -35,7 +37,8 @@ pub(crate) enum TaskObstacle {
     Stopping,
     /// A partition separates its node from the clients.
     CutOff,
-    /// The other nodes cannot reach it over the overlay network, or have dropped it from their load balancers.
+    /// The other nodes cannot reach it over the overlay network, or have dropped it from their load
+    /// balancers.
     OffMesh,
 }
 
@@ -46,7 +49,8 @@ impl TaskObstacle {
     }
 }
 
-/// What decides whether a started container is available, now and for as long as no event changes it.
+/// What decides whether a started container is available, now and for as long as no event changes
+/// it.
 pub(super) struct TaskOutlook<'s> {
     pub(super) container: &'s Container,
     /// When its health check lets connections in, and when it stops doing so.
@@ -88,7 +92,8 @@ impl TaskOutlook<'_> {
         })
     }
 
-    /// Returns the next time at which the task begins or ceases to answer any client, if no event comes first.
+    /// Returns the next time at which the task begins or ceases to answer any client, if no event
+    /// comes first.
     pub(super) fn next_change_after(&self, at: SimTime) -> Option<SimTime> {
         let reach = |at| self.obstacle_at(at).map(TaskObstacle::is_of_network);
         let moments = [
@@ -174,7 +179,8 @@ impl Swarm {
         Ok(outlook)
     }
 
-    /// Whether neither a published port nor an overlay network leads to the port of a task's process.
+    /// Whether neither a published port nor an overlay network leads to the port of a task's
+    /// process.
     fn has_wrong_port(&self, task: &Task, container: &Container) -> bool {
         match Listening::of(&self.kernel.settings, &task.spec, Some(container)) {
             Listening::Anywhere => false,
@@ -187,7 +193,8 @@ impl Swarm {
         }
     }
 
-    /// Whether clients have a node with a working overlay network. Without one, they enter at the node of a task.
+    /// Whether clients have a node with a working overlay network. Without one, they enter at the
+    /// node of a task.
     pub(crate) fn has_intact_node(&self) -> bool {
         let mut nodes = self.kernel.store.nodes();
         nodes.any(|it| self.has_power(it.id) && !self.is_isolated(it.id))
@@ -206,7 +213,8 @@ impl Swarm {
             && GossipSilence::of(&self.kernel, node).is_some()
     }
 
-    /// Returns the nodes that have power, but are partitioned or have lost their part in the overlay network.
+    /// Returns the nodes that have power, but are partitioned or have lost their part in the
+    /// overlay network.
     pub(super) fn isolated_nodes(&self) -> FlatSet<NodeId> {
         let context = &self.kernel;
         let suspects = context

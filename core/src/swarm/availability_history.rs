@@ -1,7 +1,7 @@
 //! How many tasks of each service were [available](super::availability), over time.
 //!
-//! The history is part of the state, so a run has the same one whether it keeps its records or not. A state that
-//! lasts no time is left out.
+//! The history is part of the state, so a run has the same one whether it keeps its records or not.
+//! A state that lasts no time is left out.
 
 use std::sync::Arc;
 
@@ -22,8 +22,8 @@ const WARM_UP_MAX_NS: u64 = HOUR / 2;
 pub(crate) struct TaskCounts {
     pub(crate) available: u64,
     pub(crate) desired: u64,
-    /// The most tasks that have been available, up to the desired number. So a service that starts or scales up
-    /// lacks none.
+    /// The most tasks that have been available, up to the desired number. So a service that starts
+    /// or scales up lacks none.
     pub(crate) expected: u64,
     /// The isolated nodes, if only their clients may still get an answer.
     pub(crate) isolated: Option<Arc<[String]>>,
@@ -42,7 +42,8 @@ pub(crate) struct ServiceHistory {
     pub(crate) name: Arc<str>,
     /// Whether the first available task is in one of `delayed_slots`.
     pub(crate) has_delayed_start: bool,
-    /// While the service starts: the slots in which a task has failed, was shut down or cut off, or found no node.
+    /// While the service starts: the slots in which a task has failed, was shut down or cut off, or
+    /// found no node.
     delayed_slots: FlatSet<SlotKey>,
     /// Whether any task has been available.
     pub(crate) has_started: bool,
@@ -53,7 +54,8 @@ pub(crate) struct ServiceHistory {
     available: FlatSet<TaskId>,
     /// The tasks that only answer clients on isolated nodes.
     unreachable: FlatSet<TaskId>,
-    /// Whether the last task that was lost has left the load balancers, and so may still have listened.
+    /// Whether the last task that was lost has left the load balancers, and so may still have
+    /// listened.
     has_leaving_task: bool,
     /// The nodes on which a global service wants a task.
     wanted_on: FlatSet<NodeId>,
@@ -69,7 +71,8 @@ impl ServiceHistory {
         self.available.contains(&task)
     }
 
-    /// False for a service that has started and had no outage, as most have in each run of a search.
+    /// False for a service that has started and had no outage, as most have in each run of a
+    /// search.
     pub(crate) const fn may_have_been_down(&self) -> bool {
         self.has_had_outage || !self.has_started
     }
@@ -90,7 +93,8 @@ impl ServiceHistory {
         let (desired, most) = match service.map(|it| it.spec.mode) {
             None => (0, 0),
             Some(ServiceMode::Replicated { replicas }) => (replicas, replicas),
-            // A global service wants no task on a drained node, but is down if that was its only one.
+            // A global service wants no task on a drained node, but is down if that was its only
+            // one.
             Some(_) => (
                 self.wanted_on.len() as u64,
                 self.wanted_on.len().max(1) as u64,
@@ -142,11 +146,13 @@ pub(crate) struct AvailabilityHistory {
     due_at: BTreeMap<TaskId, SimTime>,
     /// The tasks that become available at the end of their warm-up.
     warming: BTreeSet<TaskId>,
-    /// Tasks that the managers have deleted, and whose containers answer until their agents hear of it.
+    /// Tasks that the managers have deleted, and whose containers answer until their agents hear of
+    /// it.
     deleted: FlatMap<TaskId, Arc<Task>>,
     isolated: FlatSet<NodeId>,
     isolated_names: Option<Arc<[String]>>,
-    /// The changes of the network and of the engines, and the number of nodes, for which `isolated` holds.
+    /// The changes of the network and of the engines, and the number of nodes, for which `isolated`
+    /// holds.
     reach_stamp: (u64, usize),
 }
 
@@ -241,7 +247,8 @@ impl AvailabilityHistory {
         }
     }
 
-    /// Looks at the containers that were touched at one moment, and at what tasks do by themselves until another.
+    /// Looks at the containers that were touched at one moment, and at what tasks do by themselves
+    /// until another.
     pub(super) fn advance(
         &mut self,
         swarm: &Swarm,

@@ -1,9 +1,11 @@
-//! What a node keeps in `/var/lib/docker/swarm`, and an engine that starts with an earlier copy of it.
+//! What a node keeps in `/var/lib/docker/swarm`, and an engine that starts with an earlier copy of
+//! it.
 //!
-//! Upstream: `manager/state/raft/storage.go` loadAndStart, `node/node.go`. A worker keeps its identity there, a
-//! manager also the store and the list of members.
+//! Upstream: `manager/state/raft/storage.go` loadAndStart, `node/node.go`. A worker keeps its
+//! identity there, a manager also the store and the list of members.
 //!
-//! Not modelled: a member that goes back while others run, and certificates that were rotated since the copy.
+//! Not modelled: a member that goes back while others run, and certificates that were rotated since
+//! the copy.
 
 use std::convert::Infallible;
 
@@ -58,7 +60,8 @@ impl Swarm {
         raft.hosts().find(|&it| is_member && raft.runs_on(it))
     }
 
-    /// Puts a backup on the disk of its node, whose engine does not run. [`Self::recover`] starts that.
+    /// Puts a backup on the disk of its node, whose engine does not run. [`Self::recover`] starts
+    /// that.
     pub(crate) fn restore(&mut self, backup: &NodeBackup) {
         self.enter_home(backup.node);
         self.agents.get_mut(backup.node).come_back();
@@ -67,7 +70,8 @@ impl Swarm {
         };
         let raft = &mut self.kernel.raft;
         match raft.member_on(backup.node) {
-            // If the others return, their longer logs win. Only a forced cluster starts from the backup.
+            // If the others return, their longer logs win. Only a forced cluster starts from the
+            // backup.
             Some(member) if hosts.len() > 1 && raft.hosts().eq(hosts.iter().copied()) => {
                 raft.lock_disk(member, store.cluster().unlock_key);
                 self.copies.insert(member, store.clone());

@@ -1,7 +1,8 @@
-//! Logs the events of each task and each election, and each change to a node, service or container with its step.
+//! Logs the events of each task and each election, and each change to a node, service or container
+//! with its step.
 //!
-//! `run::cause` builds chains of causes from this log. A run without a trace keeps none, so the runs of a search pay
-//! nothing for it.
+//! `run::cause` builds chains of causes from this log. A run without a trace keeps none, so the
+//! runs of a search pay nothing for it.
 
 use std::sync::Arc;
 
@@ -101,7 +102,8 @@ pub(crate) enum ShutdownReason {
 }
 
 impl ShutdownReason {
-    /// Reads the reason from a task that has just been told to shut down. None if the task had ended by itself.
+    /// Reads the reason from a task that has just been told to shut down. None if the task had
+    /// ended by itself.
     pub(crate) fn of(task: &Task, service: Option<&Service>, node: Option<&Node>) -> Option<Self> {
         let Some(service) = service else {
             return Some(Self::ServiceRemoved);
@@ -128,7 +130,8 @@ pub(crate) enum TaskEvent {
     /// The managers let a replacement start.
     Released,
     Running,
-    /// The container has started, and the task becomes available at this time unless an event prevents that.
+    /// The container has started, and the task becomes available at this time unless an event
+    /// prevents that.
     AvailableAt(SimTime),
     Available {
         started_at: SimTime,
@@ -287,7 +290,8 @@ impl CauseLog {
         }
     }
 
-    /// Returns the total of the times without a leader that are over, and whether one still lasts. None if the log is off.
+    /// Returns the total of the times without a leader that are over, and whether one still lasts.
+    /// None if the log is off.
     pub(crate) fn leaderless_ns(&self) -> Option<(u64, bool)> {
         self.is_on
             .then_some((self.leaderless_ns, self.leaderless_since.is_some()))
@@ -388,7 +392,8 @@ impl CauseLog {
                 note(TaskEvent::Prepared);
             }
             (TaskState::Running, _) => note(TaskEvent::Running),
-            // The constraint enforcer does not wait for the container, which may be running or starting.
+            // The constraint enforcer does not wait for the container, which may be running or
+            // starting.
             (TaskState::Rejected, _)
                 if before == TaskState::Running
                     || (before >= TaskState::Assigned && status.err == ERR_REJECTED) =>
@@ -433,7 +438,8 @@ impl Swarm {
         }
     }
 
-    /// Notes why a node has not come back with its engine. The step that started the engine is not to blame for that.
+    /// Notes why a node has not come back with its engine. The step that started the engine is not
+    /// to blame for that.
     pub(super) fn note_failed_boot(&mut self, node: NodeId, setback: NodeSetback) {
         if let Some(node) = self.kernel.store.node(node) {
             let entry = CauseEntry::Setback(Arc::clone(node), setback, None);

@@ -1,7 +1,8 @@
-//! Degraded periods: the times in which a service had one task too many, or the managers had no quorum.
+//! Degraded periods: the times in which a service had one task too many, or the managers had no
+//! quorum.
 //!
-//! They are part of the state, so a run has the same ones whether it keeps its records or not. They go by the
-//! containers, not by what the managers know, and a state that lasts no time is none.
+//! They are part of the state, so a run has the same ones whether it keeps its records or not. They
+//! go by the containers, not by what the managers know, and a state that lasts no time is none.
 //!
 //! They advance together with the history of availability, because both follow the same containers.
 
@@ -32,7 +33,8 @@ pub(crate) enum Degradation {
     Overlap,
     /// The same, and both write to this volume or path.
     TwoWriters(String),
-    /// No majority of the managers can agree. It has the names of those that are away, which may be removed later.
+    /// No majority of the managers can agree. It has the names of those that are away, which may be
+    /// removed later.
     NoQuorum(Quorum, Vec<String>),
 }
 
@@ -57,8 +59,9 @@ impl DegradedPeriod {
     }
 }
 
-/// The periods of a subject that exclude each other. One is dropped when a later one of its kind is as long, so a
-/// restart loop does not fill the memory, and the longest since any moment is still known.
+/// The periods of a subject that exclude each other. One is dropped when a later one of its kind is
+/// as long, so a restart loop does not fill the memory, and the longest since any moment is still
+/// known.
 #[derive(Clone, Debug, Default)]
 struct DegradedPeriodList(Vec<DegradedPeriod>);
 
@@ -145,7 +148,8 @@ impl DegradedPeriods {
         })
     }
 
-    /// Looks at the changes of the last moment, and at what containers do by themselves until a later one.
+    /// Looks at the changes of the last moment, and at what containers do by themselves until a
+    /// later one.
     fn advance(
         &mut self,
         swarm: &Swarm,
@@ -266,7 +270,8 @@ impl Swarm {
         }
     }
 
-    /// Looks at the changes of this moment if it has no further event, so that [`Self::next_availability_change`] is known.
+    /// Looks at the changes of this moment if it has no further event, so that
+    /// [`Self::next_availability_change`] is known.
     pub(crate) fn close_moment(&mut self) {
         let (queue, now) = (&self.kernel.queue, self.kernel.now);
         if queue.next_at() != Some(now) || queue.is_quiet() {
@@ -338,7 +343,8 @@ impl Swarm {
         self.degraded_periods.availability.take_unjudged()
     }
 
-    /// Returns the tasks whose availability may have changed since the last call. The first call only starts the list.
+    /// Returns the tasks whose availability may have changed since the last call. The first call
+    /// only starts the list.
     pub(crate) fn take_recounted_tasks(&mut self) -> Vec<TaskId> {
         self.degraded_periods.availability.take_unjudged_tasks()
     }

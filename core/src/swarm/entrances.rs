@@ -1,4 +1,5 @@
-//! Where requests from outside enter a swarm: published ports, and the routes of proxies behind them.
+//! Where requests from outside enter a swarm: published ports, and the routes of proxies behind
+//! them.
 
 use std::borrow::Cow;
 use std::sync::Arc;
@@ -19,7 +20,8 @@ use crate::state::model::{PortConfig, PortProtocol, PublishMode, Service, Task, 
 pub(crate) struct Entrance {
     /// `web:8080`, or `shop.example.com/api`.
     pub(crate) name: String,
-    /// The name with the values that reports hide. It tells whether two swarms have the same entrance.
+    /// The name with the values that reports hide. It tells whether two swarms have the same
+    /// entrance.
     pub(crate) unmasked_name: String,
     /// The service that publishes the port.
     pub(crate) service: String,
@@ -34,7 +36,8 @@ pub(crate) struct Entrance {
 }
 
 impl Entrance {
-    /// A client that sends requests to it through a load balancer, which checks every node once a second.
+    /// A client that sends requests to it through a load balancer, which checks every node once a
+    /// second.
     pub(crate) fn client(&self, rate: Rate, from: SimTime, until: SimTime) -> ClientSetup {
         let target = TrafficTarget::Port {
             port: self.port.published_port,
@@ -59,7 +62,8 @@ impl Entrance {
 }
 
 impl Swarm {
-    /// The entrances, each with a name of its own. With `is_fresh`, proxies count as having read their routes now.
+    /// The entrances, each with a name of its own. With `is_fresh`, proxies count as having read
+    /// their routes now.
     pub(crate) fn entrances(&self, is_fresh: bool) -> Vec<Entrance> {
         let (mut all, mut names) = (Vec::new(), BTreeSet::new());
         let mut shown_counts = FlatMap::new();
@@ -200,7 +204,8 @@ impl Swarm {
             });
         }
         ports.retain(|port| found.iter().all(|it| it.port != *port));
-        // A proxy may well answer a request for no route with an error, so its clients only connect.
+        // A proxy may well answer a request for no route with an error, so its clients only
+        // connect.
         let request = HttpTarget {
             host: String::new(),
             path: if table.is_some() { "" } else { "/" }.to_owned(),

@@ -7,8 +7,8 @@ use crate::state::constraint::Constraint;
 use crate::state::context::Context;
 use crate::state::model::{Mount, MountType, Task, TaskSpec};
 
-/// Whether a mount is a local volume. One with a template in its name does not count: each node is meant
-/// to have its own.
+/// Whether a mount is a local volume. One with a template in its name does not count: each node is
+/// meant to have its own.
 pub(crate) fn is_local_volume(mount: &Mount) -> bool {
     mount.kind == MountType::Volume
         && matches!(mount.volume_driver.as_str(), "" | "local")
@@ -17,8 +17,8 @@ pub(crate) fn is_local_volume(mount: &Mount) -> bool {
         && !mount.source.contains("{{")
 }
 
-/// The path on the host that a mount needs, unless every host has it: that of a bind mount, or of a volume with
-/// `o: bind`.
+/// The path on the host that a mount needs, unless every host has it: that of a bind mount, or of a
+/// volume with `o: bind`.
 pub(crate) fn host_path(mount: &Mount) -> Option<&String> {
     let options = &mount.options.volume_driver_opts;
     let binds = |flags: &String| {
@@ -74,7 +74,8 @@ pub(crate) fn has_local_volume(spec: &TaskSpec) -> bool {
     spec.container.mounts.iter().any(is_local_volume)
 }
 
-/// A volume or a path to which two tasks both write: on the disk of their common node, or in storage that nodes share.
+/// A volume or a path to which two tasks both write: on the disk of their common node, or in
+/// storage that nodes share.
 pub(super) fn shared_storage<'t>(one: &'t Task, other: &Task) -> Option<&'t str> {
     let is_shared = |mount: &&Mount| {
         let is_on_node = is_local_volume(mount) || host_path(mount).is_some();

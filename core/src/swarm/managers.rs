@@ -54,7 +54,8 @@ impl Swarm {
     }
 
     /// Whether the managers have a leader and a quorum, as reports and expectations mean it. Unlike
-    /// [`Self::can_act`], this stays true while the leader waits for the first answer of a new manager.
+    /// [`Self::can_act`], this stays true while the leader waits for the first answer of a new
+    /// manager.
     pub(crate) fn has_leader(&self) -> bool {
         let raft = &self.kernel.raft;
         self.can_act() || (self.acting).is_some_and(|it| raft.has_majority_with_new_members(it))
@@ -173,7 +174,8 @@ impl Swarm {
         self.handle_raft_news_about(None);
     }
 
-    /// The same after an event that can only have changed the session of this worker, if one is given.
+    /// The same after an event that can only have changed the session of this worker, if one is
+    /// given.
     pub(super) fn handle_raft_news_about(&mut self, mut worker: Option<NodeId>) {
         for news in self.kernel.raft.take_news() {
             worker = None;

@@ -18,7 +18,8 @@ use crate::state::raft::Group;
 const STOP_TIMEOUT_NS: u64 = 8 * SECOND;
 
 impl Swarm {
-    /// Lets the leader react to the time between the certificate of a new node and its first session.
+    /// Lets the leader react to the time between the certificate of a new node and its first
+    /// session.
     pub(crate) fn check_joining(&mut self, node: NodeId) {
         self.kernel.absences.note_start(node, self.kernel.now);
         if self.kernel.settings.components.orchestrators {

@@ -8,13 +8,12 @@
 //! The leader's components are one value built from the store; a leader election replaces it
 //! (`managers`). `write_lock` decides when they may write, `sessions` through which manager agents
 //! reach them, and `reconnect` how an agent finds another, with its `stored_managers`, `remotes`
-//! and `retries`.
-//! `adoption` lets a swarm start with tasks that run already, `backup` with an earlier disk.
-//! `planes` holds the control
-//! planes of further swarms, of which one is entered at a time, and `split` moves nodes between the halves
-//! of a split swarm. `availability` says whether a task can answer, and `availability_history` how many could.
-//! `degraded_periods` notes a lost `quorum` and duplicate tasks, `cause_log` what has set each change off, and `state_facts`
-//! tells a search what the state is. `network_joins` has the race of a node that joins several networks.
+//! and `retries`. `adoption` lets a swarm start with tasks that run already, `backup` with an
+//! earlier disk. `planes` holds the control planes of further swarms, of which one is entered at a
+//! time, and `split` moves nodes between the halves of a split swarm. `availability` says whether a
+//! task can answer, and `availability_history` how many could. `degraded_periods` notes a lost
+//! `quorum` and duplicate tasks, `cause_log` what has set each change off, and `state_facts` tells
+//! a search what the state is. `network_joins` has the race of a node that joins several networks.
 //!
 //! May use: `base`, `shell`, `state`, `manager`, `node`.
 
@@ -292,7 +291,8 @@ impl Swarm {
         self.refresh_proxies(to);
     }
 
-    /// Lets proxies read the routes that are due up to a moment. Call it before anything changes at that moment.
+    /// Lets proxies read the routes that are due up to a moment. Call it before anything changes at
+    /// that moment.
     #[inline]
     pub(crate) fn refresh_proxies(&mut self, now: SimTime) {
         if self.is_followed() {

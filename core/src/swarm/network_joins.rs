@@ -29,8 +29,8 @@ struct NetworkJoin<'t> {
     is_out_of_order: bool,
 }
 
-/// The nodes, grouped by the networks that they are in. All nodes that get tasks at one moment share
-/// one reading, because a deployment would otherwise look at each pair of nodes.
+/// The nodes, grouped by the networks that they are in. All nodes that get tasks at one moment
+/// share one reading, because a deployment would otherwise look at each pair of nodes.
 #[derive(Debug, Default)]
 pub(super) struct NetworkMembers {
     read_at: Option<(SimTime, Version)>,

@@ -1,9 +1,9 @@
 //! Several swarms on the machines of one run.
 //!
 //! Swarms share the clock, the event queue, the network and the engines. Each has its own *control
-//! plane*: store, Raft group, leader and sessions. One plane is *entered*, which means that it is in the
-//! fields of [`Swarm`], so no component knows of the others. An event is processed in the plane that
-//! queued it, a command in the *home* of its node. IDs are unique among all planes.
+//! plane*: store, Raft group, leader and sessions. One plane is *entered*, which means that it is
+//! in the fields of [`Swarm`], so no component knows of the others. An event is processed in the
+//! plane that queued it, a command in the *home* of its node. IDs are unique among all planes.
 //!
 //! Between events the *followed* plane is entered: reports, expectations and clients are about it.
 
@@ -259,8 +259,8 @@ impl Swarm {
         }
     }
 
-    /// Lets reports follow another plane than the entered one. The trace gets the differences between
-    /// the stores, so that its changes still add up to the state.
+    /// Lets reports follow another plane than the entered one. The trace gets the differences
+    /// between the stores, so that its changes still add up to the state.
     pub(super) fn follow(&mut self, id: PlaneId) {
         let mut seen = self.kernel.store.clone();
         self.planes.followed = id;
@@ -294,8 +294,8 @@ impl Swarm {
         Some(files.address_of(name)?.to_string())
     }
 
-    /// Resolves a name or address for a program. Unlike the data plane, it knows the machines of all
-    /// swarms.
+    /// Resolves a name or address for a program. Unlike the data plane, it knows the machines of
+    /// all swarms.
     pub(crate) fn find_host(&mut self, asker: Asker, host: &str) -> Vec<(Ipv4Addr, Owner)> {
         let listed = asker
             .container

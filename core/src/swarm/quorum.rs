@@ -23,7 +23,8 @@ impl Quorum {
                 .filter(|(_, seat)| seat.process == ProcessState::Runs)
         };
         let reaches = |from| move |to| from == to || raft.connects(from, to);
-        // The largest group that can agree: the manager that reaches the most others, and those others.
+        // The largest group that can agree: the manager that reaches the most others, and those
+        // others.
         let hub = running().map(|(id, _)| id).max_by_key(|&id| {
             let others = running().filter(|&(other, _)| reaches(id)(other));
             (others.count(), swarm.acting() == Some(id))
@@ -37,7 +38,8 @@ impl Quorum {
         }
     }
 
-    /// The managers, if no majority of them can agree. An election is no such loss: it ends by itself.
+    /// The managers, if no majority of them can agree. An election is no such loss: it ends by
+    /// itself.
     pub(crate) fn lost(swarm: &Swarm) -> Option<Self> {
         (!swarm.can_act())
             .then(|| Self::of(swarm))

@@ -1,11 +1,13 @@
 //! How an agent without a session finds a manager.
 //!
-//! Upstream: `agent/agent.go` (run), `connectionbroker/broker.go`, `node/node.go` (initManagerConnection). A worker picks
-//! a manager by the weights of its `remotes`, and tries again as its `retries` allow. A manager's agent calls its own
-//! manager, except for its first call after a start: that manager does not serve yet, so it picks like a worker.
+//! Upstream: `agent/agent.go` (run), `connectionbroker/broker.go`, `node/node.go`
+//! (initManagerConnection). A worker picks a manager by the weights of its `remotes`, and tries
+//! again as its `retries` allow. A manager's agent calls its own manager, except for its first call
+//! after a start: that manager does not serve yet, so it picks like a worker.
 //!
-//! While no manager can reach the leader, attempts are not events, because an idle swarm has none. They are replayed as
-//! soon as one can. From then on each attempt is an event, and its manager and its pause are choices.
+//! While no manager can reach the leader, attempts are not events, because an idle swarm has none.
+//! They are replayed as soon as one can. From then on each attempt is an event, and its manager and
+//! its pause are choices.
 
 use super::Swarm;
 use super::remotes::{self, Remotes};
@@ -20,7 +22,8 @@ use crate::state::context::Event;
 use crate::state::model::NodeState;
 use crate::state::raft::{MemberId, ProcessState, Seat};
 
-/// After this many failed attempts an agent takes a manager that works, even if a list of choices names another for ever.
+/// After this many failed attempts an agent takes a manager that works, even if a list of choices
+/// names another for ever.
 const FAILURE_COUNT_MAX: u32 = 50;
 
 /// What an agent picks its next manager from.
@@ -37,8 +40,9 @@ impl KnownManagers {
         (self.remotes.as_ref()).map_or_else(|| vec![(self.node, 1)], Remotes::odds)
     }
 
-    /// Draws the manager and the pause of an attempt. A search must not depend on the seed, so it passes no stream. Then
-    /// the agent takes the manager that it trusts most, and the longest pause.
+    /// Draws the manager and the pause of an attempt. A search must not depend on the seed, so it
+    /// passes no stream. Then the agent takes the manager that it trusts most, and the longest
+    /// pause.
     fn draw_call(&self, retries: &Retries, stream: Option<&mut Stream>) -> SessionCall {
         let odds = self.odds();
         let (index, pause_ns) = match stream {
@@ -101,7 +105,8 @@ impl Swarm {
             return;
         };
         let now = self.kernel.now;
-        // A recording does not say which manager a node has used, and the own one keeps the recorded times.
+        // A recording does not say which manager a node has used, and the own one keeps the
+        // recorded times.
         let is_starting = lost.retries.is_starting(node, now) && self.kernel.followed.is_none();
         let is_remote = is_starting || !self.runs_manager(node);
         let routes = self.routes_of(node, is_remote);
@@ -152,8 +157,8 @@ impl Swarm {
             // The weights go by node, and a known address may belong to a new node by now.
             remotes.add_missing(&candidates.routes);
         }
-        // The attempts have a stream of their own, so that their number does not shift the draws of elections. Stored seeds
-        // depend on one draw for the pauses, and one for the managers.
+        // The attempts have a stream of their own, so that their number does not shift the draws of
+        // elections. Stored seeds depend on one draw for the pauses, and one for the managers.
         let (raft, has_choice) = (&mut self.kernel.streams.raft, candidates.odds().len() > 1);
         let draw = || raft.next_u64() ^ if has_choice { raft.next_u64() } else { 0 };
         let node_seed = *lost.seed.get_or_insert_with(draw);
@@ -184,8 +189,8 @@ impl Swarm {
         at + via.map_or(0, |it| self.distance_ns(node, it))
     }
 
-    /// Plays the attempts that have failed so far. Returns the first call that can succeed, and a bound on how much later
-    /// than now that comes with any seed.
+    /// Plays the attempts that have failed so far. Returns the first call that can succeed, and a
+    /// bound on how much later than now that comes with any seed.
     fn replay_calls(
         &self,
         retries: &mut Retries,
@@ -377,7 +382,8 @@ impl Swarm {
         via.is_some() && self.writes_at_once() && self.take_up_session(node, via)
     }
 
-    /// Notes an incident if a new leader is about to mark a node down that works and could reach it.
+    /// Notes an incident if a new leader is about to mark a node down that works and could reach
+    /// it.
     pub(super) fn note_slow_node(&mut self, node: NodeId) {
         let state = self.kernel.store.node(node).map(|it| it.status.state);
         if state != Some(NodeState::Unknown) || self.routes(node).is_empty() {

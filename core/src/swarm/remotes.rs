@@ -2,11 +2,12 @@
 //!
 //! Upstream: `remotes/remotes.go`. A worker picks a manager at random, in proportion to its weight.
 //! Every session message raises the weight of the managers that it lists; a broken session lowers
-//! the weight of the manager that held it, and so does each failed attempt. So after a failure a worker tries another
-//! manager, until it has tried all and picks each equally often.
+//! the weight of the manager that held it, and so does each failed attempt. So after a failure a
+//! worker tries another manager, until it has tried all and picks each equally often.
 //!
-//! A node that has just joined knows its manager only by the address. The first session message replaces that entry, so
-//! the end of that session lowers no weight, and the node may pick the same manager again.
+//! A node that has just joined knows its manager only by the address. The first session message
+//! replaces that entry, so the end of that session lowers no weight, and the node may pick the same
+//! manager again.
 
 use crate::base::collections::{BTreeSet, CopyOnWrite, FlatMap};
 use crate::base::ids::NodeId;
@@ -47,7 +48,8 @@ impl Remotes {
         }
     }
 
-    /// The managers whose odds are not negligible: those with a positive weight, or all if none has one.
+    /// The managers whose odds are not negligible: those with a positive weight, or all if none has
+    /// one.
     pub(super) fn likely(&self) -> impl Iterator<Item = NodeId> {
         let trusts_any = self.weights.values().any(|&it| it > 0);
         let likely = (self.weights.iter()).filter(move |(_, weight)| **weight > 0 || !trusts_any);

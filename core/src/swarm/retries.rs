@@ -1,8 +1,9 @@
 //! The pauses between an agent's attempts to start a session, and how long a failed attempt takes.
 //!
-//! Upstream: `agent/agent.go` (back-off), `agent/session.go` (timeout), `manager/state/raft/raft.go` LeaderConn. The agent
-//! picks a manager, pauses for a random part of its back-off, and calls. Each failure doubles the back-off. What becomes
-//! of a call depends on the [`CallReception`] that its manager gave it when it began.
+//! Upstream: `agent/agent.go` (back-off), `agent/session.go` (timeout),
+//! `manager/state/raft/raft.go` LeaderConn. The agent picks a manager, pauses for a random part of
+//! its back-off, and calls. Each failure doubles the back-off. What becomes of a call depends on
+//! the [`CallReception`] that its manager gave it when it began.
 
 use crate::base::ids::NodeId;
 use crate::base::time::{MILLISECOND, MINUTE, SECOND, SimTime};
@@ -13,9 +14,11 @@ const BACKOFF_MIN_NS: u64 = 100 * MILLISECOND;
 const BACKOFF_MAX_NS: u64 = 8 * SECOND;
 /// The timeout of a heartbeat, and of the call that starts a session (`dispatcherRPCTimeout`).
 pub(super) const CALL_TIMEOUT_NS: u64 = 5 * SECOND;
-/// A call that waits goes on within this time: a manager looks for a leader once a second, and TCP repeats a SYN as often.
+/// A call that waits goes on within this time: a manager looks for a leader once a second, and TCP
+/// repeats a SYN as often.
 pub(super) const POLL_NS: u64 = SECOND;
-/// After failing for this long, an agent has the longest back-off and trusts no manager, so older attempts do not matter.
+/// After failing for this long, an agent has the longest back-off and trusts no manager, so older
+/// attempts do not matter.
 const HISTORY_NS: u64 = 2 * MINUTE;
 
 /// An attempt to start a session.
@@ -33,8 +36,8 @@ pub(super) struct Retries {
     pub(super) at: SimTime,
     pub(super) call: Option<SessionCall>,
     pub(super) backoff_ns: u64,
-    /// The longest back-off that any outcome of the replayed attempts gives. The range of a choice depends only on this,
-    /// so that a list of choices fits every seed.
+    /// The longest back-off that any outcome of the replayed attempts gives. The range of a choice
+    /// depends only on this, so that a list of choices fits every seed.
     pub(super) backoff_max_ns: u64,
 }
 
@@ -83,7 +86,8 @@ impl Retries {
         }
     }
 
-    /// The longest back-off that the agent can have now, if it has reached no manager since [`Self::open_since`].
+    /// The longest back-off that the agent can have now, if it has reached no manager since
+    /// [`Self::open_since`].
     pub(super) fn backoff_bound_ns(&self, now: SimTime, receptions: &Receptions) -> u64 {
         let since = self.open_since();
         if receptions.any(since, |it| it.refuses_at(now)) {
@@ -104,9 +108,11 @@ pub(super) enum CallReception {
     /// The call succeeds if a way to the leader opens before its timeout.
     #[default]
     Waits,
-    /// The manager forwards the call to a leader that is silent. It times out, even if another is elected meanwhile.
+    /// The manager forwards the call to a leader that is silent. It times out, even if another is
+    /// elected meanwhile.
     Loses,
-    /// From this moment on the call fails at once, because an engine does not run or the quorum is lost. Until then it waits.
+    /// From this moment on the call fails at once, because an engine does not run or the quorum is
+    /// lost. Until then it waits.
     Refuses(SimTime),
 }
 
@@ -128,7 +134,8 @@ impl CallReception {
 /// How the managers have received calls lately.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Receptions {
-    /// Each manager's periods with another [`CallReception`] than the default. The present one ends at [`SimTime::MAX`].
+    /// Each manager's periods with another [`CallReception`] than the default. The present one ends
+    /// at [`SimTime::MAX`].
     periods: Vec<(NodeId, std::ops::Range<SimTime>, CallReception)>,
 }
 

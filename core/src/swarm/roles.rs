@@ -236,8 +236,8 @@ impl Swarm {
         }
     }
 
-    /// A manager that left without being demoted is still a member. If its machine joins again, that member looks
-    /// reachable, although it has no vote.
+    /// A manager that left without being demoted is still a member. If its machine joins again,
+    /// that member looks reachable, although it has no vote.
     fn answer_for_earlier_members(&mut self, node: NodeId, heir: MemberId) {
         let context = &mut self.kernel;
         let address =

@@ -1,7 +1,7 @@
 //! Whether a service has its tasks: the one answer that reports, plans and waits use.
 //!
-//! It looks at the containers, because the managers count the tasks of a dead node as running until its
-//! heartbeat times out. `docker service ls` keeps docker's own count.
+//! It looks at the containers, because the managers count the tasks of a dead node as running until
+//! its heartbeat times out. `docker service ls` keeps docker's own count.
 
 use std::sync::Arc;
 
@@ -31,8 +31,8 @@ pub(crate) struct ServiceStatus {
     pub(crate) outdated: u64,
     /// Whether an update or a rollback is in progress, its monitoring included.
     pub(crate) is_updating: bool,
-    /// Whether these numbers may change without any new cause: a task is still stopping, or runs on a node
-    /// that has lost its connection to the leader.
+    /// Whether these numbers may change without any new cause: a task is still stopping, or runs on
+    /// a node that has lost its connection to the leader.
     pub(crate) is_in_flux: bool,
 }
 
@@ -59,7 +59,8 @@ impl ServiceStatus {
                         status.running += 1;
                         status.outdated += u64::from(is_outdated(swarm, service, task));
                     }
-                    // The managers have already replaced an unwanted task that they do not hear from.
+                    // The managers have already replaced an unwanted task that they do not hear
+                    // from.
                     status.is_in_flux |= task.is_wanted() != is_heard;
                 }
                 _ => {}
@@ -159,7 +160,8 @@ impl Swarm {
         self.agents.take_unjudged().into_tasks(&self.kernel.store)
     }
 
-    /// Whether the container of a task runs and is healthy. That does not make it [available](Self::is_available).
+    /// Whether the container of a task runs and is healthy. That does not make it
+    /// [available](Self::is_available).
     pub(crate) fn is_healthy(&self, task: &Task) -> bool {
         let now = self.kernel.now;
         self.cluster().container_of(task).is_some_and(|it| {
@@ -170,8 +172,8 @@ impl Swarm {
         }) && task.node_id.is_some_and(|node| self.has_power(node))
     }
 
-    /// Whether a service is meant to have no running task for most of the time: its tasks complete by themselves, and
-    /// are started again after a minute or more, or never.
+    /// Whether a service is meant to have no running task for most of the time: its tasks complete
+    /// by themselves, and are started again after a minute or more, or never.
     pub(crate) fn runs_now_and_then(&self, service: &Service) -> bool {
         let policy = service.spec.task.restart.unwrap_or_default();
         let ended = self.kernel.store.tasks_of_service(service.id).filter(|it| {
@@ -207,7 +209,8 @@ impl Swarm {
             && node_meets(constraints, node, &self.kernel.ids)
     }
 
-    /// The nodes that are up, not drained, and within the constraints of a service. They may be paused.
+    /// The nodes that are up, not drained, and within the constraints of a service. They may be
+    /// paused.
     pub(crate) fn suitable_nodes(&self, service: &Service) -> impl Iterator<Item = &Node> {
         let constraints = parse_constraints(&service.spec.task.placement.constraints);
         self.kernel

@@ -1,9 +1,10 @@
 //! Agent sessions: through which manager a node reaches the leader, and how a session ends.
 //!
-//! Upstream: `agent/session.go`, `manager/dispatcher/nodes.go`. Any manager forwards the calls of an agent to the
-//! leader. A closed connection is noticed at once, a silent one when the next heartbeat times out. That timeout and the
-//! dispatcher's both count from the last heartbeat, so the agent gives up two periods minus five seconds before its
-//! node would be marked down. `reconnect` has what the agent does then.
+//! Upstream: `agent/session.go`, `manager/dispatcher/nodes.go`. Any manager forwards the calls of
+//! an agent to the leader. A closed connection is noticed at once, a silent one when the next
+//! heartbeat times out. That timeout and the dispatcher's both count from the last heartbeat, so
+//! the agent gives up two periods minus five seconds before its node would be marked down.
+//! `reconnect` has what the agent does then.
 //!
 //! Messages take longer by the extra latency of the links they cross; normal latency is already
 //! part of the measured durations.
@@ -36,7 +37,8 @@ pub(super) enum AgentSession {
 pub(super) struct LostSession {
     /// When the agent notices that.
     since: SimTime,
-    /// The manager at which its connection is still open, so that the session can go on after a repair.
+    /// The manager at which its connection is still open, so that the session can go on after a
+    /// repair.
     pub(super) hangs_at: Option<MemberId>,
     pub(super) retries: Retries,
     /// The next step of `retries`. None while no manager can help.
@@ -113,7 +115,8 @@ impl Sessions {
             of,
             remotes,
             stored_managers,
-            // Receptions only decide how soon a node is back, and a search tries the earliest and the latest time.
+            // Receptions only decide how soon a node is back, and a search tries the earliest and
+            // the latest time.
             receptions: _,
             // At rest, nothing is.
             on_the_way: _,
@@ -176,8 +179,8 @@ impl Swarm {
             && (via == leader || (seat.member.leader == Some(leader) && raft.connects(via, leader)))
     }
 
-    /// Whether a manager campaigns although it hears the leader, which has asked it to. The leader steps down in a moment,
-    /// and closes its sessions.
+    /// Whether a manager campaigns although it hears the leader, which has asked it to. The leader
+    /// steps down in a moment, and closes its sessions.
     fn is_successor(&self, via: MemberId) -> bool {
         let raft = &self.kernel.raft;
         let campaigns = raft
@@ -360,7 +363,8 @@ impl Swarm {
         NextHeartbeat::draw(config, &mut self.kernel.streams.raft)
     }
 
-    /// When an agent notices the end of its session: when its `next` heartbeat times out, or at once without one.
+    /// When an agent notices the end of its session: when its `next` heartbeat times out, or at
+    /// once without one.
     fn noticed_at(&mut self, node: NodeId, next: Option<NextHeartbeat>) -> SimTime {
         let Some(next) = next else {
             return self.kernel.now;
@@ -371,7 +375,8 @@ impl Swarm {
         chooser.now + chooser.delay_ns(ChoiceKind::LeaderMissed, node, range_ns, drawn_ns)
     }
 
-    /// Updates the sessions after a change of the network or of the managers: all, or only that of one node.
+    /// Updates the sessions after a change of the network or of the managers: all, or only that of
+    /// one node.
     pub(super) fn refresh_sessions(&mut self, only: Option<NodeId>) {
         if self.kernel.raft.is_empty() {
             return;
@@ -408,7 +413,8 @@ impl Swarm {
         self.seek(node);
     }
 
-    /// Starts the timeouts of the dispatcher and of the agent for a session that has lost its way to the leader.
+    /// Starts the timeouts of the dispatcher and of the agent for a session that has lost its way
+    /// to the leader.
     fn lose_session(&mut self, node: NodeId, via: MemberId) {
         self.note_failure(node, via);
         let round_trip_ns = self.distance_ns(node, via).saturating_mul(2);
@@ -453,8 +459,8 @@ impl Swarm {
         self.refresh_session(node);
     }
 
-    /// Starts a session through a manager, or without one in a swarm that has none. The node receives its full
-    /// assignment set. False if the leader refuses the node, or cannot write.
+    /// Starts a session through a manager, or without one in a swarm that has none. The node
+    /// receives its full assignment set. False if the leader refuses the node, or cannot write.
     pub(super) fn take_up_session(&mut self, node: NodeId, via: Option<MemberId>) -> bool {
         if !self.can_act() || self.has_expired(node) || self.kernel.store.node(node).is_none() {
             return false;
@@ -471,7 +477,8 @@ impl Swarm {
         true
     }
 
-    /// Lets an engine that has started gossip again. It asks the managers, so a manager may find no peer.
+    /// Lets an engine that has started gossip again. It asks the managers, so a manager may find no
+    /// peer.
     fn join_gossip(&mut self, node: NodeId) {
         let context = &mut self.kernel;
         let is_peer = |host| host != node && !context.absences.is_away(host, context.now);

@@ -1,12 +1,14 @@
 //! Split brain: a cluster is forced while a majority of the managers is cut off and can go on.
 //!
-//! Upstream: `manager/state/raft/storage.go` (the forced cluster lists the other members as removed),
-//! `manager/state/raft/transport/peer.go` (a removed member stops), `remotes/remotes.go`. Both
-//! swarms have the same ID and root certificate, so each accepts the nodes of the other:
+//! Upstream: `manager/state/raft/storage.go` (the forced cluster lists the other members as
+//! removed), `manager/state/raft/transport/peer.go` (a removed member stops), `remotes/remotes.go`.
+//! Both swarms have the same ID and root certificate, so each accepts the nodes of the other:
 //!
-//! - A node without a session tries the managers that it knows, and stays with the swarm that answers.
-//! - An old manager that sends a heartbeat or a vote request to the forced one learns that it was removed.
-//!   So the old swarm dissolves when the network heals, unless it has removed the forced manager before.
+//! - A node without a session tries the managers that it knows, and stays with the swarm that
+//!   answers.
+//! - An old manager that sends a heartbeat or a vote request to the forced one learns that it was
+//!   removed. So the old swarm dissolves when the network heals, unless it has removed the forced
+//!   manager before.
 //!
 //! Not modelled: the back-off before an old manager dials the forced one again.
 

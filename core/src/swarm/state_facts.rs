@@ -1,4 +1,5 @@
-//! What the future of a swarm at rest depends on, and what a search needs to know to time its losses.
+//! What the future of a swarm at rest depends on, and what a search needs to know to time its
+//! losses.
 
 use super::{Leader, Swarm};
 use crate::base::collections::FlatSet;
@@ -8,7 +9,8 @@ use crate::state::model::TaskState;
 use crate::state::raft::ProcessState;
 
 impl Swarm {
-    /// Tells the search, if there is one, which nodes cannot reach a manager that runs, and which have just started.
+    /// Tells the search, if there is one, which nodes cannot reach a manager that runs, and which
+    /// have just started.
     pub(super) fn note_lost_nodes(&mut self) {
         if self.kernel.chance.is_explored() {
             self.find_lost_nodes();

@@ -9,8 +9,9 @@
 //! Upstream decides under the lock, on a store that nothing else can change meanwhile. Here the
 //! decision is therefore made when the entry is committed, not when it is proposed.
 //!
-//! Not modelled: a component that waits for the lock does nothing else meanwhile. Of the entries that components
-//! propose without a majority, only one that marks a node down can commit later, and it sways no election.
+//! Not modelled: a component that waits for the lock does nothing else meanwhile. Of the entries
+//! that components propose without a majority, only one that marks a node down can commit later,
+//! and it sways no election.
 
 use super::Swarm;
 use crate::base::collections::VecDeque;
@@ -75,13 +76,15 @@ impl WriteLock {
         self.stranded = leader.zip(node);
     }
 
-    /// The node that is down as soon as this member leads: its old entry commits with its first new one.
+    /// The node that is down as soon as this member leads: its old entry commits with its first new
+    /// one.
     pub(super) fn take_stranded(&mut self, leader: MemberId) -> Option<NodeId> {
         let (member, node) = self.stranded.take()?;
         (member == leader).then_some(node)
     }
 
-    /// Forgets the entry that only this member has. A forced cluster starts from the committed entries.
+    /// Forgets the entry that only this member has. A forced cluster starts from the committed
+    /// entries.
     pub(super) fn discard_stranded(&mut self, member: MemberId) {
         self.stranded.take_if(|it| it.0 == member);
     }

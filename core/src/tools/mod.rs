@@ -1,10 +1,10 @@
-//! Answers to users' questions, made of one or many runs: checks, plans, imports, lessons, and the API
-//! for tests.
+//! Answers to users' questions, made of one or many runs: checks, plans, imports, lessons, and the
+//! API for tests.
 //!
-//! May use: `base`, `shell`, `state`, `manager`, `node`, `swarm`, `docker`, `run`.
-//! Modules, each using only those before it: `rehearse`, `remedy`, `batch`, `variants`, `sweep`, `compare`, `explore`,
-//! `experiment`, `plan`, `import`, `maintenance`, `sizing`, `project`,
-//! `lab`, `cases`, `course`, `pages`, `playground_schema`, `strategies`.
+//! May use: `base`, `shell`, `state`, `manager`, `node`, `swarm`, `docker`, `run`. Modules, each
+//! using only those before it: `rehearse`, `remedy`, `batch`, `variants`, `sweep`, `compare`,
+//! `explore`, `experiment`, `plan`, `import`, `maintenance`, `sizing`, `project`, `lab`, `cases`,
+//! `course`, `pages`, `playground_schema`, `strategies`.
 
 pub mod batch;
 pub mod cases;

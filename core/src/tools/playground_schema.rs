@@ -13,8 +13,8 @@ use crate::tools::explore::{ClientRemedy, compare, findings, sequences, summary}
 use crate::tools::import::ImportView;
 use crate::tools::{pages, project};
 
-/// The JSON Schema of every type that is sent to a page, by name. Also every message with the types of its
-/// parameters, for translations, the faults of nodes, and the task states.
+/// The JSON Schema of every type that is sent to a page, by name. Also every message with the types
+/// of its parameters, for translations, the faults of nodes, and the task states.
 pub fn json_schema() -> Value {
     let mut generator = SchemaSettings::draft2020_12().into_generator();
     generator.subschema_for::<incremental::News>();

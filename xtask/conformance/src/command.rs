@@ -13,8 +13,8 @@ use super::{Report, Source, native, run};
 #[derive(clap::Parser, Debug)]
 #[command(name = "cargo xtask conformance")]
 pub struct Arguments {
-    /// Directory with `oracle/*.jsonl` and `recordings.jsonl` (or `.jsonl.gz`), or with a folder for
-    /// each recording [default: the project's own data]
+    /// Directory with `oracle/*.jsonl` and `recordings.jsonl` (or `.jsonl.gz`), or with a folder
+    /// for each recording [default: the project's own data]
     #[arg(long, value_name = "DIR")]
     data: Option<PathBuf>,
     /// Only the rows of this name, such as `placement-exact`, `placement` or `placement/basic`

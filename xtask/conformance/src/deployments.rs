@@ -1,4 +1,5 @@
-//! Real runs of `docker stack deploy`, compared with the plan for a snapshot of the cluster from just before.
+//! Real runs of `docker stack deploy`, compared with the plan for a snapshot of the cluster from
+//! just before.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,5 @@
-//! Updates, drains and crashes on a real swarm: how long their service was down, against what the report says.
+//! Updates, drains and crashes on a real swarm: how long their service was down, against what the
+//! report says.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -95,8 +96,9 @@ impl Story {
         newest.map_or(name, |(_, node, ..)| node)
     }
 
-    /// Each measure alone can miss downtime. Not every story has a client, and the real mesh still passes some requests
-    /// to a task that has left it; a process that listens may be unhealthy, or on the wrong port.
+    /// Each measure alone can miss downtime. Not every story has a client, and the real mesh still
+    /// passes some requests to a task that has left it; a process that listens may be unhealthy, or
+    /// on the wrong port.
     fn real_downtime_s(&self) -> f64 {
         self.failing_s().max(self.unattended_s())
     }
@@ -151,7 +153,8 @@ impl Story {
         )
     }
 
-    /// Returns the story as a scenario. Of the real run, it takes only the first node of each replica.
+    /// Returns the story as a scenario. Of the real run, it takes only the first node of each
+    /// replica.
     fn scenario(&self) -> Value {
         let workers = (2..).zip(["a", "a", "b"]).map(|(number, zone)| {
             let availability = if number <= self.workers + 1 { "active" } else { "drain" };

@@ -1,4 +1,5 @@
-//! Fail-over: how soon real workers had a new session after managers lost power, and how many were marked down.
+//! Fail-over: how soon real workers had a new session after managers lost power, and how many were
+//! marked down.
 
 use std::collections::BTreeMap;
 
@@ -37,7 +38,8 @@ enum TrialFault {
     Reboot,
 }
 
-/// One failure on a real swarm. The data has more keys, such as each attempt. Times are seconds after the failure.
+/// One failure on a real swarm. The data has more keys, such as each attempt. Times are seconds
+/// after the failure.
 #[derive(Clone, Debug, Deserialize)]
 struct RecordedTrial {
     engine: String,
@@ -134,7 +136,8 @@ fn judge(recorded: &TrialGroup) -> Verdict {
     }])
 }
 
-/// Plays the failure with each seed, and counts the outcomes of the workers that lost their session.
+/// Plays the failure with each seed, and counts the outcomes of the workers that lost their
+/// session.
 fn draw(recorded: &TrialGroup) -> anyhow::Result<OutcomeCounts> {
     let faults: &[(SimTime, &str)] = match recorded.fault {
         TrialFault::Leader => &[(FAULT_AT, "crash: manager1")],

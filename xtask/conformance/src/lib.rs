@@ -1,8 +1,9 @@
 //! Conformance tests: compares the model with recorded decisions of the real SwarmKit.
 //!
-//! The recordings are in `xtask/conformance/data`, or in any directory with the same layout. Each kind of
-//! vector has a module that parses the lines, plays them on the model and gives a [`Verdict`] for
-//! each. [`table`] counts and prints the verdicts. Intended differences have a rule in [`known`].
+//! The recordings are in `xtask/conformance/data`, or in any directory with the same layout. Each
+//! kind of vector has a module that parses the lines, plays them on the model and gives a
+//! [`Verdict`] for each. [`table`] counts and prints the verdicts. Intended differences have a rule
+//! in [`known`].
 
 pub mod command;
 pub mod constraints;

@@ -1,4 +1,5 @@
-//! Requests through a real routing mesh: how many of them fail while something happens to the swarm.
+//! Requests through a real routing mesh: how many of them fail while something happens to the
+//! swarm.
 
 use std::collections::BTreeMap;
 

@@ -53,7 +53,8 @@ enum CountedOutcome {
     Services,
     /// The slots in the order in which an update took them.
     Slots,
-    /// For each task that the command starts, how many timeouts of gossip it has waited for, sorted.
+    /// For each task that the command starts, how many timeouts of gossip it has waited for,
+    /// sorted.
     Timeouts,
 }
 
@@ -181,7 +182,8 @@ fn by_rank(counts: &OutcomeCounts) -> OutcomeCounts {
         .collect()
 }
 
-/// Pearson's test for two samples. It rejects one in a thousand pairs that have the same distribution.
+/// Pearson's test for two samples. It rejects one in a thousand pairs that have the same
+/// distribution.
 #[expect(
     clippy::float_arithmetic,
     reason = "a statistic is no state of the simulation"

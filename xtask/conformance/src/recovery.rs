@@ -50,7 +50,8 @@ fn judge(recorded: &RecordedRecovery) -> Verdict {
     }])
 }
 
-/// Returns the times of free draws and of the earliest `redial`. Only a routed network also gets the latest.
+/// Returns the times of free draws and of the earliest `redial`. Only a routed network also gets
+/// the latest.
 fn times_ms(recorded: &RecordedRecovery) -> anyhow::Result<Vec<u64>> {
     let (mut scenario, _) = ParsedScenario::parse(&recorded.scenario)
         .ok()

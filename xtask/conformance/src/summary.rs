@@ -13,7 +13,8 @@ pub struct Figures {
     pub engines: BTreeMap<&'static str, BTreeSet<String>>,
     /// The number of commands in all recordings.
     pub commands: usize,
-    /// How many of those caught a task between two states, so that only their exit code is compared.
+    /// How many of those caught a task between two states, so that only their exit code is
+    /// compared.
     pub commands_unsettled: usize,
     /// The number of recordings that are also compared with a run that makes its own choices.
     pub free: usize,
@@ -102,7 +103,8 @@ pub fn summary(report: &Report) -> String {
     text
 }
 
-/// The steps of the random runs in Markdown, by how often free draws give the real result. Empty without any.
+/// The steps of the random runs in Markdown, by how often free draws give the real result. Empty
+/// without any.
 pub fn random_steps(report: &Report) -> String {
     let rows = SETS
         .iter()

@@ -81,7 +81,8 @@ fn equal_odds_for_every_order_are_noticed() {
         .iter()
         .filter(|it| odds::judge(it, TieRule::Seeded) == Verdict::Agree);
     let names: Vec<&str> = fitting.map(|it| it.name.as_str()).collect();
-    // The first two are uniform. For twelve nodes, 160 sorted draws are too few to tell the rules apart.
+    // The first two are uniform. For twelve nodes, 160 sorted draws are too few to tell the rules
+    // apart.
     assert_eq!(
         names,
         ["update-order", "8-nodes-1-replica", "12-nodes-1-replica"]

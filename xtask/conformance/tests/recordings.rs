@@ -64,7 +64,8 @@ fn a_new_cluster_comes_too_early_without_the_queries_of_the_recorder() {
     assert!(differences(&forced).contains(&"task 1 of web.3 (app:1)".to_owned()));
 }
 
-/// The leader is killed at 6 s. Its last heartbeat left after 5 s, and ten ticks take more than 9 s.
+/// The leader is killed at 6 s. Its last heartbeat left after 5 s, and ten ticks take more than 9
+/// s.
 #[test]
 fn no_choice_elects_a_leader_before_the_timeout() {
     let all = Source::own().recordings().expect("readable data");

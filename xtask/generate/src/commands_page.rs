@@ -1,4 +1,5 @@
-//! The reference of commands, flags and exit codes, from the definitions that `--help` and the man pages use.
+//! The reference of commands, flags and exit codes, from the definitions that `--help` and the man
+//! pages use.
 
 use std::fmt::Write as _;
 

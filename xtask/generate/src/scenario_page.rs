@@ -1,6 +1,6 @@
 //! The reference page of the scenario file, generated from its JSON Schema. Each mapping has a
-//! table of its keys and an example that uses all of them (`xtask/generate/examples`); other types have a
-//! short description.
+//! table of its keys and an example that uses all of them (`xtask/generate/examples`); other types
+//! have a short description.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::fmt::Write as _;

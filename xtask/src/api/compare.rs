@@ -2,8 +2,8 @@
 
 use super::listing::{Item, Listing};
 
-/// Types that callers build even where they are hidden: the arguments of the entry points, and what the manual and
-/// the examples write as a literal.
+/// Types that callers build even where they are hidden: the arguments of the entry points, and what
+/// the manual and the examples write as a literal.
 const BUILT_BY_CALLERS: [&str; 11] = [
     "context::Settings",
     "course::author::Draft",
@@ -18,7 +18,8 @@ const BUILT_BY_CALLERS: [&str; 11] = [
     "terminal::Request",
 ];
 
-/// What would break a program that was written for `released`, one line each. `releases` has the listings of all releases.
+/// What would break a program that was written for `released`, one line each. `releases` has the
+/// listings of all releases.
 pub(super) fn breaks(released: &Listing, current: &Listing, releases: &[Listing]) -> Vec<String> {
     let mut breaks = Vec::new();
     for (path, before) in &released.items {
@@ -31,7 +32,8 @@ pub(super) fn breaks(released: &Listing, current: &Listing, releases: &[Listing]
     breaks
 }
 
-/// The types that `released` lacks and that could never grow, one line each. It has to list hidden items too.
+/// The types that `released` lacks and that could never grow, one line each. It has to list hidden
+/// items too.
 pub(super) fn closed_types(released: &Listing, current: &Listing) -> Vec<String> {
     let mut breaks = Vec::new();
     for (path, item) in &current.items {
@@ -65,8 +67,8 @@ fn changes(path: &str, before: &Item, after: &Item, releases: &[Listing]) -> Vec
         found.push("can no longer be built or matched exhaustively".to_owned());
         return found;
     };
-    // Some types grew between releases, and taking that back would break the programs of the later one. The type may
-    // have another path there, so it is found by its members.
+    // Some types grew between releases, and taking that back would break the programs of the later
+    // one. The type may have another path there, so it is found by its members.
     let mut released = releases.iter().flat_map(|it| it.items.values());
     if now == names || released.any(|it| it.exhaustive.as_ref() == Some(now)) {
         return found;

@@ -20,8 +20,8 @@ const UNSTABLE_TRAITS: [&str; 4] = [
 /// The public paths of an item, each with whether it is hidden.
 type Paths = BTreeMap<String, bool>;
 
-/// The listing of a crate. An item with several paths is listed under the one that `released` uses, so
-/// an item that has moved and left an alias looks the same as before.
+/// The listing of a crate. An item with several paths is listed under the one that `released` uses,
+/// so an item that has moved and left an alias looks the same as before.
 pub(super) fn listing(json: &Value, released: &Listing) -> anyhow::Result<Listing> {
     let krate = Crate(json);
     let mut listing = Listing::default();
@@ -88,8 +88,8 @@ impl<'j> Crate<'j> {
         list(ids).iter().map(move |id| self.item(id))
     }
 
-    /// Collects the paths below a module. Modules and items of other crates are only paths, so they go
-    /// straight to the listing.
+    /// Collects the paths below a module. Modules and items of other crates are only paths, so they
+    /// go straight to the listing.
     fn walk(
         self,
         module: &Value,
@@ -117,7 +117,8 @@ impl<'j> Crate<'j> {
         }
     }
 
-    /// What a module exports, by name and by whether it is a value: the item, and whether it is hidden.
+    /// What a module exports, by name and by whether it is a value: the item, and whether it is
+    /// hidden.
     fn exports(
         self,
         module: &Value,
@@ -191,7 +192,8 @@ impl<'j> Crate<'j> {
         item
     }
 
-    /// Adds the fields of a struct or a variant. Returns their names if programs can write a literal.
+    /// Adds the fields of a struct or a variant. Returns their names if programs can write a
+    /// literal.
     fn fields(
         self,
         source: &'j Value,

@@ -29,7 +29,8 @@ fn listing(source: &str, released: &Listing) -> Listing {
     rustdoc::listing(&json, released).unwrap()
 }
 
-/// Each case replaces a text of the released source, and gives the expected message. `later` has later releases.
+/// Each case replaces a text of the released source, and gives the expected message. `later` has
+/// later releases.
 fn check(later: &[Listing], cases: &[(&str, &str, &str)]) {
     let text = listing(RELEASED, &Listing::default()).to_string();
     let released = Listing::parse(&text).unwrap();

@@ -15,8 +15,8 @@ const COMPLETIONS: [(&str, &str); 4] = [
     ("powershell", "swarmlab/completions.ps1"),
 ];
 
-/// Builds the program with one more option of cargo. On Linux it is linked statically, so that it runs whatever glibc a
-/// server has.
+/// Builds the program with one more option of cargo. On Linux it is linked statically, so that it
+/// runs whatever glibc a server has.
 pub(super) fn build(mut cargo: Command, option: &str) -> anyhow::Result<()> {
     cargo.args([
         "rustc",

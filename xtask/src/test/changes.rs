@@ -1,4 +1,5 @@
-//! Remembers with which files each stage has last passed, so that `--changed` can leave out those that nothing affects.
+//! Remembers with which files each stage has last passed, so that `--changed` can leave out those
+//! that nothing affects.
 
 use std::fmt::Write as _;
 use std::io;

@@ -1,4 +1,5 @@
-//! Shows that a stage is at work: its time so far, and the last line that one of its programs has printed.
+//! Shows that a stage is at work: its time so far, and the last line that one of its programs has
+//! printed.
 
 use std::io::{self, IsTerminal as _, Write as _};
 use std::sync::mpsc::{self, RecvTimeoutError};

@@ -8,8 +8,8 @@ use super::stages::Stage;
 /// How many stages run at a time.
 const LANE_COUNT: usize = 3;
 
-/// Runs the stages, the earliest that is ready first. Returns their results in the order in which they ended. `None`
-/// is a failure, after which no further stage starts.
+/// Runs the stages, the earliest that is ready first. Returns their results in the order in which
+/// they ended. `None` is a failure, after which no further stage starts.
 pub(super) fn run<'s, T: Send>(
     stages: &[&'s Stage],
     work: impl Fn(&Stage) -> Option<T> + Sync,

@@ -1,8 +1,10 @@
-//! The stages in the order in which they start: those that fail fast come first, then the long ones.
+//! The stages in the order in which they start: those that fail fast come first, then the long
+//! ones.
 //!
-//! The program embeds the page, so no stage compiles or runs it while the page is being built. The Rust tests need no
-//! page, and come before it. Browser tests take longer the less processor time they get, so few stages run beside them.
-//! `install` and `dist` replace the program in `target/debug`, so they come after the stages that run it.
+//! The program embeds the page, so no stage compiles or runs it while the page is being built. The
+//! Rust tests need no page, and come before it. Browser tests take longer the less processor time
+//! they get, so few stages run beside them. `install` and `dist` replace the program in
+//! `target/debug`, so they come after the stages that run it.
 
 use std::process::Command;
 
@@ -19,7 +21,8 @@ pub(super) struct Stage {
     pub(super) about: &'static str,
     /// The stages that end before it starts, if they run at all.
     pub(super) after: &'static [&'static str],
-    /// The beginnings of the paths that cannot affect it. Any other file can, also one in a new folder.
+    /// The beginnings of the paths that cannot affect it. Any other file can, also one in a new
+    /// folder.
     pub(super) ignores: &'static [&'static [&'static str]],
     /// Runs the stage and returns a note for its line.
     pub(super) run: fn(&Shared) -> anyhow::Result<String>,
@@ -207,7 +210,8 @@ fn clippy(_: &Shared) -> anyhow::Result<String> {
 
 /// Returns the command of cargo that runs tests: that of cargo-nextest if it is installed.
 fn runner(shared: &Shared) -> anyhow::Result<&'static [&'static str]> {
-    // nextest has a process for each test, and several of them cannot rewrite the expected texts of one file.
+    // nextest has a process for each test, and several of them cannot rewrite the expected texts of
+    // one file.
     let nextest = process::version(process::cargo().arg("nextest"))?.filter(|_| !shared.updates);
     Ok(match nextest {
         Some(_) => &[

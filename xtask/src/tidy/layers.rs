@@ -1,5 +1,6 @@
-//! The folders of the core are layers without import cycles. The header of each lists the folders that it
-//! may use, and its modules in an order in which each uses only those before it. Tests may use everything.
+//! The folders of the core are layers without import cycles. The header of each lists the folders
+//! that it may use, and its modules in an order in which each uses only those before it. Tests may
+//! use everything.
 
 use std::collections::BTreeMap;
 use std::io;

@@ -1,9 +1,10 @@
 //! Finds the constants (texts, tables) that only the second file needs.
 //!
-//! The linker's relocations list every address of a constant that occurs in the module, and its symbols give
-//! the extent of each. Code can only read a constant through such an address, which it contains or finds in
-//! another constant. What the first file cannot reach that way is loaded with the second. A number that only
-//! looks like an address keeps a constant in the first file, which is safe.
+//! The linker's relocations list every address of a constant that occurs in the module, and its
+//! symbols give the extent of each. Code can only read a constant through such an address, which it
+//! contains or finds in another constant. What the first file cannot reach that way is loaded with
+//! the second. A number that only looks like an address keeps a constant in the first file, which
+//! is safe.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -13,8 +14,8 @@ use walrus::ir::{Instr, InstrLocId, Value, Visitor, dfs_in_order};
 use walrus::{ConstExpr, DataKind, GlobalKind, Module};
 use wasmparser::{KnownCustom, Linking, Operator, Parser, Payload, RelocationType, SymbolInfo};
 
-/// For each address in the module, the memory of the constants that it stands for. An address can lie outside
-/// of its constant, as for a table whose first index is not zero.
+/// For each address in the module, the memory of the constants that it stands for. An address can
+/// lie outside of its constant, as for a table whose first index is not zero.
 #[derive(Debug, Default)]
 pub(super) struct Constants(BTreeMap<u32, Vec<Range<usize>>>);
 
@@ -73,8 +74,8 @@ impl Constants {
         Ok(constants)
     }
 
-    /// Takes the constants out of the first file that its code cannot reach. Zeros take their place, which
-    /// compress better than many small segments.
+    /// Takes the constants out of the first file that its code cannot reach. Zeros take their
+    /// place, which compress better than many small segments.
     pub(super) fn take_unreachable(&self, first: &mut Module) -> anyhow::Result<Vec<Segment>> {
         let (mut memory, mut places) = (Vec::new(), Vec::new());
         for data in first.data.iter() {
@@ -186,7 +187,8 @@ mod tests {
 
     #[test]
     fn what_an_address_leads_to_stays() {
-        // A pointer to "near", two texts that share their end, and a table with an address outside of it.
+        // A pointer to "near", two texts that share their end, and a table with an address outside
+        // of it.
         let mut memory = *b"\x04\0\0\0nearfar-endtable";
         let extents = [(0, 0..4), (4, 4..8), (8, 8..15), (12, 12..15), (99, 15..20)];
         let constants = Constants(

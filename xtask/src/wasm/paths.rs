@@ -1,7 +1,7 @@
 //! Removes the source paths of dependencies from a module.
 //!
-//! Every call that can panic stores the path of its source file. Paths of dependencies contain directories
-//! of the build machine and make the module larger. Paths of the project stay.
+//! Every call that can panic stores the path of its source file. Paths of dependencies contain
+//! directories of the build machine and make the module larger. Paths of the project stay.
 
 /// The directories of dependencies in cargo's registry and of the standard library.
 const ROOTS: [&[u8]; 2] = [b"/registry/src/", b"/rustc/"];

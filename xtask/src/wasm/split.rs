@@ -6,8 +6,8 @@
 //! not loaded yet waits for it, so the behaviour does not change. Constants go with the code
 //! that can reach them.
 //!
-//! Most functions of the second file are only called through pointers. Their slots in the table of pointers
-//! share one stub for each signature, until the second file puts the functions there.
+//! Most functions of the second file are only called through pointers. Their slots in the table of
+//! pointers share one stub for each signature, until the second file puts the functions there.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -218,7 +218,8 @@ impl Border {
         Ok(())
     }
 
-    /// Puts stubs into the late slots. One loads the second file, which fills its slot, and repeats the call.
+    /// Puts stubs into the late slots. One loads the second file, which fills its slot, and repeats
+    /// the call.
     fn share_stubs(
         &self,
         module: &mut Module,

@@ -94,7 +94,8 @@ fn set_up_debian() -> anyhow::Result<()> {
     process::run(apt_get().arg("update"))?;
     let options = ["install", "--yes", "--no-install-recommends"];
     process::run(apt_get().args(options).args(DEBIAN_PACKAGES))?;
-    // A link to a program named after the version of LLVM, such as lld-22, which is its own package.
+    // A link to a program named after the version of LLVM, such as lld-22, which is its own
+    // package.
     if !Path::new(DEBIAN_LINKER).exists()
         && let Ok(linker) = std::fs::read_link(DEBIAN_LINKER)
     {

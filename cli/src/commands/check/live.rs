@@ -11,7 +11,8 @@ use crate::batch::RunFeedback;
 use crate::output::complain;
 use crate::{args, batch};
 
-/// A log that is no terminal hears of a search from this many cases or sequences on, which take a while.
+/// A log that is no terminal hears of a search from this many cases or sequences on, which take a
+/// while.
 const LONG_COUNT: usize = 2_000;
 
 /// Tells on standard error what a search is going to cover, and each finding once.

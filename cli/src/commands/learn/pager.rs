@@ -1,6 +1,8 @@
-//! Fits the texts of a lesson to the terminal: wraps them at words, and shows a screenful at a time.
+//! Fits the texts of a lesson to the terminal: wraps them at words, and shows a screenful at a
+//! time.
 //!
-//! It reads no keys. The rest of a text waits for the next line at the prompt, so a command is never swallowed.
+//! It reads no keys. The rest of a text waits for the next line at the prompt, so a command is
+//! never swallowed.
 
 use std::collections::VecDeque;
 use std::io::{self, IsTerminal as _};
@@ -22,7 +24,8 @@ fn size() -> Option<(usize, usize)> {
         .map(|(width, height)| (width.0.into(), height.0.into()))
 }
 
-/// A paragraph after a prefix, with a line break at its end. Further lines are indented as far as the prefix.
+/// A paragraph after a prefix, with a line break at its end. Further lines are indented as far as
+/// the prefix.
 pub(super) fn prose(prefix: &str, text: &str) -> String {
     wrap(
         prefix,

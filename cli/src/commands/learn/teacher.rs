@@ -1,4 +1,5 @@
-//! Accompanies a learner through lessons: concept, demonstration, prediction, exercise, verdicts, explanation.
+//! Accompanies a learner through lessons: concept, demonstration, prediction, exercise, verdicts,
+//! explanation.
 
 use std::fmt::Write as _;
 
@@ -17,7 +18,8 @@ use crate::commands::shell::Guide;
 use crate::lessons::Named;
 use crate::output::complain;
 
-/// Each verdict plays the whole session again, so a terminal that is left open must not use up the budget.
+/// Each verdict plays the whole session again, so a terminal that is left open must not use up the
+/// budget.
 const OVERTIME_NS_MAX: u64 = HOUR;
 const WORDS: &str = "`hint`, `exercise`, `goal`, `solution`, `undo`, `reset`, `next`, `lessons`";
 
@@ -257,7 +259,8 @@ impl Teacher {
         }
     }
 
-    /// What has gone badly wrong in the learner's swarm since the lesson began, and since this was last asked.
+    /// What has gone badly wrong in the learner's swarm since the lesson began, and since this was
+    /// last asked.
     fn harm(&mut self, console: &Console) -> String {
         let mut found = finding::since(self.open.start.simulation(), console.simulation());
         found.retain(|it| it.severity >= FindingSeverity::High);

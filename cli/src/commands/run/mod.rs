@@ -1,4 +1,5 @@
-//! `swarmlab run`: decides for each input whether it is a `page`, an `experiment` or one `scenario`.
+//! `swarmlab run`: decides for each input whether it is a `page`, an `experiment` or one
+//! `scenario`.
 //!
 //! `source` reads an input. A scenario prints its `timeline` as it runs, and then its `result`.
 

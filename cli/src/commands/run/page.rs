@@ -262,7 +262,8 @@ fn write_first_failure(
     Ok(())
 }
 
-/// Writes the warnings, the notes, and the repairs for blocks that have not failed, in the order of the page.
+/// Writes the warnings, the notes, and the repairs for blocks that have not failed, in the order of
+/// the page.
 fn write_remarks(
     out: &mut SafeStdout,
     path: &Path,

@@ -162,7 +162,8 @@ impl Played<'_> {
         self.write_end(out, arguments)
     }
 
-    /// Writes what has gone wrong with the swarm, and why. A quiet run leaves out the loss of only some replicas.
+    /// Writes what has gone wrong with the swarm, and why. A quiet run leaves out the loss of only
+    /// some replicas.
     fn write_findings(&self, out: &mut impl Write, is_quiet: bool) -> io::Result<()> {
         for finding in self.outcome.incidents() {
             writeln!(out, "{TROUBLE}! {}{TROUBLE:#}", finding.text)?;

@@ -34,7 +34,8 @@ pub(super) struct RunInput {
     pub(super) lacks_stacks: bool,
 }
 
-/// Whether the arguments describe one cluster together, and are not files to play one after the other.
+/// Whether the arguments describe one cluster together, and are not files to play one after the
+/// other.
 pub(super) fn is_one_cluster(
     Run {
         inputs, made_up, ..

@@ -1,7 +1,7 @@
 //! `docker cp` over HTTP: the files of a container as tar archives.
 //!
-//! Upstream: moby `api/server/router/container/copy.go`. Simulated files have no owner, mode or date, and
-//! there are no links.
+//! Upstream: moby `api/server/router/container/copy.go`. Simulated files have no owner, mode or
+//! date, and there are no links.
 
 use std::io::{self, Read as _};
 use std::sync::Arc;
@@ -63,7 +63,8 @@ pub(super) async fn answer(
     } else {
         match console.copy_from(&engine.node, container, path) {
             Ok(tree) => pack(path, &tree),
-            // The directories of images are unknown: a destination that is named as one is assumed to exist.
+            // The directories of images are unknown: a destination that is named as one is assumed
+            // to exist.
             Err(_) if method == Method::HEAD && path.ends_with('/') => pack(path, &[]),
             Err(why) => return refuse(StatusCode::NOT_FOUND, &why),
         }
@@ -123,8 +124,8 @@ fn pack(path: &str, tree: &[(String, Arc<str>)]) -> io::Result<Response<Body>> {
             header.set_entry_type(EntryType::Directory);
             header.set_mode(DIRECTORY_MODE);
         }
-        // Clients rename entries by their first component. The library would drop it from the header if it
-        // is a dot.
+        // Clients rename entries by their first component. The library would drop it from the
+        // header if it is a dot.
         archive.append_pax_extensions([("path", &file_bytes(&format!("{name}{below}"))[..])])?;
         archive.append_data(&mut header, "entry", &content[..])?;
     }

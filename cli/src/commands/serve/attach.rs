@@ -1,6 +1,7 @@
 //! Requests that stay connected to a container: attach, logs, wait and stats.
 //!
-//! Upstream: moby `api/server/router/container/container_routes.go`. Each polls an [`Attachment`] of the core.
+//! Upstream: moby `api/server/router/container/container_routes.go`. Each polls an [`Attachment`]
+//! of the core.
 
 use std::convert::Infallible;
 use std::io;
@@ -28,8 +29,8 @@ use super::tty::{Tty, Typed};
 
 pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(25);
 const STATS_INTERVAL: Duration = Duration::from_secs(1);
-/// Some clients lose output that arrives together with the response header. A real process takes this long to
-/// start.
+/// Some clients lose output that arrives together with the response header. A real process takes
+/// this long to start.
 const UPGRADE_PAUSE: Duration = Duration::from_millis(30);
 
 pub(super) type Connection = TokioIo<Upgraded>;
@@ -146,7 +147,8 @@ where
     response
 }
 
-/// Ends an upgraded connection. Closing it with unread input would reset it, and the client would lose output.
+/// Ends an upgraded connection. Closing it with unread input would reset it, and the client would
+/// lose output.
 pub(super) async fn close(mut connection: Connection) -> io::Result<()> {
     connection.shutdown().await?;
     tokio::io::copy(&mut connection, &mut tokio::io::sink())

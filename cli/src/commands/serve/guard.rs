@@ -1,7 +1,8 @@
 //! Refuses the requests that a browser makes for a page of another site.
 //!
-//! Listening on loopback does not keep them out. A page can send requests there, which then name it as their
-//! `Origin`. It can also point its own name at loopback and read the answers, and then that name is the `Host`.
+//! Listening on loopback does not keep them out. A page can send requests there, which then name it
+//! as their `Origin`. It can also point its own name at loopback and read the answers, and then
+//! that name is the `Host`.
 
 use std::net::IpAddr;
 
@@ -11,7 +12,8 @@ use axum::http::uri::{Authority, Uri};
 
 use crate::args::canonical_host;
 
-/// Why a request is refused, if it is. `own` is the address of `--listen`, and `allowed` are the names of `--allow-host`.
+/// Why a request is refused, if it is. `own` is the address of `--listen`, and `allowed` are the
+/// names of `--allow-host`.
 pub(super) fn refusal(request: &Request, own: IpAddr, allowed: &[String]) -> Option<String> {
     let texts = |name| {
         let values = request.headers().get_all(name).iter();
@@ -30,7 +32,8 @@ pub(super) fn refusal(request: &Request, own: IpAddr, allowed: &[String]) -> Opt
     texts(ORIGIN).find_map(|text| {
         let uri = text.parse::<Uri>().ok().filter(|it| it.scheme().is_some());
         match uri.as_ref().and_then(Uri::authority) {
-            // Other ports of this machine have other pages, such as those that a scenario publishes.
+            // Other ports of this machine have other pages, such as those that a scenario
+            // publishes.
             Some(it) if is_local(it, own) && it.port_u16() == port || is_allowed(it) => None,
             origin => Some(message("Origin", &text, origin)),
         }

@@ -1,7 +1,8 @@
 //! Standard output while clients are served.
 //!
-//! Writing to a pipe blocks when its buffer is full, and fails when the reader has closed it. Neither may
-//! stop the engines, so a separate thread writes, and lines are dropped when its queue is full.
+//! Writing to a pipe blocks when its buffer is full, and fails when the reader has closed it.
+//! Neither may stop the engines, so a separate thread writes, and lines are dropped when its queue
+//! is full.
 
 use std::io::Write as _;
 use std::sync::atomic::{AtomicUsize, Ordering};

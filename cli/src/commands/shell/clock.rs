@@ -10,7 +10,8 @@ use swarmlab_core::time::MINUTE;
 use crate::args::Color;
 use crate::output::{self, complain};
 
-/// How often live output is brought up to date. At the lowest speed, that is a simulated millisecond.
+/// How often live output is brought up to date. At the lowest speed, that is a simulated
+/// millisecond.
 const FRAME: Duration = Duration::from_millis(100);
 /// The most that passes at one prompt of a lesson, whose whole session is replayed after each line.
 const LESSON_IDLE_NS_MAX: u64 = 2 * MINUTE;
@@ -22,7 +23,8 @@ pub(in crate::commands) struct TerminalClock(Mutex<TerminalClockState>);
 struct TerminalClockState {
     runs: bool,
     percent: u64,
-    /// Whether the user has asked for this pace, so that it also holds before the deadline of a lesson.
+    /// Whether the user has asked for this pace, so that it also holds before the deadline of a
+    /// lesson.
     is_chosen: bool,
     /// Whether the time that the user takes to think does not count at this prompt.
     is_held: bool,

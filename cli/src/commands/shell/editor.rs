@@ -22,7 +22,8 @@ pub(super) fn called(line: &str) -> Option<(String, Vec<String>)> {
     Some((editor, words.collect()))
 }
 
-/// Lets the user edit a copy of a file, and writes it to the current node. The user's own file stays as it is.
+/// Lets the user edit a copy of a file, and writes it to the current node. The user's own file
+/// stays as it is.
 pub(super) fn edit(console: &mut Console, editor: &str, name: &str) -> io::Result<()> {
     let before = console.read_file(name).unwrap_or_default();
     let folder = tempfile::tempdir()?;

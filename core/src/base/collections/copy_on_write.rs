@@ -4,8 +4,8 @@ use std::fmt;
 use std::ops::{Deref, DerefMut};
 use std::sync::Arc;
 
-/// For the large parts of a swarm that most runs leave alone, so that a fork does not pay for them. Any mutable access
-/// copies a shared value, so look before writing.
+/// For the large parts of a swarm that most runs leave alone, so that a fork does not pay for them.
+/// Any mutable access copies a shared value, so look before writing.
 #[derive(Clone, Default, PartialEq, Eq)]
 pub(crate) struct CopyOnWrite<T>(Arc<T>);
 

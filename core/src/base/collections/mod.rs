@@ -2,8 +2,9 @@
 //!
 //! - [`BTreeMap`] and [`BTreeSet`] are the default. Natively, they are the standard library's.
 //! - [`FlatMap`] and [`FlatSet`] are sorted lists. Use them for what is small and touched by every
-//!   event: creating, iterating and dropping a tree is slow even if it is empty. They also suit what has
-//!   at most an entry per node or service, or grows at its end: each kind of tree is some 7,000 lines for LLVM to optimise.
+//!   event: creating, iterating and dropping a tree is slow even if it is empty. They also suit
+//!   what has at most an entry per node or service, or grows at its end: each kind of tree is some
+//!   7,000 lines for LLVM to optimise.
 //! - [`SortedList`] and [`DenseMap`] hold the largest sets of tasks.
 //! - `CopyOnWrite` lets forks share any of them, and `SharedLog` a list that only grows.
 //! - `Outlined` wraps an iterator that has many callers, so that it is compiled once.
@@ -41,8 +42,8 @@ pub use {FlatMap as BTreeMap, FlatSet as BTreeSet};
 
 /// Collects into a tree.
 pub(crate) trait CollectTree: Iterator + Sized {
-    /// Like `collect`, by insertion. For a tree, `collect` compiles a sort and a bulk load for each type of
-    /// iterator.
+    /// Like `collect`, by insertion. For a tree, `collect` compiles a sort and a bulk load for each
+    /// type of iterator.
     fn collect_tree<C: Default + Extend<Self::Item>>(self) -> C {
         let mut tree = C::default();
         tree.extend(self);

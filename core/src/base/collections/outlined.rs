@@ -1,7 +1,7 @@
 //! An iterator whose code its users share.
 
-/// Hides a chain of adapters behind one `next`. Otherwise each `any`, `count` or `collect` on the result of a
-/// function compiles the whole chain again.
+/// Hides a chain of adapters behind one `next`. Otherwise each `any`, `count` or `collect` on the
+/// result of a function compiles the whole chain again.
 #[derive(Clone)]
 pub(crate) struct Outlined<I>(pub(crate) I);
 

@@ -1,7 +1,8 @@
 //! An ordered set for elements that are mostly appended: a sorted list in chunks.
 //!
-//! Tasks are created in order, so most insertions and removals are at the end of a list or near each other.
-//! There, a list needs a fraction of the time of a tree, and it is copied as a block of memory.
+//! Tasks are created in order, so most insertions and removals are at the end of a list or near
+//! each other. There, a list needs a fraction of the time of a tree, and it is copied as a block of
+//! memory.
 
 /// The maximum length of a chunk, which bounds how much an insertion in the middle moves.
 const CHUNK_LENGTH_MAX: usize = 512;

@@ -1,8 +1,9 @@
 //! Diagnostics: errors and warnings about a text, as plain data.
 //!
-//! A diagnostic has a stable [`Code`], a message, a place and perhaps advice. The command line renders it
-//! under the source line, the browser marks it in the editor; both get the same data. Outcomes of a swarm
-//! (a rejected task, a lost quorum) are events of the simulation and never diagnostics.
+//! A diagnostic has a stable [`Code`], a message, a place and perhaps advice. The command line
+//! renders it under the source line, the browser marks it in the editor; both get the same data.
+//! Outcomes of a swarm (a rejected task, a lost quorum) are events of the simulation and never
+//! diagnostics.
 
 mod code;
 mod render;
@@ -135,8 +136,8 @@ impl Diagnostic {
         self
     }
 
-    /// Renders the diagnostic: the place and the message, the source line with a caret under the mistake,
-    /// the advice. `path` is the name of the file as the reader knows it.
+    /// Renders the diagnostic: the place and the message, the source line with a caret under the
+    /// mistake, the advice. `path` is the name of the file as the reader knows it.
     pub fn render(&self, source: &str, path: &str, colour: bool) -> String {
         render::render(self, source, path, colour)
     }
@@ -223,7 +224,8 @@ impl Deref for Diagnostics {
     }
 }
 
-/// Without source lines, for callers that do not have the text. [`Diagnostics::render`] includes them.
+/// Without source lines, for callers that do not have the text. [`Diagnostics::render`] includes
+/// them.
 impl fmt::Display for Diagnostics {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for (index, one) in self.list.iter().enumerate() {

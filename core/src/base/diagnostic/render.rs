@@ -18,7 +18,8 @@ pub(super) fn render(diagnostic: &Diagnostic, text: &str, path: &str, colour: bo
         Severity::Error => Level::ERROR,
         Severity::Warning => Level::WARNING,
     };
-    // The renderer replaces all control characters but these. The dot has as many bytes as they have.
+    // The renderer replaces all control characters but these. The dot has as many bytes as they
+    // have.
     let line = line.replace(|letter| ('\u{80}'..='\u{9f}').contains(&letter), "·");
     let snippet = Snippet::source(&line)
         .line_start(line_number)

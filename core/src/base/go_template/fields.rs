@@ -1,8 +1,8 @@
 //! Fields in templates, with the Go types that errors name (`text/template/exec.go`, evalField).
 //!
-//! The client executes templates for services and nodes on Go structs, so a field that the JSON omits has
-//! its zero value. `go_types.txt` lists those structs (moby `api/types/swarm`), one per line. For other
-//! objects the client falls back on their JSON.
+//! The client executes templates for services and nodes on Go structs, so a field that the JSON
+//! omits has its zero value. `go_types.txt` lists those structs (moby `api/types/swarm`), one per
+//! line. For other objects the client falls back on their JSON.
 
 use serde_json::Value;
 

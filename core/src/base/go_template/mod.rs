@@ -1,10 +1,10 @@
 //! The supported subset of Go templates, for `--format` and for placeholders in specs.
 //!
 //! Upstream: `text/template`, docker/cli `templates/templates.go`, swarmkit `template/template.go`.
-//! Supported are fields (`{{.Name}}`, `{{.Spec.Labels}}`, `{{.}}`), pipes, the functions `len`, `index` and
-//! `slice` with constants, and docker's own (`json`, `lower`, `upper`, `title`, `join`; SwarmKit has only
-//! `join`); after `--format` also the blocks `range`, `if` and `with`, and `println`, `eq` and `ne`.
-//! Variables, other comparisons and `printf` are refused by name.
+//! Supported are fields (`{{.Name}}`, `{{.Spec.Labels}}`, `{{.}}`), pipes, the functions `len`,
+//! `index` and `slice` with constants, and docker's own (`json`, `lower`, `upper`, `title`, `join`;
+//! SwarmKit has only `join`); after `--format` also the blocks `range`, `if` and `with`, and
+//! `println`, `eq` and `ne`. Variables, other comparisons and `printf` are refused by name.
 
 mod action;
 pub(crate) mod fields;
@@ -266,12 +266,14 @@ impl Template {
         self.fill(names, None, SPEC_CONTEXT)
     }
 
-    /// Executes the template. `type_name` is the Go type of the value, for the error about an unknown field.
+    /// Executes the template. `type_name` is the Go type of the value, for the error about an
+    /// unknown field.
     pub(crate) fn render(&self, value: &Value, type_name: &str) -> Result<String, Classified> {
         self.fill(value, None, type_name)
     }
 
-    /// The same for an object that is JSON already: the function `json` keeps the order of its fields.
+    /// The same for an object that is JSON already: the function `json` keeps the order of its
+    /// fields.
     pub(crate) fn render_json(&self, object: &str, type_name: &str) -> Result<String, Classified> {
         let value = serde_json::from_str(object).map_err(|error| error.to_string())?;
         self.fill(&value, Some(object), type_name)
@@ -406,7 +408,8 @@ impl<'v> Dot<'v> {
         Ok(result.unwrap_or(Value::Null))
     }
 
-    /// Counts a value that is made. Functions can double a text, so a short template could fill any memory.
+    /// Counts a value that is made. Functions can double a text, so a short template could fill any
+    /// memory.
     fn pay(self, bytes: usize) -> Result<(), Classified> {
         self.made_bytes
             .set(self.made_bytes.get().saturating_add(bytes));

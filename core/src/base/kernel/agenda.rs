@@ -96,8 +96,8 @@ impl<V> Agenda<V> {
     }
 }
 
-/// One queue for each time. Thousands of tasks take the same step at the same time, and their events are
-/// added and taken in constant time.
+/// One queue for each time. Thousands of tasks take the same step at the same time, and their
+/// events are added and taken in constant time.
 #[derive(Clone, Debug)]
 struct Buckets<V> {
     /// By position. A removed entry leaves a gap, but every queue starts with a value.

@@ -54,7 +54,8 @@ pub(crate) struct HistoryPosition {
 
 /// Maximum number of snapshots.
 const SNAPSHOT_COUNT_MAX: usize = 128;
-/// How many objects the snapshots may hold together. No budget counts them, so a large world gets few.
+/// How many objects the snapshots may hold together. No budget counts them, so a large world gets
+/// few.
 const SNAPSHOT_WEIGHT_MAX: u64 = 400_000;
 /// Maximum number of snapshots that are left when records are shed.
 const SHED_SNAPSHOT_COUNT_MAX: usize = 16;
@@ -167,8 +168,8 @@ impl<W: World> History<W> {
         usize::try_from(self.world.record_count()).unwrap_or(usize::MAX)
     }
 
-    /// Records up to the current moment that include those from number `first` on, and the position of
-    /// that one among them. Shed records are only recalled if they are needed.
+    /// Records up to the current moment that include those from number `first` on, and the position
+    /// of that one among them. Shed records are only recalled if they are needed.
     pub fn records_from(&self, first: usize) -> (&[W::Record], usize) {
         match first.checked_sub(self.taken) {
             Some(place) => (

@@ -1,8 +1,8 @@
 //! The simulation kernel: event queue, history and trace for any model.
 //!
-//! [`EventQueue`] is ordered by time, then by order of insertion. [`Trace`] encodes and hashes records
-//! and gives the [`Fingerprint`]. [`History`] drives a [`World`] and keeps snapshots of it, so that every
-//! moment can be reached.
+//! [`EventQueue`] is ordered by time, then by order of insertion. [`Trace`] encodes and hashes
+//! records and gives the [`Fingerprint`]. [`History`] drives a [`World`] and keeps snapshots of it,
+//! so that every moment can be reached.
 
 mod agenda;
 mod history;

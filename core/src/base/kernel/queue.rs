@@ -4,8 +4,8 @@
 //! *Background* events are processed like others but never keep a run going: see
 //! [`EventQueue::is_quiet`].
 //!
-//! Independent parts of a model can share a queue: an event belongs to the *lane* that was selected when
-//! it was added.
+//! Independent parts of a model can share a queue: an event belongs to the *lane* that was selected
+//! when it was added.
 
 use super::agenda::Agenda;
 use crate::base::time::SimTime;

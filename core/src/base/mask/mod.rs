@@ -72,7 +72,8 @@ impl ValueMask {
         }
     }
 
-    /// Hides the values of a list in place. One word of a command can give away that the next is a password.
+    /// Hides the values of a list in place. One word of a command can give away that the next is a
+    /// password.
     pub(crate) fn edit_words(&self, words: &mut [&mut String]) {
         let line: String = words.iter().flat_map(|it| [it.as_str(), "\n"]).collect();
         let (found, mut start) = (self.needles.find(&line), 0);
@@ -101,8 +102,8 @@ impl ValueMask {
         String::from_utf8_lossy(&bytes).into_owned()
     }
 
-    /// Hides the values that a diagnostic about a text quotes. Unless its lines have a value, or can bring one in with `$` or an
-    /// alias, that is only what stands in quotation marks.
+    /// Hides the values that a diagnostic about a text quotes. Unless its lines have a value, or
+    /// can bring one in with `$` or an alias, that is only what stands in quotation marks.
     pub fn diagnostic_of(&self, diagnostic: &mut Diagnostic, source: &str) {
         let lines = |span: Span| {
             let start = source.get(..span.range().start)?.rfind('\n').unwrap_or(0);

@@ -4,8 +4,8 @@ use std::ops::Range;
 
 use crate::base::collections::StableSort as _;
 
-/// A longer value is searched for in pieces. That bounds the work at each byte of a text, and finds a value of
-/// which only a part is printed.
+/// A longer value is searched for in pieces. That bounds the work at each byte of a text, and finds
+/// a value of which only a part is printed.
 const NEEDLE_BYTES_MAX: usize = 64;
 /// What stands around a value is compared up to this length.
 const CONTEXT_BYTES_MAX: usize = 24;
@@ -13,7 +13,8 @@ const CONTEXT_BYTES_MAX: usize = 24;
 const CUT_BYTES_MIN: usize = 4;
 /// What docker's tables end a text with that they cut.
 const CUT: char = '…';
-/// What stands between two words of a command: in a line, in a list of YAML, and in an array of JSON.
+/// What stands between two words of a command: in a line, in a list of YAML, and in an array of
+/// JSON.
 const BETWEEN_WORDS: [char; 8] = [' ', '\t', '\n', ',', '"', '\'', '\\', '-'];
 /// The word before a value is looked for up to this distance, which allows for deep indentation.
 const LEAD_BYTES_MAX: usize = 128;
@@ -135,7 +136,8 @@ impl Needles {
         }
     }
 
-    /// Adds a value that is hidden only after the last word of `before`, however the two are quoted or laid out.
+    /// Adds a value that is hidden only after the last word of `before`, however the two are quoted
+    /// or laid out.
     pub(crate) fn add_after_word(&mut self, before: &str, value: &str, instead: &str) {
         let before = before.trim_end_matches(BETWEEN_WORDS);
         let lead = before
@@ -192,7 +194,8 @@ impl Needles {
         self.find_outside(text, &self.kept_places(text))
     }
 
-    /// The same without the needles that lie inside one of the places `kept`, which are in order and apart.
+    /// The same without the needles that lie inside one of the places `kept`, which are in order
+    /// and apart.
     pub(crate) fn find_outside(
         &self,
         text: &str,

@@ -86,7 +86,8 @@ fn begins_with(line: &str, word: &str) -> bool {
     rest.is_some_and(|it| it.is_empty() || it.starts_with([' ', '\t', '\r', '\n']))
 }
 
-/// Formats items for a block list. Its first dash is its own, whereas a later one may be a part of a text.
+/// Formats items for a block list. Its first dash is its own, whereas a later one may be a part of
+/// a text.
 pub(crate) fn format_block_items(text: &str, items: &[NewItem], line_break: &str) -> String {
     let first = lines(text).find(|it| begins_with(it.trim_start_matches(' '), "-"));
     let indent = first

@@ -1,9 +1,9 @@
 //! YAML parsing with positions: text in, typed values or diagnostics out.
 //!
-//! [`YamlDocument::parse`] turns a text into a tree in which every key and value knows its position. It
-//! rejects duplicate keys and resolves aliases and merge keys (`<<`), within [limits](Limits).
-//! [`YamlDocument::decode`] deserializes the tree into any serde type. It does not stop at the first
-//! error: invalid values are reported, dropped, and the rest is tried again.
+//! [`YamlDocument::parse`] turns a text into a tree in which every key and value knows its
+//! position. It rejects duplicate keys and resolves aliases and merge keys (`<<`), within
+//! [limits](Limits). [`YamlDocument::decode`] deserializes the tree into any serde type. It does
+//! not stop at the first error: invalid values are reported, dropped, and the rest is tried again.
 //!
 //! Plain scalars follow YAML 1.2: `yes`, `no`, `on` and `010` are text, `true` is a boolean. If a
 //! type expects text, it gets the scalar as written. In a mapping that stands for a struct, keys

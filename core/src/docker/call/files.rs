@@ -1,8 +1,8 @@
 //! The files that a command line reads on the client's side.
 //!
-//! The machines of a scenario have only the files that the scenario gives them and that commands write. Users
-//! keep their stack files on a disk, next to the scenario or in the current directory. A caller with access
-//! to the disk gets the names here and passes the contents in.
+//! The machines of a scenario have only the files that the scenario gives them and that commands
+//! write. Users keep their stack files on a disk, next to the scenario or in the current directory.
+//! A caller with access to the disk gets the names here and passes the contents in.
 
 use std::sync::Arc;
 
@@ -19,19 +19,19 @@ use crate::shell::{
     absolute, below,
 };
 
-/// The files that a line reads, named relative to the directory in which shells begin. Files that a stack file
-/// refers to are found once the client has the stack file. A name that ends with a slash is a folder that the
-/// line enters and the client lacks.
+/// The files that a line reads, named relative to the directory in which shells begin. Files that a
+/// stack file refers to are found once the client has the stack file. A name that ends with a slash
+/// is a folder that the line enters and the client lacks.
 pub fn files_of(line: &Line, client: &HostShells) -> Vec<String> {
     DryRun::after(std::iter::empty()).line(line, &mut client.clone())
 }
 
-/// Runs lines without the programs outside of the shell, to find their files. So files that a line writes exist
-/// when it reads them.
+/// Runs lines without the programs outside of the shell, to find their files. So files that a line
+/// writes exist when it reads them.
 #[derive(Debug)]
 pub(crate) struct DryRun {
-    /// The folders of the disk that were entered. Above the first directory, a machine has only one level, so
-    /// its path does not tell `../a` from `../../a`.
+    /// The folders of the disk that were entered. Above the first directory, a machine has only one
+    /// level, so its path does not tell `../a` from `../../a`.
     folders: Vec<String>,
     meter: Meter,
 }
@@ -113,7 +113,8 @@ impl DryRun {
         names
     }
 
-    /// The names on the disk for a name in a directory of a machine. None in the machine's own directories.
+    /// The names on the disk for a name in a directory of a machine. None in the machine's own
+    /// directories.
     fn on_disk(&mut self, directory: &str, name: &str) -> Vec<String> {
         let name = match below(directory, WORKING_DIRECTORY) {
             // The state of a real engine must not get into a session.

@@ -1,7 +1,7 @@
 //! Engines outside of a swarm.
 //!
-//! Upstream: moby `daemon/cluster/cluster.go` (errNoManager), `daemon/cluster/noderunner.go`. Most commands
-//! need a node of the swarm. Other engines answer only what they know about themselves.
+//! Upstream: moby `daemon/cluster/cluster.go` (errNoManager), `daemon/cluster/noderunner.go`. Most
+//! commands need a node of the swarm. Other engines answer only what they know about themselves.
 
 use super::ParsedCall;
 use crate::base::ids::NodeId;

@@ -1,5 +1,5 @@
-//! A call to the engine of a machine, parsed once: a docker command or an API request. Both wait for a
-//! manager in the same way and run the same functions.
+//! A call to the engine of a machine, parsed once: a docker command or an API request. Both wait
+//! for a manager in the same way and run the same functions.
 
 mod files;
 mod host;
@@ -169,7 +169,8 @@ impl ParsedCall {
         }
     }
 
-    /// Answers a request. For `curl`, the output says whether a refusal is the simulator's own, which no status shows.
+    /// Answers a request. For `curl`, the output says whether a refusal is the simulator's own,
+    /// which no status shows.
     pub(crate) fn answer_or_refuse(&self, answer: Result<TimedResponse, Refusal>) -> Execution {
         match answer {
             Err(refusal) if refusal.is_unsupported && matches!(self, Self::SocketCurl(_)) => {

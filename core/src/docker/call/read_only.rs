@@ -24,7 +24,8 @@ const WRITING_OPTIONS: [&str; 4] = [
     "--dump-header",
 ];
 
-/// Whether a line changes nothing: not in a swarm, an engine, a file or the shell. False if that is not sure.
+/// Whether a line changes nothing: not in a swarm, an engine, a file or the shell. False if that is
+/// not sure.
 pub(crate) fn only_reads(line: &Line) -> bool {
     line.script().is_ok_and(|script| script_reads(script))
 }

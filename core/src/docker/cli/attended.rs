@@ -1,4 +1,5 @@
-//! The commands that work only where a person types: they ask a question, or need the plugin Compose.
+//! The commands that work only where a person types: they ask a question, or need the plugin
+//! Compose.
 
 use super::compose::ComposeCommand;
 use super::image::ImageCommand;

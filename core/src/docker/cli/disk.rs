@@ -1,4 +1,5 @@
-//! `docker system df` and the `prune` commands (docker/cli `cli/command/*/prune.go`, `system/df.go`).
+//! `docker system df` and the `prune` commands (docker/cli `cli/command/*/prune.go`,
+//! `system/df.go`).
 
 use super::CommandOutput;
 use super::flags::Matches;

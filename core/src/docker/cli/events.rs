@@ -1,4 +1,5 @@
-//! `docker events`, parsed (docker/cli `cli/command/system/events.go`, moby `daemon/events/filter.go`).
+//! `docker events`, parsed (docker/cli `cli/command/system/events.go`, moby
+//! `daemon/events/filter.go`).
 
 use super::CommandOutput;
 use super::flags::Matches;
@@ -28,8 +29,8 @@ impl Events {
         })
     }
 
-    /// Whether an event passes the filters. Unknown keys exclude nothing. `service=web` also finds the
-    /// containers of the service, because their names begin with the name of the service.
+    /// Whether an event passes the filters. Unknown keys exclude nothing. `service=web` also finds
+    /// the containers of the service, because their names begin with the name of the service.
     pub fn include(&self, event: &EngineEvent) -> bool {
         let name = event.attributes.get("name").map_or("", String::as_str);
         let any = |key: &str, holds: &dyn Fn(&str) -> bool| {

@@ -1,7 +1,7 @@
 //! Flag parsing like pflag, with pflag's error messages.
 //!
-//! Upstream: `spf13/pflag flag.go`. A value is parsed as soon as its flag is met, so the first error of a
-//! line is the one that is reported. Left out: the deprecation notice of `-h`.
+//! Upstream: `spf13/pflag flag.go`. A value is parsed as soon as its flag is met, so the first
+//! error of a line is the one that is reported. Left out: the deprecation notice of `-h`.
 
 use super::values::{self, FlagValue, ListFilter};
 

@@ -1,5 +1,5 @@
-//! `docker image`, its short forms, `docker login` and `docker logout` (docker/cli `cli/command/image`,
-//! `cli/command/registry`).
+//! `docker image`, its short forms, `docker login` and `docker logout` (docker/cli
+//! `cli/command/image`, `cli/command/registry`).
 
 use super::CommandOutput;
 use super::flags::Matches;

@@ -1,13 +1,15 @@
-//! The docker command line: parses lines into typed commands, and prints typed results as docker does.
+//! The docker command line: parses lines into typed commands, and prints typed results as docker
+//! does.
 //!
-//! Upstream: docker/cli 28.2.2 (`cli/command`, `opts`, `templates`) and the libraries that shape its
-//! behaviour (cobra, pflag, text/tabwriter, go-units). Texts, tables and exit codes match docker exactly;
-//! only the hints after them are our own.
+//! Upstream: docker/cli 28.2.2 (`cli/command`, `opts`, `templates`) and the libraries that shape
+//! its behaviour (cobra, pflag, text/tabwriter, go-units). Texts, tables and exit codes match
+//! docker exactly; only the hints after them are our own.
 //!
-//! This module has no store and no clock. A [`DockerCommand`] is a valid request; an invalid line is an
-//! [`CommandOutput`] already. [`crate::docker::daemon`] runs commands.
+//! This module has no store and no clock. A [`DockerCommand`] is a valid request; an invalid line
+//! is an [`CommandOutput`] already. [`crate::docker::daemon`] runs commands.
 //!
-//! Left out: commands without a part in a swarm (known by name only), plugins but Compose, `docker context`.
+//! Left out: commands without a part in a swarm (known by name only), plugins but Compose,
+//! `docker context`.
 
 mod attended;
 pub(crate) mod compose;

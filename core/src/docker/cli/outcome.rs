@@ -16,11 +16,12 @@ pub(crate) const FROM_DAEMON: &str = "Error response from daemon";
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum Failure {
-    /// The cluster refused it, or a program failed. The command is valid; the state of the cluster does not
-    /// allow it.
+    /// The cluster refused it, or a program failed. The command is valid; the state of the cluster
+    /// does not allow it.
     #[default]
     Refused,
-    /// The command is invalid in any cluster: an unknown command or flag, an invalid value, a missing file.
+    /// The command is invalid in any cluster: an unknown command or flag, an invalid value, a
+    /// missing file.
     Mistake,
     /// Real docker supports it, the simulator does not.
     NotSimulated,
@@ -106,7 +107,8 @@ impl CommandOutput {
         }
     }
 
-    /// Appends the outcome of the next command of the same line. The highest exit code wins, with its reason.
+    /// Appends the outcome of the next command of the same line. The highest exit code wins, with
+    /// its reason.
     pub fn append(&mut self, next: &Self) {
         self.stdout.push_str(&next.stdout);
         self.stderr.push_str(&next.stderr);

@@ -59,8 +59,8 @@ fn every_command_prints_its_recorded_help() {
     assert_eq!(count, 132);
 }
 
-/// The file contains command lines that the real client answers without an engine, with their output and
-/// exit code.
+/// The file contains command lines that the real client answers without an engine, with their
+/// output and exit code.
 #[test]
 fn refusals_are_those_of_the_real_client() {
     let mut count = 0;

@@ -1,8 +1,8 @@
 //! The tree of docker's commands and flags, read from the recorded help of the real client.
 //!
-//! `help.txt` contains the output of `docker COMMAND --help` for every command of docker 28.2.2; aliases
-//! share one text. A command that has no text of its own is known by name only and not simulated. The tables
-//! in this file have what the help does not say.
+//! `help.txt` contains the output of `docker COMMAND --help` for every command of docker 28.2.2;
+//! aliases share one text. A command that has no text of its own is known by name only and not
+//! simulated. The tables in this file have what the help does not say.
 
 use std::sync::LazyLock;
 
@@ -11,8 +11,8 @@ use super::flags::{Flag, FlagKind, ItemKind};
 /// The output of `docker COMMAND --help` for every command.
 const HELP: &str = include_str!("help.txt");
 
-/// Flags whose type is more specific than the help says: the beginning of the command, the flags, and
-/// their type.
+/// Flags whose type is more specific than the help says: the beginning of the command, the flags,
+/// and their type.
 const KINDS: &[(&str, &[&str], FlagKind)] = &[
     ("docker exec", &["env"], FlagKind::List(ItemKind::Env)),
     ("docker network create", &["label"], LABELS),
@@ -179,8 +179,8 @@ impl Arity {
         }
     }
 
-    /// Docker's error for a wrong number of arguments, and the word that begins its reference to the help;
-    /// `None` if the number is valid.
+    /// Docker's error for a wrong number of arguments, and the word that begins its reference to
+    /// the help; `None` if the number is valid.
     pub fn complaint(self, count: usize) -> Option<(String, &'static str)> {
         let arguments = |n: usize| if n == 1 { "argument" } else { "arguments" };
         match self {

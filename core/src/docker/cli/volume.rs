@@ -80,8 +80,8 @@ pub struct ClusterVolume {
     pub request: VolumeRequest,
 }
 
-/// The flags that make a volume a cluster volume. Three more flags only apply to cluster volumes, but do
-/// not make one.
+/// The flags that make a volume a cluster volume. Three more flags only apply to cluster volumes,
+/// but do not make one.
 const OF_CLUSTER: [&str; 7] = [
     "availability",
     "group",

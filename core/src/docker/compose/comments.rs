@@ -5,7 +5,8 @@ use std::ops::Range;
 use super::value::{ComposeNode, ComposeValue};
 use crate::base::collections::StableSort as _;
 
-/// Returns the bytes of each comment, from its `#` to the end of its line. `root` is the parsed `text`.
+/// Returns the bytes of each comment, from its `#` to the end of its line. `root` is the parsed
+/// `text`.
 pub(super) fn comments(text: &str, root: &ComposeNode) -> Vec<Range<usize>> {
     let mut scalars = Vec::new();
     add_scalars(root, &mut scalars);

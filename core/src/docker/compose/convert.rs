@@ -1,7 +1,7 @@
 //! Converts stack files to the specs of services, networks, secrets and configs.
 //!
-//! Upstream: docker/cli `cli/compose/convert`. Errors that only the engine reports are kept with the spec
-//! until the service is created.
+//! Upstream: docker/cli `cli/compose/convert`. Errors that only the engine reports are kept with
+//! the spec until the service is created.
 //!
 //! Left out: credential specs in configs, mounts of images.
 
@@ -202,7 +202,8 @@ pub(crate) fn convert_service(
     })
 }
 
-/// The client sends some parts always, and others only if the file has them. Those with a value are set anyway.
+/// The client sends some parts always, and others only if the file has them. Those with a value are
+/// set anyway.
 fn form(deploy: &ComposeNode) -> SpecForm {
     let duration = |section: &str, key: &str| deploy.at(section).at(key).duration();
     SpecForm::of(&|part| match part {
@@ -633,7 +634,8 @@ fn update_config(
     })
 }
 
-/// Sorts ports as clients from 29.3 do. Older ones sort only by the published port, as [`convert_service`] does.
+/// Sorts ports as clients from 29.3 do. Older ones sort only by the published port, as
+/// [`convert_service`] does.
 pub(crate) fn sort_ports_fully(ports: &mut [PortConfig]) {
     ports.order_by_key(|it| {
         (

@@ -76,7 +76,8 @@ impl ComposeError {
         self
     }
 
-    /// The hint after docker's message: the location as `file:line:column`, and how to fix the error.
+    /// The hint after docker's message: the location as `file:line:column`, and how to fix the
+    /// error.
     pub(crate) fn hint(&self) -> Option<String> {
         let span = self.span.filter(|_| !self.file.is_empty());
         let place = span.map(|span| format!("{}:{}:{}", self.file, span.line, span.column));

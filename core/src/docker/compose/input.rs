@@ -2,16 +2,17 @@
 //!
 //! Upstream: `go-yaml/yaml` v3 `readerc.go`.
 //!
-//! `libyaml-safer` 0.3 panics if a text ends within a block scalar or an escape, or if a comma follows a
-//! tag. It also refuses `[a:]`, which go-yaml accepts. So the parser gets a final line break, and a [`GUARD`]
-//! after such a `!`, `:` or `\`. Both are removed from the scalars again.
+//! `libyaml-safer` 0.3 panics if a text ends within a block scalar or an escape, or if a comma
+//! follows a tag. It also refuses `[a:]`, which go-yaml accepts. So the parser gets a final line
+//! break, and a [`GUARD`] after such a `!`, `:` or `\`. Both are removed from the scalars again.
 
 use super::error::ComposeError;
 use crate::base::diagnostic::SourceText;
 use crate::shell::file_bytes;
 
 const BYTES_MAX: usize = 1 << 20;
-/// A noncharacter of Unicode: reserved for internal use. It is valid in scalars and invalid in tags.
+/// A noncharacter of Unicode: reserved for internal use. It is valid in scalars and invalid in
+/// tags.
 const GUARD: char = '\u{fdd0}';
 
 /// The text of a file.

@@ -1,5 +1,5 @@
-//! Replaces variables in all strings of a stack file, and converts the results to numbers or booleans
-//! where docker does.
+//! Replaces variables in all strings of a stack file, and converts the results to numbers or
+//! booleans where docker does.
 //!
 //! Upstream: docker/cli `cli/compose/interpolation/interpolation.go`,
 //! `cli/compose/loader/interpolate.go`.
@@ -19,7 +19,8 @@ enum Cast {
     Bool,
 }
 
-/// The paths of the values that are converted. `*` is any key without a dot, `[]` an item of a list.
+/// The paths of the values that are converted. `*` is any key without a dot, `[]` an item of a
+/// list.
 const CASTS: &[(&str, Cast)] = &[
     ("services.*.configs.[].mode", Cast::Int),
     ("services.*.secrets.[].mode", Cast::Int),

@@ -1,7 +1,7 @@
 //! Reads and merges stack files.
 //!
-//! Upstream: docker/cli `cli/command/stack/loader/loader.go`, `cli/compose/loader/loader.go`. The steps run
-//! in docker's order, because only the first error is reported.
+//! Upstream: docker/cli `cli/command/stack/loader/loader.go`, `cli/compose/loader/loader.go`. The
+//! steps run in docker's order, because only the first error is reported.
 
 use std::cell::RefCell;
 use std::fmt::Write as _;
@@ -136,8 +136,8 @@ pub(crate) fn require_images(config: &StackConfig) -> Result<(), ComposeError> {
     Ok(())
 }
 
-/// The absolute paths of the files that stack files refer to: env files, and the data of secrets and configs.
-/// Invalid stack files are skipped.
+/// The absolute paths of the files that stack files refer to: env files, and the data of secrets
+/// and configs. Invalid stack files are skipped.
 pub fn further_files(client: &HostShells, names: &[String]) -> Vec<String> {
     referred_files(client, names).into_keys().collect()
 }
@@ -336,8 +336,8 @@ fn service(
     Ok(body)
 }
 
-/// The variables of env files, overridden by those of the service itself. A variable without a value, or
-/// with an empty one, takes the value from the client's environment, if there is one.
+/// The variables of env files, overridden by those of the service itself. A variable without a
+/// value, or with an empty one, takes the value from the client's environment, if there is one.
 fn environment(
     node: &ComposeNode,
     context: &LoadContext<'_>,

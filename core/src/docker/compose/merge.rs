@@ -1,7 +1,7 @@
 //! Merges stack files: a later file overrides an earlier one.
 //!
-//! Upstream: docker/cli `cli/compose/loader/merge.go` and `dario.cat/mergo`. Values that are empty, zero or
-//! false in a later file do not override; lists are concatenated.
+//! Upstream: docker/cli `cli/compose/loader/merge.go` and `dario.cat/mergo`. Values that are empty,
+//! zero or false in a later file do not override; lists are concatenated.
 
 use super::error::ComposeError;
 use super::normal::{Form, order};
@@ -65,8 +65,9 @@ fn ports(service: &ComposeNode) -> Vec<WrittenPort> {
     ports.collect()
 }
 
-/// Notes the ports that a merged service no longer publishes. Docker keeps one entry for each published number,
-/// whatever its protocol. A later file that only gives a port another target means to replace it.
+/// Notes the ports that a merged service no longer publishes. Docker keeps one entry for each
+/// published number, whatever its protocol. A later file that only gives a port another target
+/// means to replace it.
 fn note_dropped_ports(service: &mut ServiceConfig, written: Vec<WrittenPort>) {
     let kept = ports(&service.body);
     for port in written {
@@ -157,7 +158,8 @@ fn value(base: &mut ComposeNode, mut over: ComposeNode, schema: &Schema) {
     }
 }
 
-/// Entries of a later mapping replace earlier ones that are empty, and others if `overrides` returns true.
+/// Entries of a later mapping replace earlier ones that are empty, and others if `overrides`
+/// returns true.
 fn replace(base: &mut ComposeNode, over: ComposeNode, overrides: impl Fn(&ComposeNode) -> bool) {
     let (ComposeValue::Map(entries), ComposeValue::Map(more)) = (&mut base.data, over.data) else {
         return;

@@ -1,16 +1,16 @@
 //! Stack files: compose 3.x as `docker stack` reads it.
 //!
-//! Upstream: docker/cli `cli/compose`. All of this happens in the client: `load_files` reads the files of the
-//! [host](crate::shell::HostShells) into a [`StackConfig`]; [`networks`], [`secrets`], [`configs`] and
-//! `convert_service` convert that to specs. [`crate::docker::daemon`] deploys them.
+//! Upstream: docker/cli `cli/compose`. All of this happens in the client: `load_files` reads the
+//! files of the [host](crate::shell::HostShells) into a [`StackConfig`]; [`networks`], [`secrets`],
+//! [`configs`] and `convert_service` convert that to specs. [`crate::docker::daemon`] deploys them.
 //!
-//! A file is decoded (`input`) and parsed (`parse`), and stays a tree of values with their locations
-//! (`value`) until specs are made. Variables are replaced
-//! (`interpolate`, `template`), the tree is validated (`schema`) and brought into its normal form (`normal`,
-//! `volume`), and files are merged (`merge`). The table of keys (`tables`) drives these steps. `advice` has
-//! hints where docker only refuses, and `texts` tells which variables are used, and where.
-//! `outline` looks at a file before it is loaded, and `single_engine` is `docker compose`.
-//! `rewrite` types a change into the text of a file, around its `comments` and in its `style`.
+//! A file is decoded (`input`) and parsed (`parse`), and stays a tree of values with their
+//! locations (`value`) until specs are made. Variables are replaced (`interpolate`, `template`),
+//! the tree is validated (`schema`) and brought into its normal form (`normal`, `volume`), and
+//! files are merged (`merge`). The table of keys (`tables`) drives these steps. `advice` has hints
+//! where docker only refuses, and `texts` tells which variables are used, and where. `outline`
+//! looks at a file before it is loaded, and `single_engine` is `docker compose`. `rewrite` types a
+//! change into the text of a file, around its `comments` and in its `style`.
 
 mod advice;
 mod comments;

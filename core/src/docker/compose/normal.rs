@@ -1,8 +1,8 @@
-//! Normalises stack files: expands short forms, converts units, puts keys in docker's order and omits empty
-//! values. The table of keys says how.
+//! Normalises stack files: expands short forms, converts units, puts keys in docker's order and
+//! omits empty values. The table of keys says how.
 //!
-//! Upstream: docker/cli `cli/compose/loader/loader.go`. The file has been validated, so a value that does
-//! not fit here is treated as absent.
+//! Upstream: docker/cli `cli/compose/loader/loader.go`. The file has been validated, so a value
+//! that does not fit here is treated as absent.
 
 use std::fmt::Write as _;
 use std::net::IpAddr;
@@ -60,7 +60,8 @@ pub(super) enum Form {
     Unread,
 }
 
-/// Normalises a mapping, which errors call `path`. Output that docker logs meanwhile is added to `notices`.
+/// Normalises a mapping, which errors call `path`. Output that docker logs meanwhile is added to
+/// `notices`.
 pub(super) fn normal(
     path: &str,
     node: &ComposeNode,

@@ -1,4 +1,5 @@
-//! What one file tells before it is loaded: whether it is a stack file, its services, and the lines of their keys.
+//! What one file tells before it is loaded: whether it is a stack file, its services, and the lines
+//! of their keys.
 
 use super::comments::comments;
 use super::load::{minor_version, version};
@@ -35,7 +36,8 @@ pub(crate) struct WrittenKey {
     pub(crate) value_start: usize,
     pub(crate) is_list: bool,
     pub(crate) is_map: bool,
-    /// Its items as texts, or its entries as `KEY=VALUE`. A mount in the long syntax is `SOURCE:TARGET`.
+    /// Its items as texts, or its entries as `KEY=VALUE`. A mount in the long syntax is
+    /// `SOURCE:TARGET`.
     pub(crate) items: Vec<String>,
     /// The line of each of `items`.
     pub(crate) item_lines: Vec<u32>,
@@ -139,7 +141,8 @@ impl StackOutline {
         self.service_entries().any(|it| it.get("build").is_some())
     }
 
-    /// Returns the version that it has to declare in order to take the keys of another file, if its own is too old.
+    /// Returns the version that it has to declare in order to take the keys of another file, if its
+    /// own is too old.
     pub(crate) fn version_for(&self, other: &str) -> Option<String> {
         let (root, other) = (self.root.as_ref()?, parse(other).ok()?.root);
         let own = minor_version(&version(root), root.span).ok()?;

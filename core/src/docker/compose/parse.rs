@@ -1,7 +1,8 @@
 //! Parses a stack file as docker's YAML library does, with its error messages.
 //!
-//! Upstream: `go-yaml/yaml` v3 `decode.go`. That library is a port of libyaml, which accepts other texts
-//! than the YAML 1.2 parser of [`crate::base::yaml`]. So the events come from a port of libyaml here, too.
+//! Upstream: `go-yaml/yaml` v3 `decode.go`. That library is a port of libyaml, which accepts other
+//! texts than the YAML 1.2 parser of [`crate::base::yaml`]. So the events come from a port of
+//! libyaml here, too.
 
 use libyaml_safer::{
     Encoding, Error, ErrorKind, Event, EventData, MappingStyle, Mark, Parser, ScalarStyle, Scanner,
@@ -124,7 +125,8 @@ impl ComposeParser<'_> {
         )
     }
 
-    /// Docker names the line of the enclosing construct, often off by one. The hint has the exact place.
+    /// Docker names the line of the enclosing construct, often off by one. The hint has the exact
+    /// place.
     fn syntax_error(
         &self,
         kind: ErrorKind,

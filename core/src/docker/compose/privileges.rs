@@ -1,4 +1,5 @@
-//! Converts the credential spec and the capabilities of a service (docker/cli `cli/compose/convert/service.go`).
+//! Converts the credential spec and the capabilities of a service (docker/cli
+//! `cli/compose/convert/service.go`).
 
 use super::error::ConvertError;
 use super::value::ComposeNode;

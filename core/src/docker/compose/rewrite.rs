@@ -1,8 +1,10 @@
-//! Types changes into the text of a stack file, and keeps all other bytes: comments, anchors, indentation and line ends.
+//! Types changes into the text of a stack file, and keeps all other bytes: comments, anchors,
+//! indentation and line ends.
 //!
-//! The changes are first made in the parsed tree, in which aliases are copies. Then the first difference between the
-//! text and that tree is mended, until none is left. So a value that comes from an anchor is overridden where it is
-//! used, and a service that shares a changed anchor gets its old value back.
+//! The changes are first made in the parsed tree, in which aliases are copies. Then the first
+//! difference between the text and that tree is mended, until none is left. So a value that comes
+//! from an anchor is overridden where it is used, and a service that shares a changed anchor gets
+//! its old value back.
 
 use std::ops::Range;
 
@@ -21,7 +23,8 @@ pub(crate) struct TreeEdit<'e> {
     pub(crate) removed: Option<usize>,
 }
 
-/// Returns a file with the edits, or `None` if it is written in a way that cannot be edited in place.
+/// Returns a file with the edits, or `None` if it is written in a way that cannot be edited in
+/// place.
 pub(crate) fn rewrite(text: &str, edits: &[TreeEdit<'_>]) -> Option<String> {
     let mut wanted = parse(text).ok()?.root;
     for edit in edits {
@@ -54,7 +57,8 @@ pub(crate) fn rewrite(text: &str, edits: &[TreeEdit<'_>]) -> Option<String> {
     None
 }
 
-/// Returns a file with comment lines above the key of a service, or at its start if that key does not begin a line.
+/// Returns a file with comment lines above the key of a service, or at its start if that key does
+/// not begin a line.
 pub(crate) fn comment_on(text: &str, service: &str, lines: &[&str]) -> Option<String> {
     let root = parse(text).ok()?.root;
     let key = root.at("services").entry(service)?.key_span.range().start;
@@ -220,7 +224,8 @@ impl TextEditor<'_> {
         let (depth, line_end) = (self.depth(map)?, self.line_end(end));
         let value = self.style.after_key(&new, depth);
         let (first, rest) = value.split_at(value.find(['\r', '\n']).unwrap_or(value.len()));
-        // The comments in and behind the old value stay: the first on the line of the key, and the others below it.
+        // The comments in and behind the old value stay: the first on the line of the key, and the
+        // others below it.
         let inside = (self.comments.iter()).filter(|it| (start..end).contains(&it.start));
         let kept: Vec<String> = inside
             .map(|it| format!(" {}", &self.text[it.clone()]))

@@ -1,11 +1,11 @@
 //! Validation of stack files against the table of keys.
 //!
 //! Upstream: docker/cli `cli/compose/schema/data/config_schema_v3.*.json`, `schema.go`, and
-//! `xeipuuv/gojsonschema`, whose rules decide which of several errors is reported: the deepest; of equally
-//! deep ones, a value of the wrong type; otherwise the first.
+//! `xeipuuv/gojsonschema`, whose rules decide which of several errors is reported: the deepest; of
+//! equally deep ones, a value of the wrong type; otherwise the first.
 //!
-//! Left out: differences between the versions beyond the keys (3.0 requires `version` and checks fewer
-//! formats).
+//! Left out: differences between the versions beyond the keys (3.0 requires `version` and checks
+//! fewer formats).
 
 use super::advice;
 use super::error::ComposeError;

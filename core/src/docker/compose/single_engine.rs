@@ -1,7 +1,8 @@
-//! `docker compose`, as the docker commands that it stands for. It works on one engine and knows no swarm.
+//! `docker compose`, as the docker commands that it stands for. It works on one engine and knows no
+//! swarm.
 //!
-//! Upstream: docker/compose `pkg/compose/{build,push,create,down}.go`. The file is read as a stack file, so keys that
-//! only Compose has are refused.
+//! Upstream: docker/compose `pkg/compose/{build,push,create,down}.go`. The file is read as a stack
+//! file, so keys that only Compose has are refused.
 
 use super::types::ServiceConfig;
 use super::{Purpose, load_files};
@@ -54,7 +55,8 @@ fn variables_file(command: &ComposeCommand) -> String {
     format!("{}.env", &first[..first.rfind('/').map_or(0, |at| at + 1)])
 }
 
-/// The shell of a command, with the variables of that file which it lacks. `docker stack` does not read them.
+/// The shell of a command, with the variables of that file which it lacks. `docker stack` does not
+/// read them.
 pub(crate) fn shell_for(
     command: &ComposeCommand,
     client: &HostShells,

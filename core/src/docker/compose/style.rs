@@ -2,7 +2,8 @@
 
 use super::value::{ComposeNode, ComposeValue, resolve};
 
-/// A value that is about to be written. Where it repeats a value that has an anchor, it is an alias.
+/// A value that is about to be written. Where it repeats a value that has an anchor, it is an
+/// alias.
 pub(super) enum NewYaml {
     Word(String),
     List(Vec<NewYaml>),
@@ -40,7 +41,8 @@ impl FileStyle {
         }
     }
 
-    /// Returns the lines of a list or a mapping in block style, each after a line end. Its children are `depth` deep.
+    /// Returns the lines of a list or a mapping in block style, each after a line end. Its children
+    /// are `depth` deep.
     pub(super) fn block(&self, value: &NewYaml, depth: usize) -> String {
         let start = format!("{}{:depth$}", self.line_end, "");
         let lines: Vec<String> = match value {
@@ -66,7 +68,8 @@ impl FileStyle {
 }
 
 impl NewYaml {
-    /// Returns how to write `wanted` in place of `old`, which is a value of `text` that is written elsewhere.
+    /// Returns how to write `wanted` in place of `old`, which is a value of `text` that is written
+    /// elsewhere.
     pub(super) fn of(wanted: &ComposeNode, old: Option<&ComposeNode>, text: &str) -> Self {
         let alias = old.and_then(|it| {
             let mut words = text

@@ -1,9 +1,10 @@
-//! The table of the keys of stack files. Everything else in this module follows it: which keys are valid,
-//! what their normal form is, how files are merged, and in which order `docker stack config` prints them.
+//! The table of the keys of stack files. Everything else in this module follows it: which keys are
+//! valid, what their normal form is, how files are merged, and in which order `docker stack config`
+//! prints them.
 //!
 //! Upstream: docker/cli `cli/compose/schema/data/config_schema_v3.*.json` for what is valid,
-//! `cli/compose/types/types.go` for the order and for the keys that are omitted when empty. The number before
-//! a key is the minor version that introduced it: `8` means 3.8.
+//! `cli/compose/types/types.go` for the order and for the keys that are omitted when empty. The
+//! number before a key is the minor version that introduced it: `8` means 3.8.
 
 use super::normal::Form;
 use super::schema::Repeats::{Allowed, Refused};
@@ -38,8 +39,8 @@ const fn key(since: u8, name: &'static str, value: Schema) -> Key {
     }
 }
 
-/// A key for which docker distinguishes an empty value from none: a pointer in its types, or a collection
-/// that is merged by a key.
+/// A key for which docker distinguishes an empty value from none: a pointer in its types, or a
+/// collection that is merged by a key.
 const fn optional(since: u8, name: &'static str, value: Schema) -> Key {
     Key {
         printed: PrintRule::Given,

@@ -1,8 +1,8 @@
 //! Variables in strings: `$NAME`, `${NAME:-default}`, `${NAME:?message}`.
 //!
-//! Upstream: docker/cli `cli/compose/template/template.go`, including its quirks: operators are searched in
-//! the whole body, even in a message; `$NAME-x` without braces has a default, too; and a valid variable
-//! after an error hides the error.
+//! Upstream: docker/cli `cli/compose/template/template.go`, including its quirks: operators are
+//! searched in the whole body, even in a message; `$NAME-x` without braces has a default, too; and
+//! a valid variable after an error hides the error.
 
 use std::ops::Range;
 
@@ -17,8 +17,8 @@ pub(super) fn substitute<'v>(
     }
 }
 
-/// The text with the valid variables replaced, and the invalid part if there is one. `see` gets the name of each
-/// variable, and where its value or its default is in the text.
+/// The text with the valid variables replaced, and the invalid part if there is one. `see` gets the
+/// name of each variable, and where its value or its default is in the text.
 pub(super) fn expand<'v>(
     template: &str,
     variable: &impl Fn(&str) -> Option<&'v str>,

@@ -1,4 +1,5 @@
-//! Every key of a stack file has an effect, is warned of, or is listed in `docs/reference/ignored.md`.
+//! Every key of a stack file has an effect, is warned of, or is listed in
+//! `docs/reference/ignored.md`.
 
 use serde_json::{Value, json};
 

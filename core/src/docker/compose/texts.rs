@@ -1,4 +1,5 @@
-//! Every text of stack files, as it is written and with its variables replaced. Files need not be valid.
+//! Every text of stack files, as it is written and with its variables replaced. Files need not be
+//! valid.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -15,7 +16,8 @@ use crate::shell::{HostShells, absolute, directory};
 /// A scalar of a stack file, or a variable of one of its env files.
 #[derive(Clone, Debug)]
 pub(crate) struct StackText {
-    /// The keys that lead to it, such as `services`, `web`, `command`. An env file counts as `environment`.
+    /// The keys that lead to it, such as `services`, `web`, `command`. An env file counts as
+    /// `environment`.
     pub(crate) path: Vec<String>,
     pub(crate) written: String,
     pub(crate) expanded: String,
@@ -45,7 +47,8 @@ const FREE_KEYS: [&str; 7] = [
 ];
 
 impl StackText {
-    /// Returns the words of a command that it stands for. Docker splits a string, but no item of a list.
+    /// Returns the words of a command that it stands for. Docker splits a string, but no item of a
+    /// list.
     pub(crate) fn words(&self) -> Vec<String> {
         let text = if self.is_refused {
             &self.written
@@ -61,7 +64,8 @@ impl StackText {
         self.unset.iter().filter(|it| !self.is_stray(it))
     }
 
-    /// Returns the variables that it takes as empty: those of [`Self::unset`], and the optional ones, as in `${NAME:-}`.
+    /// Returns the variables that it takes as empty: those of [`Self::unset`], and the optional
+    /// ones, as in `${NAME:-}`.
     pub(crate) fn empty_variables(&self) -> impl Iterator<Item = &String> {
         let optional = self
             .variables
@@ -74,7 +78,8 @@ impl StackText {
         )
     }
 
-    /// Whether an unset variable is more likely the rest of a value with a `$` in it, as in `k9$plum`.
+    /// Whether an unset variable is more likely the rest of a value with a `$` in it, as in
+    /// `k9$plum`.
     fn is_stray(&self, name: &str) -> bool {
         let is_free = |key: &String| FREE_KEYS.contains(&key.as_str()) || key.starts_with("x-");
         let Some((before, _)) = self
@@ -162,7 +167,8 @@ pub(crate) fn stack_texts(
     (texts, unparsed)
 }
 
-/// The variables that stack files substitute, or pass on to containers. None if they have no services.
+/// The variables that stack files substitute, or pass on to containers. None if they have no
+/// services.
 pub(crate) fn variable_uses(client: &HostShells, names: &[String]) -> Option<Vec<String>> {
     let (texts, _) = stack_texts(client, names);
     let is_of_service =
@@ -178,8 +184,8 @@ pub(crate) fn unset_variables(client: &HostShells, names: &[String]) -> Vec<Stri
     texts.iter().flat_map(StackText::unset).cloned().collect()
 }
 
-/// Returns the lines of a stack file in which docker takes a part of a value for an unset variable. That part may
-/// belong to a password, so no report names it.
+/// Returns the lines of a stack file in which docker takes a part of a value for an unset variable.
+/// That part may belong to a password, so no report names it.
 pub(crate) fn stray_dollar_lines(client: &HostShells, name: &str) -> Vec<u32> {
     let texts = stack_texts(client, &[name.to_owned()]).0.into_iter();
     texts
@@ -210,7 +216,8 @@ pub(crate) fn env_file_values(client: &HostShells, path: &str) -> Vec<(String, S
     variables.collect()
 }
 
-/// A variable that a container takes from the client. It is empty if it is not set, and still counts as used.
+/// A variable that a container takes from the client. It is empty if it is not set, and still
+/// counts as used.
 fn passed_on(client: &HostShells, name: &str) -> Vec<(String, String)> {
     let value = client.variable(name).unwrap_or_default();
     let is_name = !name.is_empty() && !name.contains('=');

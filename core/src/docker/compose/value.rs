@@ -1,8 +1,8 @@
-//! A stack file as a mutable tree, made from the parsed YAML before variables are replaced. Every value
-//! and key keeps its location.
+//! A stack file as a mutable tree, made from the parsed YAML before variables are replaced. Every
+//! value and key keeps its location.
 //!
-//! Plain scalars are resolved as by docker's YAML library (`go-yaml/yaml` v3 `resolve.go`): `0400` is octal,
-//! `1_000` a number, `yes` a string, `2026-01-02` a timestamp.
+//! Plain scalars are resolved as by docker's YAML library (`go-yaml/yaml` v3 `resolve.go`): `0400`
+//! is octal, `1_000` a number, `yes` a string, `2026-01-02` a timestamp.
 //!
 //! Left out: integers from 2^63 to 2^64, which are floats here.
 
@@ -130,8 +130,8 @@ impl ComposeNode {
         }
     }
 
-    /// Whether another value means the same, wherever and however it is written. An empty mapping or list means the same
-    /// as null, and so as a key that is absent.
+    /// Whether another value means the same, wherever and however it is written. An empty mapping
+    /// or list means the same as null, and so as a key that is absent.
     pub(super) fn means(&self, other: &Self) -> bool {
         let covers =
             |a: &Self, b: &Self| a.entries().iter().all(|it| it.value.means(b.at(&it.key)));
@@ -356,7 +356,8 @@ fn is_float(text: &str) -> bool {
         && exponent.is_none_or(is_exponent)
 }
 
-/// A float as Go prints it: the shortest form, with an exponent for very large and very small numbers.
+/// A float as Go prints it: the shortest form, with an exponent for very large and very small
+/// numbers.
 pub(super) fn go_float(number: f64) -> String {
     if number.is_nan() {
         return "NaN".to_owned();

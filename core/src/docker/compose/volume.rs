@@ -1,4 +1,5 @@
-//! Mounts of a service in the short form, `[source:]target[:options]`, and the paths of their sources.
+//! Mounts of a service in the short form, `[source:]target[:options]`, and the paths of their
+//! sources.
 //!
 //! Upstream: docker/cli `cli/compose/loader/volume.go`.
 
@@ -64,8 +65,8 @@ pub(super) fn short(spec: &str) -> Result<ComposeValue, String> {
     ]))
 }
 
-/// Splits a mount at its colons. A colon after a single letter belongs to a Windows drive, so a volume with a
-/// one-letter name becomes part of the target.
+/// Splits a mount at its colons. A colon after a single letter belongs to a Windows drive, so a
+/// volume with a one-letter name becomes part of the target.
 fn sections(spec: &str) -> Vec<String> {
     let mut sections = vec![String::new()];
     for c in spec.chars() {

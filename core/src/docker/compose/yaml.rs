@@ -57,7 +57,8 @@ fn without_empty_collections(service: &ComposeNode) -> ComposeValue {
     ComposeValue::Map(entries)
 }
 
-/// Sorts keys in natural order: numbers by value; other signs before letters, but after them behind a digit.
+/// Sorts keys in natural order: numbers by value; other signs before letters, but after them behind
+/// a digit.
 pub(super) fn order_names(entries: &mut [ComposeEntry]) {
     entries.order_by(|a, b| name_parts(&a.key).cmp(name_parts(&b.key)));
 }

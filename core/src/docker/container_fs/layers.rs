@@ -1,8 +1,10 @@
-//! The file system of a container: its own layer, the files that the engine generates, and its mounts.
+//! The file system of a container: its own layer, the files that the engine generates, and its
+//! mounts.
 //!
-//! Upstream: moby `daemon/{volumes_unix,changes}.go`, `libnetwork/{etchosts,sandbox_dns_unix.go}`. Volumes and
-//! bind mounts are directories among the files of the machine. Not modelled: a mount does not hide the files
-//! that the image has at its target, and a tmpfs keeps its files over a restart.
+//! Upstream: moby `daemon/{volumes_unix,changes}.go`, `libnetwork/{etchosts,sandbox_dns_unix.go}`.
+//! Volumes and bind mounts are directories among the files of the machine. Not modelled: a mount
+//! does not hide the files that the image has at its target, and a tmpfs keeps its files over a
+//! restart.
 
 use std::fmt::Write as _;
 
@@ -69,7 +71,8 @@ fn mounts(swarm: &Swarm, id: TaskId) -> Option<Vec<Mounted>> {
     Some(mounts)
 }
 
-/// The machine and the directory that hold the files of a mount (moby `volume/local/local_unix.go`).
+/// The machine and the directory that hold the files of a mount (moby
+/// `volume/local/local_unix.go`).
 fn source_of<'h>(swarm: &Swarm, host: &'h str, mount: &Mount) -> Option<(&'h str, String)> {
     let name = &mount.source;
     match mount.kind {
@@ -213,7 +216,8 @@ fn resolv_conf(swarm: &Swarm, id: TaskId) -> Option<String> {
     Some(text)
 }
 
-/// Stores the files of a container after a change. What is read-only stays as it was, with an error.
+/// Stores the files of a container after a change. What is read-only stays as it was, with an
+/// error.
 pub(crate) fn set_container_files(
     swarm: &mut Swarm,
     id: TaskId,

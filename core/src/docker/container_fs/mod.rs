@@ -1,7 +1,7 @@
 //! The files of containers.
 //!
-//! Upstream: moby `daemon/archive.go`. A container has the files that it was given and the well-known files
-//! of its image: nginx has `/usr/share/nginx/html`.
+//! Upstream: moby `daemon/archive.go`. A container has the files that it was given and the
+//! well-known files of its image: nginx has `/usr/share/nginx/html`.
 
 pub(super) mod layers;
 

@@ -1,7 +1,7 @@
 //! `docker cp`
 //!
-//! Upstream: docker/cli `cli/command/container/cp.go`, moby `pkg/archive/copy.go`. The directories of images
-//! are unknown, so the parents of a destination are assumed to exist.
+//! Upstream: docker/cli `cli/command/container/cp.go`, moby `pkg/archive/copy.go`. The directories
+//! of images are unknown, so the parents of a destination are assumed to exist.
 
 use std::sync::Arc;
 

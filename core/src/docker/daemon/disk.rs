@@ -169,8 +169,8 @@ fn prune(swarm: &mut Swarm, at: NodeId, command: &Prune) -> Result<String, Comma
     Ok(text)
 }
 
-/// Turns filters into a test of an object's labels and creation time. `other` is the key that is allowed beside
-/// those for labels.
+/// Turns filters into a test of an object's labels and creation time. `other` is the key that is
+/// allowed beside those for labels.
 fn selection<'f>(
     filters: &'f [ListFilter],
     other: &str,

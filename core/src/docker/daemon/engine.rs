@@ -2,8 +2,8 @@
 //!
 //! Upstream: docker/cli `cli/command/system/{info,version}.go`, moby `daemon/info.go`.
 //!
-//! Left out of the text: fields that a simulated engine has no value for, such as its drivers, its kernel and its
-//! directories.
+//! Left out of the text: fields that a simulated engine has no value for, such as its drivers, its
+//! kernel and its directories.
 
 use serde::Serialize;
 
@@ -29,7 +29,8 @@ pub(super) fn info(swarm: &Swarm, at: NodeId, format: &EngineFormat) -> CommandO
     formatted(&api_info(swarm, at), format, "system.dockerInfo")
 }
 
-/// `docker info` at a manager that gets no answer from a leader (moby `daemon/cluster/swarm.go` Info).
+/// `docker info` at a manager that gets no answer from a leader (moby `daemon/cluster/swarm.go`
+/// Info).
 pub(in crate::docker) fn leaderless_info(
     swarm: &Swarm,
     at: NodeId,

@@ -1,11 +1,11 @@
 //! `docker events`: the events of an engine's containers, and on a manager those of the swarm.
 //!
 //! Upstream: moby `daemon/events.go`, `daemon/events/events.go`,
-//! `daemon/server/router/system/system_routes.go`. There are no events of tasks. The events of the current
-//! moment are printed at the next one, because more of them may follow.
+//! `daemon/server/router/system/system_routes.go`. There are no events of tasks. The events of the
+//! current moment are printed at the next one, because more of them may follow.
 //!
-//! Left out: events of images and volumes, and of the networks of a single engine. An engine keeps its past
-//! events across a restart.
+//! Left out: events of images and volumes, and of the networks of a single engine. An engine keeps
+//! its past events across a restart.
 
 use super::Execution;
 use super::container::{id_of, labels_of, name_of};

@@ -1,7 +1,7 @@
 //! `docker exec`: runs programs in containers.
 //!
-//! Upstream: moby `daemon/exec.go`. A program runs in its own shell with the environment and the files of
-//! the container. Every image has every simulated program, except for bash.
+//! Upstream: moby `daemon/exec.go`. A program runs in its own shell with the environment and the
+//! files of the container. Every image has every simulated program, except for bash.
 //!
 //! An interactive shell ends at once; a console continues it.
 //!

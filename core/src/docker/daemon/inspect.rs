@@ -1,10 +1,10 @@
 //! `docker service inspect` and `docker node inspect`.
 //!
-//! Upstream: docker/cli `cli/command/{service,node}/inspect.go`. The objects that exist are printed even if
-//! another name does not exist.
+//! Upstream: docker/cli `cli/command/{service,node}/inspect.go`. The objects that exist are printed
+//! even if another name does not exist.
 //!
-//! Left out: the root certificate of a single node during a CA rotation; all nodes are shown with that of
-//! the swarm.
+//! Left out: the root certificate of a single node during a CA rotation; all nodes are shown with
+//! that of the swarm.
 
 use std::sync::Arc;
 
@@ -66,7 +66,8 @@ pub(super) fn nodes(context: &Context, at: NodeId, command: &NodeInspect) -> Com
     finish(printed, refusal)
 }
 
-/// Looks up several names. Returns the objects that exist, and the errors for the others in one outcome.
+/// Looks up several names. Returns the objects that exist, and the errors for the others in one
+/// outcome.
 pub(super) fn look_up<T, E: Into<CommandOutput>>(
     names: &[String],
     find: impl Fn(&str) -> Result<Arc<T>, E>,

@@ -4,7 +4,8 @@ use crate::docker::cli::CommandOutput;
 use crate::docker::cli::print::Format;
 use crate::state::context::Context;
 
-/// Renders a list, unless the output is discarded. Templates are always executed, because they can fail.
+/// Renders a list, unless the output is discarded. Templates are always executed, because they can
+/// fail.
 pub(super) fn print_list(
     context: &Context,
     format: &Format,

@@ -1,9 +1,10 @@
 //! `docker service logs`, with `--follow`.
 //!
 //! Upstream: docker/cli `cli/command/service/logs.go`, moby `daemon/cluster/services.go`, SwarmKit
-//! `manager/logbroker`. Upstream, the lines of tasks arrive in the order in which their nodes answer; here
-//! they are sorted by slot. Later output is in order of time. A terminal that follows wakes up when the next
-//! line is due or the store has changed, so it costs nothing while nothing is printed.
+//! `manager/logbroker`. Upstream, the lines of tasks arrive in the order in which their nodes
+//! answer; here they are sorted by slot. Later output is in order of time. A terminal that follows
+//! wakes up when the next line is due or the store has changed, so it costs nothing while nothing
+//! is printed.
 //!
 //! Left out: log drivers, the output of removed containers.
 
@@ -243,8 +244,8 @@ pub(super) fn service_logs(swarm: &Swarm, command: &ServiceLogs) -> Execution {
     };
     let layout = Layout::Service {
         options: Box::new(command.clone()),
-        // The width of the slot column. A task without a slot has one digit. A service with a TTY needs
-        // `--raw`, which prints no names.
+        // The width of the slot column. A task without a slot has one digit. A service with a TTY
+        // needs `--raw`, which prints no names.
         slot_digits: largest_slot.to_string().len(),
     };
     let mut printed = CommandOutput::default();

@@ -1,8 +1,8 @@
 //! Runs the programs that a shell calls: `docker`, and those that use the network.
 //!
-//! A program runs on a node. It ends at once or blocks its terminal, like the docker client until a service
-//! has converged. [`crate::shell`] parses lines, [`crate::docker::cli`] parses docker's arguments; this module
-//! runs the commands against the control API and the store.
+//! A program runs on a node. It ends at once or blocks its terminal, like the docker client until a
+//! service has converged. [`crate::shell`] parses lines, [`crate::docker::cli`] parses docker's
+//! arguments; this module runs the commands against the control API and the store.
 
 pub(super) mod container;
 pub(crate) mod cp;
@@ -93,8 +93,8 @@ pub struct ContainerProcess {
 pub enum Continuation {
     /// Networks of stacks are removed.
     RemoveNetworks {
-        /// For each stack: its name, the names of its networks, and whether removing something else has
-        /// failed.
+        /// For each stack: its name, the names of its networks, and whether removing something else
+        /// has failed.
         stacks: Vec<(String, Vec<String>, bool)>,
         /// The removed services whose tasks the command waits for after that.
         awaited: Vec<ServiceId>,

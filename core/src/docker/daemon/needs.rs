@@ -79,8 +79,8 @@ pub(in crate::docker) fn unavailable_to(
     }
 }
 
-/// The output of a command whose first request is refused (docker/cli `cli/command/inspect/inspector.go`,
-/// `cli/command/swarm/unlock_key.go`).
+/// The output of a command whose first request is refused (docker/cli
+/// `cli/command/inspect/inspector.go`, `cli/command/swarm/unlock_key.go`).
 pub(super) fn refused(command: &DockerCommand, refusal: Refusal) -> CommandOutput {
     if let DockerCommand::Service(ServiceCommand::Scale(scale)) = command {
         let names = scale.services.iter().map(|(name, _)| name);

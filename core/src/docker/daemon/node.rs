@@ -16,8 +16,8 @@ use crate::state::context::Context;
 use crate::state::model::{Labels, Node, NodeRole, NodeSpec, Version};
 use crate::state::raft::Reachability;
 
-/// The manager status of a node, as the queried manager sees it. Without Raft members, as in component tests,
-/// the manager is the leader.
+/// The manager status of a node, as the queried manager sees it. Without Raft members, as in
+/// component tests, the manager is the leader.
 pub fn manager_status(context: &Context, node: &Node) -> Option<ManagerStatus> {
     if context.raft.is_empty() {
         return (node.role == NodeRole::Manager).then_some(ManagerStatus::Leader);
@@ -104,8 +104,8 @@ fn wrong_value(filters: &[ListFilter]) -> Option<Refusal> {
     })
 }
 
-/// Whether a node matches the filters. Values of one key are alternatives, except for labels; different keys
-/// must all match.
+/// Whether a node matches the filters. Values of one key are alternatives, except for labels;
+/// different keys must all match.
 fn passes(context: &Context, node: &Node, filters: &[ListFilter]) -> bool {
     let keys = ["id", "name", "role", "membership"];
     let alternatives = keys.into_iter().all(|key| {
@@ -206,7 +206,8 @@ pub(super) fn ps(context: &Context, at: NodeId, command: &NodePs) -> CommandOutp
         }
     }
     let mut rows = Vec::new();
-    // The client sends one request for each node that exists. Without any, the filters are not checked.
+    // The client sends one request for each node that exists. Without any, the filters are not
+    // checked.
     if !nodes.is_empty() {
         let filters = match TaskFilters::read(context, at, &command.filters) {
             Ok(filters) => filters,

@@ -67,8 +67,8 @@ pub(super) fn create(context: &mut Context, command: &ServiceCreate) -> Executio
     }
 }
 
-/// Adds the variables of env files before those of flags. A name without a value gets the value from the
-/// client's environment (docker/cli `opts/{env,parse}.go`).
+/// Adds the variables of env files before those of flags. A name without a value gets the value
+/// from the client's environment (docker/cli `opts/{env,parse}.go`).
 pub(super) fn complete_environment(
     client: &HostShells,
     env: &mut Vec<String>,
@@ -194,8 +194,8 @@ fn is_listed(context: &Context, service: &Service, filters: &[ListFilter]) -> bo
 }
 
 pub(crate) fn row(context: &Context, service: &Service) -> ServiceRow {
-    // Counted by observed state alone, so tasks that are being stopped and tasks on lost nodes count as well.
-    // Of a job, only the tasks of the current iteration count.
+    // Counted by observed state alone, so tasks that are being stopped and tasks on lost nodes
+    // count as well. Of a job, only the tasks of the current iteration count.
     let iteration = service.job_status.map(|status| status.iteration);
     let tasks = || {
         let tasks = context.store.tasks_of_service(service.id);

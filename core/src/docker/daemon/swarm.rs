@@ -1,7 +1,8 @@
-//! The commands of `docker swarm` that a manager answers: settings, tokens, keys, the root certificate.
+//! The commands of `docker swarm` that a manager answers: settings, tokens, keys, the root
+//! certificate.
 //!
-//! Upstream: docker/cli `cli/command/swarm`, moby `daemon/cluster/swarm.go`. `init`, `join` and `leave` are
-//! in `simulation::membership`, because they concern machines.
+//! Upstream: docker/cli `cli/command/swarm`, moby `daemon/cluster/swarm.go`. `init`, `join` and
+//! `leave` are in `simulation::membership`, because they concern machines.
 
 use crate::base::ids::NodeId;
 use crate::docker::cli::swarm::{

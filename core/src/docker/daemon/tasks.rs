@@ -13,7 +13,8 @@ use crate::state::context::Context;
 use crate::state::model::{Task, TaskState};
 use crate::state::naming;
 
-/// Filters on tasks. Values of one key are alternatives, except for labels; different keys must all match.
+/// Filters on tasks. Values of one key are alternatives, except for labels; different keys must all
+/// match.
 pub(in crate::docker) struct TaskFilters<'f> {
     filters: &'f [ListFilter],
     nodes: Vec<NodeId>,

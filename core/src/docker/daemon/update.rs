@@ -60,7 +60,8 @@ pub(super) fn rollback(context: &mut Context, command: &ServiceRollback) -> Exec
     back(context, &command.service, command.detach, command.quiet)
 }
 
-/// Rolls a service back. The manager restores the previous spec; the client sends the current one along.
+/// Rolls a service back. The manager restores the previous spec; the client sends the current one
+/// along.
 fn back(context: &mut Context, name: &str, detach: bool, quiet: bool) -> Execution {
     let service = match find::service(context, name) {
         Ok(service) => service,

@@ -62,7 +62,8 @@ impl Request {
         }
     }
 
-    /// Takes note of the header `X-Registry-Auth`. Credentials are not kept, so no saved session has them.
+    /// Takes note of the header `X-Registry-Auth`. Credentials are not kept, so no saved session
+    /// has them.
     pub fn set_registry_auth(&mut self, header: &str) {
         self.login = (!header.trim().is_empty()).then(|| AuthConfig::of_header(header).is_login());
         let is_login = |body| from_body::<AuthConfig>(body).is_ok_and(|it| it.is_login());

@@ -1,7 +1,7 @@
 //! `nslookup` and `getent hosts`: names as a container resolves them.
 //!
-//! Upstream: busybox `networking/nslookup.c`, glibc `nss/getent.c`. Left out: `nslookup` of addresses and
-//! with options, and IPv6 (the answer is empty).
+//! Upstream: busybox `networking/nslookup.c`, glibc `nss/getent.c`. Left out: `nslookup` of
+//! addresses and with options, and IPv6 (the answer is empty).
 
 use crate::base::ids::TaskId;
 use crate::docker::cli::CommandOutput;

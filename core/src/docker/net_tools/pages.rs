@@ -1,5 +1,5 @@
-//! The responses of web servers in containers: nginx serves its files, the visualizer a page with the nodes
-//! and their tasks, other images what the scenario declares.
+//! The responses of web servers in containers: nginx serves its files, the visualizer a page with
+//! the nodes and their tasks, other images what the scenario declares.
 
 use std::fmt::Write as _;
 
@@ -59,7 +59,8 @@ impl Page {
     }
 }
 
-/// The response of a container: the one in the scenario, or else the page that its image is known for.
+/// The response of a container: the one in the scenario, or else the page that its image is known
+/// for.
 pub(super) fn served(
     swarm: &Swarm,
     task: TaskId,

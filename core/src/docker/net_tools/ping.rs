@@ -1,7 +1,7 @@
 //! `ping` in a container.
 //!
-//! Upstream: busybox 1.35 `networking/ping.c`, and for virtual IPs moby `daemon/libnetwork`: the node of the
-//! client answers for the address of a service, whether its tasks run or not.
+//! Upstream: busybox 1.35 `networking/ping.c`, and for virtual IPs moby `daemon/libnetwork`: the
+//! node of the client answers for the address of a service, whether its tasks run or not.
 //!
 //! Left out: all options but `-c`, `-W` and `-q`; late packets.
 

@@ -1,7 +1,8 @@
 //! Requests about the containers, networks and volumes of one engine.
 //!
-//! Upstream: moby `api/server/router/{container,network,volume,system}`. A request that streams is answered
-//! with what is known now; a server that keeps the connection open follows an [`Attachment`].
+//! Upstream: moby `api/server/router/{container,network,volume,system}`. A request that streams is
+//! answered with what is known now; a server that keeps the connection open follows an
+//! [`Attachment`].
 
 use super::{ParsedRequest, Refusal, found, list};
 use crate::base::time::SimTime;

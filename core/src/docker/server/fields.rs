@@ -1,13 +1,13 @@
-//! The fields of requests that are refused because they are not simulated, like their flags in the shell.
-//! `docs/reference/ignored.md` lists those that are accepted without effect.
+//! The fields of requests that are refused because they are not simulated, like their flags in the
+//! shell. `docs/reference/ignored.md` lists those that are accepted without effect.
 
 use serde_json::Value;
 
 use crate::manager::control::Refusal;
 use crate::state::network::ipv6;
 
-/// The first segment of a route, the path of a field, and the value that may be sent anyway, as JSON. Without
-/// one, that is any empty value.
+/// The first segment of a route, the path of a field, and the value that may be sent anyway, as
+/// JSON. Without one, that is any empty value.
 const REFUSED: &[(&str, &str, &str)] = &[
     ("networks", "ConfigFrom", ""),
     ("networks", "ConfigOnly", ""),

@@ -129,8 +129,8 @@ struct ManifestPlatform<'p> {
     os: &'p str,
 }
 
-/// The response of a registry about an image. Clients copy its platforms into the placement of a service, so it lists
-/// none unless they are known, and the image runs on every node.
+/// The response of a registry about an image. Clients copy its platforms into the placement of a
+/// service, so it lists none unless they are known, and the image runs on every node.
 fn distribution(
     context: &Context,
     asked: &ParsedRequest<'_>,
@@ -160,7 +160,8 @@ fn distribution(
             .iter()
             .map(|it| (&*it.os, &*it.architecture))
             .collect(),
-        // Such an image runs on every node, and the client copies this list into the placement of a service.
+        // Such an image runs on every node, and the client copies this list into the placement of a
+        // service.
         None => GO_PLATFORMS.to_vec(),
     };
     let platforms =

@@ -43,7 +43,8 @@ fn given(text: String) -> Option<String> {
 }
 
 fn init(sent: InitRequest) -> MembershipRequest {
-    // Without a list the engine shows the built-in pool. With an empty one, as docker sends it, it shows none.
+    // Without a list the engine shows the built-in pool. With an empty one, as docker sends it, it
+    // shows none.
     let (address_pools, mask_length) = match sent.default_addr_pool {
         Some(pools) => (pools, Some(sent.subnet_size.into())),
         None => (vec!["10.0.0.0/8".to_owned()], None),

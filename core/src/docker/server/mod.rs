@@ -1,12 +1,12 @@
 //! The Engine API, which docker clients use.
 //!
-//! Upstream: moby `daemon/server/router`, `daemon/cluster`. A [`Request`] enters the simulation as a value,
-//! waits for a manager like a typed command, and is answered by an [`TimedResponse`]. A user can send one with
-//! `curl --unix-socket /var/run/docker.sock http://localhost/nodes`; a saved session writes the requests of
-//! programs in this form.
+//! Upstream: moby `daemon/server/router`, `daemon/cluster`. A [`Request`] enters the simulation as
+//! a value, waits for a manager like a typed command, and is answered by an [`TimedResponse`]. A
+//! user can send one with `curl --unix-socket /var/run/docker.sock http://localhost/nodes`; a saved
+//! session writes the requests of programs in this form.
 //!
-//! `read` has the read-only requests, `write` the changes, `membership` those that concern the machine and
-//! not its node. `routes` and `fields` list what is not simulated.
+//! `read` has the read-only requests, `write` the changes, `membership` those that concern the
+//! machine and not its node. `routes` and `fields` list what is not simulated.
 
 mod containers;
 mod fields;

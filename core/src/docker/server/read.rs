@@ -181,7 +181,8 @@ fn service_logs(swarm: &Swarm, asked: &ParsedRequest<'_>, name: &str) -> Result<
 }
 
 impl RequestTarget {
-    /// The lines that a request for the logs of a service or task asks for, without timestamps in their texts.
+    /// The lines that a request for the logs of a service or task asks for, without timestamps in
+    /// their texts.
     pub(crate) fn service_logs(&self, swarm: &Swarm, name: &str) -> Result<Vec<LogLine>, Refusal> {
         logs::sent(
             swarm,

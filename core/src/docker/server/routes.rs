@@ -2,7 +2,8 @@
 
 use crate::manager::control::Refusal;
 
-/// Method and path, without the API version. `*` stands for one segment, `**` for one or more, at most once.
+/// Method and path, without the API version. `*` stands for one segment, `**` for one or more, at
+/// most once.
 const NOT_SIMULATED: &[(&str, &str)] = &[
     ("DELETE", "plugins/**"),
     ("GET", "containers/*/archive"),

@@ -1,8 +1,9 @@
 //! Secrets and configs: create, update, remove, and validation of the references in services.
 //!
-//! Upstream: `manager/controlapi/{secret,config}.go`, and validateSecretRefsSpec, validateConfigRefsSpec,
-//! checkSecretExistence and checkConfigExistence in `manager/controlapi/service.go`. The two kinds differ in
-//! their names and size limits, and the data of a secret is never returned.
+//! Upstream: `manager/controlapi/{secret,config}.go`, and validateSecretRefsSpec,
+//! validateConfigRefsSpec, checkSecretExistence and checkConfigExistence in
+//! `manager/controlapi/service.go`. The two kinds differ in their names and size limits, and the
+//! data of a secret is never returned.
 //!
 //! Left out: secret drivers, internal secrets.
 
@@ -147,7 +148,8 @@ pub fn create_data<T: DataObject>(context: &mut Context, object: T) -> Result<T:
     create_data_of_any_size(context, object)
 }
 
-/// The same without validating the data. `None` is unknown data: that of a secret of a real cluster.
+/// The same without validating the data. `None` is unknown data: that of a secret of a real
+/// cluster.
 pub fn create_data_of_any_size<T: DataObject>(
     context: &mut Context,
     object: T,
@@ -257,8 +259,8 @@ fn not_found<T: DataObject>(context: &Context, id: T::Id) -> ControlError {
     ControlError::new(GrpcCode::NotFound, message)
 }
 
-/// Validates the references to secrets and configs: they need names and different target files. Whether
-/// the objects exist is checked later, with the rest of the cluster.
+/// Validates the references to secrets and configs: they need names and different target files.
+/// Whether the objects exist is checked later, with the rest of the cluster.
 pub(super) fn check_targets(spec: &TaskSpec) -> Result<(), ControlError> {
     targets::<Secret>(spec)?;
     targets::<Config>(spec)

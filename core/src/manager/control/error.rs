@@ -1,7 +1,7 @@
 //! Errors of the control API and of engines.
 //!
-//! Upstream: SwarmKit's gRPC statuses; moby `errdefs`, `daemon/server/httpstatus/status.go`. An error keeps
-//! its code from the check that fails to the HTTP status.
+//! Upstream: SwarmKit's gRPC statuses; moby `errdefs`, `daemon/server/httpstatus/status.go`. An
+//! error keeps its code from the check that fails to the HTTP status.
 
 use std::fmt;
 
@@ -125,7 +125,8 @@ pub struct Refusal {
     pub message: String,
     /// Whether the docker client reports it itself, without `Error response from daemon`.
     pub(crate) is_by_client: bool,
-    /// Whether only the simulator refuses. The code does not tell: real engines answer `Unimplemented`, too.
+    /// Whether only the simulator refuses. The code does not tell: real engines answer
+    /// `Unimplemented`, too.
     pub(crate) is_unsupported: bool,
 }
 

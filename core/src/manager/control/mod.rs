@@ -1,7 +1,8 @@
 //! The control API: validates requests, returns SwarmKit's errors, writes to the store.
 //!
-//! Upstream: `manager/controlapi`. Every change of the swarm passes through here: docker commands, scenario
-//! steps, API requests. Checks run in upstream's order, since only the first error is reported.
+//! Upstream: `manager/controlapi`. Every change of the swarm passes through here: docker commands,
+//! scenario steps, API requests. Checks run in upstream's order, since only the first error is
+//! reported.
 
 mod admission;
 mod amendment;

@@ -177,8 +177,8 @@ fn note_triggers(context: &mut Context, old: &Service, new: &ServiceSpec, form: 
     }
 }
 
-/// Restores the previous spec of a service, if the client has seen its latest version. The two specs are
-/// swapped, so a second rollback undoes the first.
+/// Restores the previous spec of a service, if the client has seen its latest version. The two
+/// specs are swapped, so a second rollback undoes the first.
 pub fn rollback_service(
     context: &mut Context,
     id: ServiceId,

@@ -25,7 +25,8 @@ pub(crate) struct NextHeartbeat {
 }
 
 impl NextHeartbeat {
-    /// Draws it for a node whose last heartbeat nothing else depends on, as when its dispatcher is gone.
+    /// Draws it for a node whose last heartbeat nothing else depends on, as when its dispatcher is
+    /// gone.
     pub(crate) fn draw(config: &DispatcherConfig, stream: &mut Stream) -> Self {
         let mean_ns = Heartbeat::of(config).period_ns;
         Self {
@@ -61,8 +62,8 @@ impl Heartbeat {
         }
     }
 
-    /// The last period of a node that goes silent now, and the time until it is marked DOWN. Heartbeats are sent one
-    /// period after the previous answer, which takes a round trip.
+    /// The last period of a node that goes silent now, and the time until it is marked DOWN.
+    /// Heartbeats are sent one period after the previous answer, which takes a round trip.
     pub(super) fn grace_ns(
         self,
         stream: &mut Stream,
@@ -85,8 +86,9 @@ impl Heartbeat {
         (period_ns, grace_ns.saturating_sub(elapsed_ns))
     }
 
-    /// The next heartbeat of a node that is marked DOWN after `grace_ns`. Both count from its last heartbeat, so they are
-    /// two periods apart. `period_ns` is the period that was drawn, which a chosen `grace_ns` may rule out.
+    /// The next heartbeat of a node that is marked DOWN after `grace_ns`. Both count from its last
+    /// heartbeat, so they are two periods apart. `period_ns` is the period that was drawn, which a
+    /// chosen `grace_ns` may rule out.
     pub(super) fn next(
         self,
         now: SimTime,

@@ -185,7 +185,8 @@ impl Dispatcher {
         (self.heartbeat).next(context.now, (period_ns, grace_ns), round_trip_ns)
     }
 
-    /// When a node is marked DOWN unless it starts a session. None if it has one, or is DOWN already.
+    /// When a node is marked DOWN unless it starts a session. None if it has one, or is DOWN
+    /// already.
     pub(crate) fn deadline_of(&self, context: &Context, node: NodeId) -> Option<SimTime> {
         let is_down = context.store.node(node)?.status.state == NodeState::Down;
         Some(self.silent.get(&node).filter(|_| !is_down)?.at())
@@ -306,7 +307,8 @@ impl Dispatcher {
 
     /// Starts a node's session: marks it READY and returns its full assignment set.
     ///
-    /// A node that is READY already is written too, so its version shows a reboot that was too short to time out.
+    /// A node that is READY already is written too, so its version shows a reboot that was too
+    /// short to time out.
     pub fn register(&mut self, context: &mut Context, node: NodeId) -> Assignments {
         self.stop_waiting(context, node);
         set_state(context, node, NodeState::Ready, "");

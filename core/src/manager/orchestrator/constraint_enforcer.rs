@@ -40,8 +40,9 @@ pub fn on_change(context: &mut Context, change: &Change) {
     }
 }
 
-/// Handles a change of a node ahead of its turn, if it followed the creation of a task there and the enforcer
-/// gets to that task before the allocator. Upstream, each reads the changes at its own pace.
+/// Handles a change of a node ahead of its turn, if it followed the creation of a task there and
+/// the enforcer gets to that task before the allocator. Upstream, each reads the changes at its own
+/// pace.
 pub(crate) fn overtake_allocator(context: &mut Context, change: &Change) {
     let Change::Task(Delta::Created(task)) = change else {
         return;
@@ -56,7 +57,8 @@ pub(crate) fn overtake_allocator(context: &mut Context, change: &Change) {
     }
 }
 
-/// Checks a node that has just joined as it is before its first session: without a description, so without resources.
+/// Checks a node that has just joined as it is before its first session: without a description, so
+/// without resources.
 pub(crate) fn check_joining(context: &mut Context, node: NodeId) {
     let Some(node) = context.store.node(node) else {
         return;
@@ -88,7 +90,8 @@ pub(crate) fn check_joining(context: &mut Context, node: NodeId) {
     reject(context, tasks);
 }
 
-/// The tasks that a new node gets only because it has no description yet, as for `node.hostname!=NAME`.
+/// The tasks that a new node gets only because it has no description yet, as for
+/// `node.hostname!=NAME`.
 fn create_misplaced(context: &mut Context, bare: &Node) -> Vec<Arc<Task>> {
     let (store, now) = (&mut context.store, context.now);
     let Some(node) = store
@@ -148,8 +151,9 @@ fn reject(context: &mut Context, rejected: Vec<Arc<Task>>) {
     batch.commit();
 }
 
-/// The tasks of a node in the order in which they get its resources. Upstream's is that of their random IDs, so a
-/// task that runs can lose against one that merely waits. By name, the older one wins.
+/// The tasks of a node in the order in which they get its resources. Upstream's is that of their
+/// random IDs, so a task that runs can lose against one that merely waits. By name, the older one
+/// wins.
 fn in_order(context: &mut Context, node: &Node, tasks: &mut [Arc<Task>]) {
     if let Some(followed) = &context.followed {
         tasks.order_by_key(|task| {
@@ -183,8 +187,8 @@ fn in_order(context: &mut Context, node: &Node, tasks: &mut [Arc<Task>]) {
     );
 }
 
-/// Whether the enforcer comes upon a task while it is NEW. Upstream reads the tasks of a node only when it gets
-/// round to the node's change, so it races with orchestrators and the allocator.
+/// Whether the enforcer comes upon a task while it is NEW. Upstream reads the tasks of a node only
+/// when it gets round to the node's change, so it races with orchestrators and the allocator.
 fn is_seen_new(context: &mut Context, task: &Task) -> bool {
     if let Some(followed) = &context.followed {
         return followed.was_seen_new(&context.store, task);
@@ -271,8 +275,8 @@ fn noncompliant(context: &mut Context, node: &Node) -> Vec<Arc<Task>> {
     rejected
 }
 
-/// Returns the job whose completed tasks hold the most of what a task lacks, if the task would fit without all of
-/// `completed`.
+/// Returns the job whose completed tasks hold the most of what a task lacks, if the task would fit
+/// without all of `completed`.
 fn displacing_job(task: &Task, available: &Resources, completed: &[&Task]) -> Option<ServiceId> {
     let memory = |it: &Task| it.spec.resources.reservations.memory_bytes;
     let cpu = |it: &Task| it.spec.resources.reservations.cpu_nano;

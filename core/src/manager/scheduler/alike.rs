@@ -1,6 +1,7 @@
 //! Arranges the scheduler's orders for a search, which tries each that can change a placement.
 //!
-//! Only ties among nodes that can take a task are decided, and equal nodes or tasks stand for each other.
+//! Only ties among nodes that can take a task are decided, and equal nodes or tasks stand for each
+//! other.
 
 use std::sync::Arc;
 
@@ -179,7 +180,8 @@ impl<O> PlacementState<'_, O> {
     }
 }
 
-/// The order of the branches of a spread tree, each with its vertex, of which the first `odd_count` get a task more.
+/// The order of the branches of a spread tree, each with its vertex, of which the first `odd_count`
+/// get a task more.
 #[inline(never)]
 pub(super) fn arrange_branches(
     chooser: &mut Chooser<'_>,
@@ -202,7 +204,8 @@ pub(super) fn arrange_branches(
     }
 }
 
-/// The order of tasks that have a node and wait for room on it. It matters only where not all of them may fit.
+/// The order of tasks that have a node and wait for room on it. It matters only where not all of
+/// them may fit.
 #[inline(never)]
 pub(super) fn arrange_preassigned(
     chooser: &mut Chooser<'_>,

@@ -10,8 +10,8 @@
 //! - [`generic`], [`volumes`]: accounting of generic resources and cluster volumes.
 //! - `decisions`: writes to the store. [`explain`]: explains decisions.
 //!
-//! Where upstream iterates over Go maps in random order, the order is a [choice](crate::chance). `alike` arranges it
-//! for a search, and `realistic` draws it with the real odds.
+//! Where upstream iterates over Go maps in random order, the order is a [choice](crate::chance).
+//! `alike` arranges it for a search, and `realistic` draws it with the real odds.
 //!
 //! Difference: upstream keeps deleted tasks in its queue, where they can briefly take up resources;
 //! here they are removed.
@@ -584,7 +584,8 @@ impl HasStateFacts for Scheduler {
         for (what, tasks) in [
             ("queued", queue.to_vec()),
             ("to be confirmed", pre_pending.iter().copied().collect()),
-            // A failure of these is not held against their node. Those of global services always are among them.
+            // A failure of these is not held against their node. Those of global services always
+            // are among them.
             ("preassigned", pre_ever.iter().copied().collect()),
         ] {
             for task in tasks.into_iter().filter_map(|it| store.task(it)) {

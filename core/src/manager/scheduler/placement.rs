@@ -196,7 +196,8 @@ impl<O: Observer> PlacementState<'_, O> {
         }
     }
 
-    /// The nodes in the order that stands for upstream's iteration over a Go map: for a group, or else for any tasks.
+    /// The nodes in the order that stands for upstream's iteration over a Go map: for a group, or
+    /// else for any tasks.
     pub(super) fn ranked_nodes(&mut self, members: &[Arc<Task>]) -> Vec<NodeId> {
         let service = members.first().and_then(|it| it.service_id);
         let mut ranked = self.view.order().to_vec();

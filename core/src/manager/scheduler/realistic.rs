@@ -1,8 +1,9 @@
 //! Orders nodes and branches with the odds of a real swarm, for `ties: realistic`.
 //!
-//! Upstream: `manager/scheduler/{nodeset,nodeheap,decision_tree}.go`. The scheduler iterates over one map of nodes for
-//! as long as its manager leads, and keeps the best nodes in a heap that is not stable. The effect of both is
-//! expressed as an order of the nodes, so a list of choices repeats it under any rule for ties.
+//! Upstream: `manager/scheduler/{nodeset,nodeheap,decision_tree}.go`. The scheduler iterates over
+//! one map of nodes for as long as its manager leads, and keeps the best nodes in a heap that is
+//! not stable. The effect of both is expressed as an order of the nodes, so a list of choices
+//! repeats it under any rule for ties.
 
 use std::sync::Arc;
 
@@ -20,12 +21,14 @@ use crate::state::chance::JoinOrder;
 use crate::state::context::Context;
 use crate::state::model::Task;
 
-/// Builds the map of nodes for a scheduler that starts now. Returns `None` unless ties are realistic.
+/// Builds the map of nodes for a scheduler that starts now. Returns `None` unless ties are
+/// realistic.
 pub(super) fn node_map(context: &mut Context) -> Option<GoMap> {
     let join_order = context.chance.realistic?;
     let mut nodes: Vec<NodeId> = context.store.nodes().map(|it| it.id).collect();
     let stream = &mut context.streams.ties;
-    // A new leader reads the nodes from the store. The leader at the start of a run has seen them join.
+    // A new leader reads the nodes from the store. The leader at the start of a run has seen them
+    // join.
     if context.now > SimTime::ZERO {
         nodes.order_by_key(|&node| context.ids.text(node));
     } else if join_order == JoinOrder::Unknown {
@@ -66,7 +69,8 @@ pub(super) fn node_order(
                     .push(keys.key(view, node, rank));
             }
         }
-        // Only the candidates of one leaf trade places, so the branches are still met in the order of the map.
+        // Only the candidates of one leaf trade places, so the branches are still met in the order
+        // of the map.
         for offered in leaves.values() {
             for (place, key) in offered.iter().zip(through_heap(offered, members.len())) {
                 ranks[walk[key.rank() as usize].index()] = place.rank() as usize;
@@ -81,14 +85,16 @@ pub(super) fn node_order(
     }
 }
 
-/// Draws the order of a pass over some branches, as indices into `visits`, which are indices into `branches`.
+/// Draws the order of a pass over some branches, as indices into `visits`, which are indices into
+/// `branches`.
 pub(super) fn branch_order(
     stream: &mut Stream,
     branches: &[(Box<str>, usize)],
     visits: &[usize],
     order: &mut [usize],
 ) {
-    // Vertices are numbered as they are created, which is when upstream inserts them into the map of their parent.
+    // Vertices are numbered as they are created, which is when upstream inserts them into the map
+    // of their parent.
     let mut inserted: Vec<usize> = (0..branches.len()).collect();
     inserted.order_by_key(|&branch| branches[branch].1);
     let mut ranks = vec![0; branches.len()];
@@ -102,7 +108,8 @@ pub(super) fn branch_order(
     order.order_by_key(|&index| ranks[visits[index]]);
 }
 
-/// Returns the best `limit` nodes in the order in which Go's `container/heap` leaves them, followed by the others.
+/// Returns the best `limit` nodes in the order in which Go's `container/heap` leaves them, followed
+/// by the others.
 fn through_heap(offered: &[OrderKey], limit: usize) -> Vec<OrderKey> {
     let mut all = offered.to_vec();
     let (heap, others) = all.split_at_mut(limit.min(offered.len()));

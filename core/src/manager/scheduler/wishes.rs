@@ -1,8 +1,8 @@
 //! Breaks ties so that tasks get the nodes that a list of choices, or a recording, wishes for them.
 //!
-//! Among equal nodes, those that are to get more tasks of the group come first. Branches that are to get more than
-//! their even share are visited first. Each node gets its own task. Everything else is decided as usual, so the
-//! scheduler never makes an invalid choice.
+//! Among equal nodes, those that are to get more tasks of the group come first. Branches that are
+//! to get more than their even share are visited first. Each node gets its own task. Everything
+//! else is decided as usual, so the scheduler never makes an invalid choice.
 
 use std::sync::Arc;
 
@@ -56,11 +56,11 @@ impl Wishes {
         (!wishes.nodes.is_empty()).then_some(wishes)
     }
 
-    /// Sorts nodes by the number of tasks that they are to get, highest first. One exception: if candidates
-    /// with more tasks follow, the scheduler fills up the last of several equal nodes until it
-    /// matches them, so the node that is to get the most has to be the last. `place` returns
-    /// the leaf of a candidate and its number of tasks of the service, or none if it fails a
-    /// filter.
+    /// Sorts nodes by the number of tasks that they are to get, highest first. One exception: if
+    /// candidates with more tasks follow, the scheduler fills up the last of several equal nodes
+    /// until it matches them, so the node that is to get the most has to be the last. `place`
+    /// returns the leaf of a candidate and its number of tasks of the service, or none if it fails
+    /// a filter.
     pub(super) fn rank<L: Ord>(
         &self,
         nodes: &mut [NodeId],

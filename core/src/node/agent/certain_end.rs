@@ -18,8 +18,8 @@ pub(crate) fn lacks_image_everywhere(context: &Context, spec: &TaskSpec) -> bool
         })
 }
 
-/// Whether the process of a task exits on every node. False if that may depend on chance, files, the
-/// clock, the network or the name of the container.
+/// Whether the process of a task exits on every node. False if that may depend on chance, files,
+/// the clock, the network or the name of the container.
 pub(crate) fn exits_everywhere(context: &Context, spec: &TaskSpec) -> bool {
     if is_retagged(context, spec) {
         return false;

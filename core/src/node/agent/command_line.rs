@@ -1,7 +1,7 @@
 //! The command line of a container, from its service, its image, or both.
 //!
-//! Upstream: moby `daemon/commit.go` (`merge`). The command line of an image that is neither well known nor
-//! declared by the scenario is unknown and shown as empty.
+//! Upstream: moby `daemon/commit.go` (`merge`). The command line of an image that is neither well
+//! known nor declared by the scenario is unknown and shown as empty.
 
 use crate::state::context::Settings;
 use crate::state::engine::WellKnownImage;

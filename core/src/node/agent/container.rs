@@ -1,8 +1,8 @@
 //! Containers: lifetime, exit and output of their processes.
 //!
-//! Unless its command runs step by step, the exit of a process is computed when it starts; a stop or kill
-//! changes that. Random crashes are drawn per task ID, so that an additional task elsewhere does not affect
-//! the others.
+//! Unless its command runs step by step, the exit of a process is computed when it starts; a stop
+//! or kill changes that. Random crashes are drawn per task ID, so that an additional task elsewhere
+//! does not affect the others.
 
 use super::container_events::Signalled;
 use super::health::HealthPlan;
@@ -252,7 +252,8 @@ impl Container {
         }
     }
 
-    /// When its process is past the warm-up of its image. None while a script has yet to start the server.
+    /// When its process is past the warm-up of its image. None while a script has yet to start the
+    /// server.
     pub(crate) fn warm_at(&self, serving: Option<&Serving>) -> Option<SimTime> {
         let from = match self.script() {
             Some(script) if script.awaits_server || script.server_at.is_some() => script.server_at,
@@ -363,7 +364,8 @@ impl Container {
         }
     }
 
-    /// Notes that its process works on a request until a time. Returns its new exit, if that delays it.
+    /// Notes that its process works on a request until a time. Returns its new exit, if that delays
+    /// it.
     pub(crate) fn note_request(&mut self, done_at: SimTime) -> Option<SimTime> {
         self.busy_until = self.busy_until.max(done_at);
         let killed_at = self.finishes_until?;

@@ -44,7 +44,8 @@ pub(super) struct Controller {
     pub(super) spec: Arc<TaskSpec>,
     /// Why the agent does not accept the task.
     pub(super) refusal: Option<String>,
-    /// Why the container cannot start, if the node has not received one of the task's secrets or configs.
+    /// Why the container cannot start, if the node has not received one of the task's secrets or
+    /// configs.
     undelivered: Option<String>,
     /// How tasks like it end in the real cluster.
     failure: Option<Arc<ObservedFailure>>,
@@ -314,8 +315,8 @@ impl Controller {
         ports.copied().filter(is_host).map(BoundPort::from)
     }
 
-    /// Binds the ports in host mode. The host network ignores them, and of several for one target only the
-    /// last counts (`portBindings`).
+    /// Binds the ports in host mode. The host network ignores them, and of several for one target
+    /// only the last counts (`portBindings`).
     fn bind(&mut self, context: &mut Context, busy: &[BoundPort]) -> Result<(), String> {
         let (mut ports, mut wanted) = (Vec::new(), Vec::<BoundPort>::new());
         for &port in self.wanted_ports() {
@@ -339,7 +340,8 @@ impl Controller {
         Ok(())
     }
 
-    /// Completes the start, or leaves the container without a process. `busy` are the ports of other tasks.
+    /// Completes the start, or leaves the container without a process. `busy` are the ports of
+    /// other tasks.
     pub(super) fn finish_start(
         &mut self,
         context: &mut Context,
@@ -391,7 +393,8 @@ impl Controller {
         Ok(())
     }
 
-    /// Reads the secrets and configs and expands their templates, as the engine does when it writes their files.
+    /// Reads the secrets and configs and expands their templates, as the engine does when it writes
+    /// their files.
     fn check_files(&self, context: &mut Context) -> Result<(), String> {
         if let Some(why) = &self.undelivered {
             return Err(why.clone());

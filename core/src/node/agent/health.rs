@@ -1,8 +1,9 @@
 //! Health checks: when a container becomes healthy or unhealthy.
 //!
-//! Upstream: `moby daemon/health.go`. If the results of all probes are known when a container starts, the
-//! times at which its status changes are computed here, and probes are not events. Otherwise
-//! `docker::daemon::runner` runs them. The next probe starts one interval after the last has ended.
+//! Upstream: `moby daemon/health.go`. If the results of all probes are known when a container
+//! starts, the times at which its status changes are computed here, and probes are not events.
+//! Otherwise `docker::daemon::runner` runs them. The next probe starts one interval after the last
+//! has ended.
 
 use super::preview::Preview;
 use super::{Container, HealthState, first_shell, hostname_of};
@@ -54,8 +55,8 @@ pub(crate) fn health_command(spec: &TaskSpec) -> Option<Vec<String>> {
 }
 
 impl Container {
-    /// Computes its health ahead of time if that depends on nothing. The scenario's `health` takes precedence
-    /// over the check's command.
+    /// Computes its health ahead of time if that depends on nothing. The scenario's `health` takes
+    /// precedence over the check's command.
     pub(super) fn plan_health(&mut self, settings: &Settings, task: TaskId, spec: &TaskSpec) {
         let image = registry::image_of(settings, spec);
         let kind = spec
@@ -163,8 +164,8 @@ pub struct EarlyStop {
     pub ready_after_ns: Option<u64>,
 }
 
-/// Whether the health check of a task stops every container before it becomes healthy. A check whose result
-/// is only known when it runs counts as passing after the warm-up.
+/// Whether the health check of a task stops every container before it becomes healthy. A check
+/// whose result is only known when it runs counts as passing after the warm-up.
 #[must_use]
 pub fn early_stop(settings: &Settings, spec: &TaskSpec) -> Option<EarlyStop> {
     let mut container = Container::default();

@@ -1,8 +1,9 @@
 //! Whether the managers see a task running whose process exits at once.
 //!
-//! Upstream, the agent reports RUNNING when the container has started, and its end when the engine has torn it down.
-//! The dispatcher keeps only the last report of a task in each of its batches. So it depends on the machine and on the
-//! moment whether RUNNING is ever written, and an update takes a task that was seen running for a success.
+//! Upstream, the agent reports RUNNING when the container has started, and its end when the engine
+//! has torn it down. The dispatcher keeps only the last report of a task in each of its batches. So
+//! it depends on the machine and on the moment whether RUNNING is ever written, and an update takes
+//! a task that was seen running for a success.
 
 use super::controller::Controller;
 use crate::base::time::{MILLISECOND, SimTime};
@@ -11,7 +12,8 @@ use crate::state::context::Context;
 use crate::state::model::{FailureAction, Task, TaskState, UpdateOrder, UpdateState};
 use crate::state::store::Store;
 
-/// Just over the interval of the dispatcher's batches: reports that are this far apart are both written.
+/// Just over the interval of the dispatcher's batches: reports that are this far apart are both
+/// written.
 const APART_NS: u64 = 101 * MILLISECOND;
 
 /// The race of one task.

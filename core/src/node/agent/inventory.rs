@@ -1,4 +1,5 @@
-//! The images and programs that exist in a closed lesson. Elsewhere, what is not described is assumed to exist.
+//! The images and programs that exist in a closed lesson. Elsewhere, what is not described is
+//! assumed to exist.
 
 use super::ContainerArgv;
 use super::main_process::{
@@ -21,7 +22,8 @@ pub(super) fn is_unknown_image(context: &Context, reference: &str) -> bool {
             .is_none_or(|it| !it.may_have_tag(split_name(&familiar(reference)).1))
 }
 
-/// Whether an image has a program. None outside of a closed lesson, and where that depends on an unknown build.
+/// Whether an image has a program. None outside of a closed lesson, and where that depends on an
+/// unknown build.
 pub(crate) fn is_installed(context: &Context, spec: &TaskSpec, word: &str) -> Option<bool> {
     let programs = context.lesson_programs.as_ref()?;
     let (image, name) = (familiar(spec.container.origin()), word.rsplit('/').next()?);
@@ -49,7 +51,8 @@ pub(crate) fn is_installed(context: &Context, spec: &TaskSpec, word: &str) -> Op
     (!is_base_image(&context.settings, spec)).then_some(has)
 }
 
-/// If the command of a container names no program of its image: that word, and the entrypoint that tries to run it.
+/// If the command of a container names no program of its image: that word, and the entrypoint that
+/// tries to run it.
 fn absent_program<'s>(
     context: &Context,
     spec: &'s TaskSpec,

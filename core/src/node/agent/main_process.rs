@@ -1,5 +1,5 @@
-//! What the command line of a container starts: a script that the simulated shell runs, or a program of the
-//! image.
+//! What the command line of a container starts: a script that the simulated shell runs, or a
+//! program of the image.
 
 use super::command_line::well_known;
 use crate::shell::{self, Shell};
@@ -49,7 +49,8 @@ pub(super) fn is_base_program(name: &str) -> bool {
     BASE_PROGRAMS.split_whitespace().any(|known| known == name)
 }
 
-/// Whether an image has only a shell and basic tools. A `port` in the scenario says that it has a server.
+/// Whether an image has only a shell and basic tools. A `port` in the scenario says that it has a
+/// server.
 pub(crate) fn is_base_image(settings: &Settings, spec: &TaskSpec) -> bool {
     let name = spec.container.origin();
     matches!(well_known(name), Some((_, [program])) if program.ends_with("sh"))
@@ -66,7 +67,8 @@ pub(crate) fn has_declared_port(settings: &Settings, spec: &TaskSpec) -> bool {
     registry::image_of(settings, spec).is_some_and(|image| image.serving.port.is_some())
 }
 
-/// Whether the scenario says what the process of an image does. That takes precedence over any command.
+/// Whether the scenario says what the process of an image does. That takes precedence over any
+/// command.
 fn is_declared(settings: &Settings, spec: &TaskSpec) -> bool {
     registry::image_of(settings, spec).is_some_and(|image| {
         image.behaviour != Behaviour::Forever || image.ignores_sigterm || !image.output.is_empty()

@@ -1,11 +1,12 @@
 //! Agents: run the tasks assigned to a node.
 //!
-//! Upstream: `agent/worker.go`, and Docker's executor. `task_manager` moves a task through its states,
-//! `controller` does the engine's work, `container` holds the state of a container, `pull` gets images, and
-//! `timing` says how long operations take. `main_process` says what a command line starts. `preview` and
-//! `health` compute ahead what depends on nothing; the rest is left to `docker::daemon::runner`. `standalone`
-//! holds the containers without a service, and `instant_exit` the race of a process that ends as it starts.
-//! `inventory` knows the images and programs of a closed lesson, and `networks` what the engine has joined.
+//! Upstream: `agent/worker.go`, and Docker's executor. `task_manager` moves a task through its
+//! states, `controller` does the engine's work, `container` holds the state of a container, `pull`
+//! gets images, and `timing` says how long operations take. `main_process` says what a command line
+//! starts. `preview` and `health` compute ahead what depends on nothing; the rest is left to
+//! `docker::daemon::runner`. `standalone` holds the containers without a service, and
+//! `instant_exit` the race of a process that ends as it starts. `inventory` knows the images and
+//! programs of a closed lesson, and `networks` what the engine has joined.
 
 mod certain_end;
 mod command_line;
@@ -127,7 +128,8 @@ impl Agents {
         self.own(node)
     }
 
-    /// The containers that may have changed since the last call. The first call only starts the list.
+    /// The containers that may have changed since the last call. The first call only starts the
+    /// list.
     pub(crate) fn take_unjudged(&mut self) -> TouchedContainers {
         std::mem::take(self.unjudged.get_or_insert_default())
     }
@@ -472,8 +474,9 @@ impl Agent {
         }
     }
 
-    /// The first task that ended while the node was cut off. Reports are sent one at a time, and the one
-    /// that was sent outlives the engine: it arrives with the network, unless the session has expired.
+    /// The first task that ended while the node was cut off. Reports are sent one at a time, and
+    /// the one that was sent outlives the engine: it arrives with the network, unless the session
+    /// has expired.
     fn take_report_in_flight(
         &mut self,
         context: &mut Context,
@@ -495,7 +498,8 @@ impl Agent {
         Some((id, manager))
     }
 
-    /// The tasks whose containers the engine failed to remove as it stopped. The agent finds them with their exit codes.
+    /// The tasks whose containers the engine failed to remove as it stopped. The agent finds them
+    /// with their exit codes.
     fn take_left_containers(&mut self, context: &mut Context) -> Vec<(TaskId, Box<TaskManager>)> {
         let running = self.tasks.iter();
         let running = running.filter(|(_, it)| it.status.state == TaskState::Running);
@@ -615,13 +619,14 @@ impl Agent {
         self.tasks.get(&task)?.controller.container_of()
     }
 
-    /// The container of a task, for what runs in it. Call [`Self::notice`] after changing its end or health.
+    /// The container of a task, for what runs in it. Call [`Self::notice`] after changing its end
+    /// or health.
     pub(crate) fn container_mut(&mut self, task: TaskId) -> Option<&mut Container> {
         self.tasks.get_mut(&task)?.controller.container.as_mut()
     }
 
-    /// Notes that the process of a task works on a request until a time. If it finishes its requests on SIGTERM, it
-    /// does not exit before. Returns whether that has changed its exit.
+    /// Notes that the process of a task works on a request until a time. If it finishes its
+    /// requests on SIGTERM, it does not exit before. Returns whether that has changed its exit.
     pub(crate) fn note_request(
         &mut self,
         context: &mut Context,
@@ -640,7 +645,8 @@ impl Agent {
         end.is_some()
     }
 
-    /// Makes the health check of a task fail from now on. False if it has none, or does not pass it now.
+    /// Makes the health check of a task fail from now on. False if it has none, or does not pass it
+    /// now.
     pub(crate) fn make_unhealthy(&mut self, context: &mut Context, task: TaskId) -> bool {
         let Some(manager) = self.tasks.get_mut(&task) else {
             return false;

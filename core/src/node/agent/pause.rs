@@ -1,7 +1,7 @@
 //! Paused containers (moby `daemon/{pause,unpause}.go`).
 //!
-//! A paused process prints nothing, answers nothing and does not exit. Its agent does not notice. Not
-//! modelled: health checks are not suspended.
+//! A paused process prints nothing, answers nothing and does not exit. Its agent does not notice.
+//! Not modelled: health checks are not suspended.
 
 use super::Container;
 use crate::base::time::SimTime;

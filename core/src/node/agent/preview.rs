@@ -1,8 +1,8 @@
 //! The fast path for commands that depend on nothing: they run ahead of time, and cost no events.
 //!
-//! People often test a swarm with `alpine sh -c "while true; do echo hello; sleep 3; done"`. A script that
-//! returns to an earlier state loops forever. One that uses files, the clock, the network or its input has no
-//! preview: `docker::daemon::runner` runs it step by step.
+//! People often test a swarm with `alpine sh -c "while true; do echo hello; sleep 3; done"`. A
+//! script that returns to an earlier state loops forever. One that uses files, the clock, the
+//! network or its input has no preview: `docker::daemon::runner` runs it step by step.
 
 use crate::base::budget::{Budget, Meter};
 use crate::base::units::Duration;
@@ -35,7 +35,8 @@ impl Preview {
         }
     }
 
-    /// Runs a command. None if it depends on anything, or prints anything but whole lines on standard output.
+    /// Runs a command. None if it depends on anything, or prints anything but whole lines on
+    /// standard output.
     pub(super) fn of(words: Vec<String>, shell: Shell, hostname: &str) -> Option<Self> {
         let mut files = Files::default();
         files.write("/etc/hostname", format!("{hostname}\n"));

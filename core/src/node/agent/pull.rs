@@ -1,11 +1,11 @@
 //! Pulling images.
 //!
-//! Upstream: moby `daemon/cluster/executor/container/{adapter,controller}.go`, `distribution/errors.go`. An
-//! agent asks the registry for every task, unless the image is pinned to a digest that the machine has. If
-//! the pull fails, it uses the machine's image of that name.
+//! Upstream: moby `daemon/cluster/executor/container/{adapter,controller}.go`,
+//! `distribution/errors.go`. An agent asks the registry for every task, unless the image is pinned
+//! to a digest that the machine has. If the pull fails, it uses the machine's image of that name.
 //!
-//! Pulls of the same image share a download; different ones do not share bandwidth. A pull takes no time if
-//! the machine has the image or the scenario gives it no size.
+//! Pulls of the same image share a download; different ones do not share bandwidth. A pull takes no
+//! time if the machine has the image or the scenario gives it no size.
 
 use std::sync::Arc;
 
@@ -29,7 +29,8 @@ pub(crate) enum PullError {
     UnknownManifest,
 }
 
-/// Asks the registry for an image. A digest that was not pushed during the run counts as an older build.
+/// Asks the registry for an image. A digest that was not pushed during the run counts as an older
+/// build.
 pub(crate) fn resolve(
     context: &Context,
     reference: &str,
@@ -163,8 +164,8 @@ pub(super) fn missing_image_error(container: &ContainerSpec) -> String {
     format!("No such image: {}{digest}", familiar(&reference))
 }
 
-/// Whether a task has ended with `error` because its spec has no login for its private image. The error alone does
-/// not show that, since an agent only logs why its pull failed.
+/// Whether a task has ended with `error` because its spec has no login for its private image. The
+/// error alone does not show that, since an agent only logs why its pull failed.
 pub(crate) fn lacked_login(context: &Context, container: &ContainerSpec, error: &str) -> bool {
     let image = declared_image(&context.settings, &container.reference());
     !container.pull.has_login
@@ -195,8 +196,8 @@ pub(crate) fn use_image(
     Some(Arc::clone(&content.digest))
 }
 
-/// The name under which the behaviour of an image is known, if `docker tag` gave it another one. The
-/// scenario's entry for the new name applies if the image comes from an undeclared repository.
+/// The name under which the behaviour of an image is known, if `docker tag` gave it another one.
+/// The scenario's entry for the new name applies if the image comes from an undeclared repository.
 pub(crate) fn origin_of(context: &Context, image: &str, content: &Content) -> Option<Arc<str>> {
     if *content.origin == *image {
         return None;

@@ -1,8 +1,8 @@
 //! Standalone containers: those that no task manages, such as the ones of `docker run`.
 //!
-//! Upstream: moby `container/{container,state}.go`, `restartmanager/restartmanager.go`. Managers know nothing
-//! of them. Each has a [`Task`] that is not in the store, so that files, `exec` and connections treat both
-//! kinds of container alike. [`crate::docker::daemon`] runs their processes.
+//! Upstream: moby `container/{container,state}.go`, `restartmanager/restartmanager.go`. Managers
+//! know nothing of them. Each has a [`Task`] that is not in the store, so that files, `exec` and
+//! connections treat both kinds of container alike. [`crate::docker::daemon`] runs their processes.
 
 use std::sync::Arc;
 
@@ -155,7 +155,8 @@ pub(crate) struct Standalone {
     pub(crate) container: Container,
     pub(crate) phase: Phase,
     pub(crate) log: ContainerLog,
-    /// Standard input that its process has not read yet, in the pieces in which it came: snapshots share them.
+    /// Standard input that its process has not read yet, in the pieces in which it came: snapshots
+    /// share them.
     pub(crate) input: Vec<Arc<str>>,
     pub(crate) is_input_closed: bool,
     /// How often its process has exited, and the last exit code.
@@ -266,8 +267,8 @@ impl Standalone {
         timing::usual_start_ns(&context.settings, &self.task.spec)
     }
 
-    /// Begins a new run, whose process is running at `at`. A script decides its end as it runs; otherwise the
-    /// image does.
+    /// Begins a new run, whose process is running at `at`. A script decides its end as it runs;
+    /// otherwise the image does.
     pub(crate) fn start(&mut self, context: &mut Context, at: SimTime, is_script: bool) {
         for (at, what) in self.container.past(context.now).into_iter().skip(1) {
             self.note(at, what);

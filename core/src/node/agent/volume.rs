@@ -56,8 +56,8 @@ pub(crate) fn check_path(context: &Context, node: NodeId, path: &str) -> Result<
     ))
 }
 
-/// Whether the data of a volume is on the disk of its node. With driver options it may be on a file server that
-/// all nodes share.
+/// Whether the data of a volume is on the disk of its node. With driver options it may be on a file
+/// server that all nodes share.
 pub(crate) fn stays_on_node(volume: &LocalVolume) -> bool {
     volume.driver == LOCAL && volume.options.is_empty()
 }

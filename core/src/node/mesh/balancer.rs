@@ -1,9 +1,9 @@
 //! The load balancers that an engine sets up for the endpoints that it learns of.
 //!
-//! Upstream: moby `daemon/libnetwork/{service_common,service_linux}.go`. On the ingress network there is one for each
-//! service and set of published ports, so two while an update changes the ports. For a port that both have, the newer
-//! one wins. Before 29.7, the second cannot be set up while the first exists, and the backends that arrive meanwhile
-//! are never added.
+//! Upstream: moby `daemon/libnetwork/{service_common,service_linux}.go`. On the ingress network
+//! there is one for each service and set of published ports, so two while an update changes the
+//! ports. For a port that both have, the newer one wins. Before 29.7, the second cannot be set up
+//! while the first exists, and the backends that arrive meanwhile are never added.
 
 use super::gossip::{BackendCandidate, GossipUpdate, TableChange};
 use super::{MeshPort, MeshView, facts_of, target_port};
@@ -85,7 +85,8 @@ impl Balancer {
         let target = |fact: &BackendCandidate| fact.target_port(port, PublishMode::Ingress);
         let (mut states, mut is_lost) = (vec![None; facts.len()], vec![false; facts.len()]);
         let mut bindings: Vec<Binding<'_>> = Vec::new();
-        // The services whose virtual IP is on the node's interface, and how often the port is opened, by target.
+        // The services whose virtual IP is on the node's interface, and how often the port is
+        // opened, by target.
         let mut aliases: FlatSet<ServiceId> = FlatSet::new();
         let mut opened: FlatMap<Option<u32>, u32> = FlatMap::new();
         for (place, &(_, index, change)) in past(news, now) {
@@ -116,7 +117,8 @@ impl Balancer {
                 }
                 TableChange::Closed => {}
                 TableChange::Removed if binding.count > 1 => binding.count -= 1,
-                // The engine also takes down what it has failed to set up, and so what the other one needs.
+                // The engine also takes down what it has failed to set up, and so what the other
+                // one needs.
                 TableChange::Removed => {
                     bindings.remove(number);
                     aliases.remove(&fact.service);
@@ -157,7 +159,8 @@ impl Balancer {
         }
     }
 
-    /// Why a node has no backend for a new connection, if that is so. `facts` are those that it should have.
+    /// Why a node has no backend for a new connection, if that is so. `facts` are those that it
+    /// should have.
     pub(crate) fn vacancy<'f>(
         &self,
         context: &Context,
@@ -186,7 +189,8 @@ fn past(news: &[GossipUpdate], now: SimTime) -> impl Iterator<Item = (usize, &Go
     news.iter().take_while(move |it| it.0 <= now).enumerate()
 }
 
-/// Changes what is known of a backend: the position of the change that added it, and whether it is open.
+/// Changes what is known of a backend: the position of the change that added it, and whether it is
+/// open.
 fn apply(state: &mut Option<(usize, bool)>, place: usize, change: TableChange) {
     *state = match change {
         TableChange::Added => Some((place, true)),

@@ -86,7 +86,8 @@ impl DataPlane<'_> {
                 .map(|address| (address, owner(self.cluster, asker, address)))
                 .collect();
         }
-        // A task without an overlay network has an address in the default bridge, which is not modelled.
+        // A task without an overlay network has an address in the default bridge, which is not
+        // modelled.
         let context = self.cluster.context;
         if let Some(task) = asker.container.and_then(|id| self.cluster.task(id))
             && hostname_of(&spec_on_node(context, task), context.settings.seed, task.id) == host
@@ -362,8 +363,8 @@ fn host_port(cluster: MeshView<'_>, node: NodeId, port: u32) -> Option<(TaskId, 
     tasks.find(|&(task, _)| runs(cluster, task))
 }
 
-/// Whether the port of a process is unknown, and this one is published for another. Using it inside of the
-/// container is a common mistake.
+/// Whether the port of a process is unknown, and this one is published for another. Using it inside
+/// of the container is a common mistake.
 fn is_outer_port(cluster: MeshView<'_>, task: TaskId, port: u32) -> bool {
     cluster.task(task).is_some_and(|task| {
         let ports = || task.endpoint.iter().flat_map(|it| &it.ports);

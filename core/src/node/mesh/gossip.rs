@@ -1,9 +1,10 @@
 //! What an engine knows of the endpoints of tasks, and since when.
 //!
-//! Upstream: moby `daemon/libnetwork/networkdb/cluster.go`. An engine knows its own endpoints at once, and those of
-//! others after a few rounds of gossip. While two engines do not hear each other, what they knew stays as it is,
-//! until one declares the other dead and hides its endpoints. All of this follows from the lives of the containers,
-//! the absences of the engines and the cuts of the network, so it is computed on demand and needs no events.
+//! Upstream: moby `daemon/libnetwork/networkdb/cluster.go`. An engine knows its own endpoints at
+//! once, and those of others after a few rounds of gossip. While two engines do not hear each
+//! other, what they knew stays as it is, until one declares the other dead and hides its endpoints.
+//! All of this follows from the lives of the containers, the absences of the engines and the cuts
+//! of the network, so it is computed on demand and needs no events.
 //!
 //! Not modelled: gossip that is lost in a short cut, and only arrives with the next bulk sync.
 
@@ -147,8 +148,8 @@ struct Deafness {
     until: SimTime,
 }
 
-/// The periods in which the engine on `at` learns nothing of `owner`. Its own absences come first: an engine that
-/// does not run drops no peers.
+/// The periods in which the engine on `at` learns nothing of `owner`. Its own absences come first:
+/// an engine that does not run drops no peers.
 fn deafness(context: &Context, at: NodeId, owner: NodeId) -> Vec<Deafness> {
     let own = context.absences.of(at).iter().map(|it| Deafness {
         from: it.from,
@@ -214,8 +215,8 @@ impl GossipSilence {
     }
 }
 
-/// Returns the services with a task that other nodes of its overlay network have dropped, because gossip declared its
-/// node failed, and that is still running now that the node is back.
+/// Returns the services with a task that other nodes of its overlay network have dropped, because
+/// gossip declared its node failed, and that is still running now that the node is back.
 pub(crate) fn rejoined_services(context: &Context) -> FlatSet<ServiceId> {
     let silence_ns = silence_ns(context.store.node_count());
     let freezes = context.absences.ended_freezes();
@@ -249,7 +250,8 @@ pub(crate) fn rejoined_services(context: &Context) -> FlatSet<ServiceId> {
     services
 }
 
-/// The time after which a silent engine is declared dead. The suspicion grows with log10 of the number of nodes.
+/// The time after which a silent engine is declared dead. The suspicion grows with log10 of the
+/// number of nodes.
 fn silence_ns(node_count: usize) -> u64 {
     let eighths_of_log_2 = (node_count.clamp(1, 65_535) as u128).pow(8).ilog2();
     PROBE_NS + SUSPICION_NS.max(SUSPICION_NS * u64::from(eighths_of_log_2) * 301 / 8_000)
@@ -266,8 +268,8 @@ fn last_heard(periods: &[Deafness], mut at: SimTime) -> Option<SimTime> {
     Some(at)
 }
 
-/// The changes to some backends as a node learns of them, in order of time. It includes those still to come, if
-/// nothing else happens.
+/// The changes to some backends as a node learns of them, in order of time. It includes those still
+/// to come, if nothing else happens.
 pub(crate) fn news_of(
     context: &Context,
     facts: &[BackendCandidate],

@@ -1,9 +1,10 @@
 //! The routing mesh: load-balances connections to published ports and virtual IPs.
 //!
-//! Upstream: moby `daemon/libnetwork/{service_common,service_linux}.go`, and the kernel's IPVS. Each engine learns
-//! of endpoints by `gossip` and sets up its own `balancer` for them, with a `table` in the kernel. So nodes can
-//! disagree with each other and with the store. Tables are updated on demand: a swarm without connections costs
-//! nothing here. `trail` keeps the way of the last request, for the playground.
+//! Upstream: moby `daemon/libnetwork/{service_common,service_linux}.go`, and the kernel's IPVS.
+//! Each engine learns of endpoints by `gossip` and sets up its own `balancer` for them, with a
+//! `table` in the kernel. So nodes can disagree with each other and with the store. Tables are
+//! updated on demand: a swarm without connections costs nothing here. `trail` keeps the way of the
+//! last request, for the playground.
 
 mod balancer;
 mod connect;
@@ -36,7 +37,8 @@ use crate::state::context::Context;
 use crate::state::model::{PortConfig, PortProtocol, PublishMode, Service};
 use crate::state::store::Store;
 
-/// A node, a service, where it is balanced, and on the routing mesh the binding of its published ports.
+/// A node, a service, where it is balanced, and on the routing mesh the binding of its published
+/// ports.
 type TableKey = (NodeId, ServiceId, Side, Option<TaskId>);
 
 /// The backend tables of all nodes.
@@ -94,7 +96,8 @@ pub enum Side {
 }
 
 impl Mesh {
-    /// Brings a node's table up to date with its balancer, and returns its index. None without backends.
+    /// Brings a node's table up to date with its balancer, and returns its index. None without
+    /// backends.
     pub(crate) fn program(
         &mut self,
         node: NodeId,

@@ -140,7 +140,8 @@ pub(crate) struct NamedService {
     pub(crate) is_rotating: bool,
 }
 
-/// The service that a name stands for in these networks, or in any. It resolves while a node knows one of its tasks.
+/// The service that a name stands for in these networks, or in any. It resolves while a node knows
+/// one of its tasks.
 pub(crate) fn find_service(
     context: &Context,
     name: &str,

@@ -1,7 +1,8 @@
 //! The client address that a container sees.
 //!
-//! Upstream: moby `libnetwork/service_linux.go`. A node that balances a connection replaces its source by
-//! the node's own address on that overlay network. A port in host mode only changes the destination.
+//! Upstream: moby `libnetwork/service_linux.go`. A node that balances a connection replaces its
+//! source by the node's own address on that overlay network. A port in host mode only changes the
+//! destination.
 
 use std::net::Ipv4Addr;
 
@@ -14,8 +15,8 @@ const BRIDGE_GATEWAY: Ipv4Addr = Ipv4Addr::new(172, 17, 0, 1);
 const OVERLAY_GATEWAY: Ipv4Addr = Ipv4Addr::new(172, 18, 0, 1);
 
 impl DataPlane<'_> {
-    /// The source address of a connection when it arrives at `server`. None if the address of the client
-    /// is not known.
+    /// The source address of a connection when it arrives at `server`. None if the address of the
+    /// client is not known.
     pub fn source(
         &self,
         asker: Asker,
@@ -30,7 +31,8 @@ impl DataPlane<'_> {
             published(store, (port, PortProtocol::Tcp)).is_some_and(|(id, _)| Some(id) == service);
         match owner {
             Owner::Node(node) if is_balanced => self.balancer(node, |it| it.spec.ingress),
-            // From the machine's loopback and from its containers, `docker-proxy` relays the connection.
+            // From the machine's loopback and from its containers, `docker-proxy` relays the
+            // connection.
             Owner::Node(node)
                 if node == asker.node && (address.is_loopback() || asker.container.is_some()) =>
             {

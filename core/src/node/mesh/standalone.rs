@@ -1,8 +1,9 @@
-//! Names, addresses and ports of standalone containers, and `/etc/hosts` in containers of both kinds.
+//! Names, addresses and ports of standalone containers, and `/etc/hosts` in containers of both
+//! kinds.
 //!
-//! Upstream: moby `libnetwork/{sandbox,sandbox_dns_unix}.go`, `libnetwork/drivers/bridge`. A bridge network
-//! connects the containers in it with each other and with their machine. Not modelled: the delay until other
-//! nodes learn the name of a container in an overlay network.
+//! Upstream: moby `libnetwork/{sandbox,sandbox_dns_unix}.go`, `libnetwork/drivers/bridge`. A bridge
+//! network connects the containers in it with each other and with their machine. Not modelled: the
+//! delay until other nodes learn the name of a container in an overlay network.
 
 use std::net::Ipv4Addr;
 use std::sync::Arc;

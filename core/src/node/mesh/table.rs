@@ -63,7 +63,8 @@ impl BackendTable {
         };
     }
 
-    /// Replaces the backends, which are given oldest first. The round goes on where it was. False if they are the same.
+    /// Replaces the backends, which are given oldest first. The round goes on where it was. False
+    /// if they are the same.
     pub(super) fn replace(
         &mut self,
         backends: impl DoubleEndedIterator<Item = (TaskId, bool)>,

@@ -22,8 +22,8 @@ type ProbedServer = (SimTime, SimTime);
 pub(super) struct ServerHealth(FlatMap<(TaskId, u32), ProbedServer>);
 
 impl ServerHealth {
-    /// Makes the probes that are due from a node, whose Traefik has first read these routes at `read_at`. Returns the table
-    /// without the servers that fail, and when that can change.
+    /// Makes the probes that are due from a node, whose Traefik has first read these routes at
+    /// `read_at`. Returns the table without the servers that fail, and when that can change.
     pub(super) fn probe(
         &mut self,
         cluster: MeshView<'_>,

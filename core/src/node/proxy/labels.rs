@@ -1,4 +1,5 @@
-//! The labels of services that are meant for Traefik, sorted into routers, services and middlewares.
+//! The labels of services that are meant for Traefik, sorted into routers, services and
+//! middlewares.
 
 use std::borrow::Cow;
 use std::sync::{Arc, OnceLock};

@@ -1,13 +1,15 @@
 //! Proxies and dependencies: tasks that answer a request by calling other services.
 //!
-//! The calls are declared, or read from the configuration of `traefik` or `nginx` into a table of `route`s. For
-//! Traefik, `labels` define `routers` with their `rule`s, and `servers`, whose `health` it may check.
+//! The calls are declared, or read from the configuration of `traefik` or `nginx` into a table of
+//! `route`s. For Traefik, `labels` define `routers` with their `rule`s, and `servers`, whose
+//! `health` it may check.
 //!
-//! This module only says how a task handles a request. Clients then make the calls from that task, through
-//! the same names, virtual IPs and networks as any other request.
+//! This module only says how a task handles a request. Clients then make the calls from that task,
+//! through the same names, virtual IPs and networks as any other request.
 //!
-//! A proxy reads its routes when it starts, and Traefik again at intervals. These are not events: the store does not
-//! change between two events, so the last reading that is due is made right before the next one.
+//! A proxy reads its routes when it starts, and Traefik again at intervals. These are not events:
+//! the store does not change between two events, so the last reading that is due is made right
+//! before the next one.
 
 mod health;
 mod labels;
@@ -92,7 +94,8 @@ pub(crate) struct ProxyView {
     task: Arc<Task>,
 }
 
-/// Whether a task runs a Traefik that asks the engine of its own node for the services, which only a manager has.
+/// Whether a task runs a Traefik that asks the engine of its own node for the services, which only
+/// a manager has.
 pub(crate) fn needs_manager(spec: &TaskSpec) -> bool {
     Traefik::of(spec).is_some_and(|it| it.uses_socket && it.reads_swarm)
 }
@@ -125,7 +128,8 @@ impl ProxyView {
         self
     }
 
-    /// Returns whether the proxy is on the network through which it calls a service, or `None` if no route leads there.
+    /// Returns whether the proxy is on the network through which it calls a service, or `None` if
+    /// no route leads there.
     pub(crate) fn reaches(&self, service: ServiceId) -> Option<bool> {
         let calls = self.table.routes.iter().flat_map(|it| it.handling.calls());
         let networks = calls.filter_map(|call| match &call.upstream {
@@ -184,7 +188,8 @@ impl Proxy {
             .is_some_and(|it| it.blindness(context, self.node).is_some())
     }
 
-    /// Its table if it refuses its configuration. The scenario or a snapshot may say that it runs nevertheless.
+    /// Its table if it refuses its configuration. The scenario or a snapshot may say that it runs
+    /// nevertheless.
     fn refusing(&self, cluster: MeshView<'_>, why: &Message) -> RouteTable {
         let mut table = RouteTable::default();
         if cluster
@@ -220,8 +225,8 @@ impl Proxy {
         self.table.clone().filter(|_| is_alike)
     }
 
-    /// Reads its routes, unless it keeps those that it has: nginx always does, and Traefik if it gets no answer or the
-    /// same one.
+    /// Reads its routes, unless it keeps those that it has: nginx always does, and Traefik if it
+    /// gets no answer or the same one.
     fn read(
         &self,
         cluster: MeshView<'_>,
@@ -356,7 +361,8 @@ impl Proxies {
         views
     }
 
-    /// Lets the proxies read their routes if that has become due. Nothing may have changed since it did.
+    /// Lets the proxies read their routes if that has become due. Nothing may have changed since it
+    /// did.
     #[inline]
     pub(crate) fn refresh(&mut self, context: &mut Context, agents: &Agents, now: SimTime) {
         if self.has_unstarted || self.due_at() <= now {

@@ -1,7 +1,8 @@
-//! The routes in the configuration of an nginx: `listen`, `server_name`, `location`, `upstream`, `proxy_pass` and
-//! `return`. nginx resolves the names in them once, when it starts.
+//! The routes in the configuration of an nginx: `listen`, `server_name`, `location`, `upstream`,
+//! `proxy_pass` and `return`. nginx resolves the names in them once, when it starts.
 //!
-//! Not modelled: regular expressions, variables, rewrites, TLS, and that nginx exits if a name does not resolve.
+//! Not modelled: regular expressions, variables, rewrites, TLS, and that nginx exits if a name does
+//! not resolve.
 
 use std::sync::Arc;
 
@@ -150,7 +151,8 @@ impl Reader<'_> {
                 ports.push(80);
             }
             self.table.ports.extend(&ports);
-            // A request goes to the server with its name, else to the default one, else to the first.
+            // A request goes to the server with its name, else to the default one, else to the
+            // first.
             let mut listens = server.all("listen").flat_map(|it| &it.words);
             let rank = if listens.any(|it| it.starts_with("default")) {
                 2
@@ -198,7 +200,8 @@ impl Reader<'_> {
         }
     }
 
-    /// The locations of a server: exact ones, then prefixes, the longest first, then the server itself.
+    /// The locations of a server: exact ones, then prefixes, the longest first, then the server
+    /// itself.
     fn locations(&mut self, http: &Directive, server: &Directive) -> Vec<ProxyRoute> {
         let around: Vec<String> = unmodelled(http).chain(unmodelled(server)).collect();
         let mut found = Vec::new();
@@ -227,7 +230,8 @@ impl Reader<'_> {
         found.into_iter().map(|it| it.1).collect()
     }
 
-    /// What a block does with requests. `blocks` are the block and those around it, which have the doubts `around`.
+    /// What a block does with requests. `blocks` are the block and those around it, which have the
+    /// doubts `around`.
     fn route(
         &mut self,
         blocks: [&Directive; 3],
@@ -367,7 +371,8 @@ impl Reader<'_> {
         }))
     }
 
-    /// The service behind a host, and what nginx keeps of it. None for a host that cannot be a service.
+    /// The service behind a host, and what nginx keeps of it. None for a host that cannot be a
+    /// service.
     fn resolve(&mut self, host: &str, is_late: bool) -> Option<(String, Upstream)> {
         let context = self.cluster.context;
         let by_name = || Some((host.to_owned(), Upstream::Name(host.to_owned())));

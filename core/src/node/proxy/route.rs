@@ -33,7 +33,8 @@ impl HttpTarget {
         request
     }
 
-    /// Returns the name of a route to a service that takes this request. It begins with the host, if there is one.
+    /// Returns the name of a route to a service that takes this request. It begins with the host,
+    /// if there is one.
     pub(crate) fn name_in(&self, service: &str) -> String {
         self.name_at(if self.host.is_empty() {
             service

@@ -1,7 +1,7 @@
 //! The routes that Traefik makes of the routers in labels, and the routers that it drops.
 //!
-//! Upstream: traefik `pkg/provider/configuration.go` and `pkg/server/router`. Requests carry no scheme here: those to
-//! port 80 count as plain, and those to port 443 as TLS.
+//! Upstream: traefik `pkg/provider/configuration.go` and `pkg/server/router`. Requests carry no
+//! scheme here: those to port 80 count as plain, and those to port 443 as TLS.
 
 use std::cmp::Reverse;
 use std::sync::Arc;
@@ -28,7 +28,8 @@ const ATTEMPT_COUNT_MAX: u32 = 100;
 
 /// The definitions of each name, with the services that have them.
 type Definitions<'s> = FlatMap<&'s str, Vec<(&'s Exposed<'s>, &'s TraefikKeys)>>;
-/// The first route by this order takes a request: whether it is dropped, whether its rule is unknown, its priority.
+/// The first route by this order takes a request: whether it is dropped, whether its rule is
+/// unknown, its priority.
 type RouteRank = (bool, bool, Reverse<Option<i64>>);
 
 /// What a router does on some ports.
@@ -316,7 +317,8 @@ impl<'s> DynamicConfig<'s> {
         Ok(())
     }
 
-    /// A name as labels would define it. None if it is that of another provider which Traefik may have.
+    /// A name as labels would define it. None if it is that of another provider which Traefik may
+    /// have.
     fn local<'n>(&self, reference: &'n str) -> Option<&'n str> {
         let options = &self.traefik.options;
         match reference.split_once('@') {

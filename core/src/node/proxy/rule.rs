@@ -17,7 +17,8 @@ pub(super) fn parse(rule: &str) -> Alternatives {
     whole.unwrap_or_else(|| vec![vec![Matcher::Unknown]])
 }
 
-/// Whether a rule has what version 3 has dropped: several values in one matcher, or a matcher that is renamed.
+/// Whether a rule has what version 3 has dropped: several values in one matcher, or a matcher that
+/// is renamed.
 pub(super) fn needs_version_2(rule: &str) -> bool {
     let mut matcher = "";
     let quote = if rule.contains('`') { '`' } else { '"' };

@@ -1,7 +1,7 @@
 //! The services that a Traefik looks at, and the servers that it finds for them.
 //!
-//! Upstream: traefik `pkg/provider/docker/{pswarm,config}.go`. A service without a running task, without a port or with
-//! an unknown field gives it nothing, not even its middlewares.
+//! Upstream: traefik `pkg/provider/docker/{pswarm,config}.go`. A service without a running task,
+//! without a port or with an unknown field gives it nothing, not even its middlewares.
 
 use std::sync::Arc;
 
@@ -62,7 +62,8 @@ pub(super) fn check_of(keys: &TraefikKeys) -> Option<ServerCheck> {
     })
 }
 
-/// Adds the servers that another swarm service gives to the same service of Traefik. False if they do not fit.
+/// Adds the servers that another swarm service gives to the same service of Traefik. False if they
+/// do not fit.
 fn merge(known: &mut Handling, other: Handling) -> bool {
     match (&mut *known, other) {
         (Handling::Forwards(known), Handling::Forwards(other)) => {

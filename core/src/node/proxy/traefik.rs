@@ -1,7 +1,8 @@
-//! What follows from the options of a Traefik: its ports, its own routes, and which services it looks at.
+//! What follows from the options of a Traefik: its ports, its own routes, and which services it
+//! looks at.
 //!
-//! Upstream: traefik `pkg/provider/{traefik,docker}`. It asks a manager for services and tasks at regular intervals, so
-//! it goes on sending to the tasks that it saw last.
+//! Upstream: traefik `pkg/provider/{traefik,docker}`. It asks a manager for services and tasks at
+//! regular intervals, so it goes on sending to the tasks that it saw last.
 //!
 //! Not modelled: certificates, and the connections that it keeps open to its servers.
 

@@ -1,9 +1,9 @@
 //! The configurations of Traefik and nginx, checked against tables of what is understood.
 //!
-//! A row of a table starts with `read` (it is simulated), `harmless` (it does not change who answers) or `unknown` (the
-//! program has it, and its effect is not simulated). Only the first two count as understood. Everything else is a
-//! doubt, unless it is certain that the program refuses it. `docs/reference/proxy-keys.md` is made from the tables, and
-//! explains their notation.
+//! A row of a table starts with `read` (it is simulated), `harmless` (it does not change who
+//! answers) or `unknown` (the program has it, and its effect is not simulated). Only the first two
+//! count as understood. Everything else is a doubt, unless it is certain that the program refuses
+//! it. `docs/reference/proxy-keys.md` is made from the tables, and explains their notation.
 
 mod nginx_check;
 mod nginx_files;

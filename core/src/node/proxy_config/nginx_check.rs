@@ -1,5 +1,5 @@
-//! Looks up the directives of an nginx in their table. One mistake keeps nginx from starting, so whatever may be one
-//! is a doubt about all routes.
+//! Looks up the directives of an nginx in their table. One mistake keeps nginx from starting, so
+//! whatever may be one is a doubt about all routes.
 
 use std::ops::RangeInclusive;
 use std::sync::LazyLock;

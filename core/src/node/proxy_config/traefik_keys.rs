@@ -1,6 +1,7 @@
 //! The options and labels of Traefik, and what its tables say about them.
 //!
-//! Upstream: `traefik/paerser`, which ignores the case of fields, keeps that of names, and stops at an unknown field.
+//! Upstream: `traefik/paerser`, which ignores the case of fields, keeps that of names, and stops at
+//! an unknown field.
 
 use std::sync::LazyLock;
 
@@ -157,7 +158,8 @@ impl TraefikKeys {
                 .is_none_or(|it| it.eq_ignore_ascii_case("true"))
     }
 
-    /// The names that follow a prefix, with the keys below each: `web` with `address` for `entrypoints.`.
+    /// The names that follow a prefix, with the keys below each: `web` with `address` for
+    /// `entrypoints.`.
     pub(crate) fn sections(&self, prefix: &str) -> FlatMap<String, Self> {
         let (mut all, mut name) = (FlatMap::<String, Self>::new(), "");
         for (_, (key, value)) in self.0.iter().filter(|it| it.0.starts_with(prefix)) {

@@ -20,7 +20,8 @@ pub(crate) struct TraefikOptions {
     pub(crate) refusal: Option<Message>,
 }
 
-/// The options among the arguments, and whether there are other words, at which Traefik stops reading.
+/// The options among the arguments, and whether there are other words, at which Traefik stops
+/// reading.
 fn arguments(container: &ContainerSpec) -> (TraefikKeys, bool) {
     let (mut keys, mut has_others) = (TraefikKeys::default(), false);
     let mut words = container.command.iter().chain(&container.args).peekable();

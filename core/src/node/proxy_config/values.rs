@@ -31,7 +31,8 @@ fn is_network(text: &str) -> bool {
         .is_ok_and(|bits| is_v6 && bits <= 128 || bits <= 32 && address.parse::<Ipv4Addr>().is_ok())
 }
 
-/// Whether a value is of one of some kinds, such as `number|auto`. A word that is no kind stands for itself.
+/// Whether a value is of one of some kinds, such as `number|auto`. A word that is no kind stands
+/// for itself.
 pub(super) fn is_of(kinds: &str, value: &str) -> bool {
     let unit = value.trim_start_matches(|it: char| it.is_ascii_digit());
     let has_unit = |units: &str| {

@@ -41,7 +41,8 @@ pub(super) enum Deed {
     Knock,
     /// The client's kernel repeats the request on an open connection.
     Resend(Connection),
-    /// The server's kernel sends its answer, or repeats it. The connection was last used at this time.
+    /// The server's kernel sends its answer, or repeats it. The connection was last used at this
+    /// time.
     Answer { used_ns: u64, is_balanced: bool },
     /// The task of this relay goes on with it.
     Work(u64),
@@ -115,7 +116,8 @@ impl Traffic {
         self.promise(next_ns, Deed::Knock, shot);
     }
 
-    /// Handles a segment that is lost on an open connection: schedules its retransmission, or the timeout.
+    /// Handles a segment that is lost on an open connection: schedules its retransmission, or the
+    /// timeout.
     pub(super) fn resend_later(&mut self, mut shot: Shot, deed: Deed, now_ns: u64) {
         let setup = &self.clients[shot.client as usize].setup;
         let next_ns = now_ns.saturating_add(resend_pause_ns(shot.knocks));

@@ -255,7 +255,8 @@ impl Client {
         self.counts != Counts::default()
     }
 
-    /// Ends an interval of which nobody wants the statistics. All but the counts add up until they are asked for.
+    /// Ends an interval of which nobody wants the statistics. All but the counts add up until they
+    /// are asked for.
     pub(super) fn close_unrecorded(&mut self) {
         self.sums.counts.add(&std::mem::take(&mut self.counts));
         self.ended.clear();

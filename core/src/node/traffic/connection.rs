@@ -83,7 +83,8 @@ impl Traffic {
                     }
                     Taken::Silent => {
                         let cause = backend.silence(now_ns);
-                        // A neighbour finds out that no container has the address; a load balancer does not tell.
+                        // A neighbour finds out that no container has the address; a load balancer
+                        // does not tell.
                         let is_given_up = shot.parent.is_some()
                             && !way.is_balanced
                             && now_ns >= shot.began_ns + SEARCH_NS;

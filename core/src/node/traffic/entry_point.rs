@@ -30,7 +30,8 @@ pub(super) struct EntryPoint {
     next_news_ns: u64,
     /// The backends in table order, with their latency.
     places: Vec<BackendPath>,
-    /// The backends that publish the port on this node in host mode, each with the port of its process.
+    /// The backends that publish the port on this node in host mode, each with the port of its
+    /// process.
     hosts: Vec<(u32, Option<u32>)>,
     /// Every backend that the node lists, also in a table that takes no new connections.
     listed: FlatSet<u32>,
@@ -264,8 +265,9 @@ impl EntryPoint {
         )
     }
 
-    /// Returns what becomes of a connection for which the node has no backend. Its table does not know the tasks that
-    /// publish the port in host mode on other nodes, so only the destination can tell whether the service has none.
+    /// Returns what becomes of a connection for which the node has no backend. Its table does not
+    /// know the tasks that publish the port in host mode on other nodes, so only the destination
+    /// can tell whether the service has none.
     fn vacancy_at(&self, now_ns: u64, destination: &Destination) -> Leads {
         match self.vacancy {
             Leads::Refused(Cause::NoTask) if destination.has_listening_host(SimTime(now_ns)) => {
@@ -330,8 +332,8 @@ impl EntryPoint {
         request.is_balanced && (request.accepted_ns..request.done_ns).contains(&self.wiped_ns)
     }
 
-    /// Whether the node has lost a connection that it balanced and that was last used at a time. The table must be
-    /// up to date.
+    /// Whether the node has lost a connection that it balanced and that was last used at a time.
+    /// The table must be up to date.
     #[inline]
     pub(super) fn has_dropped(&self, backend: u32, used_ns: u64, now_ns: u64) -> bool {
         (used_ns..=now_ns).contains(&self.wiped_ns) || !self.listed.contains(&backend)

@@ -22,8 +22,8 @@ impl Traffic {
         cuts.min().unwrap_or(u64::MAX).max(self.now_ns)
     }
 
-    /// Handles the processes whose exit is due. Those that finish their requests first go on; the requests of the
-    /// others fail.
+    /// Handles the processes whose exit is due. Those that finish their requests first go on; the
+    /// requests of the others fail.
     pub(super) fn end_processes(&mut self, context: &mut Context, agents: &mut Agents) {
         let now_ns = self.now_ns;
         let is_due = |traffic: &Self, number: u32| {

@@ -1,7 +1,7 @@
 //! The health checks with which an external load balancer chooses its entry points.
 //!
-//! A balancer asks every node, typically once a second. The answers only change with the cluster, or at moments that
-//! are known in advance, so most checks keep the results of the last one.
+//! A balancer asks every node, typically once a second. The answers only change with the cluster,
+//! or at moments that are known in advance, so most checks keep the results of the last one.
 
 use super::Traffic;
 use super::entry_point::Around;

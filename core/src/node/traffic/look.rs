@@ -131,7 +131,8 @@ impl Traffic {
                 }
                 TrafficTarget::Name { on, .. } => find((0, on)).into_iter().collect(),
             };
-            // The container of a client ends with the tables of its node, and starts when they are back.
+            // The container of a client ends with the tables of its node, and starts when they are
+            // back.
             let starts_ns = |&node: &NodeId| {
                 let absence = cluster.context.absences.of(node).last();
                 let absence = absence.filter(|it| it.wiped_at < SimTime::MAX);

@@ -1,11 +1,11 @@
 //! Traffic: clients that send requests to services.
 //!
 //! Upstream: the kernel's IPVS and TCP, as far as clients notice them, using the tables of
-//! [`crate::node::mesh`]. Requests are not events. Between two changes of the cluster, everything that
-//! determines their results is known, so all requests since the last change are processed together,
-//! in order of time, right before the next one: what is sent, who accepts it, and when it will be
-//! done. Only a process that exits revokes earlier results. The trace records statistics per
-//! second, not single requests.
+//! [`crate::node::mesh`]. Requests are not events. Between two changes of the cluster, everything
+//! that determines their results is known, so all requests since the last change are processed
+//! together, in order of time, right before the next one: what is sent, who accepts it, and when it
+//! will be done. Only a process that exits revokes earlier results. The trace records statistics
+//! per second, not single requests.
 //!
 //! If a connection is not answered, the kernel retries it every second at first, with another
 //! backend if the first one is known to be gone by then. The client gives up after its timeout. The
@@ -118,7 +118,8 @@ impl Traffic {
         traffic
     }
 
-    /// Puts other clients in the place of these, in a run that has reached a time. Open requests are dropped.
+    /// Puts other clients in the place of these, in a run that has reached a time. Open requests
+    /// are dropped.
     pub(crate) fn replace(&mut self, setups: &[ClientSetup], seed: u64, now: SimTime) {
         *self = Self {
             now_ns: now.0,
@@ -135,7 +136,8 @@ impl Traffic {
         }
     }
 
-    /// Stops the clients with these indexes, whose destinations no other has, and which are not going to change.
+    /// Stops the clients with these indexes, whose destinations no other has, and which are not
+    /// going to change.
     pub(crate) fn rest(&mut self, clients: &FlatSet<usize>) {
         for &index in clients {
             let client = &mut self.clients[index];
@@ -355,8 +357,8 @@ impl Traffic {
         self.settle_all();
     }
 
-    /// Processes everything before a limit, without changes in between. Returns the time if it stops earlier,
-    /// because a call has found backends whose exits the limit does not know.
+    /// Processes everything before a limit, without changes in between. Returns the time if it
+    /// stops earlier, because a call has found backends whose exits the limit does not know.
     fn send_until(&mut self, limit_ns: u64, plant: &mut Plant<'_>) -> Option<u64> {
         let mut senders = NextSender::among(&self.clients[..self.sender_count]);
         loop {

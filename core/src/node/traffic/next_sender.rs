@@ -4,8 +4,8 @@ use super::client::Client;
 
 /// A tournament of the clients' next requests. Of two at the same time, the first client wins.
 pub(super) struct NextSender {
-    /// Times with their clients. The second half has each client; before that, place `n` has the winner of `2n` and
-    /// `2n + 1`.
+    /// Times with their clients. The second half has each client; before that, place `n` has the
+    /// winner of `2n` and `2n + 1`.
     places: Vec<(u64, u32)>,
 }
 

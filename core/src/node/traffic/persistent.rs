@@ -1,10 +1,11 @@
 //! Persistent TCP connections and UDP sockets, and how long IPVS remembers them.
 //!
 //! Upstream: the kernel's default timeouts (`ipvsadm -l --timeout`), which moby does not change
-//! (`libnetwork/service_linux.go`, `libnetwork/osl/namespace_linux.go`). Neither end is told when an entry
-//! expires. The client's next TCP segment reaches the balancing node itself, which resets the connection; a
-//! late answer of the server is lost. The next datagram is balanced like a first one. The same happens when the
-//! node removes the backend (`expire_nodest_conn`). A segment that the network loses is sent again.
+//! (`libnetwork/service_linux.go`, `libnetwork/osl/namespace_linux.go`). Neither end is told when
+//! an entry expires. The client's next TCP segment reaches the balancing node itself, which resets
+//! the connection; a late answer of the server is lost. The next datagram is balanced like a first
+//! one. The same happens when the node removes the backend (`expire_nodest_conn`). A segment that
+//! the network loses is sent again.
 
 use super::attempt::{Deed, Shot};
 use super::backend::Taken;
@@ -54,7 +55,8 @@ impl Traffic {
         }
     }
 
-    /// Sends a datagram where the last one of its socket went. The socket is only kept if a task takes it.
+    /// Sends a datagram where the last one of its socket went. The socket is only kept if a task
+    /// takes it.
     pub(super) fn reuse_socket(
         &mut self,
         shot: &mut Shot,

@@ -1,8 +1,8 @@
 //! Requests that a task answers by calling other services.
 //!
-//! Each call is a request of its own, from a hidden client on the node of the calling task, so it meets the same
-//! tables and faults as any other. The first call that fails decides the answer, and its cause is passed back along
-//! the chain.
+//! Each call is a request of its own, from a hidden client on the node of the calling task, so it
+//! meets the same tables and faults as any other. The first call that fails decides the answer, and
+//! its cause is passed back along the chain.
 
 use std::sync::Arc;
 
@@ -21,7 +21,8 @@ use crate::node::proxy::{
 use crate::state::model::PortProtocol;
 use crate::state::request_stats::{Cause, RequestResult, UpstreamFault};
 
-/// A request that causes more calls than this is taken for a cycle: declarations can multiply them without bound.
+/// A request that causes more calls than this is taken for a cycle: declarations can multiply them
+/// without bound.
 const CALL_COUNT_MAX: u32 = 10_000;
 
 /// A request that waits for its task, or for the calls of that task.
@@ -303,7 +304,8 @@ impl Traffic {
         );
     }
 
-    /// Fails the request for which a call was made, with the fault that the call has met further on, if any.
+    /// Fails the request for which a call was made, with the fault that the call has met further
+    /// on, if any.
     pub(super) fn fail_parent(
         &mut self,
         shot: &Shot,

@@ -1,13 +1,14 @@
 //! Docker's count of the running tasks of each service, over time. Whether those tasks answer is in
 //! [`uptime`](super::uptime).
 //!
-//! A task counts while it is RUNNING, which it is not before its health check has passed, and while its node is neither
-//! DOWN nor without power. A service is *under-replicated* (`short` in field names) while fewer tasks run than before:
-//! the baseline is the largest number that has run, up to the number that is wanted now. So a service that starts or
-//! scales up is not under-replicated, and one whose update stops tasks before it starts new ones is.
+//! A task counts while it is RUNNING, which it is not before its health check has passed, and while
+//! its node is neither DOWN nor without power. A service is *under-replicated* (`short` in field
+//! names) while fewer tasks run than before: the baseline is the largest number that has run, up to
+//! the number that is wanted now. So a service that starts or scales up is not under-replicated,
+//! and one whose update stops tasks before it starts new ones is.
 //!
-//! Left out: jobs, and the seconds in which an unhealthy container is being stopped, because SwarmKit still reports it
-//! as RUNNING. A service that has never run is never under-replicated.
+//! Left out: jobs, and the seconds in which an unhealthy container is being stopped, because
+//! SwarmKit still reports it as RUNNING. A service that has never run is never under-replicated.
 
 use std::fmt::{self, Write as _};
 
@@ -22,7 +23,8 @@ use crate::state::context::{Record, RecordKind};
 use crate::state::model::{Node, NodeState, Service, ServiceMode, Task, TaskState};
 use crate::state::store::{Change, Delta};
 
-/// The tasks of a service that Docker reports as running, without those on nodes that are down or have no power.
+/// The tasks of a service that Docker reports as running, without those on nodes that are down or
+/// have no power.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Availability {
@@ -56,7 +58,8 @@ pub struct Lowest {
     pub at_ns: SimTime,
     /// The number of running tasks.
     pub running: u64,
-    /// The number of tasks that should have been running: the most that had run before, up to the desired number.
+    /// The number of tasks that should have been running: the most that had run before, up to the
+    /// desired number.
     pub of: u64,
     /// The total time that the service spent at its lowest number of tasks.
     pub for_ns: u64,
@@ -75,8 +78,8 @@ pub struct Point {
 }
 
 impl fmt::Display for Availability {
-    /// Writes a line such as
-    /// `web: short of tasks for 1.8s in 3 periods (the longest 600ms); lowest 2 of 3, first at 11.500s`.
+    /// Writes a line such as `web: short of tasks for 1.8s in 3 periods (the longest 600ms); lowest
+    /// 2 of 3, first at 11.500s`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let duration = |ns: u64| format_duration(ns / MILLISECOND * MILLISECOND);
         write!(f, "{}: ", self.service)?;
@@ -117,7 +120,8 @@ pub fn of(records: &[Record], now: SimTime) -> Vec<Availability> {
     watch.services(now)
 }
 
-/// The numbers of tasks over time, with a line for each change: `■` is a running task, `□` a missing one.
+/// The numbers of tasks over time, with a line for each change: `■` is a running task, `□` a
+/// missing one.
 pub fn chart(services: &[Availability]) -> String {
     services
         .iter()
@@ -148,7 +152,8 @@ pub(super) fn bars(service: &str, points: &[Point]) -> String {
     text
 }
 
-/// A service's [`Availability`] for JSON output, with the numeric ID by which the playground refers to the service.
+/// A service's [`Availability`] for JSON output, with the numeric ID by which the playground refers
+/// to the service.
 #[derive(Serialize)]
 struct Numbered<'a> {
     id: ServiceId,
@@ -158,8 +163,8 @@ struct Numbered<'a> {
     uptime: Option<ServiceUptime>,
 }
 
-/// Returns the availability of all services as JSON. The simulation must keep its records. Services have the same
-/// numeric IDs as in a [`View`](crate::run::view::View).
+/// Returns the availability of all services as JSON. The simulation must keep its records. Services
+/// have the same numeric IDs as in a [`View`](crate::run::view::View).
 pub fn json(simulation: &Simulation) -> String {
     let services = of(simulation.records(), simulation.moment().time);
     let (periods, now) = (
@@ -206,10 +211,12 @@ struct ServiceCounts {
     /// The number of wanted tasks of a global service, by node.
     wanted_on: FlatMap<NodeId, u64>,
     is_gone: bool,
-    /// The most tasks that have run, up to the desired number. With fewer, the service is under-replicated.
+    /// The most tasks that have run, up to the desired number. With fewer, the service is
+    /// under-replicated.
     due: u64,
     lowest: Option<Lowest>,
-    /// Since when the service has been at its lowest task count, if `lowest.for_ns` does not include that time yet.
+    /// Since when the service has been at its lowest task count, if `lowest.for_ns` does not
+    /// include that time yet.
     lowest_since: Option<SimTime>,
     under_replicated_since: Option<SimTime>,
     short_ns: u64,
@@ -224,7 +231,8 @@ struct ServiceCounts {
 }
 
 impl AvailabilityWatch {
-    /// Creates a watch that leaves [`Availability::series`] empty, so that long runs need little memory.
+    /// Creates a watch that leaves [`Availability::series`] empty, so that long runs need little
+    /// memory.
     pub fn without_series() -> Self {
         Self {
             forgets_series: true,
@@ -284,8 +292,8 @@ impl AvailabilityWatch {
         }
     }
 
-    /// Returns the availability of all services at `now`, which must not be before the last record. Includes services
-    /// that have never run, but no jobs.
+    /// Returns the availability of all services at `now`, which must not be before the last record.
+    /// Includes services that have never run, but no jobs.
     pub fn services(&self, now: SimTime) -> Vec<Availability> {
         let mut watch = self.clone();
         watch.enter(now);
@@ -360,8 +368,8 @@ impl AvailabilityWatch {
         }
     }
 
-    /// Updates the totals of the services that changed at the current time. This is done once, after all changes at
-    /// that time, because the task counts in between last no time.
+    /// Updates the totals of the services that changed at the current time. This is done once,
+    /// after all changes at that time, because the task counts in between last no time.
     fn close_moment(&mut self) {
         for service in std::mem::take(&mut self.changed) {
             if let Some(counts) = self.services.get_mut(&service) {
@@ -437,7 +445,8 @@ impl ServiceCounts {
         self.lowest_since = is_lowest.then_some(now);
     }
 
-    /// Adds the time since the last call to the totals for being under-replicated and for being at the lowest count.
+    /// Adds the time since the last call to the totals for being under-replicated and for being at
+    /// the lowest count.
     fn count_time(&mut self, now: SimTime) {
         if let (Some(since), Some(lowest)) = (self.lowest_since.take(), &mut self.lowest) {
             lowest.for_ns += now.since(since);

@@ -1,7 +1,9 @@
-//! The availability of each service, as a client sees it: its start, its outages, and its available tasks over time.
+//! The availability of each service, as a client sees it: its start, its outages, and its available
+//! tasks over time.
 //!
-//! A task is *available* while it could answer a new connection to its service. [`running`](super::running)
-//! has the tasks that Docker reports as running, which may not listen yet, or may have left the load balancer.
+//! A task is *available* while it could answer a new connection to its service.
+//! [`running`](super::running) has the tasks that Docker reports as running, which may not listen
+//! yet, or may have left the load balancer.
 
 use std::fmt;
 
@@ -25,17 +27,18 @@ pub struct ServiceUptime {
     pub service: String,
     /// When the service first wanted a task; absent if it never has.
     pub desired_at_ns: Option<SimTime>,
-    /// The time from `desired_at_ns` until a task was first available, which does not count as an outage. Absent if no
-    /// task has been available.
+    /// The time from `desired_at_ns` until a task was first available, which does not count as an
+    /// outage. Absent if no task has been available.
     pub startup_ns: Option<u64>,
-    /// Whether the first available replica was delayed, because it had failed, been shut down or waited for a node.
+    /// Whether the first available replica was delayed, because it had failed, been shut down or
+    /// waited for a node.
     pub has_delayed_start: bool,
     /// The periods without an available task after the service was first available, in order.
     pub outages: Vec<ServiceOutage>,
     /// The total time of the outages.
     pub down_ns: u64,
-    /// The total time for which the service was under-replicated, outages included. That means fewer available tasks
-    /// than the most that it has had, capped at the desired number.
+    /// The total time for which the service was under-replicated, outages included. That means
+    /// fewer available tasks than the most that it has had, capped at the desired number.
     pub short_ns: u64,
     /// The first point with the fewest available tasks while the service was under-replicated.
     pub lowest: Option<UptimePoint>,
@@ -54,7 +57,8 @@ pub struct ServiceOutage {
     pub until_ns: Option<SimTime>,
     /// How long the outage has lasted.
     pub lasting_ns: u64,
-    /// The isolated nodes on which a task could still answer. The service was down for clients everywhere else.
+    /// The isolated nodes on which a task could still answer. The service was down for clients
+    /// everywhere else.
     pub isolated_nodes: Vec<String>,
 }
 
@@ -79,15 +83,15 @@ impl UptimePoint {
         self.available < self.expected
     }
 
-    /// Returns how many tasks should be available. This can exceed `desired`: a global service that has lost its only
-    /// node desires no task, but lacks one.
+    /// Returns how many tasks should be available. This can exceed `desired`: a global service that
+    /// has lost its only node desires no task, but lacks one.
     pub(crate) fn target(&self) -> u64 {
         self.desired.max(self.expected)
     }
 }
 
-/// Returns the availability of all services so far, in order of creation. Jobs, and services whose tasks are meant to
-/// end, are left out.
+/// Returns the availability of all services so far, in order of creation. Jobs, and services whose
+/// tasks are meant to end, are left out.
 pub fn of(simulation: &Simulation) -> Vec<ServiceUptime> {
     since(simulation.swarm(), SimTime::ZERO)
 }
@@ -106,7 +110,8 @@ pub(crate) fn since(swarm: &Swarm, since: SimTime) -> Vec<ServiceUptime> {
         .collect()
 }
 
-/// The available tasks over time, with a line for each change: `■` is an available task, `□` a missing one.
+/// The available tasks over time, with a line for each change: `■` is an available task, `□` a
+/// missing one.
 pub fn chart(services: &[ServiceUptime]) -> String {
     let charts = services
         .iter()
@@ -157,7 +162,8 @@ impl ServiceOutage {
         all
     }
 
-    /// Qualifies a statement about this outage if the service could still be reached on isolated nodes.
+    /// Qualifies a statement about this outage if the service could still be reached on isolated
+    /// nodes.
     pub(crate) fn with_place(&self, statement: Message) -> Message {
         match &self.isolated_nodes[..] {
             [] => statement,
@@ -209,8 +215,8 @@ impl ServiceUptime {
         }
     }
 
-    /// Whether the task counts changed during the observed time. This is false for a service that lacked the same
-    /// number of tasks all along.
+    /// Whether the task counts changed during the observed time. This is false for a service that
+    /// lacked the same number of tasks all along.
     pub(crate) const fn has_changed(&self) -> bool {
         self.series.len() > 1
     }

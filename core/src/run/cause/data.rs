@@ -10,7 +10,8 @@ use crate::state::model::Mount;
 use crate::swarm::cause_log::{NodeSetback, ShutdownReason};
 use crate::swarm::local_data::{is_local_data, is_local_volume};
 
-/// What has become of a service's data on the disks of nodes. The variants are ordered from harmless to worst.
+/// What has become of a service's data on the disks of nodes. The variants are ordered from
+/// harmless to worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum DataFate {
     /// Each replica runs with the data that it had.
@@ -31,8 +32,8 @@ pub(super) struct DataLoss<'s> {
 }
 
 impl<'s> SwarmCauseIndex<'s> {
-    /// Returns the worst thing that has happened to the local data of any replica of a service. Returns `None` if no
-    /// task has run with local data.
+    /// Returns the worst thing that has happened to the local data of any replica of a service.
+    /// Returns `None` if no task has run with local data.
     pub(super) fn data_fate(&self, service: ServiceId) -> Option<DataFate> {
         if let Some(worst) = self.data_losses(service, SimTime::ZERO).first() {
             return Some(worst.fate);
@@ -57,7 +58,8 @@ impl<'s> SwarmCauseIndex<'s> {
         fates.max()
     }
 
-    /// Returns the data losses of a service from `since` on, the worst first and then in order of time.
+    /// Returns the data losses of a service from `since` on, the worst first and then in order of
+    /// time.
     pub(super) fn data_losses(&self, service: ServiceId, since: SimTime) -> Vec<DataLoss<'s>> {
         let mut losses = Vec::new();
         for ran in self.runs_by_slot(service).values() {
@@ -105,7 +107,8 @@ impl<'s> SwarmCauseIndex<'s> {
         None
     }
 
-    /// Returns a data loss if `next`, the successor of a task, no longer has `mount` or runs on another node.
+    /// Returns a data loss if `next`, the successor of a task, no longer has `mount` or runs on
+    /// another node.
     fn parting(
         &self,
         life: &TaskLifecycle<'s>,
@@ -136,8 +139,8 @@ impl<'s> SwarmCauseIndex<'s> {
             (
                 message::data_left(name, storage, new_node, node),
                 match life.unwanted() {
-                    // Name no cause after a scale-down, because the log does not say why the slot later got another
-                    // node.
+                    // Name no cause after a scale-down, because the log does not say why the slot
+                    // later got another node.
                     Some((_, ShutdownReason::ScaledDown)) => Vec::new(),
                     _ => self.why_terminated(life),
                 },

@@ -7,7 +7,8 @@ use crate::state::model::Service;
 use crate::swarm::cause_log::ShutdownReason;
 
 impl CauseFinder<'_> {
-    /// Returns how many tasks have failed by themselves, and how the last one did. Returns `None` if none has.
+    /// Returns how many tasks have failed by themselves, and how the last one did. Returns `None`
+    /// if none has.
     pub(crate) fn failed_tasks(&self, service: &Service) -> Option<(u64, Message)> {
         let past = self.complete_cause_index()?;
         let tasks = past.services.get(&service.id)?.slots.values().flatten();
@@ -27,8 +28,9 @@ impl CauseFinder<'_> {
         Some((failures.len() as u64, how.masked(&past.swarm.kernel.mask)))
     }
 
-    /// Returns the tasks that got a successor on a node, and those that the managers removed without one, each as
-    /// `web.1 (worker1)`. Returns `None` for a job, or if the log is not complete.
+    /// Returns the tasks that got a successor on a node, and those that the managers removed
+    /// without one, each as `web.1 (worker1)`. Returns `None` for a job, or if the log is not
+    /// complete.
     pub(crate) fn departed_tasks(&self, service: &Service) -> Option<[Vec<String>; 2]> {
         let past = self
             .complete_cause_index()

@@ -21,7 +21,8 @@ use crate::swarm::cause_log::{CauseEntry, NodeSetback, ShutdownReason, SpecEvent
 use crate::swarm::local_data::has_local_data;
 use crate::swarm::{Degradation, DegradedPeriod, Swarm};
 
-/// Per service, only this many of the worst past outages, and of the worst data losses, get a chain of causes.
+/// Per service, only this many of the worst past outages, and of the worst data losses, get a chain
+/// of causes.
 const CHAIN_COUNT_MAX: usize = 3;
 
 /// What a report has found wrong with a service, and wants to have explained.
@@ -33,8 +34,8 @@ pub(crate) enum ServiceSymptom {
     RolledBack,
 }
 
-/// Builds the chains of causes for the problems of a run from `since` on. It indexes the cause log only if there is
-/// something to explain.
+/// Builds the chains of causes for the problems of a run from `since` on. It indexes the cause log
+/// only if there is something to explain.
 pub(crate) struct CauseFinder<'s> {
     swarm: &'s Swarm,
     since: SimTime,
@@ -63,7 +64,8 @@ impl<'s> CauseFinder<'s> {
         self.past(self.swarm.kernel.now)
     }
 
-    /// Returns the chains of causes of the outages and other problems that began at or after `since`, in order of time.
+    /// Returns the chains of causes of the outages and other problems that began at or after
+    /// `since`, in order of time.
     pub(crate) fn chains(
         &self,
         services: &[ServiceUptime],
@@ -99,12 +101,14 @@ impl<'s> CauseFinder<'s> {
         all
     }
 
-    /// Returns what has become of the local data of a service. None if it has had none, or the log is not complete.
+    /// Returns what has become of the local data of a service. None if it has had none, or the log
+    /// is not complete.
     pub(crate) fn data_fate(&self, service: &Service) -> Option<DataFate> {
         self.cause_index_for_data(service)?.data_fate(service.id)
     }
 
-    /// Explains why a replica ran twice, if the managers replaced a task whose node was unreachable but still running.
+    /// Explains why a replica ran twice, if the managers replaced a task whose node was unreachable
+    /// but still running.
     pub(crate) fn of_copies(&self, service: &Service) -> Option<Message> {
         use NodeSetback::{CutOff, EngineKilled, Frozen, Stalled};
         let past = self.complete_cause_index()?;
@@ -123,8 +127,8 @@ impl<'s> CauseFinder<'s> {
         })
     }
 
-    /// Explains the longest leader election during which the managers kept their quorum. A lost quorum is explained
-    /// separately.
+    /// Explains the longest leader election during which the managers kept their quorum. A lost
+    /// quorum is explained separately.
     pub(crate) fn of_election(&self) -> Option<Message> {
         let now = self.swarm.kernel.now;
         let past = self.past(now)?;
@@ -229,8 +233,8 @@ impl<'s> CauseFinder<'s> {
         chains.collect()
     }
 
-    /// Explains a service's longest period with the fewest available tasks, and the current period if tasks are still
-    /// missing. Skips periods without any available task, which are outages.
+    /// Explains a service's longest period with the fewest available tasks, and the current period
+    /// if tasks are still missing. Skips periods without any available task, which are outages.
     fn of_shortfalls(&self, service: &ServiceUptime, is_lacking: bool) -> Vec<CauseChain> {
         let series = &service.series;
         let period = |index: usize| {
@@ -277,8 +281,8 @@ impl<'s> CauseFinder<'s> {
         chains.collect()
     }
 
-    /// Explains a paused or rolled-back update by its first task that ended, and a stuck one by the oldest task that it
-    /// waits for.
+    /// Explains a paused or rolled-back update by its first task that ended, and a stuck one by the
+    /// oldest task that it waits for.
     fn of_update(&self, name: &str, symptom: ServiceSymptom) -> Option<CauseChain> {
         let say = match symptom {
             ServiceSymptom::UpdateStuck => message::update_stuck,
@@ -332,8 +336,8 @@ impl<'s> CauseFinder<'s> {
             .concat(),
             None => past.why_terminated(culprit),
         };
-        // Leave the update out of the "because" clause, since the sentence is about it. The `triggers` field still
-        // lists it.
+        // Leave the update out of the "because" clause, since the sentence is about it. The
+        // `triggers` field still lists it.
         triggers.retain(|it| !matches!(it.kind, TriggerKind::Spec(_)));
         (!triggers.is_empty()).then(|| CauseChain {
             is_over: symptom == ServiceSymptom::RolledBack,
@@ -387,8 +391,8 @@ impl<'s> CauseFinder<'s> {
         })
     }
 
-    /// Explains the first time that each command line was lost or refused, because its engine was down or there was no
-    /// leader.
+    /// Explains the first time that each command line was lost or refused, because its engine was
+    /// down or there was no leader.
     fn of_commands(&self) -> Vec<CauseChain> {
         use NodeSetback::{DiskLost, EngineKilled, EngineStopped, PowerLost};
         let mut seen = FlatSet::new();
@@ -438,7 +442,8 @@ impl<'s> CauseFinder<'s> {
         chains.collect()
     }
 
-    /// Merges the causing events for display, and masks hidden values in the task errors that they quote.
+    /// Merges the causing events for display, and masks hidden values in the task errors that they
+    /// quote.
     fn shown(&self, triggers: Vec<Trigger<'_>>) -> Vec<CauseTrigger> {
         let mut shown = merged(triggers);
         for trigger in &mut shown {

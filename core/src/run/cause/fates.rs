@@ -193,7 +193,8 @@ impl SwarmCauseIndex<'_> {
         })
     }
 
-    /// Whether the managers gave a task up because of a partition, which did not stop its container.
+    /// Whether the managers gave a task up because of a partition, which did not stop its
+    /// container.
     fn was_only_cut_off(&self, life: &TaskLifecycle<'_>) -> bool {
         let Some((at, ShutdownReason::NodeDown)) = life.unwanted() else {
             return false;

@@ -17,7 +17,8 @@ pub(crate) struct SetbackPeriod<'s> {
     pub(crate) node: &'s Node,
     pub(crate) kind: NodeSetback,
     pub(crate) step: Option<StepOrigin>,
-    /// When the node was impaired. The range ends at [`SimTime::MAX`] if the node has not been repaired.
+    /// When the node was impaired. The range ends at [`SimTime::MAX`] if the node has not been
+    /// repaired.
     pub(crate) time: Range<SimTime>,
 }
 
@@ -63,7 +64,8 @@ pub(crate) struct NodeCauseIndex<'s> {
     pub(crate) setbacks: Vec<SetbackPeriod<'s>>,
     /// When the managers marked the node as down (true) or as ready (false).
     pub(super) marks: Vec<(SimTime, bool)>,
-    /// When the node lost a dispatcher session, each time with the manager that it was connected to.
+    /// When the node lost a dispatcher session, each time with the manager that it was connected
+    /// to.
     pub(crate) lost_sessions: Vec<(SimTime, NodeId)>,
 }
 
@@ -78,7 +80,8 @@ pub(crate) struct PastSpecChange<'s> {
 pub(crate) struct LeaderGap<'s> {
     pub(crate) time: Range<SimTime>,
     pub(crate) last_leader: Option<NodeId>,
-    /// Each time that the quorum was lost while there was no leader, with the nodes that were managers at that time.
+    /// Each time that the quorum was lost while there was no leader, with the nodes that were
+    /// managers at that time.
     pub(crate) quorum_losses: Vec<(SimTime, &'s [NodeId])>,
 }
 
@@ -172,7 +175,8 @@ impl<'s> TaskLifecycle<'s> {
             .map(|(_, error)| error)
     }
 
-    /// Returns when the task last became available or unavailable, up to `by`. In the latter case, also returns why.
+    /// Returns when the task last became available or unavailable, up to `by`. In the latter case,
+    /// also returns why.
     pub(crate) fn last_change(&self, by: SimTime) -> Option<(SimTime, Option<TaskObstacle>)> {
         let mut earlier = self.events.iter().rev().filter(|(at, _)| *at <= by);
         earlier.find_map(|&(at, event)| match event {
@@ -324,7 +328,8 @@ impl<'s> SwarmCauseIndex<'s> {
         }
     }
 
-    /// Returns the tasks that have run in each slot of a service, and of earlier services with its name.
+    /// Returns the tasks that have run in each slot of a service, and of earlier services with its
+    /// name.
     pub(crate) fn runs_by_slot(
         &self,
         service: ServiceId,
@@ -353,7 +358,8 @@ impl<'s> SwarmCauseIndex<'s> {
             .map_or(&[], |it| &it.setbacks)
     }
 
-    /// Returns the oldest failure or command that keeps a node from talking to the managers at the time `at`.
+    /// Returns the oldest failure or command that keeps a node from talking to the managers at the
+    /// time `at`.
     pub(crate) fn silence(&self, node: Option<NodeId>, at: SimTime) -> Option<&SetbackPeriod<'s>> {
         self.setbacks(node)
             .iter()
@@ -389,7 +395,8 @@ impl<'s> SwarmCauseIndex<'s> {
             .map_or("?", |it| it)
     }
 
-    /// Returns `web.1`, or `web.worker1` for a global service, even if the service or the node was removed.
+    /// Returns `web.1`, or `web.worker1` for a global service, even if the service or the node was
+    /// removed.
     pub(crate) fn task_name(&self, life: &TaskLifecycle<'_>) -> String {
         let service = self.service_name(life.task.service_id);
         match life.task.slot_key() {

@@ -1,10 +1,10 @@
 //! The history of a task with its reasons, from the records of the run.
 //!
-//! The scheduler explains its own decisions (see `scheduler::explain`). This module covers everything
-//! else that happens to a task: it ended and was replaced or not; it was shut down because its node was
-//! drained or lost, its service was updated, scaled down or removed, or its node no longer met the
-//! constraints. The cause follows from the state of the swarm at the time of the change, so a run does
-//! not have to store it.
+//! The scheduler explains its own decisions (see `scheduler::explain`). This module covers
+//! everything else that happens to a task: it ended and was replaced or not; it was shut down
+//! because its node was drained or lost, its service was updated, scaled down or removed, or its
+//! node no longer met the constraints. The cause follows from the state of the swarm at the time of
+//! the change, so a run does not have to store it.
 //!
 //! Left out: the commands that caused the changes; the timeline has them.
 
@@ -137,8 +137,8 @@ pub fn of(records: &[Record], task: TaskId, ids: &IdTexts) -> Option<Life> {
     })
 }
 
-/// Returns the events of `task`, and a reader that holds the other tasks of its slot (of its node for a global
-/// service). Returns `None` if no record mentions the task.
+/// Returns the events of `task`, and a reader that holds the other tasks of its slot (of its node
+/// for a global service). Returns `None` if no record mentions the task.
 fn read(
     records: &[Record],
     task: TaskId,
@@ -206,7 +206,8 @@ struct TaskHistoryReader {
     services: FlatMap<crate::base::ids::ServiceId, Arc<Service>>,
     /// The requested task and the others of its slot or node.
     place: FlatMap<TaskId, Arc<Task>>,
-    /// All tasks seen before the requested task is created. At that point, those of its slot or node move to `place`.
+    /// All tasks seen before the requested task is created. At that point, those of its slot or
+    /// node move to `place`.
     others: FlatMap<TaskId, Arc<Task>>,
     chapters: Vec<Chapter>,
     /// The index of the event in which the task ended by itself.
@@ -216,8 +217,9 @@ struct TaskHistoryReader {
 }
 
 impl TaskHistoryReader {
-    /// Returns whether the restart policy has created `next` for the task that has ended, and not an update. A restart
-    /// takes the current spec of the service, so another spec counts only if it is from that very moment.
+    /// Returns whether the restart policy has created `next` for the task that has ended, and not
+    /// an update. A restart takes the current spec of the service, so another spec counts only if
+    /// it is from that very moment.
     fn is_restart(&self, ended: &Task, next: &Task) -> bool {
         let version = self.service_at_end.as_ref().map(|it| it.spec_version);
         let at_once = ended.status_time()..=ended.status_time() + SECOND;
@@ -344,8 +346,8 @@ impl TaskHistoryReader {
             let why = (new.desired_state > TaskState::Running)
                 .then(|| self.why_unwanted(new))
                 .flatten();
-            // Add no shutdown event for a task that ended by itself, because the event of its end already has the
-            // reason.
+            // Add no shutdown event for a task that ended by itself, because the event of its end
+            // already has the reason.
             if why.is_some() || new.desired_state <= TaskState::Running {
                 let is_end = why.is_some();
                 self.push(at, what, why);
@@ -419,7 +421,8 @@ pub(crate) fn may_give_up(task: &Task) -> bool {
         }
 }
 
-/// Describes the restart policy of a task, as in `restart condition is any, with at most 3 attempts`.
+/// Describes the restart policy of a task, as in
+/// `restart condition is any, with at most 3 attempts`.
 pub(crate) fn restart_policy(task: &Task) -> Message {
     let policy = task.spec.restart.unwrap_or_default();
     let (condition, attempts) = (policy.condition, policy.max_attempts);

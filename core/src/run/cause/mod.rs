@@ -1,14 +1,15 @@
-//! Chains of causes: which events led to an outage or another problem, and what the swarm waited for meanwhile.
+//! Chains of causes: which events led to an outage or another problem, and what the swarm waited
+//! for meanwhile.
 //!
-//! A chain is read from what the run has logged about the tasks and the nodes concerned, never from the order of the
-//! steps. Where the log has no cause, the chain names none.
+//! A chain is read from what the run has logged about the tasks and the nodes concerned, never from
+//! the order of the steps. Where the log has no cause, the chain names none.
 //!
-//! `index` sorts the log by task and by node, `triggers` follows a lost task back to a step, and `waits` divides the time.
-//! `replicas` applies both to the missing tasks of a service, `data` compares the mounts of each task with those of its
-//! successor, and `effects` builds the chain of each effect.
-//! `departures` lists the tasks that failed, or were replaced or removed.
-//! `fates` compares each slot and node before the first event and at the end.
-//! `life` has the history of one task. `report::finding::causes` gives each finding its chain.
+//! `index` sorts the log by task and by node, `triggers` follows a lost task back to a step, and
+//! `waits` divides the time. `replicas` applies both to the missing tasks of a service, `data`
+//! compares the mounts of each task with those of its successor, and `effects` builds the chain of
+//! each effect. `departures` lists the tasks that failed, or were replaced or removed. `fates`
+//! compares each slot and node before the first event and at the end. `life` has the history of one
+//! task. `report::finding::causes` gives each finding its chain.
 
 pub(crate) mod command_name;
 mod data;
@@ -59,7 +60,8 @@ pub enum EffectKind {
     Command,
 }
 
-/// The explanation of a problem such as an outage: the events that caused it, and what the swarm waited for meanwhile.
+/// The explanation of a problem such as an outage: the events that caused it, and what the swarm
+/// waited for meanwhile.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
@@ -83,16 +85,19 @@ pub struct CauseChain {
     /// The clause of `message` that follows "because".
     #[serde(skip)]
     pub(crate) reason: Option<Message>,
-    /// For a quorum that stays lost, the problem without its duration, which only says when the run has ended.
+    /// For a quorum that stays lost, the problem without its duration, which only says when the run
+    /// has ended.
     #[serde(skip)]
     pub(crate) final_effect: Option<Message>,
-    /// Whether a failure of a node, or a command such as a drain, is among the events that caused the problem.
+    /// Whether a failure of a node, or a command such as a drain, is among the events that caused
+    /// the problem.
     #[serde(skip)]
     pub(crate) blames_node: bool,
     /// Whether a change of a service is among the triggers.
     #[serde(skip)]
     pub(crate) blames_update: bool,
-    /// Whether one node alone has caused the problem, so that replicas on other nodes would have been spared.
+    /// Whether one node alone has caused the problem, so that replicas on other nodes would have
+    /// been spared.
     #[serde(skip)]
     pub(crate) blames_one_node: bool,
     /// What helps against a cause that has its own remedy, such as an engine bug.
@@ -100,7 +105,8 @@ pub struct CauseChain {
     pub(crate) remedy: Option<Message>,
     /// The events that have led to the effect, in order of time. Empty if none is known.
     pub triggers: Vec<CauseTrigger>,
-    /// What the swarm waited for during the effect, in order. Unless the list is empty, it adds up to `lasting_ns`.
+    /// What the swarm waited for during the effect, in order. Unless the list is empty, it adds up
+    /// to `lasting_ns`.
     pub parts: Vec<CausePart>,
 }
 
@@ -113,7 +119,8 @@ pub struct CauseTrigger {
     pub at_ns: SimTime,
     /// A description of the event, including its time.
     pub message: Message,
-    /// The steps that caused the event. Empty if it happened by itself, as the exit of a process does.
+    /// The steps that caused the event. Empty if it happened by itself, as the exit of a process
+    /// does.
     pub steps: Vec<BlamedStep>,
 }
 
@@ -168,8 +175,9 @@ impl CauseChain {
             .collect()
     }
 
-    /// Like [`Self::part_lines`] for an effect that never ends, whose last wait therefore has no duration. `obstacle`
-    /// takes the place of what that wait is for, because the observer sees more of the end state than the log does.
+    /// Like [`Self::part_lines`] for an effect that never ends, whose last wait therefore has no
+    /// duration. `obstacle` takes the place of what that wait is for, because the observer sees
+    /// more of the end state than the log does.
     pub(crate) fn final_part_lines(&self, obstacle: Option<&Message>) -> Vec<String> {
         let mut lines = self.part_lines();
         let state = self.parts.last().and_then(|it| it.message.arg("state"));
@@ -180,7 +188,8 @@ impl CauseChain {
         lines
     }
 
-    /// Rounds the end of each part instead of its length, so that the printed parts add up to the printed whole.
+    /// Rounds the end of each part instead of its length, so that the printed parts add up to the
+    /// printed whole.
     fn rounded_parts(&self) -> impl Iterator<Item = (Duration, &Message)> {
         let unit_ns = brief_unit_ns(self.lasting_ns);
         let mut end_ns = 0;
@@ -204,7 +213,8 @@ impl fmt::Display for CauseChain {
     }
 }
 
-/// Joins the causing events into the clause that follows "because". Events beyond `TRIGGER_COUNT_MAX` are only counted.
+/// Joins the causing events into the clause that follows "because". Events beyond
+/// `TRIGGER_COUNT_MAX` are only counted.
 pub(super) fn reason(triggers: &[CauseTrigger]) -> Option<Message> {
     let more = triggers.len().saturating_sub(TRIGGER_COUNT_MAX);
     let named = triggers

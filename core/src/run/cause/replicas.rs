@@ -1,4 +1,5 @@
-//! Explains a period in which a service lacked available tasks: why each was missing, and how the first came back.
+//! Explains a period in which a service lacked available tasks: why each was missing, and how the
+//! first came back.
 
 use super::CausePart;
 use super::index::{SwarmCauseIndex, TaskLifecycle};
@@ -23,8 +24,8 @@ pub(super) struct UnderReplicatedPeriod {
 
 /// A slot without an available task at the start of a period.
 struct EmptySlot<'p, 's> {
-    /// The slot's tasks up to the end of the period. They begin with the last that was available, or with the oldest if
-    /// none was.
+    /// The slot's tasks up to the end of the period. They begin with the last that was available,
+    /// or with the oldest if none was.
     tasks: &'p [TaskLifecycle<'s>],
     /// When and how the first of `tasks` ceased to be available, if it ever was.
     loss: Option<(SimTime, TaskObstacle)>,
@@ -36,8 +37,8 @@ struct EmptySlot<'p, 's> {
 impl<'p, 's> EmptySlot<'p, 's> {
     fn of(tasks: &'p [TaskLifecycle<'s>], period: UnderReplicatedPeriod) -> Option<Self> {
         let tasks = &tasks[..tasks.partition_point(|it| it.created_at <= period.until)];
-        // Ignore the earlier history of a slot that was emptied by scaling down. Do the same for a global service's
-        // lost node, as long as tasks on other nodes still answer.
+        // Ignore the earlier history of a slot that was emptied by scaling down. Do the same for a
+        // global service's lost node, as long as tasks on other nodes still answer.
         let is_retired =
             |it: &TaskLifecycle<'s>| match it.unwanted().filter(|(at, _)| *at <= period.from) {
                 Some((_, ShutdownReason::ScaledDown)) => true,
@@ -90,31 +91,32 @@ impl<'s> SwarmCauseIndex<'s> {
             })
         });
         if let Some((tasks, life, started_at, after)) = returned {
-            // Skip all but the last two tasks from before the period, because older ones cannot have delayed the
-            // recovery.
+            // Skip all but the last two tasks from before the period, because older ones cannot
+            // have delayed the recovery.
             waits.follow(
                 &tasks[tasks
                     .partition_point(|it| it.created_at < period.from)
                     .saturating_sub(2)..],
             );
             waits.end_with(life, started_at, after);
-            // Ignore later failures in other slots, because they did not delay the task that ended the period.
+            // Ignore later failures in other slots, because they did not delay the task that ended
+            // the period.
             for other in slots
                 .iter_mut()
                 .filter(|it| it.tasks[0].task.slot_key() != life.task.slot_key())
             {
                 other.matters_until = period.from;
             }
-            // If a new task ended the period, ignore tasks created after it, because they would not have started
-            // sooner.
+            // If a new task ended the period, ignore tasks created after it, because they would not
+            // have started sooner.
             if life.last_change(period.from).is_none() {
                 for slot in &mut slots {
                     let count = slot.tasks.partition_point(|it| it.task.id <= life.task.id);
                     slot.tasks = &slot.tasks[..count.max(1)];
                 }
             }
-            // Ignore slots that never had an available task, except the slot that ended the period. Nothing shows that
-            // their tasks would have started sooner.
+            // Ignore slots that never had an available task, except the slot that ended the period.
+            // Nothing shows that their tasks would have started sooner.
             slots.retain(|it| {
                 it.loss.is_some() || it.tasks[0].task.slot_key() == life.task.slot_key()
             });
@@ -146,8 +148,8 @@ impl<'s> SwarmCauseIndex<'s> {
             let first = &slot.tasks[0];
             let mut own = match slot.loss {
                 Some((at, obstacle)) => self.why_lost(first, at, obstacle),
-                // Blame a scale-up only if some tasks are available, since a new replica cannot be why the others are
-                // down.
+                // Blame a scale-up only if some tasks are available, since a new replica cannot be
+                // why the others are down.
                 None => Vec::from_iter(
                     self.last_scaling(first, first.created_at)
                         .filter(|_| period.available > 0),
@@ -163,8 +165,8 @@ impl<'s> SwarmCauseIndex<'s> {
             {
                 own.extend(self.why_moved(slot, period.from));
             }
-            // Skip tasks that listen on the wrong port, which would never have answered, and tasks that an update might
-            // have replaced anyway. Losing them did not cause the period.
+            // Skip tasks that listen on the wrong port, which would never have answered, and tasks
+            // that an update might have replaced anyway. Losing them did not cause the period.
             for life in slot.tasks[usize::from(slot.loss.is_some())..]
                 .iter()
                 .filter(|it| {
@@ -172,8 +174,8 @@ impl<'s> SwarmCauseIndex<'s> {
                         && !self.is_superseded_by_update(it, period.from..period.until)
                 })
             {
-                // Look up why a task had no node only once per moment, because tasks that wait together share their
-                // reasons.
+                // Look up why a task had no node only once per moment, because tasks that wait
+                // together share their reasons.
                 if let Some((at, _)) = life.unplaced()
                     && life
                         .assigned_at()
@@ -181,16 +183,17 @@ impl<'s> SwarmCauseIndex<'s> {
                         .is_none_or(|end| end > period.from)
                     && asked.insert((at, life.task.node_id))
                 {
-                    // Blame only nodes that were ruled out by the time that scheduling first failed. A node that was
-                    // ruled out later had already been unable to take the task.
+                    // Blame only nodes that were ruled out by the time that scheduling first
+                    // failed. A node that was ruled out later had already been unable to take the
+                    // task.
                     let closures = self.why_no_node(life, at.max(period.from)).into_iter();
                     own.extend(closures.filter(|it| it.at <= at));
 
                     let pending_until = life.assigned_at().unwrap_or(period.until);
                     own.extend(self.stranded_nodes(life, at.max(period.from)..pending_until));
                 }
-                // Also blame a drain or pause of the node that finally took the task, if the task got it right after
-                // that ended.
+                // Also blame a drain or pause of the node that finally took the task, if the task
+                // got it right after that ended.
                 if let Some(((since, _), at)) = life.unplaced().zip(life.assigned_at()) {
                     let setbacks = self
                         .setbacks(life.node)
@@ -218,8 +221,8 @@ impl<'s> SwarmCauseIndex<'s> {
                         matches!(event, TaskEvent::Available { started_at, .. } if *started_at < at)
                     }) && life.last_change(period.until) == Some((period.until, None));
                     let is_new = |it: &Trigger<'s>| match it.kind {
-                        // Do not blame a stalled agent if the container had started, since it became available without
-                        // the agent.
+                        // Do not blame a stalled agent if the container had started, since it
+                        // became available without the agent.
                         TriggerKind::Node(NodeSetback::Stalled) if has_run_on => false,
                         // An update during the period is an attempt at a repair, not a cause.
                         TriggerKind::Spec(_) => at <= period.from,
@@ -238,7 +241,8 @@ impl<'s> SwarmCauseIndex<'s> {
         all
     }
 
-    /// Returns the event that moved a replica off a node on which it would have survived the outage at `at`.
+    /// Returns the event that moved a replica off a node on which it would have survived the outage
+    /// at `at`.
     fn why_moved(&self, slot: &EmptySlot<'_, 's>, at: SimTime) -> Option<Trigger<'s>> {
         let old = slot
             .predecessor

@@ -34,14 +34,16 @@ pub(crate) enum TriggerKind<'s> {
     MarkedDown,
 }
 
-/// An event of one node, service or task, such as a crash or an update, that can be the cause of a problem.
+/// An event of one node, service or task, such as a crash or an update, that can be the cause of a
+/// problem.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Trigger<'s> {
     pub(crate) at: SimTime,
     pub(crate) kind: TriggerKind<'s>,
     subject: String,
     step: Option<StepOrigin>,
-    /// The task that the event moved to another node, if the event contributed to the effect only in that way.
+    /// The task that the event moved to another node, if the event contributed to the effect only
+    /// in that way.
     moved: Option<String>,
 }
 
@@ -57,7 +59,8 @@ impl Trigger<'_> {
         }
     }
 
-    /// Returns whether this event is a task failing by itself: it exited, became unhealthy or reported an error.
+    /// Returns whether this event is a task failing by itself: it exited, became unhealthy or
+    /// reported an error.
     pub(crate) const fn is_failure(&self) -> bool {
         matches!(
             self.kind,
@@ -143,8 +146,8 @@ impl<'s> SwarmCauseIndex<'s> {
             })
     }
 
-    /// Returns the failures or commands that had stopped a task by the time `by`. Returns `None` if there were none,
-    /// which means that the task ended by itself.
+    /// Returns the failures or commands that had stopped a task by the time `by`. Returns `None` if
+    /// there were none, which means that the task ended by itself.
     fn why_stopped(&self, life: &TaskLifecycle<'s>, by: SimTime) -> Option<Vec<Trigger<'s>>> {
         use NodeSetback as Kind;
         let since = life.assigned_at().unwrap_or(SimTime::MAX);
@@ -156,7 +159,8 @@ impl<'s> SwarmCauseIndex<'s> {
                 | Kind::Left
                 | Kind::Removed
                 | Kind::NewCluster => true,
-                // Blame a killed engine only once it has restarted, because its containers keep running until then.
+                // Blame a killed engine only once it has restarted, because its containers keep
+                // running until then.
                 Kind::EngineKilled => it.time.end <= by,
                 _ => false,
             };
@@ -209,7 +213,8 @@ impl<'s> SwarmCauseIndex<'s> {
         })
     }
 
-    /// Returns why the managers have marked the node of a task as down although the node was working at that moment.
+    /// Returns why the managers have marked the node of a task as down although the node was
+    /// working at that moment.
     fn why_no_session(&self, life: &TaskLifecycle<'s>, at: SimTime) -> Vec<Trigger<'s>> {
         let at = self.down_since(life.node, at).unwrap_or(at);
         let mut triggers = vec![Trigger {
@@ -231,15 +236,16 @@ impl<'s> SwarmCauseIndex<'s> {
         triggers
     }
 
-    /// Returns a task's failure, preceded by the update that changed its image, command or health check, if there was
-    /// one.
+    /// Returns a task's failure, preceded by the update that changed its image, command or health
+    /// check, if there was one.
     fn why_failed(
         &self,
         life: &TaskLifecycle<'s>,
         at: SimTime,
         kind: TriggerKind<'s>,
     ) -> Vec<Trigger<'s>> {
-        // If the container had become unhealthy, report that instead of the exit code, because the agent stopped it.
+        // If the container had become unhealthy, report that instead of the exit code, because the
+        // agent stopped it.
         let unhealthy_at = life
             .time_of(|it| matches!(it, TaskEvent::Unhealthy))
             .filter(|it| *it <= at);
@@ -248,7 +254,8 @@ impl<'s> SwarmCauseIndex<'s> {
         update.chain([self.of_task(life, at, kind)]).collect()
     }
 
-    /// Returns the update that has given a task another image, command or health check than its service had before.
+    /// Returns the update that has given a task another image, command or health check than its
+    /// service had before.
     pub(crate) fn program_change_trigger(&self, life: &TaskLifecycle<'s>) -> Option<Trigger<'s>> {
         let settings = &self.swarm.kernel.settings;
         let program = |spec: &'s TaskSpec| {
@@ -265,14 +272,15 @@ impl<'s> SwarmCauseIndex<'s> {
         let update = updates.rfind(|it| {
             it.before.container.image != spec.container.image || program(it.before) != program(spec)
         });
-        // If an update only changed to an image that behaves alike, blame it only if the task never ran.
+        // If an update only changed to an image that behaves alike, blame it only if the task never
+        // ran.
         let update =
             update.filter(|it| program(it.before) != program(spec) || life.ran_at().is_none());
         update.map(|it| self.of_spec(life, it))
     }
 
-    /// Returns the events, such as crashes and drains, that ruled out nodes that could otherwise have taken a pending
-    /// task at a moment.
+    /// Returns the events, such as crashes and drains, that ruled out nodes that could otherwise
+    /// have taken a pending task at a moment.
     pub(crate) fn why_no_node(&self, life: &TaskLifecycle<'s>, at: SimTime) -> Vec<Trigger<'s>> {
         let spec = &life.task.spec;
         let nodes = self
@@ -339,8 +347,8 @@ impl<'s> SwarmCauseIndex<'s> {
             .collect()
     }
 
-    /// Returns why managers could not restore a lost quorum although their engines had restarted before `by`: they were
-    /// locked, or their certificates had expired.
+    /// Returns why managers could not restore a lost quorum although their engines had restarted
+    /// before `by`: they were locked, or their certificates had expired.
     pub(crate) fn failed_boots(&self, gap: &LeaderGap<'s>, by: SimTime) -> Vec<Trigger<'s>> {
         let losses = gap.quorum_losses.iter().filter(|(at, _)| *at <= by);
         let managers = losses.flat_map(|(_, managers)| *managers);
@@ -357,7 +365,8 @@ impl<'s> SwarmCauseIndex<'s> {
         self.silence(node, self.down_since(node, at)?)
     }
 
-    /// Returns the change of labels or role that made a node unsuitable for `spec`, if it is still unsuitable at `at`.
+    /// Returns the change of labels or role that made a node unsuitable for `spec`, if it is still
+    /// unsuitable at `at`.
     fn disqualification(
         &self,
         node: Option<NodeId>,
@@ -403,8 +412,8 @@ impl<'s> SwarmCauseIndex<'s> {
             .map(Into::into)
     }
 
-    /// Returns the last time up to `by` that the task's container was paused if `is_pause`, and otherwise the last
-    /// attempt to end the container.
+    /// Returns the last time up to `by` that the task's container was paused if `is_pause`, and
+    /// otherwise the last attempt to end the container.
     fn last_container_fault(
         &self,
         life: &TaskLifecycle<'s>,
@@ -444,8 +453,9 @@ impl<'s> SwarmCauseIndex<'s> {
             .filter(|it| it.event != SpecEvent::Scaled)
     }
 
-    /// Returns whether a task's service was updated during `period`, before the task would have become available. The
-    /// update might have replaced the task anyway, so its loss is not known to have cost any time.
+    /// Returns whether a task's service was updated during `period`, before the task would have
+    /// become available. The update might have replaced the task anyway, so its loss is not known
+    /// to have cost any time.
     pub(crate) fn is_superseded_by_update(
         &self,
         life: &TaskLifecycle<'s>,
@@ -461,8 +471,8 @@ impl<'s> SwarmCauseIndex<'s> {
         })
     }
 
-    /// Returns the last update of a task's service up to `by`. For an automatic rollback, also returns the update that
-    /// it undid.
+    /// Returns the last update of a task's service up to `by`. For an automatic rollback, also
+    /// returns the update that it undid.
     pub(crate) fn last_update(&self, life: &TaskLifecycle<'s>, by: SimTime) -> Vec<Trigger<'s>> {
         let mut updates = self.updates(life, by).rev().peekable();
         let rollback = updates.next_if(|it| it.event == SpecEvent::RolledBackItself);
@@ -510,8 +520,8 @@ impl<'s> SwarmCauseIndex<'s> {
     }
 }
 
-/// Whether all causing events are failures of one node, or commands about it. An earlier event that only moved a
-/// replica to that node does not count.
+/// Whether all causing events are failures of one node, or commands about it. An earlier event that
+/// only moved a replica to that node does not count.
 pub(crate) fn blames_one_node(triggers: &[Trigger<'_>]) -> bool {
     let mut direct = triggers.iter().filter(|it| it.moved.is_none());
     let first = direct.clone().next();
@@ -520,8 +530,8 @@ pub(crate) fn blames_one_node(triggers: &[Trigger<'_>]) -> bool {
     })
 }
 
-/// Sorts the causing events by time, and merges those of the same kind and time. Task failures and heartbeat timeouts
-/// are merged even if their times differ.
+/// Sorts the causing events by time, and merges those of the same kind and time. Task failures and
+/// heartbeat timeouts are merged even if their times differ.
 pub(crate) fn merged(mut triggers: Vec<Trigger<'_>>) -> Vec<CauseTrigger> {
     triggers.order();
     let mut failures = FlatMap::new();

@@ -1,7 +1,8 @@
 //! Divides the time in which a replica was missing into the waits of its replacements.
 //!
-//! Each wait is named after the event that ended it. Waits can overlap, as a pull and a restart delay do; an event that
-//! came before the end of an earlier wait has cost no time, and is left out.
+//! Each wait is named after the event that ended it. Waits can overlap, as a pull and a restart
+//! delay do; an event that came before the end of an earlier wait has cost no time, and is left
+//! out.
 
 use super::CausePart;
 use super::index::{SwarmCauseIndex, TaskLifecycle};
@@ -16,7 +17,8 @@ use crate::swarm::cause_log::{NodeSetback, ShutdownReason, TaskEvent};
 
 /// A wait below this length, such as that for a status report, is merged into the next wait.
 const WAIT_MIN_NS: u64 = 300 * MILLISECOND;
-/// A task that was prepared faster than this pulled no image, so the time counts as part of its start.
+/// A task that was prepared faster than this pulled no image, so the time counts as part of its
+/// start.
 const PREPARATION_MIN_NS: u64 = SECOND;
 
 /// Builds the list of consecutive waits that make up an outage or a similar period.
@@ -41,7 +43,8 @@ impl<'p, 's> WaitList<'p, 's> {
         }
     }
 
-    /// Adds a wait that ends at `at`. A very brief wait is merged into the next one, unless it ends the period.
+    /// Adds a wait that ends at `at`. A very brief wait is merged into the next one, unless it ends
+    /// the period.
     pub(super) fn reach(&mut self, at: SimTime, message: Message) {
         let is_last = at == self.until && at > self.reached;
         if is_last || (self.reached + WAIT_MIN_NS..self.until).contains(&at) {
@@ -64,7 +67,8 @@ impl<'p, 's> WaitList<'p, 's> {
         }
     }
 
-    /// Adds the wait for `node` to return from a failure or a drain. Only the last return up to the time `by` counts.
+    /// Adds the wait for `node` to return from a failure or a drain. Only the last return up to the
+    /// time `by` counts.
     pub(super) fn await_node(&mut self, node: Option<NodeId>, by: SimTime) {
         let setbacks = self
             .past
@@ -82,13 +86,15 @@ impl<'p, 's> WaitList<'p, 's> {
         }
     }
 
-    /// Adds the waits of the tasks of a slot, oldest first, up to the time when the last task is ready to start.
+    /// Adds the waits of the tasks of a slot, oldest first, up to the time when the last task is
+    /// ready to start.
     pub(super) fn follow(&mut self, tasks: &[TaskLifecycle<'s>]) {
         let from = self.reached;
         let failures: Vec<_> = tasks.iter().map(|it| self.failed_start(it, from)).collect();
         let mut failed_count = 0;
         for (index, life) in tasks.iter().enumerate() {
-            // Merge consecutive failed tasks into one wait, so that a restart loop does not take a line per restart.
+            // Merge consecutive failed tasks into one wait, so that a restart loop does not take a
+            // line per restart.
             if failed_count == 0 {
                 self.await_start(tasks[..index].last(), life);
             }
@@ -108,11 +114,13 @@ impl<'p, 's> WaitList<'p, 's> {
         }
     }
 
-    /// Returns when a task ended and docker's error, if it was an attempt to end the period that began at `from`, and
-    /// has failed. A container whose start fails is available for no time, so only the ends of the period count.
+    /// Returns when a task ended and docker's error, if it was an attempt to end the period that
+    /// began at `from`, and has failed. A container whose start fails is available for no time, so
+    /// only the ends of the period count.
     fn failed_start(&self, life: &TaskLifecycle<'s>, from: SimTime) -> Option<(SimTime, &'s str)> {
         let (at, (state, error)) = life.ended()?;
-        // The managers reject a task that does not fit on its node, and that can repeat as any other failure does.
+        // The managers reject a task that does not fit on its node, and that can repeat as any
+        // other failure does.
         let was_wanted = life.unwanted().is_none_or(|(_, reason)| {
             (reason, state) == (ShutdownReason::Unsuited, TaskState::Rejected)
         });
@@ -143,8 +151,8 @@ impl<'p, 's> WaitList<'p, 's> {
                 .silence(life.node, self.reached)
                 .filter(|it| it.time.end <= assigned_at)
         {
-            // The task had to wait for this very node to return, so count the whole time as one wait, whenever the
-            // managers noticed the loss.
+            // The task had to wait for this very node to return, so count the whole time as one
+            // wait, whenever the managers noticed the loss.
             self.reach(
                 setback.time.end,
                 message::until_only_node(setback.node.hostname(), name, error),
@@ -152,8 +160,8 @@ impl<'p, 's> WaitList<'p, 's> {
         }
         if let Some(old) = old {
             self.await_notice(old);
-            // For a replicated service, blame a missing leader before the old node. A leader would have replaced the
-            // task without waiting for that node to return.
+            // For a replicated service, blame a missing leader before the old node. A leader would
+            // have replaced the task without waiting for that node to return.
             if matches!(life.task.slot_key(), SlotKey::Slot(_)) {
                 self.await_leader(life.created_at);
             }
@@ -205,8 +213,9 @@ impl<'p, 's> WaitList<'p, 's> {
         }
     }
 
-    /// Describes the wait that ended with the creation of a task. If an update created the task, the message also says
-    /// what was wrong with the old task, because the update only ended the wait and did not cause it.
+    /// Describes the wait that ended with the creation of a task. If an update created the task,
+    /// the message also says what was wrong with the old task, because the update only ended the
+    /// wait and did not cause it.
     fn wait_for_creation(
         &self,
         old: Option<&TaskLifecycle<'s>>,
@@ -279,8 +288,8 @@ impl<'p, 's> WaitList<'p, 's> {
         self.reach(started_at, message::until_started(name, node));
     }
 
-    /// Finishes the list for a period that ended because fewer tasks were desired, not because a task came back. Clears
-    /// the list if its waits do not cover the whole period.
+    /// Finishes the list for a period that ended because fewer tasks were desired, not because a
+    /// task came back. Clears the list if its waits do not cover the whole period.
     pub(super) fn end_without_task(&mut self, life: &TaskLifecycle<'s>) {
         self.await_notice(life);
         if self.reached < self.until {
@@ -288,7 +297,8 @@ impl<'p, 's> WaitList<'p, 's> {
         }
     }
 
-    /// Finishes the list for an ongoing period with what the newest task of the slot is waiting for now.
+    /// Finishes the list for an ongoing period with what the newest task of the slot is waiting for
+    /// now.
     pub(super) fn leave_open(&mut self, life: &TaskLifecycle<'s>) {
         if let Some(at) = self
             .past

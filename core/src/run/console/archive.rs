@@ -8,8 +8,8 @@ use crate::run::simulation::ClientCall;
 use crate::shell::{Files, absolute};
 
 impl Console {
-    /// A file or directory of a container, as [`Files::tree`] lists it. Leaves no trace. The error is docker's
-    /// message.
+    /// A file or directory of a container, as [`Files::tree`] lists it. Leaves no trace. The error
+    /// is docker's message.
     pub fn copy_from(
         &self,
         node: &str,

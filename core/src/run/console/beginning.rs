@@ -20,8 +20,8 @@ fn numbers(count: u32) -> std::ops::RangeInclusive<u32> {
     1..=count.min(crate::run::scenario::NODE_COUNT_MAX + 1)
 }
 
-/// The scenario of a console that was started without one: the given numbers of managers and workers, and
-/// common images.
+/// The scenario of a console that was started without one: the given numbers of managers and
+/// workers, and common images.
 pub fn beginning(managers: u32, workers: u32) -> String {
     let mut text = "cluster:\n  nodes:\n".to_owned();
     for number in numbers(managers) {
@@ -43,7 +43,8 @@ pub fn session_beginning(managers: u32, workers: u32) -> String {
     beginning(managers, workers) + WELL_KNOWN
 }
 
-/// The scenario of such a session with machines that are not part of a swarm: `node1`, `node2` and so on.
+/// The scenario of such a session with machines that are not part of a swarm: `node1`, `node2` and
+/// so on.
 pub fn machines_beginning(count: u32) -> String {
     let mut text = "cluster:\n  nodes:\n".to_owned();
     for number in numbers(count) {
@@ -56,7 +57,8 @@ pub fn machines_beginning(count: u32) -> String {
     text + IMAGES + WELL_KNOWN
 }
 
-/// The machines of a page that names none, at the addresses of VirtualBox's host-only network. The first is the manager.
+/// The machines of a page that names none, at the addresses of VirtualBox's host-only network. The
+/// first is the manager.
 pub(crate) const COURSE_MACHINES: [(&str, &str); 3] = [
     ("swarm-manager", "192.168.56.10"),
     ("swarm-worker1", "192.168.56.11"),

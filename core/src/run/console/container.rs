@@ -1,7 +1,8 @@
 //! An interactive shell in a container: `docker exec -it web.1.x2l sh`, until `exit`.
 //!
-//! Each line becomes a `docker exec` command, so that it can be saved and replayed; directory and variables
-//! are passed as `-w` and `-e`. Console commands such as `tick` keep their meaning inside.
+//! Each line becomes a `docker exec` command, so that it can be saved and replayed; directory and
+//! variables are passed as `-w` and `-e`. Console commands such as `tick` keep their meaning
+//! inside.
 
 use super::Console;
 use super::route::{Answered, shown};

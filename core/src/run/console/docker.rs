@@ -1,5 +1,5 @@
-//! The docker commands that work only where a person types. A saved session has the plain commands that they
-//! stand for.
+//! The docker commands that work only where a person types. A saved session has the plain commands
+//! that they stand for.
 
 use super::Console;
 use super::words::{Called, ConsoleCall};

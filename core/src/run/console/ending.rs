@@ -1,4 +1,5 @@
-//! `LineEnding` says whether the last typed line has failed, and how, as far as its exit code does not tell.
+//! `LineEnding` says whether the last typed line has failed, and how, as far as its exit code does
+//! not tell.
 
 use super::Console;
 use crate::base::budget::Expense;
@@ -10,7 +11,8 @@ pub(crate) struct LineEnding {
     pub(super) exit_code: u8,
     /// The number of failed commands before the line.
     pub(super) earlier_failure_count: usize,
-    /// Whether the console has pressed Ctrl-C on a command that is meant to go on, such as `logs -f`.
+    /// Whether the console has pressed Ctrl-C on a command that is meant to go on, such as
+    /// `logs -f`.
     pub(crate) was_followed: bool,
     /// Whether a command has waited in vain.
     pub(super) was_stuck: bool,
@@ -27,13 +29,15 @@ impl Console {
         &self.state.ending
     }
 
-    /// Whether the last line has failed. As in a scenario, an invalid command counts even if another one follows it.
-    /// Following a log ends with Ctrl-C and is no failure; waiting in vain is one.
+    /// Whether the last line has failed. As in a scenario, an invalid command counts even if
+    /// another one follows it. Following a log ends with Ctrl-C and is no failure; waiting in vain
+    /// is one.
     pub fn has_failed(&self) -> bool {
         self.failure().is_some()
     }
 
-    /// The worst failure of the last line, with its error unless the cluster has only refused the line.
+    /// The worst failure of the last line, with its error unless the cluster has only refused the
+    /// line.
     pub(crate) fn failure(&self) -> Option<(Failure, &str)> {
         let ending = self.ending();
         if let Some(why) = &ending.unsupported {

@@ -1,8 +1,8 @@
 //! Requests of programs to the engines of a console's swarm.
 //!
-//! A program sends HTTP requests to the engine of a node ([`Request`]). Read-only requests leave no trace:
-//! those that have to wait for an answer run on a copy. Other requests can be undone and saved like typed
-//! commands.
+//! A program sends HTTP requests to the engine of a node ([`Request`]). Read-only requests leave no
+//! trace: those that have to wait for an answer run on a copy. Other requests can be undone and
+//! saved like typed commands.
 
 use super::Console;
 use crate::base::time::SimTime;
@@ -30,8 +30,8 @@ pub struct ExecOutput {
 }
 
 impl Console {
-    /// Lets time pass, and returns the events since the last report. If that exceeds the budget, the last command
-    /// is undone, as the likely cause.
+    /// Lets time pass, and returns the events since the last report. If that exceeds the budget,
+    /// the last command is undone, as the likely cause.
     pub fn wait(&mut self, duration_ns: u64) -> String {
         if self.simulation().is_over_budget() {
             return String::new();
@@ -48,8 +48,9 @@ impl Console {
         }
     }
 
-    /// Sends a request to the engine of a node. Returns the response and how many nanoseconds the client
-    /// waits for it, for example while managers elect a leader. The error says why there is no response.
+    /// Sends a request to the engine of a node. Returns the response and how many nanoseconds the
+    /// client waits for it, for example while managers elect a leader. The error says why there is
+    /// no response.
     pub fn ask(&mut self, node: &str, request: &Request) -> Result<(Response, u64), String> {
         if !request.is_read_only() {
             // The swarm has already advanced while this request ran.
@@ -90,7 +91,8 @@ impl Console {
         }
     }
 
-    /// Starts a program in a container of a node. It runs as time passes. With `detach`, it seems to end at once.
+    /// Starts a program in a container of a node. It runs as time passes. With `detach`, it seems
+    /// to end at once.
     pub fn start_exec(
         &mut self,
         node: &str,
@@ -120,7 +122,8 @@ impl Console {
         }
     }
 
-    /// What it has printed since the last call, each text with whether it is an error, and its exit code.
+    /// What it has printed since the last call, each text with whether it is an error, and its exit
+    /// code.
     pub fn poll_exec(&self, session: &mut ExecSession) -> (Printed, Option<u8>) {
         let simulation = &self.state.simulation;
         let (records, first) = simulation.records_from(std::mem::replace(

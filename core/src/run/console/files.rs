@@ -1,8 +1,8 @@
 //! The user's own files.
 //!
-//! A simulated machine has only the files of its scenario and those that commands write. A caller can
-//! provide a file before the line that reads it is typed. It is written by a command of its own, so that it
-//! is saved, undone and replayed like everything else.
+//! A simulated machine has only the files of its scenario and those that commands write. A caller
+//! can provide a file before the line that reads it is typed. It is written by a command of its
+//! own, so that it is saved, undone and replayed like everything else.
 
 use std::sync::Arc;
 
@@ -14,15 +14,15 @@ use crate::shell::{
 };
 
 impl Console {
-    /// The files that a line reads, named relative to the directory in which the session began. Files that a
-    /// stack file refers to are found once the stack file has been brought. A name that ends with a slash is a
-    /// folder that the line enters.
+    /// The files that a line reads, named relative to the directory in which the session began.
+    /// Files that a stack file refers to are found once the stack file has been brought. A name
+    /// that ends with a slash is a folder that the line enters.
     pub fn files_of(&self, line: &str) -> Vec<String> {
         self.dry_run(line, |_| {})
     }
 
-    /// Whether the user has named one of those files. Otherwise its name comes from another file, or from a
-    /// variable or a directory that the scenario has set.
+    /// Whether the user has named one of those files. Otherwise its name comes from another file,
+    /// or from a variable or a directory that the scenario has set.
     pub fn is_typed(&self, line: &str, name: &str) -> bool {
         let scenario = follow_lines(&self.state.scenario).client;
         let names = self.dry_run(line, |client| {
@@ -77,7 +77,8 @@ impl Console {
         Ok(())
     }
 
-    /// Writes a file to where a line will read it, unless it is already there or a command wrote another one.
+    /// Writes a file to where a line will read it, unless it is already there or a command wrote
+    /// another one.
     pub fn bring(&mut self, line: &str, name: &str, content: &str) {
         let node = self.addressed(line.trim()).0;
         self.state.hand_over_shell(&node);
@@ -141,8 +142,8 @@ impl Console {
         client.files().read(&path).cloned()
     }
 
-    /// Writes a file at the current node. This is a command, so it can be saved and undone. False if the name
-    /// would need quotes.
+    /// Writes a file at the current node. This is a command, so it can be saved and undone. False
+    /// if the name would need quotes.
     pub fn write_file(&mut self, name: &str, content: &str) -> bool {
         if name.is_empty()
             || name.contains(|letter: char| " \t\n'\"$`\\;&|<>()*?#".contains(letter))

@@ -52,7 +52,8 @@ impl CallerInvariants {
         });
     }
 
-    /// Whether one is broken that [`report_violations`](Self::report_violations) has not returned yet.
+    /// Whether one is broken that [`report_violations`](Self::report_violations) has not returned
+    /// yet.
     pub(crate) fn has_unreported_violation(&self) -> bool {
         (self.broken.iter()).any(|it| !it.is_reported.load(Ordering::Relaxed))
     }

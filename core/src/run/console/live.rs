@@ -1,7 +1,8 @@
-//! A console whose clock runs: time passes between lines, and a command that never ends is shown as it goes.
+//! A console whose clock runs: time passes between lines, and a command that never ends is shown as
+//! it goes.
 //!
-//! Real time is the caller's. Here it only decides at which moments lines and Ctrl-C arrive, and a saved session has
-//! those moments.
+//! Real time is the caller's. Here it only decides at which moments lines and Ctrl-C arrive, and a
+//! saved session has those moments.
 
 use std::fmt::Debug;
 use std::panic::RefUnwindSafe;
@@ -58,7 +59,8 @@ impl Console {
         answer
     }
 
-    /// Lets time pass between lines, which is no step for `undo`. The error says why not all of it has passed.
+    /// Lets time pass between lines, which is no step for `undo`. The error says why not all of it
+    /// has passed.
     pub fn pass_time(&mut self, duration_ns: u64) -> Result<(), String> {
         self.state.simulation.renew_budget();
         let before = (self.simulation().position(), self.state.is_free);
@@ -75,8 +77,8 @@ impl Console {
         }
     }
 
-    /// How much time can pass without a cost for a learner who reads or thinks: a few seconds in which the swarm
-    /// carries out what was typed, before the next step of the scenario.
+    /// How much time can pass without a cost for a learner who reads or thinks: a few seconds in
+    /// which the swarm carries out what was typed, before the next step of the scenario.
     pub fn harmless_wait_ns(&self) -> u64 {
         if self.undo_counts().0 == 0 {
             return 0;
@@ -139,7 +141,8 @@ impl ConsoleState {
         (!live.is_captured && live.terminal.pace().0).then(|| Arc::clone(&live.terminal))
     }
 
-    /// Shows what a script has printed, if there is such a terminal, so that live output comes after it.
+    /// Shows what a script has printed, if there is such a terminal, so that live output comes
+    /// after it.
     pub(super) fn flush(&self, printed: &mut Printed, is_screen: bool) {
         if let Some(terminal) = self.terminal() {
             terminal.show(
@@ -170,7 +173,8 @@ impl ConsoleState {
         true
     }
 
-    /// Shows what a pipeline would print after Ctrl-C, as that grows, until Ctrl-C. Returns what was shown.
+    /// Shows what a pipeline would print after Ctrl-C, as that grows, until Ctrl-C. Returns what
+    /// was shown.
     pub(super) fn follow_filtered(
         &mut self,
         terminal: &dyn LiveTerminal,
@@ -207,7 +211,8 @@ impl ConsoleState {
         !self.interrupter.take() && self.pass(duration_ns) == StopReason::Arrived
     }
 
-    /// Shows the output of a process from a record on, until Ctrl-C. Returns the first record that was not shown.
+    /// Shows the output of a process from a record on, until Ctrl-C. Returns the first record that
+    /// was not shown.
     pub(super) fn follow(
         &mut self,
         terminal: &dyn LiveTerminal,

@@ -1,5 +1,5 @@
-//! The programs that operators type at a real machine, done with what the simulator has: `ssh` is `on` or `@NODE`,
-//! and `systemctl` and `reboot` are faults and their repairs.
+//! The programs that operators type at a real machine, done with what the simulator has: `ssh` is
+//! `on` or `@NODE`, and `systemctl` and `reboot` are faults and their repairs.
 //!
 //! A saved session has those, except for an engine outside of a swarm.
 
@@ -129,7 +129,8 @@ impl Console {
         Ok(())
     }
 
-    /// `@NODE` inside a script. As with ssh, the other machine gets the words and the input, and no variables.
+    /// `@NODE` inside a script. As with ssh, the other machine gets the words and the input, and no
+    /// variables.
     pub(super) fn call_at_node(&mut self, it: &ConsoleCall<'_>) -> Result<Called, String> {
         let (node, words) = (it.name.trim_start_matches('@'), &it.options.operands);
         if words.is_empty() {

@@ -1,14 +1,14 @@
 //! The console: runs typed lines and advances simulated time as they ask.
 //!
-//! It is behind `swarmlab shell`, `swarmlab serve` and the terminal in the browser. It does no I/O: for
-//! files, the caller gets a [`CallerRequest`].
+//! It is behind `swarmlab shell`, `swarmlab serve` and the terminal in the browser. It does no I/O:
+//! for files, the caller gets a [`CallerRequest`].
 //!
-//! Each typed line runs at a moment at which nothing else happens: if the current moment is busy, that is
-//! the next free millisecond. So a session can be saved as a scenario with the same fingerprint, because the
-//! order of events never depends on the order within a moment.
+//! Each typed line runs at a moment at which nothing else happens: if the current moment is busy,
+//! that is the next free millisecond. So a session can be saved as a scenario with the same
+//! fingerprint, because the order of events never depends on the order within a moment.
 //!
-//! An [`Interrupter`] stops a line that takes long. A command that would never return is interrupted once
-//! nothing more can happen.
+//! An [`Interrupter`] stops a line that takes long. A command that would never return is
+//! interrupted once nothing more can happen.
 
 mod archive;
 mod beginning;
@@ -120,7 +120,8 @@ impl Console {
         &self.state.invariants
     }
 
-    /// A console at the beginning of a scenario. Each line has this budget, and is taken back if it exceeds it.
+    /// A console at the beginning of a scenario. Each line has this budget, and is taken back if it
+    /// exceeds it.
     pub fn start(scenario: ParsedScenario, budget: Budget) -> Result<Self, Diagnostics> {
         let interrupter = Interrupter::default();
         let state = ConsoleState::new(scenario, interrupter.clone(), budget)?;
@@ -181,7 +182,8 @@ impl Console {
         scenario
     }
 
-    /// Records for the hand-in of a lesson how many hints were read, and whether the solution was. The most counts.
+    /// Records for the hand-in of a lesson how many hints were read, and whether the solution was.
+    /// The most counts.
     pub fn note_help(&mut self, hint_count: u32, has_seen_solution: bool) {
         self.help.get_or_insert_default().add(HelpUsed {
             hint_count,
@@ -275,7 +277,8 @@ impl Console {
         self.load_with(yaml, name, &mut |_| Ok(()))
     }
 
-    /// The same for a caller with a disk: `bring` gives the scenario its files, or says why it cannot.
+    /// The same for a caller with a disk: `bring` gives the scenario its files, or says why it
+    /// cannot.
     pub fn load_with(
         &mut self,
         yaml: &str,

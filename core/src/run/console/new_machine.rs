@@ -1,7 +1,7 @@
 //! `docker-machine create`: one more machine, outside of the swarm.
 //!
-//! A scenario has all its machines from the start. So the machine is added to the scenario, and the session is
-//! repeated on that, just as the saved session will be.
+//! A scenario has all its machines from the start. So the machine is added to the scenario, and the
+//! session is repeated on that, just as the saved session will be.
 
 use super::{Console, ConsoleResult};
 use crate::run::scenario::{ParsedScenario, twin};
@@ -20,7 +20,8 @@ fn is_hostname(name: &str) -> bool {
 }
 
 impl Console {
-    /// Adds a machine with the resources and the engine of the last one. No machine may have the name yet.
+    /// Adds a machine with the resources and the engine of the last one. No machine may have the
+    /// name yet.
     pub(super) fn create_machine(&mut self, name: &str) -> ConsoleResult {
         let source = self.source();
         if !is_hostname(name) {

@@ -1,7 +1,7 @@
 //! Playback: seeking to a moment and running ahead.
 //!
-//! Seeking changes nothing, so it cannot be undone. A line that is typed after seeking runs at that moment
-//! and discards what came later.
+//! Seeking changes nothing, so it cannot be undone. A line that is typed after seeking runs at that
+//! moment and discards what came later.
 
 use super::Console;
 use crate::base::time::SimTime;
@@ -31,8 +31,8 @@ impl Console {
         }
     }
 
-    /// Runs until a moment, at most this many events, or until nothing more happens and the last moment of
-    /// the scenario has passed. At the end the remaining expectations are judged.
+    /// Runs until a moment, at most this many events, or until nothing more happens and the last
+    /// moment of the scenario has passed. At the end the remaining expectations are judged.
     pub fn look_ahead(&mut self, limit: SimTime, events: u64) -> Ahead {
         let simulation = &mut self.state.simulation;
         self.state.is_free = false;

@@ -15,7 +15,8 @@ pub struct PublishedPort {
 }
 
 impl Console {
-    /// The published TCP ports, each with the name of its service or task, or the image of its container.
+    /// The published TCP ports, each with the name of its service or task, or the image of its
+    /// container.
     pub fn published_ports(&self) -> Vec<(PublishedPort, String)> {
         let swarm = self.state.simulation.swarm();
         let mut found = FlatMap::new();
@@ -62,8 +63,8 @@ impl Console {
             .find(|node| node.status.state == NodeState::Ready && swarm.is_up(node.id))
             .map(|node| node.hostname().to_owned());
         let node = at.node.clone().or(first).ok_or("no node is up")?;
-        // Browsers ask for the icon after each page. If that took a turn of the load balancer, the page would
-        // always come from the same one of two tasks.
+        // Browsers ask for the icon after each page. If that took a turn of the load balancer, the
+        // page would always come from the same one of two tasks.
         let mut copy = (path == "/favicon.ico").then(|| self.state.clone());
         let state = copy.as_mut().unwrap_or(&mut self.state);
         let (process, first) = state.start_call(&node, |_| ClientCall::Fetch {

@@ -129,7 +129,8 @@ impl Console {
         })
     }
 
-    /// Lets time pass. The events that it reports begin with those of the commands before, if these are few.
+    /// Lets time pass. The events that it reports begin with those of the commands before, if these
+    /// are few.
     pub(super) fn passing(
         &mut self,
         act: impl FnOnce(&mut ConsoleState) -> ConsoleResult,

@@ -1,7 +1,8 @@
 //! Decides who runs a line.
 //!
-//! A machine runs it, and a saved session has it as it was typed, if its forecast rules out every program of the
-//! console. Otherwise the console runs its shell, and decides call by call (`script`).
+//! A machine runs it, and a saved session has it as it was typed, if its forecast rules out every
+//! program of the console. Otherwise the console runs its shell, and decides call by call
+//! (`script`).
 
 use std::sync::Arc;
 
@@ -24,9 +25,9 @@ impl Console {
         )
     }
 
-    /// The commands of a line, each with the operator before it, so that those for a machine are saved as they
-    /// were typed. A line without programs of the console stays whole. The error is for a command for the caller
-    /// that is not the last one.
+    /// The commands of a line, each with the operator before it, so that those for a machine are
+    /// saved as they were typed. A line without programs of the console stays whole. The error is
+    /// for a command for the caller that is not the last one.
     pub(super) fn commands_of(&self, line: Line) -> Result<Vec<(ListOperator, Line)>, String> {
         let commands = line.pipelines();
         let Some((_, earlier)) = commands.split_last().filter(|it| !it.1.is_empty()) else {
@@ -103,7 +104,8 @@ impl Console {
         Ok(self.run_at(&node, line))
     }
 
-    /// `@NODE` at the start of a pipeline: the rest is for the shell of that node, which also expands it.
+    /// `@NODE` at the start of a pipeline: the rest is for the shell of that node, which also
+    /// expands it.
     fn answer_at(&mut self, node: &str, line: &Line) -> Result<Answered, String> {
         let (script, forecast) = (script_of(line)?, self.forecast(node, line, false));
         refuse_at_node(forecast.head())?;
@@ -126,7 +128,8 @@ impl Console {
     }
 }
 
-/// The node of `@NODE` at the start of a text, and the rest. That is a line of its own, such as a loop.
+/// The node of `@NODE` at the start of a text, and the rest. That is a line of its own, such as a
+/// loop.
 pub(super) fn addressed(text: &str) -> Option<(String, &str)> {
     let (first, rest) = text.split_once(char::is_whitespace)?;
     let word = split(first).ok()?.pop()?;
@@ -146,7 +149,8 @@ pub(super) fn not_last(command: &Line) -> String {
     format!("`{}` has to stand at the end of a line", command.text())
 }
 
-/// The script of a line. A scenario with a syntax error is invalid, so a session must not contain one.
+/// The script of a line. A scenario with a syntax error is invalid, so a session must not contain
+/// one.
 fn script_of(line: &Line) -> Result<&Arc<Script>, String> {
     line.script()
         .map_err(|error| format!("this line cannot be read: {error}"))

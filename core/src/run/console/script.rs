@@ -1,8 +1,9 @@
 //! Scripts that call programs of the console, such as `for n in a b; do crash $n; done`.
 //!
 //! These programs move the time and may switch the machine off, so the script cannot run on it. The
-//! console runs the same shell itself, with the files and variables of the machine, and types every call of
-//! `docker` or `curl` as a line of its own. A saved session then has each call and each fault as a step.
+//! console runs the same shell itself, with the files and variables of the machine, and types every
+//! call of `docker` or `curl` as a line of its own. A saved session then has each call and each
+//! fault as a step.
 
 use std::sync::Arc;
 
@@ -118,8 +119,8 @@ impl Console {
         called
     }
 
-    /// Lets the engine write its directory, if the line or a file in it names that. A script of the console reads
-    /// files without a command at the machine.
+    /// Lets the engine write its directory, if the line or a file in it names that. A script of the
+    /// console reads files without a command at the machine.
     fn refresh_swarm_directory(&mut self, node: &str) {
         let host = self.state.host(node);
         let line = self.tips.last.as_ref().map_or("", |(line, _)| line);

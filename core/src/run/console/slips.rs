@@ -1,5 +1,5 @@
-//! Tips for lines that a person has meant differently: pasted text, a task in place of its container, and a variable
-//! of another machine.
+//! Tips for lines that a person has meant differently: pasted text, a task in place of its
+//! container, and a variable of another machine.
 
 use super::Console;
 use super::route::addressed;
@@ -17,7 +17,8 @@ const CONTAINER_VERBS: [&str; 14] = [
     "stop", "top", "unpause",
 ];
 
-/// Returns the tip for a line that was copied with its prompt, or with the typography of a word processor.
+/// Returns the tip for a line that was copied with its prompt, or with the typography of a word
+/// processor.
 pub(super) fn of_pasted(line: &str, has_failed: bool) -> Option<Message> {
     let line = line.trim();
     let signed = line.strip_prefix(['#', '>']).map(str::trim_start);
@@ -65,7 +66,8 @@ fn expanded_names(line: &str) -> impl Iterator<Item = &str> {
 }
 
 impl Console {
-    /// Returns the tip for a variable that is empty on the machine that has run a line, and set on another one.
+    /// Returns the tip for a variable that is empty on the machine that has run a line, and set on
+    /// another one.
     pub(super) fn variable_of_other_machine(&self, line: &str) -> Option<Message> {
         let machine =
             addressed(line.trim()).map_or_else(|| self.state.node.clone(), |(node, _)| node);
@@ -95,7 +97,8 @@ impl Console {
         })
     }
 
-    /// Returns the tip for a failed command that names a task, a service, or a container of another machine.
+    /// Returns the tip for a failed command that names a task, a service, or a container of another
+    /// machine.
     pub(super) fn container_meant(&self, line: &str) -> Option<Message> {
         let (machine, line) =
             addressed(line.trim()).unwrap_or_else(|| (self.state.node.clone(), line));

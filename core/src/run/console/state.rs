@@ -47,7 +47,8 @@ pub(crate) const GAVE_UP: &str = "(Ctrl-C: the command would";
 pub struct Interrupter(Arc<AtomicBool>);
 
 impl Interrupter {
-    /// Interrupts the current line: a docker command returns as after Ctrl-C, `run` and `tick` stop.
+    /// Interrupts the current line: a docker command returns as after Ctrl-C, `run` and `tick`
+    /// stop.
     pub fn press(&self) {
         self.0.store(true, Ordering::Relaxed);
     }
@@ -89,8 +90,8 @@ pub(crate) struct ConsoleState {
     pub(super) answered: FlatSet<u32>,
     /// Files that the caller provided, by node and name.
     pub(super) brought: Arc<FlatMap<(String, String), Arc<str>>>,
-    /// By node: its shell as a script of the console has left it. The machine gets it with its next line, so
-    /// that a loop over console commands takes no more moments than these.
+    /// By node: its shell as a script of the console has left it. The machine gets it with its next
+    /// line, so that a loop over console commands takes no more moments than these.
     pub(super) shells: FlatMap<String, Shell>,
     /// Whether Ctrl-C has stopped something since this was last cleared.
     pub(super) was_interrupted: bool,
@@ -136,8 +137,8 @@ impl ConsoleState {
         self.advance_with(moment, &mut |_| {})
     }
 
-    /// The same, and returns the events. The records of a long stretch are told as they come and shed, so
-    /// that a restart loop over days needs little memory.
+    /// The same, and returns the events. The records of a long stretch are told as they come and
+    /// shed, so that a restart loop over days needs little memory.
     fn advance_and_report(&mut self, moment: SimTime) -> (StopReason, String) {
         let scenario = self.scenario.clone();
         let (mut timeline_builder, mut lines) = (None, Vec::new());
@@ -269,7 +270,8 @@ impl ConsoleState {
         self.simulation.run_until(now);
     }
 
-    /// Runs until every service has converged. False if nothing more happens or an hour passes before that.
+    /// Runs until every service has converged. False if nothing more happens or an hour passes
+    /// before that.
     pub(crate) fn converge(&mut self) -> bool {
         self.run_to_convergence().0
     }
@@ -301,7 +303,8 @@ impl ConsoleState {
         response.ok_or(typed.stderr + &typed.note)
     }
 
-    /// Starts the call of a real client, given its process number. Returns that and its first record.
+    /// Starts the call of a real client, given its process number. Returns that and its first
+    /// record.
     pub(super) fn start_call(
         &mut self,
         node: &str,
@@ -325,7 +328,8 @@ impl ConsoleState {
         let mut typed = LineOutput::default();
         let (start, mut shown) = (self.simulation.position(), LineOutput::default());
         if let Some(mut note) = self.wait_for(process) {
-            // Only now is it known that the command does not end, so it runs once more, in real time.
+            // Only now is it known that the command does not end, so it runs once more, in real
+            // time.
             if let Some((terminal, kind)) =
                 self.terminal().zip(self.simulation.live_output(process))
                 && note != PRESSED
@@ -389,8 +393,9 @@ impl ConsoleState {
         })
     }
 
-    /// Says why a command has not returned within the limits of a line. If it waits for a service whose tasks
-    /// keep ending, the clock goes back to when a user would have seen that and pressed Ctrl-C.
+    /// Says why a command has not returned within the limits of a line. If it waits for a service
+    /// whose tasks keep ending, the clock goes back to when a user would have seen that and pressed
+    /// Ctrl-C.
     fn give_up(&mut self, began: SimTime) -> String {
         let over_limit = format!(
             "{GAVE_UP} keep waiting; the limit is an hour or {EVENTS_PER_LINE_MAX} events)\n"
@@ -418,8 +423,8 @@ impl ConsoleState {
         text
     }
 
-    /// The results of the expectations that are judged at the end of the run. A copy ends, so the session
-    /// can go on. Lessons have their own verdicts.
+    /// The results of the expectations that are judged at the end of the run. A copy ends, so the
+    /// session can go on. Lessons have their own verdicts.
     fn ending(&self) -> String {
         if self.scenario.lesson.is_some() || self.scenario.expectations.is_empty() {
             return String::new();
@@ -506,8 +511,8 @@ impl ConsoleState {
         }
     }
 
-    /// Runs until the condition holds or nothing is left to do. There is a limit, because a service whose
-    /// containers keep ending never settles.
+    /// Runs until the condition holds or nothing is left to do. There is a limit, because a service
+    /// whose containers keep ending never settles.
     pub(super) fn step_until(&mut self, mut is_so: impl FnMut(&Simulation) -> bool) -> StopReason {
         let limit = self.limit(self.now() + RUN_NS_MAX);
         match self.run_while(limit, |run| !is_so(run) && !run.is_quiet()) {
@@ -517,7 +522,8 @@ impl ConsoleState {
         }
     }
 
-    /// Runs until the containers of a machine have stopped and started again. A run does not wait for all of that.
+    /// Runs until the containers of a machine have stopped and started again. A run does not wait
+    /// for all of that.
     pub(super) fn await_restart(&mut self, machine: &str) {
         let limit = self.limit(self.now() + RUN_NS_MAX);
         self.run_while(limit, |run| run.is_restarting(machine));
@@ -611,8 +617,8 @@ impl ConsoleState {
         timeline::text(&lines)
     }
 
-    /// Counts the events since the last report as reported if they take more than so many lines, and returns the note
-    /// that stands for them.
+    /// Counts the events since the last report as reported if they take more than so many lines,
+    /// and returns the note that stands for them.
     pub(super) fn leave_out_earlier_events(&mut self, line_count_max: usize) -> &'static str {
         let reported_count = self.reported_count;
         if self.new_events().lines().count() > line_count_max {

@@ -57,7 +57,8 @@ impl TipMemory {
 }
 
 impl Console {
-    /// The tips for the last line: on the clock, on images, on what is not simulated, and on how to start without a swarm.
+    /// The tips for the last line: on the clock, on images, on what is not simulated, and on how to
+    /// start without a swarm.
     pub fn take_tips(&mut self) -> Vec<Message> {
         let Some((line, from)) = self.tips.last.take() else {
             return Vec::new();
@@ -136,7 +137,8 @@ impl Console {
         tips
     }
 
-    /// After how many seconds a failed line works, if a person would have taken about so long to type it.
+    /// After how many seconds a failed line works, if a person would have taken about so long to
+    /// type it.
     fn missing_seconds(&self, line: &str) -> Option<u64> {
         // An idle swarm stays as it is.
         if self.simulation().is_settled() {
@@ -211,7 +213,8 @@ impl Console {
     }
 }
 
-/// Whether lists will change by themselves: tasks start, containers of removed tasks stop, or a role changes.
+/// Whether lists will change by themselves: tasks start, containers of removed tasks stop, or a
+/// role changes.
 pub(super) fn has_changes_in_progress(simulation: &Simulation, machine: &str) -> bool {
     let (swarm, here) = (simulation.swarm(), simulation.node_of(machine));
     let (store, raft) = (&swarm.kernel.store, &swarm.kernel.raft);

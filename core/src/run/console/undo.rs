@@ -1,10 +1,10 @@
 //! `undo` and `redo`.
 //!
-//! A command is one step if it changes anything: the swarm, an engine, a file, a variable or the time. One
-//! that only looks is none, and is taken back together with the step before it.
+//! A command is one step if it changes anything: the swarm, an engine, a file, a variable or the
+//! time. One that only looks is none, and is taken back together with the step before it.
 //!
-//! A step is a position in the history of the simulation, so it costs the same in a long session as in a
-//! short one. Only before that history is cut or replaced do the steps get a copy of it.
+//! A step is a position in the history of the simulation, so it costs the same in a long session as
+//! in a short one. Only before that history is cut or replaced do the steps get a copy of it.
 
 use std::sync::Arc;
 
@@ -61,8 +61,8 @@ impl Console {
         (self.steps.undo.len(), self.steps.redo.len())
     }
 
-    /// Runs a command, which becomes an undo step if it changes something. One that exceeds the budget is taken
-    /// back.
+    /// Runs a command, which becomes an undo step if it changes something. One that exceeds the
+    /// budget is taken back.
     pub(super) fn undoable<T>(&mut self, act: impl FnOnce(&mut Self) -> T) -> T {
         self.state.simulation.renew_budget();
         self.open_step();

@@ -1,5 +1,5 @@
-//! The table of the programs that only the console has. Those that act on the cluster are the actions of a
-//! scenario.
+//! The table of the programs that only the console has. Those that act on the cluster are the
+//! actions of a scenario.
 
 use super::{Console, ConsoleResult, jq, programs};
 use crate::docker::cli::{AttendedCommand, CommandOutput};

@@ -1,21 +1,24 @@
-//! Hides values in results that were made without a mask, such as stored records and the data of a library's caller.
+//! Hides values in results that were made without a mask, such as stored records and the data of a
+//! library's caller.
 //!
-//! In such a result, quoted user input cannot be distinguished from the report's own words. So the program and the
-//! Python package only search it to learn whether it has to be made again with a mask. The exception is a record of
-//! another version, which cannot be made again.
+//! In such a result, quoted user input cannot be distinguished from the report's own words. So the
+//! program and the Python package only search it to learn whether it has to be made again with a
+//! mask. The exception is a record of another version, which cannot be made again.
 
 use std::borrow::Cow;
 
 use super::ValueMask;
 use crate::run::scenario::ParsedScenario;
 
-/// The JSON keys whose values swarmlab generates itself. They are never masked, even if they match a hidden value.
+/// The JSON keys whose values swarmlab generates itself. They are never masked, even if they match
+/// a hidden value.
 const OWN_KEYS: [&str; 5] = ["batch", "code", "fingerprint", "job", "kind"];
 
 type HideValues = for<'t> fn(&ValueMask, &'t str) -> Cow<'t, str>;
 
 impl ValueMask {
-    /// Returns the mask that may have been applied to the stored results of a sweep's or a check's runs.
+    /// Returns the mask that may have been applied to the stored results of a sweep's or a check's
+    /// runs.
     pub(crate) fn of_records(scenario: &ParsedScenario) -> Self {
         if scenario.mask.is_empty() {
             Self::of(scenario)
@@ -24,7 +27,8 @@ impl ValueMask {
         }
     }
 
-    /// Returns an SVG drawing with the values hidden in its text. Attributes and styles are unchanged.
+    /// Returns an SVG drawing with the values hidden in its text. Attributes and styles are
+    /// unchanged.
     pub fn drawing(&self, svg: &str) -> String {
         let parts = svg.split_inclusive('<').map(|part| match part.find('>') {
             Some(end) if !part.starts_with("style") => {
@@ -36,8 +40,8 @@ impl ValueMask {
         parts.collect()
     }
 
-    /// Hides the values in the strings of JSON or JSON Lines. All other bytes are unchanged, so that stored records
-    /// stay valid.
+    /// Hides the values in the strings of JSON or JSON Lines. All other bytes are unchanged, so
+    /// that stored records stay valid.
     pub fn json<'t>(&self, json: &'t str) -> Cow<'t, str> {
         self.json_with(json, Self::text)
     }
@@ -52,7 +56,8 @@ impl ValueMask {
             let (inner, is_key) = (&string[1..string.len() - 1], rest[end..].starts_with(':'));
             let is_own = if is_key {
                 key = inner;
-                // Mask a key only if it has a dot, which marks it as a user's label key and not one of swarmlab's own.
+                // Mask a key only if it has a dot, which marks it as a user's label key and not one
+                // of swarmlab's own.
                 !inner.contains('.')
             } else {
                 before.trim() == ":" && OWN_KEYS.contains(&key)
@@ -71,7 +76,8 @@ impl ValueMask {
         own == stored || is_stored(Self::text) || is_stored(Self::text_and_names)
     }
 
-    /// Masks a JSON string literal, including its quotes. Returns `None` if the string has nothing to hide.
+    /// Masks a JSON string literal, including its quotes. Returns `None` if the string has nothing
+    /// to hide.
     fn json_string(&self, string: &str, hide: HideValues) -> Option<String> {
         let text: Cow<'_, str> = if string.contains('\\') {
             serde_json::from_str::<String>(string).ok()?.into()

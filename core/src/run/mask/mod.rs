@@ -1,12 +1,13 @@
 //! Hides the values of variables in reports, which people post on pull requests and in chats.
 //!
-//! A value is hidden because of where it comes from, not because of how it looks. [`KnownValues`] collects the
-//! values of a scenario (`scenario`), of stack files (`stack`) and of texts that cannot be parsed (`unparsed`).
-//! `values` decides how each is searched for, and `ordinary` has the words and numbers that are not.
+//! A value is hidden because of where it comes from, not because of how it looks. [`KnownValues`]
+//! collects the values of a scenario (`scenario`), of stack files (`stack`) and of texts that
+//! cannot be parsed (`unparsed`). `values` decides how each is searched for, and `ordinary` has the
+//! words and numbers that are not.
 //!
-//! A scenario hands the resulting [`ValueMask`] to its runs. A report applies it where it quotes a typed line, a field
-//! of a spec or what a program has printed, and never to its own words. The run itself does not read the mask.
-//! `finished` is for results that were made without one.
+//! A scenario hands the resulting [`ValueMask`] to its runs. A report applies it where it quotes a
+//! typed line, a field of a spec or what a program has printed, and never to its own words. The run
+//! itself does not read the mask. `finished` is for results that were made without one.
 //!
 //! Left out: a value that a program has encoded or computed with.
 

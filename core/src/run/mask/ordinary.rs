@@ -1,7 +1,8 @@
-//! Values that are not masked because docker prints them anyway. Masking them would make its output unreadable, and
-//! would reveal what they are.
+//! Values that are not masked because docker prints them anyway. Masking them would make its output
+//! unreadable, and would reveal what they are.
 
-/// Words that are not masked: common words, and the enum values in JSON, so that a masked record can still be parsed.
+/// Words that are not masked: common words, and the enum values in JSON, so that a masked record
+/// can still be parsed.
 pub(super) const WORDS: &str = "accepted activate active add-cpu add-memory after again alone also always answered \
     assigned assumed available before best bind bind-mount both bridge bring-back busy-managers by-name cannot change \
     check client cluster command complete config configs confirmed constraint container containers continue copies \
@@ -38,8 +39,8 @@ pub(super) const WORDS: &str = "accepted activate active add-cpu add-memory afte
 const DIGITS_MAX: usize = 7;
 /// The maximum length of a unit after a number, as in `MiB`.
 const UNIT_BYTES_MAX: usize = 3;
-/// If a name such as `shop_web_1` has at most this many parts, any run of consecutive parts stays unmasked. With more,
-/// only the whole name and each single part do.
+/// If a name such as `shop_web_1` has at most this many parts, any run of consecutive parts stays
+/// unmasked. With more, only the whole name and each single part do.
 const PARTS_MAX: usize = 8;
 
 /// Whether a value is a number, an amount, a duration, a version, an address or a port.
@@ -52,7 +53,8 @@ pub(super) fn is_number(value: &str) -> bool {
     !number.is_empty() && is_unit && number.split(['.', ':', '/', '-']).all(is_short)
 }
 
-/// Adds a name and its parts to `parts`, in lower case. `shop_web` adds `shop_web`, `shop` and `web`.
+/// Adds a name and its parts to `parts`, in lower case. `shop_web` adds `shop_web`, `shop` and
+/// `web`.
 pub(super) fn add_parts(name: &str, parts: &mut Vec<String>) {
     let name = name.to_ascii_lowercase();
     let breaks = name.match_indices(|it: char| !it.is_alphanumeric());

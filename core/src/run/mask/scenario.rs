@@ -13,7 +13,8 @@ use crate::state::api::ServiceSpec;
 use crate::state::context::Context;
 use crate::state::model::Labels;
 
-/// Shell variables for the user, the host and directories. They are not masked, because reports name these anyway.
+/// Shell variables for the user, the host and directories. They are not masked, because reports
+/// name these anyway.
 const OF_THE_SHELL: [&str; 8] = [
     "DOCKER_CONTEXT",
     "DOCKER_HOST",
@@ -38,7 +39,8 @@ const FREE_OPTIONS: [&str; 7] = [
 const NAME_OPTIONS: [&str; 3] = ["constraint", "image", "placement-pref"];
 
 impl KnownValues {
-    /// Adds the values of a scenario: its variables, and those of its services, steps and stack files.
+    /// Adds the values of a scenario: its variables, and those of its services, steps and stack
+    /// files.
     pub fn add_scenario(&mut self, scenario: &ParsedScenario) {
         for (name, value) in &scenario.environment {
             self.add_variable(name, value);
@@ -65,8 +67,8 @@ impl KnownValues {
         }
     }
 
-    /// Like [`Self::add_scenario`], but skips unused variables. Use it if the scenario has the caller's whole
-    /// environment.
+    /// Like [`Self::add_scenario`], but skips unused variables. Use it if the scenario has the
+    /// caller's whole environment.
     pub fn add_used_by(&mut self, scenario: &Scenario) {
         self.add_lines(scenario, &[]);
     }
@@ -96,7 +98,8 @@ impl KnownValues {
             for (name, value) in shell.variables_beyond(&before) {
                 let is_new = scenario.environment.get(name).is_none_or(|it| it != value);
                 let is_used = is_new || mentioned.binary_search(&name).is_ok();
-                // Unexported variables, such as those of loops, are only hidden if they look like passwords.
+                // Unexported variables, such as those of loops, are only hidden if they look like
+                // passwords.
                 let is_setting =
                     shell.exported(name).is_some() || credentials::is_password(name, value);
                 if is_used && is_setting && !OF_THE_SHELL.contains(&name) {
@@ -109,8 +112,8 @@ impl KnownValues {
             self.add_call(call, client);
         });
         note(followed.client.shell());
-        // Also add the stack files that the dry run of the steps did not read. They may still be deployed, by `ssh` or
-        // depending on a command's output.
+        // Also add the stack files that the dry run of the steps did not read. They may still be
+        // deployed, by `ssh` or depending on a command's output.
         for (name, text) in &scenario.files {
             if text.contains("services")
                 && !followed.paths.contains(&absolute(WORKING_DIRECTORY, name))
@@ -214,8 +217,8 @@ impl KnownValues {
         }
     }
 
-    /// Adds the target of a mount and the name of its volume. The source path of a bind mount does not count as a name,
-    /// so a variable in it stays hidden.
+    /// Adds the target of a mount and the name of its volume. The source path of a bind mount does
+    /// not count as a name, so a variable in it stays hidden.
     fn add_mount(&mut self, source: &str, target: &str) {
         self.targets.push(target.to_owned());
         if !source.contains(['/', '\\']) {
@@ -273,8 +276,8 @@ impl KnownValues {
         self.add_command(entrypoint, arguments);
     }
 
-    /// Searches a call that is not a valid docker command as plain text. It may send a spec to the Engine API, from an
-    /// argument, a file or its input.
+    /// Searches a call that is not a valid docker command as plain text. It may send a spec to the
+    /// Engine API, from an argument, a file or its input.
     fn add_other_call(&mut self, call: &Call, client: &HostShells) {
         self.add_unparsed(&call.words.join(" "));
         self.add_patterns(&call.words);

@@ -7,7 +7,8 @@ use crate::base::credentials;
 use crate::docker::compose::{self, StackText};
 use crate::shell::HostShells;
 
-/// The keys of a service whose values stay visible, because they name an image, a number, a port or an object.
+/// The keys of a service whose values stay visible, because they name an image, a number, a port or
+/// an object.
 const OPEN_KEYS: [&str; 5] = ["configs", "deploy", "image", "ports", "secrets"];
 
 /// The keys whose values are commands.
@@ -25,8 +26,8 @@ pub(crate) struct StackWords {
 /// A variable in a stack file whose value is hidden.
 #[derive(Debug)]
 pub(crate) struct HiddenUse {
-    /// The service that uses the variable, by its name in the swarm, and the key under which it does. `None` outside of
-    /// services, as in a volume.
+    /// The service that uses the variable, by its name in the swarm, and the key under which it
+    /// does. `None` outside of services, as in a volume.
     pub(crate) place: Option<(String, String)>,
     pub(crate) name: String,
     pub(crate) value: String,
@@ -47,13 +48,14 @@ pub(crate) fn is_apart(letter: char) -> bool {
 }
 
 impl KnownValues {
-    /// Collects the values to hide from the files that `client` deploys as `stack`. This includes files that docker
-    /// refuses, because its errors quote them.
+    /// Collects the values to hide from the files that `client` deploys as `stack`. This includes
+    /// files that docker refuses, because its errors quote them.
     pub fn add_stack(&mut self, client: &HostShells, files: &[String], stack: &str) {
         self.read_stack(client, files, stack);
     }
 
-    /// Like [`Self::add_stack`], but also returns the literal words and the hidden variables of the files.
+    /// Like [`Self::add_stack`], but also returns the literal words and the hidden variables of the
+    /// files.
     pub(crate) fn read_stack(
         &mut self,
         client: &HostShells,
@@ -101,8 +103,8 @@ impl KnownValues {
                 self.present.push((service, texts));
                 continue;
             }
-            // Reports name the routes that a deployment removes. If the new labels use a variable, an old route may
-            // have come from a variable too, so it is hidden.
+            // Reports name the routes that a deployment removes. If the new labels use a variable,
+            // an old route may have come from a variable too, so it is hidden.
             let mut places = words.hidden.iter().filter_map(|it| it.place.as_ref());
             if places.any(|(own, key)| *own == service && key == "deploy") {
                 for part in texts
@@ -121,7 +123,8 @@ impl KnownValues {
         words
     }
 
-    /// Adds the credentials that only the words of a command together show. `texts` has each word of a list apart.
+    /// Adds the credentials that only the words of a command together show. `texts` has each word
+    /// of a list apart.
     fn add_commands(&mut self, texts: &[StackText]) {
         let (mut entrypoints, mut commands) = (FlatMap::new(), Vec::new());
         for list in texts.chunk_by(|a, b| a.list.is_some() && a.list == b.list) {
@@ -135,7 +138,8 @@ impl KnownValues {
                 "command" => commands.push((owner, words())),
                 _ => {}
             }
-            // An extension field may hold a command that no service uses, and `docker stack config` prints it.
+            // An extension field may hold a command that no service uses, and `docker stack config`
+            // prints it.
             if COMMAND_KEYS.contains(&key.as_str())
                 || list[0].path.iter().any(|it| it.starts_with("x-"))
             {
@@ -149,8 +153,8 @@ impl KnownValues {
         }
     }
 
-    /// Adds the values and names in one string of a stack file. Variables whose values stay visible are added to
-    /// `open`.
+    /// Adds the values and names in one string of a stack file. Variables whose values stay visible
+    /// are added to `open`.
     fn add_text(
         &mut self,
         text: &StackText,
@@ -170,7 +174,8 @@ impl KnownValues {
         let mut is_name = is_open(path);
         for (name, place) in variables {
             let value = &expanded[place.clone()];
-            // Hide a password even under `ports` or `deploy`, where docker would refuse it and quote it in the error.
+            // Hide a password even under `ports` or `deploy`, where docker would refuse it and
+            // quote it in the error.
             let is_misplaced = matches!(key, Some("ports" | "deploy"))
                 && credentials::is_named_password(name, value)
                 && !ordinary::is_number(value);
@@ -183,7 +188,8 @@ impl KnownValues {
             self.add(ValueSource::Variable, name, value);
             let texts = [&expanded[..place.start], value, &expanded[place.end..]];
             self.add_used(ValueSource::Variable, name, texts);
-            // Skip `x-` extension fields here. Their variables are recorded where a service uses them.
+            // Skip `x-` extension fields here. Their variables are recorded where a service uses
+            // them.
             if !path.iter().any(|it| it.starts_with("x-")) {
                 words.hidden.push(HiddenUse {
                     place: key.map(|key| (compose::scoped(stack, &path[1]), key.to_owned())),
@@ -226,7 +232,8 @@ fn key_of(path: &[String]) -> Option<&str> {
     }
 }
 
-/// Whether the value at a YAML path stays visible, because it is an image, a number, a port or a name.
+/// Whether the value at a YAML path stays visible, because it is an image, a number, a port or a
+/// name.
 fn is_open(path: &[String]) -> bool {
     let has = |key: &str| path.iter().skip(2).any(|own| own == key);
     let is_free = has("labels") || has("driver_opts");

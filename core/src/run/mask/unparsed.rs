@@ -1,18 +1,21 @@
-//! Collects the values to hide from a text that cannot be parsed, because the parse error quotes some of its lines.
+//! Collects the values to hide from a text that cannot be parsed, because the parse error quotes
+//! some of its lines.
 
 use serde_json::Value;
 
 use super::values::{KnownValues, ValueSource};
 
-/// The keys under which environment variables are listed in scenarios, stack files and the output of `inspect`.
+/// The keys under which environment variables are listed in scenarios, stack files and the output
+/// of `inspect`.
 const KEYS: [&str; 3] = ["environment:", "Env:", "\"Env\":"];
 const QUOTES: [char; 2] = ['"', '\''];
 
 impl KnownValues {
-    /// Adds what looks like the values of variables in a scenario, a stack file or the output of `inspect`. The
-    /// text need not be valid.
+    /// Adds what looks like the values of variables in a scenario, a stack file or the output of
+    /// `inspect`. The text need not be valid.
     pub fn add_unparsed(&mut self, text: &str) {
-        // The indentation of the enclosing `environment` or `Env` key, if the current line is below one.
+        // The indentation of the enclosing `environment` or `Env` key, if the current line is below
+        // one.
         let mut block: Option<usize> = None;
         for line in text.lines().filter(|it| !it.trim().is_empty()) {
             let content = line.trim_start();
@@ -81,7 +84,8 @@ impl KnownValues {
         }
     }
 
-    /// Adds the value to hide from `NAME=VALUE`, from `NAME: VALUE`, or from the continuation line of a value.
+    /// Adds the value to hide from `NAME=VALUE`, from `NAME: VALUE`, or from the continuation line
+    /// of a value.
     fn add_entry(&mut self, entry: &str) {
         let entry = entry.trim().trim_end_matches(',');
         let at = entry.find(['=', ':']);
@@ -91,8 +95,8 @@ impl KnownValues {
         let quoted = value
             .strip_prefix(QUOTES)
             .and_then(|it| it.split(QUOTES).next());
-        // Also hide the value without a leading `*`, because YAML reads it as an alias and quotes the rest in its
-        // error.
+        // Also hide the value without a leading `*`, because YAML reads it as an alias and quotes
+        // the rest in its error.
         for value in quoted
             .or(value.strip_prefix('*'))
             .into_iter()

@@ -8,7 +8,8 @@ use crate::base::mask::{Fit, Needles};
 
 /// A value below this length is hidden only where it is set or used, not wherever it occurs.
 const SEARCHED_BYTES_MIN: usize = 4;
-/// A value of at least this length is hidden even inside a word, because such a match is no coincidence.
+/// A value of at least this length is hidden even inside a word, because such a match is no
+/// coincidence.
 const DISTINCT_BYTES_MIN: usize = 8;
 /// A password of at least this length is hidden even inside a word.
 const PASSWORD_BYTES_MIN: usize = 6;
@@ -22,7 +23,8 @@ pub(super) enum ValueSource {
     Environment,
     /// A value that looks like a credential in a command or a label.
     Pattern,
-    /// A word in a service's old command or labels that the new stack files lack. It may have come from a variable.
+    /// A word in a service's old command or labels that the new stack files lack. It may have come
+    /// from a variable.
     Replaced,
 }
 
@@ -41,8 +43,8 @@ struct KnownValue {
 pub struct KnownValues {
     values: Vec<KnownValue>,
     names: Vec<String>,
-    /// Texts that are never masked where they occur in full. A part of one is still masked where it occurs alone,
-    /// unlike a part of an entry in `names`.
+    /// Texts that are never masked where they occur in full. A part of one is still masked where it
+    /// occurs alone, unlike a part of an entry in `names`.
     kept: Vec<String>,
     /// The targets of mounts. They stay visible, except for the parts that come from a variable.
     pub(super) targets: Vec<String>,
@@ -67,7 +69,8 @@ impl KnownValues {
         }
     }
 
-    /// Keeps the name of a client, a variant or a variable from being masked where it occurs in full.
+    /// Keeps the name of a client, a variant or a variable from being masked where it occurs in
+    /// full.
     pub(crate) fn keep(&mut self, name: &str) {
         /// Longer names are ignored, to bound the work of masking at each byte of a text.
         const BYTES_MAX: usize = 1024;
@@ -97,7 +100,8 @@ impl KnownValues {
             ordinary::add_parts(target, &mut public);
         }
         public.retain(|it| !filled.contains(it));
-        // Variable names stay visible, so that the placeholder `${NAME}` survives if a text is masked twice.
+        // Variable names stay visible, so that the placeholder `${NAME}` survives if a text is
+        // masked twice.
         public.extend(variables.map(|it| it.name.to_ascii_lowercase()));
         let names = self.names.iter().map(String::as_str);
         for name in names.chain(ordinary::WORDS.split(' ')) {
@@ -119,12 +123,14 @@ impl KnownValues {
         ValueMask::new(needles)
     }
 
-    /// Adds a text that must stay visible because reports are about it, such as a service name or an image.
+    /// Adds a text that must stay visible because reports are about it, such as a service name or
+    /// an image.
     pub(super) fn add_name(&mut self, name: impl Into<String>) {
         self.names.push(name.into());
     }
 
-    /// Adds a value to hide, and for a variable also any credentials inside it, such as the password in a URL.
+    /// Adds a value to hide, and for a variable also any credentials inside it, such as the
+    /// password in a URL.
     pub(super) fn add(&mut self, source: ValueSource, name: &str, value: &str) {
         self.add_used(source, name, ["", value, ""]);
         if source <= ValueSource::Environment {
@@ -132,7 +138,8 @@ impl KnownValues {
         }
     }
 
-    /// Adds a value with its context. `texts` holds the text before the value, the value, and the text after it.
+    /// Adds a value with its context. `texts` holds the text before the value, the value, and the
+    /// text after it.
     pub(super) fn add_used(&mut self, source: ValueSource, name: &str, texts: [&str; 3]) {
         /// How much context is kept on each side of the value. The mask compares less than this.
         const AROUND_BYTES_MAX: usize = 32;
@@ -156,7 +163,8 @@ impl KnownValues {
         }
     }
 
-    /// Adds the content of a secret. If it has several words, its short words are not hidden where they occur alone.
+    /// Adds the content of a secret. If it has several words, its short words are not hidden where
+    /// they occur alone.
     pub(super) fn add_secret(&mut self, content: &str) {
         let content = content.trim();
         if content.contains(char::is_whitespace) {
@@ -182,8 +190,8 @@ impl KnownValues {
         }
     }
 
-    /// Adds what looks like a credential in a container's command. An option may be in the entrypoint and its value
-    /// among the arguments, and only the entrypoint may name the program.
+    /// Adds what looks like a credential in a container's command. An option may be in the
+    /// entrypoint and its value among the arguments, and only the entrypoint may name the program.
     pub(super) fn add_command(&mut self, entrypoint: &[String], arguments: &[String]) {
         self.add_patterns(&[entrypoint, arguments].concat());
     }
@@ -278,8 +286,8 @@ impl KnownValue {
         let mut parts: Vec<&str> = words.chain(value.lines().map(str::trim)).collect();
         parts.retain(|it| it.len() >= least);
         if is_password {
-            // Also hide each longer piece of a password, because docker splits ports and mounts at punctuation and may
-            // quote one piece in an error.
+            // Also hide each longer piece of a password, because docker splits ports and mounts at
+            // punctuation and may quote one piece in an error.
             let runs = value.split(|it: char| !it.is_alphanumeric());
             parts.extend(runs.filter(|it| it.len() >= PASSWORD_BYTES_MIN));
         }
@@ -288,8 +296,8 @@ impl KnownValue {
     }
 }
 
-/// Whether reports would contain a value anyway, because it is a name (with or without a port), a number or a common
-/// word.
+/// Whether reports would contain a value anyway, because it is a name (with or without a port), a
+/// number or a common word.
 fn is_ordinary(needles: &Needles, value: &str, is_password: bool) -> bool {
     let host = value.rsplit_once(':');
     let host = host.filter(|(_, port)| !is_password && ordinary::is_number(port));
@@ -323,8 +331,8 @@ fn forms(value: &str) -> Vec<String> {
 }
 
 impl ValueMask {
-    /// Creates a mask that shows `${NAME}` for the values of `variables` and for each of their words, however short.
-    /// Apply it only to the field into which the variables are substituted.
+    /// Creates a mask that shows `${NAME}` for the values of `variables` and for each of their
+    /// words, however short. Apply it only to the field into which the variables are substituted.
     pub(crate) fn of_field<'v>(variables: impl Iterator<Item = (&'v str, &'v str)>) -> Self {
         let mut needles = Needles::default();
         for (name, value) in variables {

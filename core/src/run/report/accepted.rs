@@ -1,7 +1,7 @@
 //! The file of accepted findings: a YAML list of IDs, each with a severity and a reason.
 //!
-//! An entry matches findings by their kind and by what they are about, such as a service. It applies to every swarmlab
-//! command, not only to the one that its ID names.
+//! An entry matches findings by their kind and by what they are about, such as a service. It
+//! applies to every swarmlab command, not only to the one that its ID names.
 
 use serde::Deserialize;
 
@@ -20,7 +20,8 @@ const DAY_LENGTH: usize = "2027-03-01".len();
 const HEADER: &str =
     "# Findings that do not fail swarmlab, as long as they get no worse than their severity.\n";
 
-/// The commands with which a finding ID can begin, each with the number of `/`-separated parts before the kind.
+/// The commands with which a finding ID can begin, each with the number of `/`-separated parts
+/// before the kind.
 const QUESTIONS: [(&str, usize); 6] = [
     ("check", 1),
     ("maintain", 1),
@@ -54,7 +55,8 @@ struct AcceptedEntry {
     expires: Option<CalendarDay>,
 }
 
-/// The owner or ticket of an entry. The text is trimmed, because a YAML block scalar ends with a line break.
+/// The owner or ticket of an entry. The text is trimmed, because a YAML block scalar ends with a
+/// line break.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(from = "String")]
 struct EntryNote(String);
@@ -65,7 +67,8 @@ impl From<String> for EntryNote {
     }
 }
 
-/// Returns the finding's kind and what it is about from an ID, such as `("served", "db")` for `check/served/db`.
+/// Returns the finding's kind and what it is about from an ID, such as `("served", "db")` for
+/// `check/served/db`.
 fn weakness_of(id: &str) -> Option<(&str, &str)> {
     let first = id.split('/').next()?;
     let question = QUESTIONS.iter().find(|(name, _)| *name == first);
@@ -73,8 +76,9 @@ fn weakness_of(id: &str) -> Option<(&str, &str)> {
     id.splitn(skipped + 1, '/').nth(skipped)?.split_once('/')
 }
 
-/// Whether `id` names the kind of `finding` and what it is about, such as its service. A finding about the whole swarm
-/// matches by kind alone. If `kind` is given, it overrides the kind in the ID.
+/// Whether `id` names the kind of `finding` and what it is about, such as its service. A finding
+/// about the whole swarm matches by kind alone. If `kind` is given, it overrides the kind in the
+/// ID.
 fn names(id: &str, kind: Option<FindingKind>, finding: &RatedFinding) -> bool {
     weakness_of(id).is_some_and(|(word, subject)| {
         let word = kind.map_or(word, |it| it.as_str());
@@ -84,8 +88,9 @@ fn names(id: &str, kind: Option<FindingKind>, finding: &RatedFinding) -> bool {
 }
 
 impl AcceptedEntry {
-    /// Returns the lowest severity that this entry needs to accept `finding`, or `None` if the entry does not match.
-    /// `id` is used in place of the entry's ID, and `question` is the ID prefix of the command, such as `check/`.
+    /// Returns the lowest severity that this entry needs to accept `finding`, or `None` if the
+    /// entry does not match. `id` is used in place of the entry's ID, and `question` is the ID
+    /// prefix of the command, such as `check/`.
     fn needs(&self, id: &str, question: &str, finding: &RatedFinding) -> Option<FindingSeverity> {
         let is_own = id == finding.id;
         let own = id.strip_prefix(question);
@@ -151,8 +156,8 @@ impl AcceptedFindings {
         }
     }
 
-    /// Sets the current time, in seconds since 1970. An entry accepts nothing after the day on which it `expires`, in
-    /// UTC.
+    /// Sets the current time, in seconds since 1970. An entry accepts nothing after the day on
+    /// which it `expires`, in UTC.
     #[must_use]
     pub fn at(self, unix_s: u64) -> Self {
         let mut today = format_unix(unix_s);
@@ -163,16 +168,16 @@ impl AcceptedFindings {
         }
     }
 
-    /// Sets the mask that hides the values of variables in reports. An entry then matches whether or not its ID is
-    /// masked, and new entries get masked IDs.
+    /// Sets the mask that hides the values of variables in reports. An entry then matches whether
+    /// or not its ID is masked, and new entries get masked IDs.
     #[must_use]
     pub fn masked_by(self, mask: ValueMask) -> Self {
         Self { mask, ..self }
     }
 
-    /// Returns `text`, the file that `self` was parsed from, with a new entry for each finding that fails `verdict` and
-    /// is not accepted yet. Existing entries and comments are kept. Returns `None` if the result would not parse as
-    /// exactly the old entries followed by the new ones.
+    /// Returns `text`, the file that `self` was parsed from, with a new entry for each finding that
+    /// fails `verdict` and is not accepted yet. Existing entries and comments are kept. Returns
+    /// `None` if the result would not parse as exactly the old entries followed by the new ones.
     pub fn appended(&self, text: &str, verdict: &Verdict, reason: &str) -> Option<String> {
         let items = self.items(verdict, reason);
         if items.is_empty() && !text.trim().is_empty() {
@@ -188,7 +193,8 @@ impl AcceptedFindings {
         read.entries.iter().eq(expected).then_some(whole)
     }
 
-    /// Returns the text that [`Self::appended`] adds to a file that is empty or ends with a block-style YAML list.
+    /// Returns the text that [`Self::appended`] adds to a file that is empty or ends with a
+    /// block-style YAML list.
     pub fn additions(&self, text: &str, verdict: &Verdict, reason: &str) -> String {
         let items = self.items(verdict, reason);
         if text.trim().is_empty() {
@@ -203,8 +209,8 @@ impl AcceptedFindings {
         // A JSON string is also a valid YAML string, and always fits on one line.
         let quoted = |text: &str| serde_json::Value::from(text).to_string();
         let item = |finding: &RatedFinding| {
-            // Mask the ID only if it names an expectation or a client, which can quote the value of a variable. Other
-            // IDs consist of plain names.
+            // Mask the ID only if it names an expectation or a client, which can quote the value of
+            // a variable. Other IDs consist of plain names.
             let has_quote = finding.kind == FindingKind::Expected
                 || finding.subject.kind == SubjectKind::Client;
             let id = if has_quote {
@@ -225,8 +231,9 @@ impl AcceptedFindings {
         open.map(item).collect()
     }
 
-    /// Looks up the entry that covers `finding`. Returns its reason, unless it has expired, and its owner, ticket and
-    /// expiry date, if it has any. `question` is the ID prefix of the command, such as `plan/shop/`.
+    /// Looks up the entry that covers `finding`. Returns its reason, unless it has expired, and its
+    /// owner, ticket and expiry date, if it has any. `question` is the ID prefix of the command,
+    /// such as `plan/shop/`.
     pub(super) fn find_acceptance(
         &self,
         question: &str,
@@ -253,8 +260,9 @@ impl AcceptedFindings {
         (reason, has_more.then_some(acceptance))
     }
 
-    /// Returns a function that gives the lowest severity that an entry needs to accept `finding`, or `None` if the
-    /// entry does not match. The function compares both the masked and the unmasked IDs.
+    /// Returns a function that gives the lowest severity that an entry needs to accept `finding`,
+    /// or `None` if the entry does not match. The function compares both the masked and the
+    /// unmasked IDs.
     fn needs_of<'f>(
         &'f self,
         question: &'f str,
@@ -276,8 +284,9 @@ impl AcceptedFindings {
         }
     }
 
-    /// Returns the IDs of the entries that match none of `findings`. Only entries with the command's ID prefix
-    /// `question`, or with an unknown prefix, count, because one file may serve all commands.
+    /// Returns the IDs of the entries that match none of `findings`. Only entries with the
+    /// command's ID prefix `question`, or with an unknown prefix, count, because one file may serve
+    /// all commands.
     pub(super) fn stale(&self, question: &str, findings: &[RatedFinding]) -> Vec<String> {
         let is_of_others = |id: &str| {
             let first = id.split('/').next().unwrap_or_default();

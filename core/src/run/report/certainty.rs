@@ -1,4 +1,5 @@
-//! How completely a search has covered the possible placements and timings, and how often a finding occurs.
+//! How completely a search has covered the possible placements and timings, and how often a finding
+//! occurs.
 
 use std::fmt;
 
@@ -9,14 +10,15 @@ use serde::Serialize;
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct Certainty {
-    /// Whether the directed runs have tried every choice or a sample, or whether the search is undecided.
+    /// Whether the directed runs have tried every choice or a sample, or whether the search is
+    /// undecided.
     pub kind: CertaintyKind,
     /// The number of directed runs, in which the search chose ties and timing.
     pub runs: u64,
     /// The number of random runs: ordinary seeded runs, with the odds of a real swarm.
     pub random_runs: u64,
-    /// The number of seeds tried, if the `ties` setting or `--seeds` let seeds decide ties and timing instead of the
-    /// search.
+    /// The number of seeds tried, if the `ties` setting or `--seeds` let seeds decide ties and
+    /// timing instead of the search.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub seeds: Option<u64>,
 }
@@ -27,7 +29,8 @@ pub struct Certainty {
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum CertaintyKind {
-    /// The search tried each distinct placement, early and late detection of a failure, and each outcome of a race.
+    /// The search tried each distinct placement, early and late detection of a failure, and each
+    /// outcome of a race.
     EveryChoice,
     /// The search tried only some placements and timings.
     Sample,
@@ -35,7 +38,8 @@ pub enum CertaintyKind {
     NotDecided,
 }
 
-/// How often a finding occurs in random runs, in which ties and timing are as likely as in a real swarm.
+/// How often a finding occurs in random runs, in which ties and timing are as likely as in a real
+/// swarm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
@@ -58,8 +62,8 @@ impl CertaintyKind {
 }
 
 impl Certainty {
-    /// Describes how thorough a search was. `is_whole` says that it tried every choice. `seeds` is the number
-    /// of seeds if seeds decided those instead, and the result is then always a sample.
+    /// Describes how thorough a search was. `is_whole` says that it tried every choice. `seeds` is
+    /// the number of seeds if seeds decided those instead, and the result is then always a sample.
     pub(crate) fn new(
         is_whole: bool,
         [runs, random_runs]: [usize; 2],

@@ -1,4 +1,5 @@
-//! Lists the Docker Engine bugs that a run assumes not to occur, and those that can affect an imported cluster.
+//! Lists the Docker Engine bugs that a run assumes not to occur, and those that can affect an
+//! imported cluster.
 
 use std::fmt;
 
@@ -66,8 +67,8 @@ struct SwarmEngines {
 }
 
 impl SwarmEngines {
-    /// Returns the engine versions in which `bug` can occur in this cluster. For a bug of the leader, only managers
-    /// count.
+    /// Returns the engine versions in which `bug` can occur in this cluster. For a bug of the
+    /// leader, only managers count.
     fn versions_with(&self, bug: EngineBug) -> FlatSet<EngineVersion> {
         let counted = || {
             let engines = self.engines.iter();
@@ -97,8 +98,8 @@ fn uses_any(spec: &ServiceSpec, networks: &[String]) -> bool {
         .any(|it| networks.contains(&it.target))
 }
 
-/// Returns a line for each engine bug that is not simulated but could have occurred in this run, with the service that
-/// it would affect.
+/// Returns a line for each engine bug that is not simulated but could have occurred in this run,
+/// with the service that it would affect.
 pub(super) fn assumed_absent(context: &Context) -> Vec<String> {
     let store = &context.store;
     let encrypted = store.networks().filter(|it| is_encrypted(&it.spec));
@@ -131,7 +132,8 @@ pub(super) fn assumed_absent(context: &Context) -> Vec<String> {
         .collect()
 }
 
-/// Returns the bugs that can affect the services that exist at the start of a scenario, such as imported ones.
+/// Returns the bugs that can affect the services that exist at the start of a scenario, such as
+/// imported ones.
 pub(super) fn exposures(scenario: &ParsedScenario) -> Vec<BugExposure> {
     let existing = &scenario.existing;
     let engines = scenario
@@ -193,7 +195,8 @@ fn is_exposed_to(spec: &ServiceSpec, bug: EngineBug, encrypted: &[String]) -> bo
         EngineBug::JobsHoldReservations => {
             spec.mode.is_job() && !task.resources.reservations.is_empty()
         }
-        // A spec does not show whether these bugs apply, so only a run that meets their conditions reports them.
+        // A spec does not show whether these bugs apply, so only a run that meets their conditions
+        // reports them.
         EngineBug::DeniedPullRejects
         | EngineBug::LocalNamesMissing
         | EngineBug::GossipSyncWaits

@@ -11,14 +11,16 @@ use crate::state::store::{Change, Delta};
 /// Incremented when a field changes its meaning or is removed.
 pub const SCHEMA_VERSION: u32 = 1;
 
-/// The JSON fields of a Docker object that the swarm fills in, not the user. They are skipped when a spec is masked.
+/// The JSON fields of a Docker object that the swarm fills in, not the user. They are skipped when
+/// a spec is masked.
 const STATE_KEYS: [&str; 4] = ["Description", "DesiredState", "Status", "UpdateStatus"];
 
 /// The suffixes of the JSON fields that hold maps with user-defined keys.
 const FREE_MAPS: [&str; 4] = ["Labels", "Options", "Opts", "Sysctls"];
 
-/// A record as a JSON object: `at_ns`, `kind`, and the fields of that kind. Objects of the swarm have
-/// two ids: the one that docker prints, and the short number by which records refer to each other.
+/// A record as a JSON object: `at_ns`, `kind`, and the fields of that kind. Objects of the swarm
+/// have two ids: the one that docker prints, and the short number by which records refer to each
+/// other.
 pub fn record(record: &Record, ids: &IdTexts) -> Value {
     let mut object = Map::new();
     object.insert("at_ns".to_owned(), record.at.as_nanos().into());

@@ -1,12 +1,13 @@
-//! The verdict of a check in the text format of Prometheus, for the textfile collector of node-exporter.
+//! The verdict of a check in the text format of Prometheus, for the textfile collector of
+//! node-exporter.
 
 use std::fmt::Write as _;
 
 use super::finding::FindingSeverity;
 use super::verdict::Verdict;
 
-/// Returns the result of a check as Prometheus metrics. They have no timestamps, because node-exporter's textfile
-/// collector refuses those.
+/// Returns the result of a check as Prometheus metrics. They have no timestamps, because
+/// node-exporter's textfile collector refuses those.
 pub fn prometheus(verdict: &Verdict) -> String {
     let mut text = String::new();
     let mut gauge = |name: &str, help: &str, samples: Vec<(String, u64)>| {

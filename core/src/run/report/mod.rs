@@ -1,11 +1,14 @@
-//! The report of a run: what is wrong, whether it passes, and how that is written. Nothing here changes the run.
+//! The report of a run: what is wrong, whether it passes, and how that is written. Nothing here
+//! changes the run.
 //!
-//! `outcome` is the result of a run, with its `problems` and its `traffic`. `finding` says what is wrong with its swarm,
-//! `engine_bugs` what its versions get wrong, and `races` what chance has decided. `verdict` holds them, and decides the
-//! exit code of every command. `accepted` lets findings pass, and `metrics` writes a verdict for Prometheus.
+//! `outcome` is the result of a run, with its `problems` and its `traffic`. `finding` says what is
+//! wrong with its swarm, `engine_bugs` what its versions get wrong, and `races` what chance has
+//! decided. `verdict` holds them, and decides the exit code of every command. `accepted` lets
+//! findings pass, and `metrics` writes a verdict for Prometheus.
 //!
-//! `timeline` is for people, and `json` for programs. `stalls` has what waits for ever, and `why` has `explain`.
-//! `document` has a result as headings, tables and charts, and writes it in each format.
+//! `timeline` is for people, and `json` for programs. `stalls` has what waits for ever, and `why`
+//! has `explain`. `document` has a result as headings, tables and charts, and writes it in each
+//! format.
 
 pub mod accepted;
 pub(crate) mod certainty;

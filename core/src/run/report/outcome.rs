@@ -25,7 +25,8 @@ use crate::state::context::Record;
 use crate::state::message::{Message, listed};
 use crate::state::model::UpdateState;
 
-/// Records are processed and dropped after this many events, so that a long run needs little memory.
+/// Records are processed and dropped after this many events, so that a long run needs little
+/// memory.
 const EVENTS_PER_FLUSH: u64 = 4096;
 
 /// The result of a run.
@@ -42,14 +43,15 @@ pub struct Outcome {
     pub events: u64,
     /// The number of commands that failed unexpectedly.
     pub failed_lines: u32,
-    /// The failed commands, injected failures without effect, unmet expectations, missing tasks and restart loops.
+    /// The failed commands, injected failures without effect, unmet expectations, missing tasks and
+    /// restart loops.
     pub problems: Vec<Problem>,
     /// The missing files that made commands fail.
     pub missing_files: Vec<String>,
     /// The expectations and their results.
     pub expectations: Vec<Expected>,
-    /// Docker's count of the running tasks of each service, in order of creation. `verdict.uptime` says when those
-    /// tasks could answer clients.
+    /// Docker's count of the running tasks of each service, in order of creation. `verdict.uptime`
+    /// says when those tasks could answer clients.
     pub services: Vec<Availability>,
     /// The results of client requests.
     pub traffic: Vec<TrafficView>,
@@ -134,8 +136,8 @@ impl Outcome {
         )
     }
 
-    /// Runs a scenario to its end, and passes each record to `watch` and `see`. Returns the outcome and the finished
-    /// simulation.
+    /// Runs a scenario to its end, and passes each record to `watch` and `see`. Returns the outcome
+    /// and the finished simulation.
     pub(crate) fn watched(
         scenario: &ParsedScenario,
         prepared: &Prepared,
@@ -168,8 +170,8 @@ impl Outcome {
         }
     }
 
-    /// The result of a simulation that has ended. The caller provides `services` and `traffic`, because
-    /// they may come from records that the simulation does not keep.
+    /// The result of a simulation that has ended. The caller provides `services` and `traffic`,
+    /// because they may come from records that the simulation does not keep.
     pub fn of(
         scenario: &Scenario,
         simulation: &Simulation,
@@ -231,8 +233,9 @@ impl Outcome {
         expectations.filter(|one| one.judgement.outcome == ExpectationOutcome::Fails)
     }
 
-    /// Returns the findings about events during the run, such as outages and quorum losses, and about locked managers.
-    /// An ongoing outage is left out if another finding says that its service stays under-replicated.
+    /// Returns the findings about events during the run, such as outages and quorum losses, and
+    /// about locked managers. An ongoing outage is left out if another finding says that its
+    /// service stays under-replicated.
     pub fn incidents(&self) -> impl Iterator<Item = &RatedFinding> {
         let findings = || self.verdict.findings.iter();
         let stays_down = move |outage: &RatedFinding| {
@@ -245,8 +248,9 @@ impl Outcome {
         })
     }
 
-    /// Returns the explanations ([`CauseChain`]) that add something to the [`incidents`](Self::incidents) and the
-    /// problems. For a restart loop, only the first round is explained.
+    /// Returns the explanations ([`CauseChain`]) that add something to the
+    /// [`incidents`](Self::incidents) and the problems. For a restart loop, only the first round is
+    /// explained.
     pub fn other_causes(&self) -> impl Iterator<Item = &CauseChain> {
         let shown = self.incidents().filter_map(|it| it.cause.as_deref());
         let shown: FlatSet<_> = shown
@@ -268,8 +272,8 @@ impl Outcome {
         })
     }
 
-    /// Returns the services whose total under-replicated time needs a line of its own in the report, because no single
-    /// [`CauseChain`] accounts for all of that time.
+    /// Returns the services whose total under-replicated time needs a line of its own in the
+    /// report, because no single [`CauseChain`] accounts for all of that time.
     pub fn totals(&self) -> impl Iterator<Item = &ServiceUptime> {
         let index = ChainIndex::new(&self.verdict.causes);
         self.verdict.uptime.iter().filter(move |service| {
@@ -280,8 +284,8 @@ impl Outcome {
         })
     }
 
-    /// Whether the run succeeded. A strict run fails on warnings too, for example if the cluster refused a
-    /// command or a service lacks tasks at the end, unless the scenario expects it.
+    /// Whether the run succeeded. A strict run fails on warnings too, for example if the cluster
+    /// refused a command or a service lacks tasks at the end, unless the scenario expects it.
     pub fn succeeds(&self, is_strict: bool) -> bool {
         self.verdict_for(is_strict).passes
     }
@@ -305,7 +309,8 @@ impl Outcome {
     }
 }
 
-/// Returns a note about the steps and expectations that are scheduled after the run has ended, if there are any.
+/// Returns a note about the steps and expectations that are scheduled after the run has ended, if
+/// there are any.
 fn unreached(scenario: &Scenario, end: SimTime) -> Option<String> {
     let steps = scenario
         .steps

@@ -182,7 +182,8 @@ fn timeline(lines: &[TimelineEntry]) -> Table {
     table
 }
 
-/// Returns the test cases for a test report: one for each expectation, and one for each other problem.
+/// Returns the test cases for a test report: one for each expectation, and one for each other
+/// problem.
 fn cases(outcome: &Outcome, file: &str) -> Vec<TestCase> {
     let place = |line: u32| FileLocation {
         file: file.to_owned(),

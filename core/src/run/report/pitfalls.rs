@@ -1,8 +1,8 @@
 //! Behaviour of a service that surprises its operator although swarm works as designed.
 //!
-//! Each such pitfall has a cause that docker does not report. This module finds a pitfall after it has happened, from
-//! the service, its tasks within the history limit, and their containers. `spec_risks` warns of some pitfalls before
-//! they happen.
+//! Each such pitfall has a cause that docker does not report. This module finds a pitfall after it
+//! has happened, from the service, its tasks within the history limit, and their containers.
+//! `spec_risks` warns of some pitfalls before they happen.
 //!
 //! Left out: what docker itself explains, such as a refused update of a config.
 
@@ -20,7 +20,8 @@ use crate::state::model::{
 };
 use crate::swarm::Swarm;
 
-/// Returns the surprising but by-design behaviours that a service has run into, each with its remedy.
+/// Returns the surprising but by-design behaviours that a service has run into, each with its
+/// remedy.
 pub(super) fn of_service(swarm: &Swarm, service: &Service) -> Vec<Stall> {
     let look = PitfallFinder { swarm, service };
     let found = [
@@ -36,14 +37,14 @@ pub(super) fn of_service(swarm: &Swarm, service: &Service) -> Vec<Stall> {
         .collect()
 }
 
-/// Whether a rollback would change nothing, because the previous spec equals the current one. Resuming
-/// an update causes this.
+/// Whether a rollback would change nothing, because the previous spec equals the current one.
+/// Resuming an update causes this.
 pub(super) fn is_own_predecessor(service: &Service) -> bool {
     service.previous_spec.as_ref() == Some(&service.spec)
 }
 
-/// Whether the tasks of a service's current spec fail. That is not so if each slot has failed at most once and runs
-/// again, as after a loss of power.
+/// Whether the tasks of a service's current spec fail. That is not so if each slot has failed at
+/// most once and runs again, as after a loss of power.
 pub(super) fn keeps_failing(swarm: &Swarm, service: &Service) -> bool {
     let tasks = || swarm.kernel.store.tasks_of_service(service.id);
     let running = tasks().filter(|it| it.status.state == TaskState::Running);
@@ -59,8 +60,8 @@ pub(super) fn keeps_failing(swarm: &Swarm, service: &Service) -> bool {
     failed.any(|it| !recovered.remove(&it.slot_key()))
 }
 
-/// Whether the window of a restart policy is too short for the attempts that it allows, so that their
-/// limit is never reached.
+/// Whether the window of a restart policy is too short for the attempts that it allows, so that
+/// their limit is never reached.
 pub(crate) fn endless_attempts(policy: &RestartPolicy) -> bool {
     let RestartPolicy {
         delay_ns,
@@ -82,7 +83,8 @@ struct PitfallFinder<'s> {
     service: &'s Service,
 }
 
-/// A description of a surprising behaviour and its remedy, or `None` if the service does not show that behaviour.
+/// A description of a surprising behaviour and its remedy, or `None` if the service does not show
+/// that behaviour.
 type Pitfall = Option<(Message, Message)>;
 
 impl<'s> PitfallFinder<'s> {
@@ -105,8 +107,8 @@ impl<'s> PitfallFinder<'s> {
         CommandLine::with(&command, self.service.name())
     }
 
-    /// Detects containers that were stopped for failing their health check. A server then exits with 0, so docker shows
-    /// no error.
+    /// Detects containers that were stopped for failing their health check. A server then exits
+    /// with 0, so docker shows no error.
     fn health_check(&self) -> Pitfall {
         let settings = &self.swarm.kernel.settings;
         let is_own = |task: &&Task| task.spec == self.service.spec.task;
@@ -185,7 +187,8 @@ impl<'s> PitfallFinder<'s> {
         None
     }
 
-    /// Detects tasks that restart more often than `max_attempts`, because the restart window is too short.
+    /// Detects tasks that restart more often than `max_attempts`, because the restart window is too
+    /// short.
     fn restart_window(&self) -> Pitfall {
         let policy = self.service.spec.task.restart.unwrap_or_default();
         if !endless_attempts(&policy) {
@@ -237,7 +240,8 @@ impl<'s> PitfallFinder<'s> {
         Some((message, remedy))
     }
 
-    /// Detects tasks on lost nodes, which docker still counts as running besides their replacements.
+    /// Detects tasks on lost nodes, which docker still counts as running besides their
+    /// replacements.
     fn lost_tasks(&self) -> Pitfall {
         let ServiceMode::Replicated { replicas } = self.service.spec.mode else {
             return None;

@@ -1,8 +1,8 @@
-//! The problems that decide the exit code of a run, such as failed commands, unmet expectations and missing tasks.
-//! Weaknesses of the simulated swarm itself are in `finding`.
+//! The problems that decide the exit code of a run, such as failed commands, unmet expectations and
+//! missing tasks. Weaknesses of the simulated swarm itself are in `finding`.
 //!
-//! Problems can be determined at any time of a simulation. Missing tasks matter only at the end of a run;
-//! before that, they may still be starting.
+//! Problems can be determined at any time of a simulation. Missing tasks matter only at the end of
+//! a run; before that, they may still be starting.
 
 use std::fmt;
 
@@ -27,7 +27,8 @@ use crate::state::message::{
 use crate::state::model::{Service, SlotKey, Task, TaskName, TaskState};
 use crate::swarm::{ServiceStatus, Swarm};
 
-/// Something that went wrong in a run and may fail it, such as a failed command or an unmet expectation.
+/// Something that went wrong in a run and may fail it, such as a failed command or an unmet
+/// expectation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Problem {
     /// A command failed, or should have failed and did not.
@@ -50,8 +51,8 @@ pub enum Problem {
 pub enum ProblemSeverity {
     /// The scenario expects the problem, so it fails no run.
     Expected,
-    /// A command that the cluster refused, a fault without effect, missing tasks or a restart loop. Only
-    /// strict runs fail because of it.
+    /// A command that the cluster refused, a fault without effect, missing tasks or a restart loop.
+    /// Only strict runs fail because of it.
     Warning,
     /// The scenario has a mistake, or an expectation does not hold. The run has failed.
     Error,
@@ -115,8 +116,8 @@ impl Problem {
 }
 
 impl Problem {
-    /// Whether the problem is a command that is wrong in any cluster or that the simulator does not support. The rest
-    /// of the run is then not what the scenario asked for.
+    /// Whether the problem is a command that is wrong in any cluster or that the simulator does not
+    /// support. The rest of the run is then not what the scenario asked for.
     pub fn is_mistake(&self) -> bool {
         matches!(self, Self::Line(_)) && self.severity() == ProblemSeverity::Error
     }
@@ -363,7 +364,8 @@ pub(crate) fn of_commands(simulation: &Simulation) -> Vec<Problem> {
         .collect()
 }
 
-/// Returns a problem for each container command and each engine start that could not be simulated to its end.
+/// Returns a problem for each container command and each engine start that could not be simulated
+/// to its end.
 pub(crate) fn of_containers(simulation: &Simulation) -> Vec<Problem> {
     const HINT: &str =
         "say what the command does: `images.NAME.exits`, or `images.NAME.port` if it keeps running";
@@ -473,8 +475,8 @@ impl<'s> ProblemFinder<'s> {
         self.swarm.kernel.store.task_name(task)
     }
 
-    /// Returns the task counts of the service and why tasks are missing, or `None` if none are. Tasks in `loops` get no
-    /// reason here, because their restart loops are reported separately.
+    /// Returns the task counts of the service and why tasks are missing, or `None` if none are.
+    /// Tasks in `loops` get no reason here, because their restart loops are reported separately.
     fn under_replicated(&self, loops: &[RestartLoop]) -> Option<ShortService> {
         let status = ServiceStatus::of(self.swarm, self.service);
         let (running, wanted) = (status.present(), status.wanted);
@@ -498,8 +500,8 @@ impl<'s> ProblemFinder<'s> {
             if is_there || loops.iter().any(|one| one.tasks.contains(&name)) {
                 continue;
             }
-            // Use the newest error of any task in the slot. A task that has not started yet has none, but its
-            // predecessor may.
+            // Use the newest error of any task in the slot. A task that has not started yet has
+            // none, but its predecessor may.
             let errors = place
                 .iter()
                 .map(|task| task.shown_error(&self.swarm.kernel.mask));
@@ -537,8 +539,8 @@ impl<'s> ProblemFinder<'s> {
                 &*last.shown_error(&self.swarm.kernel.mask),
             );
             let same = loops.iter_mut().find(|one| {
-                // Group restart loops by state and error but not by interval, because tasks of one service rarely fail
-                // at exactly the same pace.
+                // Group restart loops by state and error but not by interval, because tasks of one
+                // service rarely fail at exactly the same pace.
                 one.state == state && one.error == error
             });
             match same {
@@ -565,8 +567,8 @@ impl<'s> ProblemFinder<'s> {
         advice::list_attempts(list)
     }
 
-    /// If a slot is in a restart loop, returns its newest task, the last task that ended, and the average time between
-    /// two ends. `place` has the slot's tasks, the newest first.
+    /// If a slot is in a restart loop, returns its newest task, the last task that ended, and the
+    /// average time between two ends. `place` has the slot's tasks, the newest first.
     fn repeated(&self, place: &[&'s Task]) -> Option<(&'s Task, &'s Task, u64)> {
         let newest = *place.first()?;
         let version = newest.spec_version;

@@ -1,5 +1,5 @@
-//! Reports the race conditions that decided the result of a run, and the entries of the scenario's `choices` list,
-//! which dictates ties and timing, that the run did not follow.
+//! Reports the race conditions that decided the result of a run, and the entries of the scenario's
+//! `choices` list, which dictates ties and timing, that the run did not follow.
 
 use std::fmt;
 
@@ -27,7 +27,8 @@ pub struct DecidingRace {
     pub percent: u64,
     /// A description of the outcome that occurred.
     pub what: String,
-    /// A description of the other outcome, with the entry for the scenario's `choices` list that forces it.
+    /// A description of the other outcome, with the entry for the scenario's `choices` list that
+    /// forces it.
     pub otherwise: String,
 }
 
@@ -51,7 +52,8 @@ impl DecidingRace {
         }
     }
 
-    /// Adds this race to `all`, unless `all` already has a race of the same kind for the same service.
+    /// Adds this race to `all`, unless `all` already has a race of the same kind for the same
+    /// service.
     pub fn merge_into(self, all: &mut Vec<Self>) {
         if !all
             .iter()
@@ -70,7 +72,8 @@ fn edit_for(context: &Context, service: &str, run: &RaceRun, word: &str) -> Stri
     let is_of_service = matches!(kind.subject(), ChoiceScope::Service | ChoiceScope::Task);
     entry.of = is_of_service.then(|| service.to_owned());
     let written = || context.chance.fates().filter(|(it, _)| it.span.line > 0);
-    // A further entry might lose against the one that has decided the race, which names its subject most closely.
+    // A further entry might lose against the one that has decided the race, which names its subject
+    // most closely.
     let followed = written().filter(|(it, fate)| it.kind == kind && **fate == ChoiceFate::Followed);
     let ranked = followed.filter_map(|(it, _)| match it.of.as_deref() {
         Some(of) if of == run.subject || !is_of_service => Some((0, it)),
@@ -98,7 +101,8 @@ impl fmt::Display for DecidingRace {
     }
 }
 
-/// Returns the race conditions whose other outcome would have changed what happened to a service, in order of time.
+/// Returns the race conditions whose other outcome would have changed what happened to a service,
+/// in order of time.
 pub(super) fn deciding(context: &Context) -> Vec<DecidingRace> {
     let all = context.chance.deciding();
     let mut all: Vec<_> = all
@@ -108,10 +112,11 @@ pub(super) fn deciding(context: &Context) -> Vec<DecidingRace> {
     all
 }
 
-/// Returns the entries of the scenario's `choices` that the run has not followed, each with the reason.
+/// Returns the entries of the scenario's `choices` that the run has not followed, each with the
+/// reason.
 pub(super) fn unfollowed(context: &Context) -> Vec<String> {
-    // Report only entries that are written in the scenario file. Those that a search or a recording of a real swarm
-    // added have no line number.
+    // Report only entries that are written in the scenario file. Those that a search or a recording
+    // of a real swarm added have no line number.
     let written = context.chance.fates().filter(|(it, _)| it.span.line > 0);
     let texts = written.filter_map(|(choice, fate)| {
         let why = match fate {

@@ -34,7 +34,8 @@ impl NodeCapacity {
         let takes_room = |task: &&Arc<Task>| task.status.state <= TaskState::Running;
         let tasks: Vec<&Arc<Task>> = store.tasks_of_node(node.id).filter(takes_room).collect();
         let sum = |amount: fn(&Task) -> i64| {
-            // The pending task of a global service names its node, but the scheduler reserves nothing for it.
+            // The pending task of a global service names its node, but the scheduler reserves
+            // nothing for it.
             let placed = tasks
                 .iter()
                 .filter(|task| task.status.state >= TaskState::Assigned);

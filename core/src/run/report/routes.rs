@@ -1,4 +1,5 @@
-//! The results of requests by route, and why they failed in a proxy or in a service that another one called.
+//! The results of requests by route, and why they failed in a proxy or in a service that another
+//! one called.
 
 use std::fmt;
 
@@ -17,8 +18,8 @@ use crate::state::message::{Message, traffic as message};
 use crate::state::request_stats::{Cause, UpstreamFault};
 use crate::swarm::Swarm;
 
-/// Returns the proxy settings that the simulator does not understand. This includes settings that a proxy would only
-/// see at its next refresh, because the run may end before that.
+/// Returns the proxy settings that the simulator does not understand. This includes settings that a
+/// proxy would only see at its next refresh, because the run may end before that.
 pub(crate) fn route_assumptions(swarm: &Swarm) -> FlatSet<String> {
     let context = &swarm.kernel;
     let mut gaps = context.gaps.clone();
@@ -83,8 +84,8 @@ impl UpstreamFailure {
                 .text(&format!("{host}{}", client.path.trim_end_matches('/')))
                 .into_owned(),
         };
-        // Mask the service name. It comes from the proxy's configuration, so it can be any text, including the value of
-        // a variable.
+        // Mask the service name. It comes from the proxy's configuration, so it can be any text,
+        // including the value of a variable.
         let service = &*mask.text(&fault.service);
         let why = state_of(service, fault.cause, Some(fault.status))
             .unwrap_or_else(|| message::calls_failed(service, describe(fault.cause, count)));
@@ -124,8 +125,8 @@ fn lacks_port_label(cause: Cause, status: Option<u16>) -> bool {
     (cause, status) == (Cause::NoPort, Some(404))
 }
 
-/// Says what was wrong with the service at the end of a request's path. Returns `None` for a cause that concerns single
-/// requests, such as a busy task.
+/// Says what was wrong with the service at the end of a request's path. Returns `None` for a cause
+/// that concerns single requests, such as a busy task.
 fn state_of(service: &str, cause: Cause, status: Option<u16>) -> Option<Message> {
     Some(match cause {
         Cause::NoTask => message::none_serves(service),
@@ -144,12 +145,14 @@ impl fmt::Display for UpstreamFailure {
     }
 }
 
-/// The requests to a published port, or to a route of a proxy, during a simulated operation such as a deployment.
+/// The requests to a published port, or to a route of a proxy, during a simulated operation such as
+/// a deployment.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct RouteResult {
-    /// The route (`shop.example.com/api`), the port (`web:8080`), or the name of the scenario's client.
+    /// The route (`shop.example.com/api`), the port (`web:8080`), or the name of the scenario's
+    /// client.
     pub route: String,
     /// The number of requests.
     pub requests: u64,

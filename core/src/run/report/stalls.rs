@@ -1,10 +1,10 @@
 //! Finds stalls: updates, tasks and commands that are stuck until an operator acts.
 //!
-//! Most operations of a swarm finish by themselves. Some wait for a node or an operator instead, and
-//! SwarmKit does not report it: an update whose new task fits on no node or has lost its node, an
-//! update whose status never becomes complete, a job whose node is lost, and tasks that the restart
-//! policy gives up or that get no address. Stalls are found in the state of the swarm, so they are
-//! correct at any time, during a run and after it.
+//! Most operations of a swarm finish by themselves. Some wait for a node or an operator instead,
+//! and SwarmKit does not report it: an update whose new task fits on no node or has lost its node,
+//! an update whose status never becomes complete, a job whose node is lost, and tasks that the
+//! restart policy gives up or that get no address. Stalls are found in the state of the swarm, so
+//! they are correct at any time, during a run and after it.
 //!
 //! The list also has the `pitfalls` of services: behaviour by design that surprises operators.
 //!
@@ -30,9 +30,11 @@ use crate::state::model::{
 };
 use crate::swarm::{Quorum, Swarm};
 
-/// The subnet to suggest when the ingress network is full. Older versions of docker gave it to that network by default.
+/// The subnet to suggest when the ingress network is full. Older versions of docker gave it to that
+/// network by default.
 const LARGE_SUBNET: &str = "10.255.0.0/16";
-/// The subnet to suggest when another network is full. Docker hands out its own subnets from the other end of 10.0.0.0/8.
+/// The subnet to suggest when another network is full. Docker hands out its own subnets from the
+/// other end of 10.0.0.0/8.
 const OTHER_LARGE_SUBNET: &str = "10.254.0.0/16";
 
 /// An update, a task or a command that is stuck until an operator acts.
@@ -97,8 +99,9 @@ impl fmt::Display for Stall {
     }
 }
 
-/// Returns everything that is stuck until an operator acts: first for each service, in order of creation, then the
-/// commands that do not return. A command counts only if no event is left that it could wait for.
+/// Returns everything that is stuck until an operator acts: first for each service, in order of
+/// creation, then the commands that do not return. A command counts only if no event is left that
+/// it could wait for.
 pub fn of(simulation: &Simulation) -> Vec<Stall> {
     let swarm = simulation.swarm();
     let services = swarm.kernel.store.services();
@@ -142,8 +145,8 @@ pub fn unplaced(swarm: &Swarm, service: &Service) -> Vec<(String, String)> {
     tasks.collect()
 }
 
-/// Returns the updates and tasks of a service that are stuck until an operator acts, followed by its surprising but
-/// by-design behaviours.
+/// Returns the updates and tasks of a service that are stuck until an operator acts, followed by
+/// its surprising but by-design behaviours.
 pub fn of_service(swarm: &Swarm, service: &Service) -> Vec<Stall> {
     let mut look = StallFinder::at(swarm, service);
     look.find_unaddressed();
@@ -163,12 +166,14 @@ pub fn of_service(swarm: &Swarm, service: &Service) -> Vec<Stall> {
     stalls.collect()
 }
 
-/// Returns a remedy that needs the managers, or else what has to come first if they have lost their quorum.
+/// Returns a remedy that needs the managers, or else what has to come first if they have lost their
+/// quorum.
 pub(crate) fn possible_remedy(swarm: &Swarm, remedy: Message) -> Message {
     Quorum::lost(swarm).map_or(remedy, |_| service::restore_quorum())
 }
 
-/// Returns the word by which a docker command finds a node: its hostname, or its ID if another node has that name too.
+/// Returns the word by which a docker command finds a node: its hostname, or its ID if another node
+/// has that name too.
 pub(crate) fn node_reference(swarm: &Swarm, node: &Node) -> String {
     let mut nodes = swarm.kernel.store.nodes();
     if nodes.any(|it| it.id != node.id && it.hostname() == node.hostname()) {
@@ -268,8 +273,8 @@ impl<'s> StallFinder<'s> {
         tasks.iter().map(|task| self.name(task)).collect()
     }
 
-    /// Finds updates that cannot continue or that stopped early. Returns the tasks that an update in
-    /// progress waits for.
+    /// Finds updates that cannot continue or that stopped early. Returns the tasks that an update
+    /// in progress waits for.
     fn find_updates(&mut self) -> Vec<TaskId> {
         let Some(updates) = self.swarm.updates(self.service) else {
             return Vec::new();
@@ -314,14 +319,15 @@ impl<'s> StallFinder<'s> {
         }
     }
 
-    /// Whether the last update, if any, has completed, and each slot has at most one task that should run, with the
-    /// current spec.
+    /// Whether the last update, if any, has completed, and each slot has at most one task that
+    /// should run, with the current spec.
     fn is_up_to_date(&self) -> bool {
         let (context, own) = (&self.swarm.kernel, self.service);
         let state = own.update_status.as_ref().map(|status| status.state);
         let mut wanted =
             (self.tasks.iter()).filter(|task| task.desired_state <= TaskState::Running);
-        // The tasks are sorted by slot, so comparing each with the one before finds two tasks in one slot.
+        // The tasks are sorted by slot, so comparing each with the one before finds two tasks in
+        // one slot.
         let mut last_slot = None;
         matches!(
             state,
@@ -332,9 +338,11 @@ impl<'s> StallFinder<'s> {
         })
     }
 
-    /// Reports an update that is no longer in progress but has not completed, and any tasks that it left behind.
+    /// Reports an update that is no longer in progress but has not completed, and any tasks that it
+    /// left behind.
     fn find_stopped_update(&mut self) {
-        // Return early for speed. A search checks every service after each run, and nearly all are up to date.
+        // Return early for speed. A search checks every service after each run, and nearly all are
+        // up to date.
         if self.is_up_to_date() {
             return;
         }
@@ -346,7 +354,8 @@ impl<'s> StallFinder<'s> {
             .collect();
         let old = wanted.iter().copied();
         let old = old.filter(|task| is_task_dirty(store, ids, own, task));
-        // Updates of global services skip paused nodes, so outdated tasks on those nodes are reported separately.
+        // Updates of global services skip paused nodes, so outdated tasks on those nodes are
+        // reported separately.
         let is_kept = |task: &Task| {
             let node = self.node(task);
             own.spec.mode == ServiceMode::Global
@@ -375,8 +384,8 @@ impl<'s> StallFinder<'s> {
             }
             _ => {}
         }
-        // Report extra tasks in a slot as stuck, because the orchestrator removes them only when the service next
-        // changes.
+        // Report extra tasks in a slot as stuck, because the orchestrator removes them only when
+        // the service next changes.
         let places: FlatSet<(u64, Option<NodeId>)> = wanted
             .iter()
             .map(|task| (task.slot, task.node_id.filter(|_| task.slot == 0)))
@@ -397,8 +406,9 @@ impl<'s> StallFinder<'s> {
         }
     }
 
-    /// Returns what to do about a paused update or rollback. Resuming is no advice while the new version fails: the
-    /// update would pause again, and docker would forget the version that worked.
+    /// Returns what to do about a paused update or rollback. Resuming is no advice while the new
+    /// version fails: the update would pause again, and docker would forget the version that
+    /// worked.
     fn paused_update_advice(&self, state: UpdateState) -> Message {
         let (own, resume) = (self.service, self.line("docker service update"));
         let roll_back = (state == UpdateState::Paused
@@ -414,8 +424,9 @@ impl<'s> StallFinder<'s> {
         }
     }
 
-    /// Reports tasks that get no IP address because a network is full. The ingress network gets advice of its own:
-    /// every node needs an address in it, so a large swarm needs a larger subnet than docker's default.
+    /// Reports tasks that get no IP address because a network is full. The ingress network gets
+    /// advice of its own: every node needs an address in it, so a large swarm needs a larger subnet
+    /// than docker's default.
     fn find_unaddressed(&mut self) {
         let Some(network) = self.full else {
             return;
@@ -511,8 +522,8 @@ impl<'s> StallFinder<'s> {
         self.say(kind, service::never_scheduled(&self.names(tasks)), remedy);
     }
 
-    /// Returns one task for each slot, or for each node of a global service: the newest that should run, or else the
-    /// newest.
+    /// Returns one task for each slot, or for each node of a global service: the newest that should
+    /// run, or else the newest.
     fn last_tasks(&self) -> Vec<&'s Task> {
         let mut last: FlatMap<SlotKey, &Task> = FlatMap::new();
         for task in self.tasks.iter().copied() {
@@ -531,8 +542,9 @@ impl<'s> StallFinder<'s> {
         last.into_values().collect()
     }
 
-    /// Reports slots whose task ended and that the restart policy does not refill. An exit code of 0 is reported too,
-    /// because it does not show that the end was intended: a container that is stopped as unhealthy can exit with 0.
+    /// Reports slots whose task ended and that the restart policy does not refill. An exit code of
+    /// 0 is reported too, because it does not show that the end was intended: a container that is
+    /// stopped as unhealthy can exit with 0.
     fn find_not_restarted(&mut self) {
         if (self.tasks.iter()).all(|task| task.desired_state != TaskState::Shutdown) {
             return;
@@ -549,8 +561,8 @@ impl<'s> StallFinder<'s> {
         };
         let last = self.last_tasks().into_iter();
         let last = last.filter(|task| task.desired_state == TaskState::Shutdown);
-        // Report at most as many slots as replicas are missing, because a slot that was removed by scaling down can
-        // look like one that the restart policy gave up.
+        // Report at most as many slots as replicas are missing, because a slot that was removed by
+        // scaling down can look like one that the restart policy gave up.
         let missing = match self.service.spec.mode {
             ServiceMode::Replicated { replicas } => {
                 let wanted = self

@@ -19,7 +19,8 @@ use crate::state::request_stats::{
 };
 use crate::swarm::Swarm;
 
-/// A sentence names at most this many reasons for failed requests, and only counts the requests of the others.
+/// A sentence names at most this many reasons for failed requests, and only counts the requests of
+/// the others.
 const REASON_COUNT_MAX: usize = 4;
 
 /// The results of the requests of a client.
@@ -35,7 +36,8 @@ pub struct TrafficView {
     /// The reasons for failed requests, the most frequent first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub failures: Vec<RequestFailure>,
-    /// The failures that occurred in a proxy, or in a service that another one called, the most frequent first.
+    /// The failures that occurred in a proxy, or in a service that another one called, the most
+    /// frequent first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub upstream: Vec<UpstreamFailure>,
     /// The number of requests that each task answered, in order of creation.
@@ -59,7 +61,8 @@ pub struct RequestFailure {
     pub cause: Cause,
     /// The number of requests that failed for this reason.
     pub count: u64,
-    /// Whether an update of the service has replaced tasks. The remedy then includes the update order.
+    /// Whether an update of the service has replaced tasks. The remedy then includes the update
+    /// order.
     #[serde(skip)]
     pub(crate) is_updated: bool,
 }
@@ -116,8 +119,8 @@ impl RequestFailure {
 }
 
 impl fmt::Display for RequestFailure {
-    /// Writes a line such as
-    /// `378 went to a task that ran but did not listen yet (a health check keeps a task out until it is ready)`.
+    /// Writes a line such as `378 went to a task that ran but did not listen yet (a health check
+    /// keeps a task out until it is ready)`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.message().fmt(f)?;
         match self.remedy() {
@@ -285,8 +288,9 @@ pub(crate) fn view(swarm: &Swarm, setup: &ClientSetup, sums: &Sums) -> TrafficVi
     }
 }
 
-/// Says why the requests of `clients` failed, the most frequent reason first. A request that failed in a proxy or in a
-/// call counts for the service at the end of its path. Returns `None` if no request failed.
+/// Says why the requests of `clients` failed, the most frequent reason first. A request that failed
+/// in a proxy or in a call counts for the service at the end of its path. Returns `None` if no
+/// request failed.
 pub(crate) fn why_requests_failed(clients: &[TrafficView]) -> Option<Message> {
     let mut direct: FlatMap<Cause, u64> = FlatMap::new();
     let all = clients.iter().flat_map(|it| &it.failures);
@@ -377,7 +381,8 @@ impl TrafficWatch {
         }
     }
 
-    /// Returns the request totals of each client, with the per-second counts and individual requests collected so far.
+    /// Returns the request totals of each client, with the per-second counts and individual
+    /// requests collected so far.
     pub fn with_sums(self, simulation: &Simulation) -> Vec<TrafficView> {
         let swarm = simulation.swarm();
         let mut sums = sums(simulation);
@@ -438,8 +443,8 @@ fn rounded(ns: u64) -> String {
 }
 
 impl fmt::Display for TrafficView {
-    /// Writes a line such as
-    /// `users: 4000 requests, 3622 ok, 378 refused; half were answered within 11ms, and 99% within 40ms`.
+    /// Writes a line such as `users: 4000 requests, 3622 ok, 378 refused; half were answered within
+    /// 11ms, and 99% within 40ms`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let counts = &self.counts;
         write!(
@@ -477,7 +482,8 @@ pub(super) struct FailurePeriod {
     to_ns: u64,
     /// The request counts from the start of the period up to `to_ns`.
     counts: Counts,
-    /// The request counts since `to_ns`. They are added to `counts` only if another request fails within the period.
+    /// The request counts since `to_ns`. They are added to `counts` only if another request fails
+    /// within the period.
     since: Counts,
 }
 
@@ -495,8 +501,8 @@ impl FailurePeriod {
         }
     }
 
-    /// Adds the request counts of one second. Returns false if the period is over because no request has failed for
-    /// [`Self::RECOVERY_NS`]. Failures after such a pause are not added.
+    /// Adds the request counts of one second. Returns false if the period is over because no
+    /// request has failed for [`Self::RECOVERY_NS`]. Failures after such a pause are not added.
     pub(super) fn see(&mut self, from_ns: u64, counts: &Counts) -> bool {
         if counts.failed() == 0 {
             self.since.add(counts);
@@ -511,7 +517,8 @@ impl FailurePeriod {
         true
     }
 
-    /// Returns a line such as `users: 37 of 520 requests failed from 20s to 27s: 30 refused, 7 timed out`.
+    /// Returns a line such as
+    /// `users: 37 of 520 requests failed from 20s to 27s: 30 refused, 7 timed out`.
     pub(super) fn message(&self, client: &str) -> Message {
         let failed = self.counts.failed();
         message::failed(

@@ -1,7 +1,7 @@
 //! How requests would have ended with other service settings.
 //!
-//! The scenario runs again with the same seed and one changed setting at a time, so the difference comes
-//! from that setting.
+//! The scenario runs again with the same seed and one changed setting at a time, so the difference
+//! comes from that setting.
 
 use serde::Serialize;
 
@@ -10,8 +10,8 @@ use super::traffic::TrafficView;
 use crate::base::time::SECOND;
 use crate::state::context::Amendment;
 
-/// The changes to service settings that a what-if tries, each with its label. The label is docker's flag where there is
-/// one.
+/// The changes to service settings that a what-if tries, each with its label. The label is docker's
+/// flag where there is one.
 pub(crate) const AMENDMENTS: [(&str, Amendment); 7] = [
     ("as it is", NOTHING),
     (

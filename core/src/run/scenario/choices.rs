@@ -22,7 +22,8 @@ const NTH_IS_ZERO: &str = "`nth` counts from 1";
 pub(super) struct ChoiceFile {
     /// What is chosen, such as `node`, `loss-noticed` or `instant-exit`.
     choice: String,
-    /// The task, service or node that it is about; all by default. A service stands for all its tasks.
+    /// The task, service or node that it is about; all by default. A service stands for all its
+    /// tasks.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     of: Option<String>,
     /// Which time that this is chosen for it, from 1; every time by default.

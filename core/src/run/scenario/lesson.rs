@@ -109,11 +109,12 @@ impl schemars::JsonSchema for Translated {
 #[cfg_attr(feature = "schema", schemars(rename = "Lesson"))]
 #[serde(default, deny_unknown_fields)]
 pub(super) struct LessonFile {
-    /// A name that stays when the title changes, such as `first-service`. Progress is kept under it.
+    /// A name that stays when the title changes, such as `first-service`. Progress is kept under
+    /// it.
     #[serde(skip_serializing_if = "Option::is_none")]
     id: Option<String>,
-    /// 1 by default. Raise it when you change goals, steps or cluster: work is marked by the revision that it
-    /// was made for.
+    /// 1 by default. Raise it when you change goals, steps or cluster: work is marked by the
+    /// revision that it was made for.
     #[serde(skip_serializing_if = "Option::is_none")]
     revision: Option<u32>,
     /// The number of its chapter in a course.
@@ -143,7 +144,8 @@ pub(super) struct LessonFile {
     /// What the learner has understood afterwards; shown once the lesson is solved.
     #[serde(skip_serializing_if = "Translated::is_empty")]
     idea: Translated,
-    /// More about the concept, true of every solution; shown after the account of what has happened.
+    /// More about the concept, true of every solution; shown after the account of what has
+    /// happened.
     #[serde(skip_serializing_if = "Translated::is_empty")]
     explanation: Translated,
     /// What has to be achieved.
@@ -152,7 +154,8 @@ pub(super) struct LessonFile {
     /// Hints, each closer to the solution.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     hints: Vec<Translated>,
-    /// Lines that solve the lesson. They prove it; what a learner types is never compared with them.
+    /// Lines that solve the lesson. They prove it; what a learner types is never compared with
+    /// them.
     #[serde(skip_serializing_if = "String::is_empty")]
     solution: String,
     /// Other ways to solve it.
@@ -170,26 +173,30 @@ pub(super) struct LessonFile {
     /// Offers the lesson as a game in the playground: the clock runs while the learner types.
     #[serde(skip_serializing_if = "Option::is_none")]
     countdown: Option<CountdownFile>,
-    /// Nodes of which any may fail. The steps name one of them; the goals are also judged with each of the
-    /// others in its place.
+    /// Nodes of which any may fail. The steps name one of them; the goals are also judged with each
+    /// of the others in its place.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     any_of: Vec<String>,
-    /// Kinds of answers whose verdicts `swarmlab lesson test` accepts, each with the reason: `waiting`,
-    /// `late-mistake`, `fault`, `time-travel`, `other-image`, `missing-line`, `leaving`, `detach`, `looking`,
-    /// `other-command`, `unknown-image`, `broken-check`, `side-effect`, `new-swarm`, `other-file`, `slow`.
+    /// Kinds of answers whose verdicts `swarmlab lesson test` accepts, each with the reason:
+    /// `waiting`, `late-mistake`, `fault`, `time-travel`, `other-image`, `missing-line`, `leaving`,
+    /// `detach`, `looking`, `other-command`, `unknown-image`, `broken-check`, `side-effect`,
+    /// `new-swarm`, `other-file`, `slow`.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     exempt: BTreeMap<String, String>,
-    /// `true`: what `free` does not name has to stay as it was, only well-known images and those under `images`
-    /// exist, and no verdict rests on an assumption.
+    /// `true`: what `free` does not name has to stay as it was, only well-known images and those
+    /// under `images` exist, and no verdict rests on an assumption.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     closed: bool,
-    /// What may change in a closed lesson: a kind, a name and properties, such as `service web replicas image`.
+    /// What may change in a closed lesson: a kind, a name and properties, such as
+    /// `service web replicas image`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     free: Vec<String>,
-    /// The programs that images have in a closed lesson, beside a shell and its tools: `shop: [curl]`.
+    /// The programs that images have in a closed lesson, beside a shell and its tools:
+    /// `shop: [curl]`.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     programs: BTreeMap<String, Vec<String>>,
-    /// Stack files by the name of their stack. Deploying them on a fresh copy of the cluster has to reach the goals.
+    /// Stack files by the name of their stack. Deploying them on a fresh copy of the cluster has to
+    /// reach the goals.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     stacks: BTreeMap<String, String>,
     /// In a hand-in: how many hints the learner has read.
@@ -375,7 +382,8 @@ pub(super) fn from_file(
 
 pub(super) fn to_file(lesson: &Lesson, teaching: &Teaching, scenario: &Scenario) -> LessonFile {
     let first_manager = scenario.first_manager();
-    // Without the fault that it is about, as in a scenario that was cut short, `any_of` is an error.
+    // Without the fault that it is about, as in a scenario that was cut short, `any_of` is an
+    // error.
     let has_fault = teaching.struck(&scenario.steps, lesson.begins).is_some();
     let ask = lesson.ask.as_ref().map(|ask| AskFile {
         because: teaching.because.clone(),

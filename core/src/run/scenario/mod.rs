@@ -111,8 +111,8 @@ pub const NODE_COUNT_MAX: u32 = 10_000;
 /// Maximum number of steps, of expectations, and of choices.
 pub const STEP_COUNT_MAX: u32 = 100_000;
 
-/// The cluster, steps, traffic and expectations of a [`ParsedScenario`], with all names resolved and all defaults
-/// filled in. Programs can build one field by field, and convert it with [`From`].
+/// The cluster, steps, traffic and expectations of a [`ParsedScenario`], with all names resolved
+/// and all defaults filled in. Programs can build one field by field, and convert it with [`From`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Scenario {
     /// The title.
@@ -203,8 +203,9 @@ struct ScenarioFile {
     /// The seed of all random numbers; 1 by default.
     #[serde(skip_serializing_if = "Option::is_none")]
     seed: Option<u64>,
-    /// How ties of the scheduler and races are decided. With this key, `check` plays only that draw: `by-name` (the default; each race but `network-join` ends as it mostly does),
-    /// `seeded` or `realistic`.
+    /// How ties of the scheduler and races are decided. With this key, `check` plays only that
+    /// draw: `by-name` (the default; each race but `network-join` ends as it mostly does), `seeded`
+    /// or `realistic`.
     #[serde(skip_serializing_if = "Option::is_none")]
     ties: Option<TieRule>,
     /// When the run ends. By default it ends when nothing is left to do after the last step.
@@ -219,9 +220,10 @@ struct ScenarioFile {
     /// not listed. By default, their containers run forever.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     images: BTreeMap<String, image::ImageFile>,
-    /// `true`: popular images behave as the real ones, unless `images` says how their processes do. `postgres`
-    /// exits without a password, servers take their time to start, and `ngnix` cannot be pulled. New sessions of
-    /// the shell have this key. Without it, the verdict names such mistakes among its assumptions.
+    /// `true`: popular images behave as the real ones, unless `images` says how their processes do.
+    /// `postgres` exits without a password, servers take their time to start, and `ngnix` cannot be
+    /// pulled. New sessions of the shell have this key. Without it, the verdict names such mistakes
+    /// among its assumptions.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     well_known_images: bool,
     /// Files that commands can read (`docker stack deploy -c shop.yml shop`): their contents, by
@@ -233,8 +235,8 @@ struct ScenarioFile {
     /// stack file that uses `${TAG}`.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     environment: BTreeMap<String, String>,
-    /// What the tasks of a service call to answer a request, by service: `web: [api]`, `api: [db:5432]`. The
-    /// names are resolved in the networks of the caller.
+    /// What the tasks of a service call to answer a request, by service: `web: [api]`,
+    /// `api: [db:5432]`. The names are resolved in the networks of the caller.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     calls: BTreeMap<String, Vec<String>>,
     /// Clients that send requests to the services.
@@ -249,20 +251,24 @@ struct ScenarioFile {
     /// What should be true during or after the run.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     expect: Vec<expect::ExpectFile>,
-    /// The operations that `swarmlab check --depth` combines. By default they are derived from the cluster.
+    /// The operations that `swarmlab check --depth` combines. By default they are derived from the
+    /// cluster.
     #[serde(skip_serializing_if = "Option::is_none")]
     operations: Option<operations::OperationsFile>,
-    /// Ties, delays and races that are decided in advance. `swarmlab run --show choices` prints those of a run.
+    /// Ties, delays and races that are decided in advance. `swarmlab run --show choices` prints
+    /// those of a run.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     choices: Vec<choices::ChoiceFile>,
-    /// Changes to services, such as `web.replicas=3`, as if their `service create` or their stack file had them. A file
-    /// that is saved with `--set` keeps them here.
+    /// Changes to services, such as `web.replicas=3`, as if their `service create` or their stack
+    /// file had them. A file that is saved with `--set` keeps them here.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     overrides: Vec<String>,
-    /// Makes the scenario an experiment: `swarmlab run` plays each variant, and shows them side by side.
+    /// Makes the scenario an experiment: `swarmlab run` plays each variant, and shows them side by
+    /// side.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     variants: Vec<variant::VariantFile>,
-    /// `true`: the playground hides the outcomes of the variants until they are revealed, so that a class can guess.
+    /// `true`: the playground hides the outcomes of the variants until they are revealed, so that a
+    /// class can guess.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     hide_outcomes: bool,
 }

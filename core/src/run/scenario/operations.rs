@@ -64,7 +64,8 @@ impl OperationKind {
     }
 }
 
-/// Something that is done to a cluster from beginning to end. As text: `maintain w1`, `outage zone=a`.
+/// Something that is done to a cluster from beginning to end. As text: `maintain w1`,
+/// `outage zone=a`.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(into = "String")]
 #[non_exhaustive]
@@ -142,8 +143,8 @@ impl Operation {
         matches!(self.kind, OperationKind::Grow | OperationKind::Drain)
     }
 
-    /// Whether it can follow the operations `done`, among `all` that a lab has. A machine joins once, and nothing
-    /// happens to it before.
+    /// Whether it can follow the operations `done`, among `all` that a lab has. A machine joins
+    /// once, and nothing happens to it before.
     pub fn can_follow<'o>(
         &self,
         done: impl IntoIterator<Item = &'o Self>,
@@ -218,8 +219,8 @@ impl From<Operation> for String {
 #[cfg_attr(feature = "schema", schemars(rename = "Operations"))]
 #[serde(default, deny_unknown_fields)]
 pub(super) struct OperationsFile {
-    /// Try only these: a kind (`maintain`, `outage`, `update`, `rollback`, `scale`, `join`, `grow`, `drain`), or one operation such as
-    /// `outage zone=a`. By default all.
+    /// Try only these: a kind (`maintain`, `outage`, `update`, `rollback`, `scale`, `join`, `grow`,
+    /// `drain`), or one operation such as `outage zone=a`. By default all.
     #[serde(skip_serializing_if = "Option::is_none")]
     only: Option<Vec<String>>,
     /// Leave these out.

@@ -38,7 +38,8 @@ pub struct ParsedScenario {
     pub scenario: Scenario,
     /// Whether popular images behave as the real ones: the key `well_known_images`.
     pub uses_well_known_images: bool,
-    /// The versions of engines, such as `29.7.0`, by the name of the machine. The others have the simulated one.
+    /// The versions of engines, such as `29.7.0`, by the name of the machine. The others have the
+    /// simulated one.
     pub engine_versions: BTreeMap<String, String>,
     /// What is not left to the default or to the seed.
     pub choices: ChoiceList,
@@ -60,7 +61,8 @@ pub struct ParsedScenario {
     pub(crate) teaching: Teaching,
 }
 
-/// The text of a scenario file, with values that override those in it. Any `&str` converts to one without.
+/// The text of a scenario file, with values that override those in it. Any `&str` converts to one
+/// without.
 #[derive(Clone, Copy, Debug)]
 pub struct ScenarioText<'t> {
     text: &'t str,
@@ -71,7 +73,8 @@ pub struct ScenarioText<'t> {
 }
 
 impl<'t> ScenarioText<'t> {
-    /// A text with overrides. Errors about one of these have no position in the text: see [`Setting::is_meant`].
+    /// A text with overrides. Errors about one of these have no position in the text: see
+    /// [`Setting::is_meant`].
     pub const fn new(text: &'t str, settings: &'t [Setting]) -> Self {
         static NO_FILES: BTreeMap<String, String> = BTreeMap::new();
         Self {
@@ -82,8 +85,8 @@ impl<'t> ScenarioText<'t> {
         }
     }
 
-    /// Gives the scenario these files, unless it has its own, so that the settings can name their variables and
-    /// services.
+    /// Gives the scenario these files, unless it has its own, so that the settings can name their
+    /// variables and services.
     #[must_use]
     pub const fn beside(self, files: &'t BTreeMap<String, String>) -> Self {
         Self { files, ..self }
@@ -137,8 +140,8 @@ impl<'t, T: AsRef<str> + ?Sized> From<&'t T> for ScenarioText<'t> {
 }
 
 impl ParsedScenario {
-    /// Parses a scenario file. Returns it with its warnings, or as many errors as can be found at once, sorted by
-    /// position.
+    /// Parses a scenario file. Returns it with its warnings, or as many errors as can be found at
+    /// once, sorted by position.
     pub fn parse<'t>(
         text: impl Into<ScenarioText<'t>>,
     ) -> Result<(Self, Diagnostics), Diagnostics> {
@@ -189,14 +192,14 @@ impl ParsedScenario {
         nodes.filter(|it| it.role == NodeRole::Manager).count()
     }
 
-    /// Writes YAML that parses to the same scenario. Comments, anchors and the order of steps with different times
-    /// are lost.
+    /// Writes YAML that parses to the same scenario. Comments, anchors and the order of steps with
+    /// different times are lost.
     pub fn to_yaml(&self) -> String {
         serde_yaml::to_string(self).expect("plain data always serializes")
     }
 
-    /// Hides values wherever a result about this scenario quotes a command, a spec or a program's output. Runs, their
-    /// records and the files that are saved stay as they are.
+    /// Hides values wherever a result about this scenario quotes a command, a spec or a program's
+    /// output. Runs, their records and the files that are saved stay as they are.
     pub fn set_mask(&mut self, mask: ValueMask) {
         self.mask = mask;
     }

@@ -1,7 +1,7 @@
 //! Overrides of scenario values: `REPLICAS=3`, `cluster.workers=4`.
 //!
-//! The name is an environment variable that the scenario declares or uses, a change (`edit`), `variant`, or the path
-//! of a key.
+//! The name is an environment variable that the scenario declares or uses, a change (`edit`),
+//! `variant`, or the path of a key.
 
 use std::fmt;
 use std::str::FromStr;
@@ -35,7 +35,8 @@ pub(super) struct ChosenVariant {
     pub(super) name: String,
     /// The number of edits that come before it.
     pub(super) position: usize,
-    /// The settings after it that have changed the text, and so cannot be made after its own changes.
+    /// The settings after it that have changed the text, and so cannot be made after its own
+    /// changes.
     overrides: Vec<Setting>,
 }
 
@@ -120,7 +121,8 @@ impl Setting {
         SourceText::new(text).span(text.len()..text.len())
     }
 
-    /// Applies the override to the parsed YAML tree, or keeps it for later. `all` are the settings that it is one of.
+    /// Applies the override to the parsed YAML tree, or keeps it for later. `all` are the settings
+    /// that it is one of.
     pub(super) fn put_into(
         &self,
         document: &mut YamlDocument<'_>,
@@ -151,8 +153,8 @@ impl Setting {
         if !names_file(document, name)
             && let Some(edit) = ScenarioEdit::parse(self).map_err(|it| it.at(end))?
         {
-            // The text is changed where the path names a count in it, or where that gives the total. So its steps may
-            // name the new machines.
+            // The text is changed where the path names a count in it, or where that gives the
+            // total. So its steps may name the new machines.
             let is_path = name.starts_with("cluster.");
             if let Some(role) = edit.total_of().filter(|&it| {
                 if has_no_listed_machine(document, it) {
@@ -212,7 +214,8 @@ impl Setting {
     }
 }
 
-/// Whether `files.config` means a file that the scenario has or reads, and not a flag of the service `files`.
+/// Whether `files.config` means a file that the scenario has or reads, and not a flag of the
+/// service `files`.
 fn names_file(document: &YamlDocument<'_>, name: &str) -> bool {
     name.strip_prefix("files.").is_some_and(|file| {
         document

@@ -19,7 +19,8 @@ impl SharedScenario {
         Arc::make_mut(&mut self.parsed)
     }
 
-    /// What [`Scenario::from`] makes of it, for the deprecated methods that return a reference to that.
+    /// What [`Scenario::from`] makes of it, for the deprecated methods that return a reference to
+    /// that.
     pub(crate) fn converted(&self) -> &Scenario {
         self.converted
             .get_or_init(|| Arc::new(ParsedScenario::clone(self).into()))

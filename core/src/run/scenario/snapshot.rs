@@ -1,7 +1,8 @@
-//! The key `cluster.snapshot`: the state of an imported cluster beyond its specs and its running tasks.
+//! The key `cluster.snapshot`: the state of an imported cluster beyond its specs and its running
+//! tasks.
 //!
-//! These types mirror the file and are used as they are. What they name and the cluster lacks is an error in a
-//! file, and is passed over if a caller has taken it out, as `size` does with workers.
+//! These types mirror the file and are used as they are. What they name and the cluster lacks is an
+//! error in a file, and is passed over if a caller has taken it out, as `size` does with workers.
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
@@ -18,7 +19,8 @@ use crate::state::api;
 use crate::state::model::{Cidr, NodeState, TaskState, UpdateState};
 use crate::state::observed::{DefaultedField, FailureStage};
 
-/// The state of an imported cluster beyond its specs and its running tasks. `swarmlab import` writes it.
+/// The state of an imported cluster beyond its specs and its running tasks. `swarmlab import`
+/// writes it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(rename = "Snapshot"))]
@@ -113,7 +115,8 @@ pub(crate) struct ImportedService {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(feature = "schema", schemars(with = "Vec<String>"))]
     pub(crate) unsure: Vec<DefaultedField>,
-    /// Whether its spec has exactly the fields that were sent, empty ones too. Setting or unsetting one replaces tasks.
+    /// Whether its spec has exactly the fields that were sent, empty ones too. Setting or unsetting
+    /// one replaces tasks.
     #[serde(skip_serializing_if = "is_default")]
     pub(crate) as_sent: bool,
     /// Its tasks that `cluster.tasks` does not have, the oldest first.
@@ -186,7 +189,8 @@ pub(crate) struct ImportedFailure {
 pub(crate) struct WallTime(pub(crate) u64);
 
 impl WallTime {
-    /// `None` for anything but a date from 1970 on. Docker writes the year 1 for a time that is unset.
+    /// `None` for anything but a date from 1970 on. Docker writes the year 1 for a time that is
+    /// unset.
     pub(crate) fn parse(text: &str) -> Option<Self> {
         parse_date(text).ok()?.try_into().ok().map(Self)
     }

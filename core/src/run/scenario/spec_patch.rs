@@ -1,4 +1,5 @@
-//! An earlier spec of a service, written as its differences from the present one: a JSON merge patch (RFC 7386).
+//! An earlier spec of a service, written as its differences from the present one: a JSON merge
+//! patch (RFC 7386).
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};

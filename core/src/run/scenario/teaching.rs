@@ -1,5 +1,5 @@
-//! The keys of a lesson that [`Lesson`](super::Lesson) has no fields for: what identifies it, what it explains,
-//! and how it is judged and tested.
+//! The keys of a lesson that [`Lesson`](super::Lesson) has no fields for: what identifies it, what
+//! it explains, and how it is judged and tested.
 
 use super::check::{Checker, DefinedNames};
 use super::lesson::Translated;

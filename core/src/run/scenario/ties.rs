@@ -1,4 +1,5 @@
-//! The rule for ties of a scenario. The released enum [`Ties`] only tells whether the seed draws them.
+//! The rule for ties of a scenario. The released enum [`Ties`] only tells whether the seed draws
+//! them.
 
 use super::{ParsedScenario, Setting};
 use crate::state::chance::{JoinOrder, TieRule};
@@ -19,7 +20,8 @@ impl ParsedScenario {
         self.has_realistic_ties = rule == TieRule::Realistic;
     }
 
-    /// Returns the rule for the seeds from which odds are counted. A file with `ties: seeded` keeps its draws.
+    /// Returns the rule for the seeds from which odds are counted. A file with `ties: seeded` keeps
+    /// its draws.
     pub fn tie_rule_for_odds(&self) -> TieRule {
         match self.tie_rule() {
             TieRule::ByName => TieRule::Realistic,
@@ -37,8 +39,8 @@ impl ParsedScenario {
 }
 
 impl TieRule {
-    /// Returns the override that gives the input of a batch this rule: a value for `Options::ties` if [`Ties`] has one,
-    /// or else a setting of the key `ties`.
+    /// Returns the override that gives the input of a batch this rule: a value for `Options::ties`
+    /// if [`Ties`] has one, or else a setting of the key `ties`.
     pub fn to_override(self) -> (Option<Ties>, Option<Setting>) {
         match self {
             Self::ByName | Self::Seeded => (Some(self.into()), None),

@@ -1,4 +1,5 @@
-//! Times in the scenario file: since the start of the run, or relative to the beginning of its lesson.
+//! Times in the scenario file: since the start of the run, or relative to the beginning of its
+//! lesson.
 
 use std::fmt;
 

@@ -34,11 +34,12 @@ pub(super) struct ClientFile {
     #[serde(skip_serializing_if = "Option::is_none")]
     name: Option<String>,
     /// The target: a published port (`8080`), a port of one node (`worker1:8080`), or, for a client
-    /// with `on`, a service name (`web`, `tasks.web`). With `/udp` at the end, a request is one datagram.
+    /// with `on`, a service name (`web`, `tasks.web`). With `/udp` at the end, a request is one
+    /// datagram.
     #[serde(skip_serializing_if = "Option::is_none")]
     to: Option<String>,
-    /// The `Host` header of its requests, by which a proxy routes them. By default, the host of the proxy's
-    /// routes if they all have the same.
+    /// The `Host` header of its requests, by which a proxy routes them. By default, the host of the
+    /// proxy's routes if they all have the same.
     #[serde(skip_serializing_if = "Option::is_none")]
     host: Option<String>,
     /// The path of its requests; `/` by default. With `""` it only connects.

@@ -1,4 +1,5 @@
-//! The key `variants`, which makes a scenario an experiment: each is a few changes to the rest of it.
+//! The key `variants`, which makes a scenario an experiment: each is a few changes to the rest of
+//! it.
 
 use serde::{Deserialize, Serialize};
 
@@ -26,8 +27,8 @@ const PATH_COUNT_MAX: usize = 64;
 pub(super) struct VariantFile {
     /// The heading of its column.
     name: String,
-    /// Its changes, as `--set` takes them: `managers=5`, `web.update-order=start-first`, variables and the paths of keys.
-    /// `docs/guides/experiments.md` lists them.
+    /// Its changes, as `--set` takes them: `managers=5`, `web.update-order=start-first`, variables
+    /// and the paths of keys. `docs/guides/experiments.md` lists them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     set: Vec<String>,
     /// Steps that only this variant has.
@@ -92,7 +93,8 @@ impl ParsedScenario {
         self.edited(|it| (it.variants, it.hides_outcomes) = (Vec::new(), false))
     }
 
-    /// The plain scenario of a variant, without the changes that [need clients](ScenarioEdit::needs_clients).
+    /// The plain scenario of a variant, without the changes that [need
+    /// clients](ScenarioEdit::needs_clients).
     pub(crate) fn with_variant(&self, variant: &ScenarioVariant) -> Result<Self, EditError> {
         let mut plain = self.without_variants();
         let edits = variant.edits.iter().filter(|it| !it.needs_clients());
@@ -108,7 +110,8 @@ impl ParsedScenario {
         Ok(plain)
     }
 
-    /// The plain scenarios of the variants, which may read other files and set other values than the story.
+    /// The plain scenarios of the variants, which may read other files and set other values than
+    /// the story.
     pub(crate) fn plain_variants(&self) -> impl Iterator<Item = Self> {
         self.variants
             .iter()
@@ -137,7 +140,8 @@ impl ParsedScenario {
     }
 }
 
-/// Makes each change to a copy of the story, so that one which cannot be made is reported at its place.
+/// Makes each change to a copy of the story, so that one which cannot be made is reported at its
+/// place.
 pub(super) fn from_file(
     files: &[VariantFile],
     tree: NodeRef<'_>,

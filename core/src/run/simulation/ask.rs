@@ -15,7 +15,8 @@ const REQUEST_NS: u64 = 20 * MINUTE;
 /// What a command would print.
 pub(super) struct AskedOutput {
     pub(super) output: CommandOutput,
-    /// Why that is not what the command asks for: one of its programs could not run, or it has not ended.
+    /// Why that is not what the command asks for: one of its programs could not run, or it has not
+    /// ended.
     pub(super) error: Option<String>,
 }
 
@@ -70,8 +71,8 @@ impl Stage {
         Some(AskedOutput { output, error })
     }
 
-    /// Ends the request that a command waits for, as if nothing else happened meanwhile. False if it waits for
-    /// something else.
+    /// Ends the request that a command waits for, as if nothing else happened meanwhile. False if
+    /// it waits for something else.
     fn answer_request(&mut self, process: u32) -> bool {
         let is_request = self
             .terminals

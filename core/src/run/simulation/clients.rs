@@ -18,7 +18,8 @@ impl Simulation {
         self.history.amend(|stage| stage.replace_clients(clients));
     }
 
-    /// Lets the clients with these indexes send no further requests. The run must not keep its past.
+    /// Lets the clients with these indexes send no further requests. The run must not keep its
+    /// past.
     pub(crate) fn stop_clients(&mut self, clients: &FlatSet<usize>) {
         self.history
             .amend(|stage| stage.swarm.traffic.rest(clients));

@@ -1,5 +1,5 @@
-//! Creates the networks, configs, secrets and services that a scenario starts with, as the engine does for
-//! API requests.
+//! Creates the networks, configs, secrets and services that a scenario starts with, as the engine
+//! does for API requests.
 
 use std::sync::Arc;
 

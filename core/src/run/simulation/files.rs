@@ -5,11 +5,11 @@ use crate::docker::call::DryRun;
 use crate::run::scenario::{Action, Scenario};
 use crate::shell::{Call, HostShells, Line, WORKING_DIRECTORY, absolute};
 
-/// Gives a scenario the files that its lines read, and those that these refer to. A file that `read` does
-/// not find stays missing: the command that reads it fails.
+/// Gives a scenario the files that its lines read, and those that these refer to. A file that
+/// `read` does not find stays missing: the command that reads it fails.
 ///
-/// Names are relative to the folder of the scenario. One that ends with a slash asks whether `cd` can enter a
-/// folder: any text says that it can.
+/// Names are relative to the folder of the scenario. One that ends with a slash asks whether `cd`
+/// can enter a folder: any text says that it can.
 pub fn bring_files(scenario: &mut Scenario, read: impl FnMut(&str) -> Option<String>) {
     bring_files_of(scenario, &[], read);
 }
@@ -62,7 +62,8 @@ pub(crate) fn follow_lines(scenario: &Scenario) -> FollowedLines {
     follow_calls(scenario, &[], &mut |_, _| {})
 }
 
-/// The same with further lines. `see` gets each call of a program, and the client as that program finds it.
+/// The same with further lines. `see` gets each call of a program, and the client as that program
+/// finds it.
 pub(crate) fn follow_calls(
     scenario: &Scenario,
     more: &[Line],

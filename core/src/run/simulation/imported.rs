@@ -33,7 +33,8 @@ pub(super) fn identities(scenario: &Scenario, snapshot: &ImportedState) -> Vec<N
         .collect()
 }
 
-/// The state of a node that the managers know to be away. Without the step that powers it off, it is back.
+/// The state of a node that the managers know to be away. Without the step that powers it off, it
+/// is back.
 pub(super) fn state_of(scenario: &Scenario, name: &str) -> Option<NodeState> {
     let state = scenario
         .existing
@@ -60,8 +61,8 @@ pub(super) fn configure(cluster: &mut Cluster, snapshot: &ImportedState) {
     founding.data_path_port = snapshot.data_path_port.unwrap_or(founding.data_path_port);
 }
 
-/// Gives the services, which have just been created, their past. Returns their tasks, the oldest of a slot first.
-/// `nodes` are the joined ones, in the order of the scenario.
+/// Gives the services, which have just been created, their past. Returns their tasks, the oldest of
+/// a slot first. `nodes` are the joined ones, in the order of the scenario.
 pub(super) fn restore(
     context: &mut Context,
     scenario: &Scenario,

@@ -55,8 +55,8 @@ pub(crate) fn excess_of(meter: &Meter) -> Option<Message> {
 }
 
 impl Simulation {
-    /// If the run has exceeded its [`Budget`]: when, and a message that names the limit. No event happens after
-    /// that, and every command fails.
+    /// If the run has exceeded its [`Budget`]: when, and a message that names the limit. No event
+    /// happens after that, and every command fails.
     pub fn over_budget(&self) -> Option<(SimTime, String)> {
         let (at, message) = self.history.world().excess()?;
         Some((at, format!("{message}{}", self.budget().remedy())))
@@ -82,7 +82,8 @@ impl Simulation {
         self
     }
 
-    /// From now on, typed lines share one budget, as the steps of a scenario do. Records count as memory.
+    /// From now on, typed lines share one budget, as the steps of a scenario do. Records count as
+    /// memory.
     pub(crate) fn treat_lines_as_steps(&mut self) {
         if !self.history.world().lines.are_all_steps {
             self.history.amend(|stage| stage.lines.are_all_steps = true);
@@ -138,8 +139,8 @@ impl Simulation {
         }
     }
 
-    /// Processes events while a condition holds. It is asked before the first event and after each, and may
-    /// take records. The clock stays at the last event.
+    /// Processes events while a condition holds. It is asked before the first event and after each,
+    /// and may take records. The clock stays at the last event.
     pub(crate) fn run_while(
         &mut self,
         limit: RunLimit,

@@ -106,7 +106,8 @@ impl Lines {
         );
     }
 
-    /// Notes that a program of a command has failed. The refusals that a user sees while typing do not count.
+    /// Notes that a program of a command has failed. The refusals that a user sees while typing do
+    /// not count.
     pub(super) fn note_program_failure(&mut self, process: u32, flaw: CommandOutput) {
         let is_asked = self.is_asked(process);
         if let Some(open) = self.open.get_mut(&process)
@@ -237,7 +238,8 @@ impl FailedLine {
     }
 }
 
-/// Whether it has failed only in the simulator. No step can expect that: a real swarm may well take the command.
+/// Whether it has failed only in the simulator. No step can expect that: a real swarm may well take
+/// the command.
 fn is_unanswered(outcome: &CommandOutput) -> bool {
     outcome.exit_code != 0 && outcome.failure == Failure::NotSimulated
 }
@@ -256,7 +258,8 @@ impl RunningLine {
             ("", None) => format!("exit code {}", outcome.exit_code),
             (error, _) => error.to_owned(),
         };
-        // Docker's errors about the values of a stack file begin with a heading, which says nothing without the next line.
+        // Docker's errors about the values of a stack file begin with a heading, which says nothing
+        // without the next line.
         if error.ends_with(':')
             && let Some((_, rest)) = outcome.stderr.split_once(&error)
             && let Some(next) = rest.lines().map(str::trim).find(|it| !it.is_empty())

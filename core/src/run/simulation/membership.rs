@@ -2,8 +2,8 @@
 //!
 //! Upstream: moby `daemon/cluster/swarm.go`, `daemon/cluster/listen_addr.go`, SwarmKit
 //! `ca/certificates.go` (retries of a refused machine), `ca/server.go` (who may join). A new node
-//! is READY at once. Of the time between its certificate and its first session, only what the constraint enforcer
-//! does then is modelled.
+//! is READY at once. Of the time between its certificate and its first session, only what the
+//! constraint enforcer does then is modelled.
 //!
 //! Not modelled: addresses other than the machine's own.
 
@@ -88,9 +88,9 @@ impl Stage {
     }
 
     /// Expands the placeholders for secrets in a command: `{token:worker}`, `{token:manager}`,
-    /// `{token:worker:initial}` for the first token before any rotation, and `{unlock-key}`. None if
-    /// it has no placeholder. They are those of the swarm at the address that the command joins, or else
-    /// of the machine's own.
+    /// `{token:worker:initial}` for the first token before any rotation, and `{unlock-key}`. None
+    /// if it has no placeholder. They are those of the swarm at the address that the command joins,
+    /// or else of the machine's own.
     pub(super) fn with_tokens(&self, machine: Machine, line: &str) -> Option<String> {
         if !line.contains("{token:") && !line.contains("{unlock-key}") {
             return None;
@@ -385,8 +385,8 @@ impl Stage {
         }
     }
 
-    /// Whether a manager has joined at this moment. A second one counts towards the quorum before the leader has
-    /// reached it; upstream, its `join` returns only after that.
+    /// Whether a manager has joined at this moment. A second one counts towards the quorum before
+    /// the leader has reached it; upstream, its `join` returns only after that.
     fn has_new_manager(&self) -> bool {
         let context = &self.swarm.kernel;
         let mut nodes = context.store.nodes();

@@ -17,11 +17,11 @@
 //! # Ok::<(), swarmlab_core::values::Diagnostics>(())
 //! ```
 //!
-//! A `Stage` is a swarm with a scenario, and a simulation is the history of a stage. `machines` knows
-//! which node each machine is, and `membership` runs the commands that change that. `lines` records
-//! which commands failed and why. `ask` runs a command on a copy, so that expectations see what it
-//! would print. `prepared` holds what forks and seeds share. `setup` builds the start, with `existing` objects
-//! and the `imported` state.
+//! A `Stage` is a swarm with a scenario, and a simulation is the history of a stage. `machines`
+//! knows which node each machine is, and `membership` runs the commands that change that. `lines`
+//! records which commands failed and why. `ask` runs a command on a copy, so that expectations see
+//! what it would print. `prepared` holds what forks and seeds share. `setup` builds the start, with
+//! `existing` objects and the `imported` state.
 
 mod ask;
 mod client_call;
@@ -177,8 +177,8 @@ impl Simulation {
         self.history.world().is_quiet()
     }
 
-    /// Whether nothing is left that changes the swarm by itself, and no task is still warming up. Clients may still send
-    /// requests, and expectations may still be open.
+    /// Whether nothing is left that changes the swarm by itself, and no task is still warming up.
+    /// Clients may still send requests, and expectations may still be open.
     pub fn is_settled(&self) -> bool {
         self.history.world().is_settled()
     }
@@ -234,7 +234,8 @@ impl Simulation {
         expectations::holds(self.history.world(), claim)
     }
 
-    /// Stops watching the expectations with this claim, and counts them as holding. It must not seek afterwards.
+    /// Stops watching the expectations with this claim, and counts them as holding. It must not
+    /// seek afterwards.
     pub(crate) fn withdraw(&mut self, claim: &Claim) {
         self.history.world_mut().expectations.withdraw(claim);
     }
@@ -244,7 +245,8 @@ impl Simulation {
         self.history.world().expectations.has_tolerated_violation()
     }
 
-    /// Returns the indexes of the expectations whose tolerance may not be enough in a similar run, each with the reason.
+    /// Returns the indexes of the expectations whose tolerance may not be enough in a similar run,
+    /// each with the reason.
     pub(crate) fn tolerance_doubts(&self) -> impl Iterator<Item = (usize, ToleranceDoubt)> {
         self.history.world().expectations.doubts.iter().copied()
     }
@@ -325,14 +327,15 @@ impl Simulation {
         fork
     }
 
-    /// From now on, follows this list instead of the scenario's; `nth` counts from here. With a seed, all other choices
-    /// are drawn from it, so that forks of one moment can go different ways.
+    /// From now on, follows this list instead of the scenario's; `nth` counts from here. With a
+    /// seed, all other choices are drawn from it, so that forks of one moment can go different
+    /// ways.
     pub fn choose(&mut self, list: ChoiceList, seed: Option<u64>) {
         self.history.apply(Input::Choose { list, seed });
     }
 
-    /// The choices since the start, or since [`Self::choose`]. As a list, they repeat the run. Empty without
-    /// [`RunOptions::notes_choices`].
+    /// The choices since the start, or since [`Self::choose`]. As a list, they repeat the run.
+    /// Empty without [`RunOptions::notes_choices`].
     pub fn choices_made(&self) -> &[ChoiceMade] {
         self.swarm().kernel.chance.made()
     }
@@ -473,7 +476,8 @@ impl Simulation {
         process
     }
 
-    /// The swarm as the engine of a machine sees it, and the machine's node. None if no engine runs there.
+    /// The swarm as the engine of a machine sees it, and the machine's node. None if no engine runs
+    /// there.
     pub(crate) fn swarm_at(&self, machine: &str) -> Option<(Cow<'_, Swarm>, NodeId)> {
         let (machines, mut swarm) = (&self.history.world().machines, Cow::Borrowed(self.swarm()));
         let machine = machines.find(machine)?;

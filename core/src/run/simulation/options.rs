@@ -68,8 +68,8 @@ impl RunOptions {
 }
 
 impl ParsedScenario {
-    /// Takes the seed, the ties and the end from some options. Unlike [`RunOptions::put_into`], this also replaces
-    /// `ties: realistic` by `seeded`.
+    /// Takes the seed, the ties and the end from some options. Unlike [`RunOptions::put_into`],
+    /// this also replaces `ties: realistic` by `seeded`.
     pub fn override_with(&mut self, options: &RunOptions) {
         self.set_tie_rule(options.tie_rule_of(self));
         options.put_into(self);
@@ -99,8 +99,8 @@ impl From<Budget> for RunOptions {
     }
 }
 
-/// The part of [`RunOptions`] that programs can write as a literal, and that the input of a batch has. It gets no
-/// further fields.
+/// The part of [`RunOptions`] that programs can write as a literal, and that the input of a batch
+/// has. It gets no further fields.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Options {
     /// Override the scenario's random seed.

@@ -52,7 +52,8 @@ impl From<Step> for StagedStep {
 }
 
 impl StagedStep {
-    /// As [`ParsedCall::of`]. Forks and other seeds reuse the parsed command if it expands to the same words.
+    /// As [`ParsedCall::of`]. Forks and other seeds reuse the parsed command if it expands to the
+    /// same words.
     pub(super) fn call(&self, program: shell::Call) -> ParsedCall {
         if let Some(ParsedCall::Docker(command, known)) = self.first_call.get()
             && (known.program, &known.words) == (program.program, &program.words)

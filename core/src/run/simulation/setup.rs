@@ -160,7 +160,8 @@ pub(super) fn stage(
     Ok(stage)
 }
 
-/// Gives the swarm the choices that are decided in advance, and tells it whether to keep those that it makes.
+/// Gives the swarm the choices that are decided in advance, and tells it whether to keep those that
+/// it makes.
 fn configure_choices(swarm: &mut Swarm, scenario: &ParsedScenario, options: &RunOptions) {
     if !scenario.choices.is_empty() {
         let own = scenario.choices.entries().iter().cloned();

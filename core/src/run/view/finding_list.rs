@@ -7,8 +7,9 @@ use crate::run::report::finding::{FindingKind, RatedFinding};
 use crate::run::report::verdict::Verdict;
 
 impl Verdict {
-    /// Returns the findings in the order of the short report, each with whether it is minor. Of the findings that
-    /// follow from a service's single replica or node, only one is kept: a failing one first, then an outage.
+    /// Returns the findings in the order of the short report, each with whether it is minor. Of the
+    /// findings that follow from a service's single replica or node, only one is kept: a failing
+    /// one first, then an outage.
     pub(crate) fn finding_list(&self) -> Vec<(&RatedFinding, bool)> {
         let mut obvious: Vec<_> = self.findings.iter().filter(|it| it.is_obvious()).collect();
         obvious.order_by_key(|it| Reverse((it.fails, it.kind == FindingKind::Outage, it.severity)));

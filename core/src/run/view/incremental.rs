@@ -1,7 +1,7 @@
 //! Incremental views for the playground: only what has changed since the last one.
 //!
-//! Each movement of the time slider updates the page. Even in a swarm of a thousand nodes, few nodes change each time,
-//! so only those are sent.
+//! Each movement of the time slider updates the page. Even in a swarm of a thousand nodes, few
+//! nodes change each time, so only those are sent.
 
 use serde::Serialize;
 
@@ -22,7 +22,8 @@ pub struct News {
     pub view: View,
 }
 
-/// Remembers the last view of a run, to report only what has changed. Each run needs its own instance.
+/// Remembers the last view of a run, to report only what has changed. Each run needs its own
+/// instance.
 #[derive(Clone, Debug, Default)]
 pub struct IncrementalView {
     nodes: Vec<NodeViewInputs>,
@@ -31,7 +32,8 @@ pub struct IncrementalView {
     tasks: Option<(Version, Vec<u32>)>,
 }
 
-/// The inputs of a [`View`] other than its nodes. If neither they nor the nodes have changed, the view is not rebuilt.
+/// The inputs of a [`View`] other than its nodes. If neither they nor the nodes have changed, the
+/// view is not rebuilt.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct ViewCacheKey {
     store: Version,
@@ -41,8 +43,8 @@ struct ViewCacheKey {
 }
 
 impl IncrementalView {
-    /// Returns the current view, usually with only the nodes that changed since the last call. Returns `None` if
-    /// nothing has changed.
+    /// Returns the current view, usually with only the nodes that changed since the last call.
+    /// Returns `None` if nothing has changed.
     pub fn look(&mut self, simulation: &Simulation, scenario: &Scenario) -> Option<News> {
         let nodes = view::node_view_inputs(simulation);
         let is_whole = self.surroundings.is_none()
@@ -81,8 +83,8 @@ impl IncrementalView {
         (!is_same || !view.nodes.is_empty()).then_some(News { is_whole, view })
     }
 
-    /// The tasks at the current time as rows of numbers (see [`view::task_rows`]). Absent if they have
-    /// not changed.
+    /// The tasks at the current time as rows of numbers (see [`view::task_rows`]). Absent if they
+    /// have not changed.
     pub fn look_at_tasks(&mut self, simulation: &Simulation) -> Option<Vec<u32>> {
         let store = &simulation.swarm().kernel.store;
         let version = store.version();

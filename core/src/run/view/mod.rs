@@ -1,8 +1,9 @@
 //! The data that the playground draws and narrates. The page adds no logic of the swarm to it.
 //!
-//! `swarm` has the nodes, services and tasks at a moment, `incremental` their changes, and `picture` the same as SVG.
-//! `mechanism` has what the managers are doing, `reasons` the scheduler's choice, and `requests` the traffic.
-//! `narration` divides a run into stops. `notices` and `finding_list` say what is wrong.
+//! `swarm` has the nodes, services and tasks at a moment, `incremental` their changes, and
+//! `picture` the same as SVG. `mechanism` has what the managers are doing, `reasons` the
+//! scheduler's choice, and `requests` the traffic. `narration` divides a run into stops. `notices`
+//! and `finding_list` say what is wrong.
 
 mod finding_list;
 pub mod incremental;

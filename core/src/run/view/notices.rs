@@ -1,9 +1,8 @@
 //! Notices about a swarm: what is wrong, the consequence, and the remedy.
 //!
-//! Managers come first, then services (findings about their data, why their tasks fail, and what `stalls` finds),
-//! then nodes.
-//! Commands that would help are in backticks. Left out: what resolves itself, such as tasks that are
-//! being replaced.
+//! Managers come first, then services (findings about their data, why their tasks fail, and what
+//! `stalls` finds), then nodes. Commands that would help are in backticks. Left out: what resolves
+//! itself, such as tasks that are being replaced.
 
 use serde::Serialize;
 
@@ -61,13 +60,13 @@ impl Notice {
     }
 }
 
-/// Returns notices about what is wrong with the managers, the services and the workers now. Only the first few affected
-/// workers get one.
+/// Returns notices about what is wrong with the managers, the services and the workers now. Only
+/// the first few affected workers get one.
 pub fn of(simulation: &Simulation) -> Vec<Notice> {
     let swarm = simulation.swarm();
     let mut notices: Vec<Notice> = of_managers(swarm).into_iter().collect();
-    // Skip the findings about quorum losses and outages, because the notices about managers and about stuck or failing
-    // tasks cover them.
+    // Skip the findings about quorum losses and outages, because the notices about managers and
+    // about stuck or failing tasks cover them.
     let events = SwarmObserver::of(simulation).events(&[]).into_iter();
     let events = events.filter(|it| !matches!(it.kind, FindingKind::Quorum | FindingKind::Outage));
     let present = events.filter(|it| !it.is_over && it.severity > FindingSeverity::Low);
@@ -86,7 +85,8 @@ pub fn of(simulation: &Simulation) -> Vec<Notice> {
     notices
 }
 
-/// Returns a notice if managers are unreachable or there is no leader. It says whether the quorum still holds.
+/// Returns a notice if managers are unreachable or there is no leader. It says whether the quorum
+/// still holds.
 fn of_managers(swarm: &Swarm) -> Option<Notice> {
     let quorum = Quorum::of(swarm);
     let (away, count) = (&quorum.away, quorum.total);
@@ -114,8 +114,8 @@ fn of_managers(swarm: &Swarm) -> Option<Notice> {
     Some(Notice::new(message, Some(remedy)))
 }
 
-/// Returns a notice for each error with which tasks of `service` fail. A slot that runs again after a single failure
-/// does not count.
+/// Returns a notice for each error with which tasks of `service` fail. A slot that runs again after
+/// a single failure does not count.
 fn of_failures(swarm: &Swarm, service: &Service) -> Vec<Notice> {
     let store = &swarm.kernel.store;
     let mut names: FlatMap<&str, Vec<String>> = FlatMap::new();
@@ -150,7 +150,8 @@ fn of_failures(swarm: &Swarm, service: &Service) -> Vec<Notice> {
     notices.collect()
 }
 
-/// Returns advice with the command that brings an unreachable node back: `recover`, `thaw` or `heal`.
+/// Returns advice with the command that brings an unreachable node back: `recover`, `thaw` or
+/// `heal`.
 fn recovery_advice(swarm: &Swarm, id: NodeId) -> Message {
     let node = swarm.kernel.store.node(id);
     let name = node.map_or("?", |node| node.hostname());
@@ -163,7 +164,8 @@ fn recovery_advice(swarm: &Swarm, id: NodeId) -> Message {
     }
 }
 
-/// Returns a notice if a worker is down, drained or paused, or has stopped while the managers still list it as ready.
+/// Returns a notice if a worker is down, drained or paused, or has stopped while the managers still
+/// list it as ready.
 fn of_worker(swarm: &Swarm, node: &Node) -> Option<Notice> {
     let name = node.hostname();
     let is_silent = !swarm.is_up(node.id) || swarm.is_frozen(node.id);

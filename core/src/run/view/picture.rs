@@ -1,6 +1,7 @@
 //! The cluster at a moment as an SVG picture, for files, documents and reports.
 //!
-//! A picture is complete: it needs no style sheet, font or script, and has a light background of its own.
+//! A picture is complete: it needs no style sheet, font or script, and has a light background of
+//! its own.
 
 use std::fmt::Write as _;
 use std::sync::Arc;
@@ -36,8 +37,8 @@ const MUTED: &str = "#5d6268";
 const GOOD: &str = "#1c7a3f";
 const BAD: &str = "#b02318";
 
-/// Draws the cluster at the current moment of a simulation: each node with its state and tasks, and a
-/// legend. `scenario` gives the title.
+/// Draws the cluster at the current moment of a simulation: each node with its state and tasks, and
+/// a legend. `scenario` gives the title.
 pub fn svg(simulation: &Simulation, scenario: &Scenario) -> String {
     draw(
         simulation,
@@ -46,7 +47,8 @@ pub fn svg(simulation: &Simulation, scenario: &Scenario) -> String {
     )
 }
 
-/// Draws the cluster after a change. Tasks that have come or gone since `before` are marked, and listed first.
+/// Draws the cluster after a change. Tasks that have come or gone since `before` are marked, and
+/// listed first.
 pub(crate) fn svg_of_change(
     before: &Store,
     simulation: &Simulation,
@@ -175,7 +177,8 @@ fn cards(simulation: &Simulation, now: SimTime) -> Vec<Card> {
         is_changed: false,
         name: store.task_name(task),
         state: match task.status.state {
-            // Show a lost task as `was running` or the like, because the managers only have its last reported state.
+            // Show a lost task as `was running` or the like, because the managers only have its
+            // last reported state.
             state if !is_known && state <= TaskState::Running => format!("was {state}"),
             state if task.desired_state > TaskState::Complete && state <= TaskState::Running => {
                 "stopping".to_owned()
@@ -194,8 +197,8 @@ fn cards(simulation: &Simulation, now: SimTime) -> Vec<Card> {
         .map(|node| {
             let node = node.view();
             let tasks = store.tasks_of_node(NodeId(node.id)).filter(is_shown);
-            // Judge a running task by its container, not by its node's engine, because containers can outlive the
-            // engine.
+            // Judge a running task by its container, not by its node's engine, because containers
+            // can outlive the engine.
             let is_known = |task: &Task| match task.status.state {
                 TaskState::Running => !node.dead_tasks.contains(&task.id.0),
                 _ => node.is_up,
@@ -370,7 +373,8 @@ impl TaskStyle {
         }
     }
 
-    /// Draws the icon of this style. Icons differ in shape as well as in colour, for colour-blind readers.
+    /// Draws the icon of this style. Icons differ in shape as well as in colour, for colour-blind
+    /// readers.
     fn draw(self, out: &mut String, left: usize, top: usize) {
         let ring = "<circle cx=\"8\" cy=\"8\" r=\"6\" fill=\"none\"/>";
         let shapes = match self {
@@ -391,7 +395,8 @@ impl TaskStyle {
     }
 }
 
-/// Draws a legend of the task icons that the picture uses, and returns the y coordinate of its bottom.
+/// Draws a legend of the task icons that the picture uses, and returns the y coordinate of its
+/// bottom.
 fn legend(out: &mut String, looks: &FlatSet<TaskStyle>, width: usize, top: usize) -> usize {
     let (mut left, mut top) = (MARGIN, top);
     for look in looks {
@@ -442,8 +447,8 @@ fn fill(colour: &str) -> String {
     format!("fill=\"{colour}\"")
 }
 
-/// Leaves out the middle of a text that is too long: names often differ at their ends. Control characters
-/// are left out everywhere, because XML does not allow them.
+/// Leaves out the middle of a text that is too long: names often differ at their ends. Control
+/// characters are left out everywhere, because XML does not allow them.
 fn cut(text: &str, letter_count_max: usize) -> String {
     let letters: Vec<char> = text.chars().filter(|letter| !letter.is_control()).collect();
     if letters.len() <= letter_count_max {

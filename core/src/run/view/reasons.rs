@@ -106,7 +106,8 @@ pub struct WhyBranch {
     pub value: String,
     /// The number of tasks of the service in the branch before the decision.
     pub tasks: i64,
-    /// The number of tasks that the scheduler aims to have in this branch and in each of its siblings.
+    /// The number of tasks that the scheduler aims to have in this branch and in each of its
+    /// siblings.
     pub target: i64,
     /// The number of tasks the branch was asked to take.
     pub asked: i64,
@@ -116,7 +117,8 @@ pub struct WhyBranch {
     pub has_task: bool,
 }
 
-/// Explains the placement of a task at the current time. Absent if the scheduler never decided about it.
+/// Explains the placement of a task at the current time. Absent if the scheduler never decided
+/// about it.
 pub fn of(simulation: &Simulation, task: TaskId) -> Option<PlacementReasons> {
     Some(with_rule(simulation, task)?.evidence)
 }
@@ -135,8 +137,8 @@ pub fn with_rule(simulation: &Simulation, task: TaskId) -> Option<DecisionView> 
     })
 }
 
-/// Returns the `docker node update` or `docker service update` command that applies `remedy`, or `None` if no single
-/// command can.
+/// Returns the `docker node update` or `docker service update` command that applies `remedy`, or
+/// `None` if no single command can.
 fn line(remedy: &Remedy, service: &str) -> Option<String> {
     let mut flags = String::new();
     let mut subjects = Vec::new();

@@ -1,9 +1,10 @@
-//! The requests of one second for the playground: the nodes they entered at and the tasks that answered.
+//! The requests of one second for the playground: the nodes they entered at and the tasks that
+//! answered.
 //!
-//! The trace has the number of requests that entered at each node, the number that each task answered,
-//! and the failures by result, but not the path of each request. Here, the requests of each node are
-//! distributed over all answering tasks, as the routing mesh does it. All sums are exact; a single path
-//! is an example. Answers to requests of earlier seconds have no path.
+//! The trace has the number of requests that entered at each node, the number that each task
+//! answered, and the failures by result, but not the path of each request. Here, the requests of
+//! each node are distributed over all answering tasks, as the routing mesh does it. All sums are
+//! exact; a single path is an example. Answers to requests of earlier seconds have no path.
 
 use serde::Serialize;
 
@@ -17,8 +18,8 @@ use crate::run::simulation::Simulation;
 use crate::state::context::{Record, RecordKind};
 use crate::state::request_stats::{Counts, INTERVAL_NS, Interval};
 
-/// The limit on entry nodes times answering tasks. Above it, no request paths are listed, because a picture could not
-/// show them.
+/// The limit on entry nodes times answering tasks. Above it, no request paths are listed, because a
+/// picture could not show them.
 const PATH_COUNT_MAX: usize = 2_000;
 /// The maximum number of points in a chart.
 const PULSE_COUNT_MAX: u64 = 1_000;
@@ -88,7 +89,8 @@ pub enum Fate {
 pub struct Pulse {
     /// The start of the interval, in nanoseconds.
     pub from_ns: u64,
-    /// The length of the interval: a second, or more in a long run to limit the number of intervals.
+    /// The length of the interval: a second, or more in a long run to limit the number of
+    /// intervals.
     pub length_ns: u64,
     /// The number of answered requests.
     pub ok: u64,
@@ -96,8 +98,8 @@ pub struct Pulse {
     pub failed: u64,
 }
 
-/// Returns each client's requests in the current second. If those are not recorded yet and the client is still sending,
-/// returns those of the previous second.
+/// Returns each client's requests in the current second. If those are not recorded yet and the
+/// client is still sending, returns those of the previous second.
 pub fn requests(simulation: &Simulation, scenario: &Scenario) -> Vec<Requests> {
     let now = simulation.moment().time;
     let present = SimTime(now.0 / INTERVAL_NS * INTERVAL_NS);
@@ -116,8 +118,8 @@ pub fn requests(simulation: &Simulation, scenario: &Scenario) -> Vec<Requests> {
         .collect()
 }
 
-/// Returns the numbers of answered and failed requests for each interval of the run. Intervals without traffic are left
-/// out.
+/// Returns the numbers of answered and failed requests for each interval of the run. Intervals
+/// without traffic are left out.
 pub fn pulse(simulation: &Simulation) -> Vec<Pulse> {
     let spans = simulation.moment().time.0 / INTERVAL_NS / PULSE_COUNT_MAX + 1;
     let length_ns = INTERVAL_NS * spans.next_power_of_two();
@@ -143,7 +145,8 @@ pub fn pulse(simulation: &Simulation) -> Vec<Pulse> {
     pulses
 }
 
-/// The traffic of a client in the second that starts at `from`. It is recorded when the second ends.
+/// The traffic of a client in the second that starts at `from`. It is recorded when the second
+/// ends.
 fn interval(records: &[Record], client: u32, from: SimTime) -> Option<&Interval> {
     let end = SimTime(from.0 + INTERVAL_NS);
     let first = records.partition_point(|record| record.at <= from);
@@ -205,8 +208,9 @@ fn is_open(simulation: &Simulation, node: NodeId) -> bool {
     swarm.is_up(node) && swarm.kernel.network.connects_outside(node)
 }
 
-/// Returns example paths for the requests of `interval`, by distributing each entry node's requests over the tasks that
-/// answered. Unanswered requests count as failed or pending. Returns none if there would be too many paths.
+/// Returns example paths for the requests of `interval`, by distributing each entry node's requests
+/// over the tasks that answered. Unanswered requests count as failed or pending. Returns none if
+/// there would be too many paths.
 fn ways(interval: &Interval, is_open: impl Fn(NodeId) -> bool) -> Vec<WayView> {
     let Interval {
         counts,
@@ -249,8 +253,8 @@ fn ways(interval: &Interval, is_open: impl Fn(NodeId) -> bool) -> Vec<WayView> {
     ways
 }
 
-/// Assigns `count` requests that entered at the node `door` to tasks, in proportion to the answers that each has left.
-/// Then rotates the tasks, so that the next node starts with another one.
+/// Assigns `count` requests that entered at the node `door` to tasks, in proportion to the answers
+/// that each has left. Then rotates the tasks, so that the next node starts with another one.
 fn distribute_requests(
     door: NodeId,
     count: u64,
@@ -270,9 +274,9 @@ fn distribute_requests(
     }
 }
 
-/// Returns one item's proportional share of `count`. The item has the weight `own`, the items before it weigh `seen`,
-/// and all items together weigh `all`. The shares add up to `count`, and none is larger than `own` as long as `count`
-/// is not larger than `all`.
+/// Returns one item's proportional share of `count`. The item has the weight `own`, the items
+/// before it weigh `seen`, and all items together weigh `all`. The shares add up to `count`, and
+/// none is larger than `own` as long as `count` is not larger than `all`.
 fn part(seen: u64, own: u64, all: u64, count: u64) -> u64 {
     let up_to = |place: u64| {
         let share = u128::from(place) * u128::from(count) / u128::from(all.max(1));
@@ -301,8 +305,8 @@ mod tests {
 
     use super::*;
 
-    /// Takes the requests that entered at each node, the answers of each task, the numbers of refused and
-    /// reset requests, and the nodes that are down or disconnected.
+    /// Takes the requests that entered at each node, the answers of each task, the numbers of
+    /// refused and reset requests, and the nodes that are down or disconnected.
     fn check(
         doors: &[u64],
         tasks: &[u64],

@@ -40,7 +40,8 @@ pub struct View {
     pub cuts: Vec<CutView>,
     /// What is wrong with the swarm right now, such as nodes that are down, with the remedies.
     pub notices: Vec<Notice>,
-    /// The entries of `machines` whose engine is not running, because they were removed from the swarm while down.
+    /// The entries of `machines` whose engine is not running, because they were removed from the
+    /// swarm while down.
     pub stopped_machines: Vec<String>,
 }
 
@@ -56,7 +57,8 @@ pub struct CutView {
     pub is_both_ways: bool,
 }
 
-/// A node as the playground shows it: what the managers know of it, and the real state of its machine.
+/// A node as the playground shows it: what the managers know of it, and the real state of its
+/// machine.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[expect(clippy::struct_excessive_bools, reason = "independent faults")]
@@ -99,8 +101,8 @@ pub struct NodeView {
     pub memory_free_bytes: i64,
     /// Whether the node's machine has left the swarm. The managers list it until it is removed.
     pub has_left: bool,
-    /// The node's ID, if a node with this hostname has left the swarm. A machine that joins again has two nodes with
-    /// one name, so commands may need the ID.
+    /// The node's ID, if a node with this hostname has left the swarm. A machine that joins again
+    /// has two nodes with one name, so commands may need the ID.
     pub id_text: Option<String>,
     /// The tasks that the managers see running although their containers have ended.
     pub dead_tasks: Vec<u32>,
@@ -112,7 +114,8 @@ pub struct NodeView {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct RaftView {
-    /// `leader`, `follower`, `candidate (1/3)`, `down`, `locked`; with `(frozen)` if its process does not run.
+    /// `leader`, `follower`, `candidate (1/3)`, `down`, `locked`; with `(frozen)` if its process
+    /// does not run.
     pub role: String,
     /// The latest term that the manager knows.
     pub term: u64,
@@ -176,7 +179,8 @@ pub struct ServiceView {
     pub wanted: u64,
     /// The number of wanted tasks that the managers see as running.
     pub running: u64,
-    /// How many of the `running` tasks really run. The managers learn of the end of a container with a delay.
+    /// How many of the `running` tasks really run. The managers learn of the end of a container
+    /// with a delay.
     pub alive: u64,
     /// The service's published ports: `8081→80/tcp`.
     pub ports: Vec<String>,
@@ -294,9 +298,10 @@ pub(super) fn node_view_inputs(simulation: &Simulation) -> Vec<NodeViewInputs> {
     nodes.collect()
 }
 
-/// Returns the tasks of a node that the managers see as running although their containers have ended. A connected node
-/// soon reports such an end. So on a connected node, tasks that are being shut down are skipped, and in a large swarm
-/// all tasks are, because checking them in every frame is not worth the time.
+/// Returns the tasks of a node that the managers see as running although their containers have
+/// ended. A connected node soon reports such an end. So on a connected node, tasks that are being
+/// shut down are skipped, and in a large swarm all tasks are, because checking them in every frame
+/// is not worth the time.
 fn dead_tasks(swarm: &Swarm, node: NodeId) -> Vec<u32> {
     const TASK_COUNT_MAX: usize = 1_000;
     let store = &swarm.kernel.store;
@@ -315,8 +320,8 @@ fn dead_tasks(swarm: &Swarm, node: NodeId) -> Vec<u32> {
     dead.map(|task| task.id.0).collect()
 }
 
-/// Computes the unreserved CPU and memory of a node from its tasks. This is the fallback when there is no leader, and
-/// so no scheduler that tracks them.
+/// Computes the unreserved CPU and memory of a node from its tasks. This is the fallback when there
+/// is no leader, and so no scheduler that tracks them.
 fn unreserved_resources(store: &Store, node: &Node) -> Option<(i64, i64)> {
     let all = node.description.as_ref()?.resources.as_ref()?;
     let tasks = store.tasks_of_node(node.id);
@@ -409,9 +414,9 @@ fn of_service(simulation: &Simulation, service: &Service) -> ServiceView {
     }
 }
 
-/// Each task as [`TASK_ROW_LENGTH`] numbers: its number, those of its service and its node plus 1 (0 for
-/// none), its slot, its state and its desired state (indexes in [`TaskState::ALL`]), the time at which
-/// its state was observed in milliseconds, and 1 if it has an error.
+/// Each task as [`TASK_ROW_LENGTH`] numbers: its number, those of its service and its node plus 1
+/// (0 for none), its slot, its state and its desired state (indexes in [`TaskState::ALL`]), the
+/// time at which its state was observed in milliseconds, and 1 if it has an error.
 pub fn task_rows(store: &Store) -> Vec<u32> {
     let number = |number: u64| u32::try_from(number).unwrap_or(u32::MAX);
     let place = |state: TaskState| {

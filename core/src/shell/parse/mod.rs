@@ -225,8 +225,8 @@ impl<'t> Parser<'t> {
         }
     }
 
-    /// Parses commands up to one of the given reserved words, which is not consumed, or up to `)`, `;;` or
-    /// the end of the text.
+    /// Parses commands up to one of the given reserved words, which is not consumed, or up to `)`,
+    /// `;;` or the end of the text.
     fn list(&mut self, ends: &[&str]) -> ParseResult<Script> {
         let is_line = std::mem::take(&mut self.is_line);
         self.depth += 1;

@@ -17,8 +17,8 @@ const OUTPUT_BYTES_MAX: usize = 1 << 23;
 /// The maximum depth of calls.
 const FRAMES_MAX: usize = 1_000;
 
-/// Something that a process has run into. It has reacted as if its files and programs were all that exist,
-/// and goes on from there at the next call.
+/// Something that a process has run into. It has reacted as if its files and programs were all that
+/// exist, and goes on from there at the next call.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Snag {
     /// A program has refused its arguments, with this message.
@@ -132,7 +132,8 @@ impl Process {
         allowance
     }
 
-    /// Takes over what was spent of [`Self::allowance`]. False if the step has met a limit, which ends the process.
+    /// Takes over what was spent of [`Self::allowance`]. False if the step has met a limit, which
+    /// ends the process.
     pub(super) fn settle(&mut self, allowance: &Allowance) -> bool {
         self.unpaid = allowance.spent();
         if let Some(why) = allowance.reason() {
@@ -170,13 +171,15 @@ impl Process {
         self.read_only = paths;
     }
 
-    /// Refuses changes to the files of the system. In a container, the same paths are ordinary files.
+    /// Refuses changes to the files of the system. In a container, the same paths are ordinary
+    /// files.
     pub(crate) const fn on_machine(mut self) -> Self {
         self.is_on_machine = true;
         self
     }
 
-    /// Whether the current program prints into a pipe whose other programs pass on each line as it comes.
+    /// Whether the current program prints into a pipe whose other programs pass on each line as it
+    /// comes.
     pub(crate) fn feeds_line_filters(&self) -> bool {
         let is_filter = |command: &Arc<Command>| {
             let CommandKind::Simple { words, .. } = &command.kind else {
@@ -214,8 +217,8 @@ impl Process {
         matches!(self.streams.out, Sink::Capture(_) | Sink::File(_))
     }
 
-    /// Whether the script has a branch for the failure of the current program: `||`, `if`, a loop or `!`.
-    /// So is a next command that reads or discards the exit code.
+    /// Whether the script has a branch for the failure of the current program: `||`, `if`, a loop
+    /// or `!`. So is a next command that reads or discards the exit code.
     pub(crate) fn handles_failure(&self) -> bool {
         self.frames.iter().any(|frame| match frame {
             Frame::Not | Frame::If(..) | Frame::While(_, true, _) => true,
@@ -254,7 +257,8 @@ impl Process {
         })
     }
 
-    /// Whether it is in a loop such as `while true`. With `may_leave`, also one that a command can leave.
+    /// Whether it is in a loop such as `while true`. With `may_leave`, also one that a command can
+    /// leave.
     pub(crate) fn is_in_endless_loop(&self, may_leave: bool) -> bool {
         self.frames.iter().any(|frame| match frame {
             Frame::Watch(..) => true,

@@ -1,10 +1,10 @@
 //! A running script.
 //!
-//! It is a small-step machine: it returns what it needs next and is resumed with the result. So it can be
-//! copied at any moment, together with the swarm. Frames share the syntax tree.
+//! It is a small-step machine: it returns what it needs next and is resumed with the result. So it
+//! can be copied at any moment, together with the swarm. Frames share the syntax tree.
 //!
-//! Left out: the commands of a pipeline run one after the other, not concurrently; the only background
-//! command is `sleep N &`, for which `wait` waits.
+//! Left out: the commands of a pipeline run one after the other, not concurrently; the only
+//! background command is `sleep N &`, for which `wait` waits.
 
 mod advance;
 mod call;
@@ -155,7 +155,8 @@ enum Frame {
     Restore(Box<Restore>),
     /// `if`: the branches, and the index of the one whose condition is running.
     If(Arc<[(Arc<Script>, Arc<Script>)]>, usize),
-    /// `while` or `until`: whether its condition has just run, and the exit code of the last iteration.
+    /// `while` or `until`: whether its condition has just run, and the exit code of the last
+    /// iteration.
     While(Arc<Command>, bool, u8),
     /// `for`: its values, and the index of the next one.
     For(Arc<Command>, Arc<[String]>, usize),
@@ -191,7 +192,8 @@ impl Process {
         }
     }
 
-    /// A program that could not be started. As with `docker exec`, the error goes to standard output.
+    /// A program that could not be started. As with `docker exec`, the error goes to standard
+    /// output.
     pub(crate) fn failed(error: String, exit_code: u8, mut shell: Shell) -> Self {
         shell.status = exit_code;
         let exit = Frame::Words(vec!["exit".to_owned(), exit_code.to_string()]);
@@ -249,8 +251,8 @@ impl Process {
         &self.shell
     }
 
-    /// Whether the last program failed because of a mistake in the script: a syntax error, a missing file or
-    /// an unknown option.
+    /// Whether the last program failed because of a mistake in the script: a syntax error, a
+    /// missing file or an unknown option.
     pub fn is_mistaken(&self) -> bool {
         self.is_mistaken
     }
@@ -290,8 +292,8 @@ impl Process {
         self.is_mistaken = false;
     }
 
-    /// Ctrl-C ends the current program, and no other is called. The output that it has sent to a pipe still
-    /// goes through the rest of the pipeline, as if that had run concurrently.
+    /// Ctrl-C ends the current program, and no other is called. The output that it has sent to a
+    /// pipe still goes through the rest of the pipeline, as if that had run concurrently.
     pub fn interrupt(&mut self, code: u8) {
         self.frames
             .retain(|frame| matches!(frame, Frame::Pipe(..) | Frame::Restore(_)));

@@ -32,7 +32,8 @@ impl Process {
         self.noted.as_ref().map_or(&[], |noted| &noted.read)
     }
 
-    /// The files and folders that it has looked for since the last call, each with the directory it was in.
+    /// The files and folders that it has looked for since the last call, each with the directory it
+    /// was in.
     pub(crate) fn take_sought(&mut self) -> Vec<(Arc<str>, String)> {
         let noted = self.noted.as_mut();
         noted.map_or_else(Vec::new, |noted| std::mem::take(&mut noted.sought))

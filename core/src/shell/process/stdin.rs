@@ -1,7 +1,7 @@
 //! Standard input that arrives while a process runs.
 //!
-//! A program that needs more than has arrived runs again later. `read` needs a line, a shell a complete
-//! command, and `cat` passes on what there is. All others need the end of the input.
+//! A program that needs more than has arrived runs again later. `read` needs a line, a shell a
+//! complete command, and `cat` passes on what there is. All others need the end of the input.
 
 use std::sync::Arc;
 

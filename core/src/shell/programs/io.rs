@@ -17,7 +17,8 @@ pub(in crate::shell) struct Io<'p> {
     pub(in crate::shell) arguments: &'p [String],
     /// Its standard input, and how many bytes have been read.
     pub(in crate::shell) input: Option<&'p mut (Arc<str>, usize)>,
-    /// Whether more input can arrive; none unless it is that of the process, which arrives while it runs.
+    /// Whether more input can arrive; none unless it is that of the process, which arrives while it
+    /// runs.
     pub(in crate::shell) is_input_open: Option<bool>,
     pub(in crate::shell) input_use: InputUse,
     /// The paths that it has used.
@@ -92,7 +93,8 @@ impl Io<'_> {
         self.allowance.fits(self.out.len())
     }
 
-    /// Pays for going through all files, or for changing one, which may copy their list. False if it cannot.
+    /// Pays for going through all files, or for changing one, which may copy their list. False if
+    /// it cannot.
     pub(super) fn pay_for_files(&self) -> bool {
         self.allowance.spend(Expense::work(4 * self.files.count())) && self.goes_on()
     }
@@ -122,7 +124,8 @@ impl Io<'_> {
         }
     }
 
-    /// Pays for a text that it reads, which programs split into lines and words. False if it cannot.
+    /// Pays for a text that it reads, which programs split into lines and words. False if it
+    /// cannot.
     fn pay_for_reading(&mut self, text: &str) -> bool {
         /// What a list of words needs for each.
         const WORD_BYTES: usize = 32;
@@ -148,8 +151,8 @@ impl Io<'_> {
             .cloned()
     }
 
-    /// The same where it needs a file, so that an empty directory will not do. A bind mount of an unknown file looks
-    /// like one.
+    /// The same where it needs a file, so that an empty directory will not do. A bind mount of an
+    /// unknown file looks like one.
     pub(in crate::shell) fn missing_file(&self) -> Option<String> {
         let is_hollow = |path: &&String| self.files.is_empty_directory(path);
         self.missing_path()
@@ -227,8 +230,8 @@ impl Io<'_> {
         None
     }
 
-    /// Reads the files of the operands, or the input without operands. The exit code is 1 if a file is
-    /// missing.
+    /// Reads the files of the operands, or the input without operands. The exit code is 1 if a file
+    /// is missing.
     pub(super) fn read_files(&mut self, names: &[String]) -> (Vec<(String, Arc<str>)>, u8) {
         if names.is_empty() {
             return (vec![("-".to_owned(), self.read_input().into())], 0);

@@ -1,7 +1,8 @@
 //! The table of the programs of machines and containers.
 //!
-//! Upstream: the POSIX.1 utilities as implemented by GNU coreutils, grep, sed and busybox. A row has the
-//! options of its program, and any other is an error that names it. Docker has its own in `docker::cli`.
+//! Upstream: the POSIX.1 utilities as implemented by GNU coreutils, grep, sed and busybox. A row
+//! has the options of its program, and any other is an error that names it. Docker has its own in
+//! `docker::cli`.
 
 mod absent;
 mod directories;
@@ -61,7 +62,8 @@ pub enum Outside {
     Nc,
 }
 
-/// What the shell does after a program that is a part of it. `forecast` follows each program that runs others.
+/// What the shell does after a program that is a part of it. `forecast` follows each program that
+/// runs others.
 pub(super) enum ShellEffect {
     /// Sleep for this many nanoseconds, or forever.
     Sleep(Option<u64>),

@@ -1,10 +1,11 @@
-//! Reads the options of any program, as `getopt_long` does, and refuses those that the program lacks.
+//! Reads the options of any program, as `getopt_long` does, and refuses those that the program
+//! lacks.
 
 /// The options of a program, separated by blanks: `-q|--quiet -O= ~-4`.
 ///
-/// The names of an option are joined by `|`, and the program asks for the first. `=` after them means that it
-/// takes a value, and `~` before them that it has no effect here; `docs/reference/ignored.md` says why.
-/// Three words change how arguments are read:
+/// The names of an option are joined by `|`, and the program asks for the first. `=` after them
+/// means that it takes a value, and `~` before them that it has no effect here;
+/// `docs/reference/ignored.md` says why. Three words change how arguments are read:
 ///
 /// - `+`: options end at the first operand;
 /// - `#`: a word is an operand if no letter follows its dashes, as in `-1`;
@@ -39,7 +40,8 @@ impl OptionError {
 impl OptionTable {
     /// The first name of an option, and whether it takes a value.
     fn find(self, name: &str) -> Option<(&'static str, bool)> {
-        // Every probe of a health check reads its options, so only the rows that have the text are taken apart.
+        // Every probe of a health check reads its options, so only the rows that have the text are
+        // taken apart.
         let mut rows = self
             .0
             .match_indices(name.chars().next_back()?)

@@ -1,8 +1,8 @@
 //! Regular expressions of `grep`, `sed` and `awk` (POSIX.1 9).
 //!
-//! A pattern is compiled to a small program that tries each instruction at most once per character, so
-//! matching takes linear time. The first alternative that matches wins, where POSIX takes the longest. Not
-//! supported: back-references in patterns.
+//! A pattern is compiled to a small program that tries each instruction at most once per character,
+//! so matching takes linear time. The first alternative that matches wins, where POSIX takes the
+//! longest. Not supported: back-references in patterns.
 
 use crate::base::budget::{Allowance, Expense};
 use crate::shell::pattern::class;

@@ -1,7 +1,7 @@
 //! `sed`
 //!
-//! Supported are the commands s, y, p, d, q, a, i, c and = with line numbers, `$`, `/PATTERN/`, ranges and
-//! `!`.
+//! Supported are the commands s, y, p, d, q, a, i, c and = with line numbers, `$`, `/PATTERN/`,
+//! ranges and `!`.
 
 use std::fmt::Write as _;
 

@@ -1,7 +1,8 @@
 //! `tar`, as far as backups need it.
 //!
-//! An archive is a text that only this program reads: after a first line, each entry has a line with the lengths of its
-//! name and its content, and then both. Left out: the real format, compression, and patterns.
+//! An archive is a text that only this program reads: after a first line, each entry has a line
+//! with the lengths of its name and its content, and then both. Left out: the real format,
+//! compression, and patterns.
 
 use std::fmt::Write as _;
 

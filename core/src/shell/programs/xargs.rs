@@ -81,8 +81,9 @@ fn pay(io: &Io<'_>, bytes: usize) -> bool {
     io.allowance.fits(bytes) && io.allowance.spend(Expense::passing(bytes as u64))
 }
 
-/// The items of an input without a delimiter: its words, or with `counts_lines` the words of each line. With
-/// `keeps_blanks`, a line is one word. The error is the kind of a quote that is left open.
+/// The items of an input without a delimiter: its words, or with `counts_lines` the words of each
+/// line. With `keeps_blanks`, a line is one word. The error is the kind of a quote that is left
+/// open.
 fn split(
     text: &str,
     keeps_blanks: bool,

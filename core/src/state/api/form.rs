@@ -1,6 +1,8 @@
-//! Reads from the JSON of a spec which optional parts it has, and shows a spec with those that it was sent with.
+//! Reads from the JSON of a spec which optional parts it has, and shows a spec with those that it
+//! was sent with.
 //!
-//! Upstream: moby `daemon/cluster/convert/service.go`; SwarmKit `api/defaults/service.go`, `InterpolateService`.
+//! Upstream: moby `daemon/cluster/convert/service.go`; SwarmKit `api/defaults/service.go`,
+//! `InterpolateService`.
 
 use super::{ServiceSpec, TaskSpec, UpdateConfig, is_default};
 use crate::state::model::{SpecForm, SpecPart};

@@ -1,8 +1,9 @@
-//! Decodes request bodies like the real engine: by the rules of Go's `encoding/json`, with moby's meaning of
-//! zero values.
+//! Decodes request bodies like the real engine: by the rules of Go's `encoding/json`, with moby's
+//! meaning of zero values.
 //!
-//! Upstream: Go `encoding/json`; moby `daemon/cluster/convert/{service,container,node}.go`. Keys are matched
-//! ignoring case, unknown keys are ignored, and `null` and empty strings leave the default.
+//! Upstream: Go `encoding/json`; moby `daemon/cluster/convert/{service,container,node}.go`. Keys
+//! are matched ignoring case, unknown keys are ignored, and `null` and empty strings leave the
+//! default.
 
 use std::fmt;
 
@@ -51,7 +52,8 @@ pub fn from_body<T: DeserializeOwned>(body: &str) -> Result<T, BodyError> {
     })
 }
 
-/// Decodes an object of the API as it was serialized: keys and words are exact, and zero values count.
+/// Decodes an object of the API as it was serialized: keys and words are exact, and zero values
+/// count.
 ///
 /// `serde_json::from_value` would compile another decoder for each type in it.
 pub(crate) fn from_exact_value<T: DeserializeOwned>(value: Value) -> Result<T, String> {
@@ -70,8 +72,9 @@ enum Rules {
 
 /// Decodes one value.
 ///
-/// Its generic methods are compiled for every type of the API. So they call each method of a visitor with one
-/// type only, and leave the work to functions that are neither generic nor inlined.
+/// Its generic methods are compiled for every type of the API. So they call each method of a
+/// visitor with one type only, and leave the work to functions that are neither generic nor
+/// inlined.
 struct Decoder {
     value: Value,
     rules: Rules,

@@ -1,4 +1,5 @@
-//! Small requests and responses about the containers, networks and volumes of one engine (moby `api/types`).
+//! Small requests and responses about the containers, networks and volumes of one engine (moby
+//! `api/types`).
 #![expect(missing_docs, reason = "the fields are those of the Docker API")]
 
 use serde::{Deserialize, Serialize};
@@ -23,8 +24,8 @@ pub struct Waited {
     pub status_code: i32,
 }
 
-/// Standard input for `POST /containers/{id}/attach`. A real client sends it over the upgraded connection;
-/// as a body it can be saved and replayed.
+/// Standard input for `POST /containers/{id}/attach`. A real client sends it over the upgraded
+/// connection; as a body it can be saved and replayed.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]
 pub struct Input {

@@ -1,11 +1,12 @@
-//! The JSON of the Docker API: the output of `inspect`, the bodies of Engine API requests and responses, and
-//! the objects in scenario files.
+//! The JSON of the Docker API: the output of `inspect`, the bodies of Engine API requests and
+//! responses, and the objects in scenario files.
 //!
-//! Upstream: moby `api/types`. Only this module knows the names, the order and the omissions of Docker's
-//! JSON. `of` and `From` make these values from the model, `to_model` turns requests into specs.
+//! Upstream: moby `api/types`. Only this module knows the names, the order and the omissions of
+//! Docker's JSON. `of` and `From` make these values from the model, `to_model` turns requests into
+//! specs.
 //!
-//! Left out: bind options other than the propagation, modes of tmpfs mounts, image mounts, tasks that are
-//! not containers. Callers that must not lose anything report unknown keys.
+//! Left out: bind options other than the propagation, modes of tmpfs mounts, image mounts, tasks
+//! that are not containers. Callers that must not lose anything report unknown keys.
 
 mod base64;
 mod container;

@@ -1,7 +1,7 @@
 //! Negative values in the spec of a service (SwarmKit `manager/controlapi/service.go`).
 //!
-//! The model has unsigned numbers, so flags, stack files and request bodies are checked before they become
-//! a spec.
+//! The model has unsigned numbers, so flags, stack files and request bodies are checked before they
+//! become a spec.
 
 /// A value that clients send with its sign.
 #[derive(Clone, Copy, Debug)]

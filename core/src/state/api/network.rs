@@ -142,8 +142,8 @@ pub struct NetworkInspect {
     pub ingress: bool,
     pub config_from: ConfigFrom,
     pub config_only: bool,
-    /// The endpoints on the node that responds, by container. Absent if the node is not attached to the
-    /// network.
+    /// The endpoints on the node that responds, by container. Absent if the node is not attached to
+    /// the network.
     pub containers: Option<BTreeMap<String, EndpointResource>>,
     pub options: Labels,
     /// Absent if there are none and the network exists only in the swarm store, not on the node.

@@ -1,7 +1,7 @@
 //! Swarm objects as the Engine API returns them and `inspect` prints them.
 //!
-//! Upstream: moby `api/types/swarm/{common,service,task,node,swarm}.go`, `daemon/cluster/convert`. Fields
-//! are in the order of the Go structs, and are omitted where Go's `omitempty` omits them.
+//! Upstream: moby `api/types/swarm/{common,service,task,node,swarm}.go`, `daemon/cluster/convert`.
+//! Fields are in the order of the Go structs, and are omitted where Go's `omitempty` omits them.
 #![expect(missing_docs, reason = "the fields are those of the Docker API")]
 
 use serde::{Deserialize, Serialize, Serializer};

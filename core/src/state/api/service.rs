@@ -41,7 +41,8 @@ pub struct ServiceSpec {
     pub networks: Vec<Networking>,
 }
 
-/// The mode of a service: one of these fields. Without any, the service is replicated with one task.
+/// The mode of a service: one of these fields. Without any, the service is replicated with one
+/// task.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default, deny_unknown_fields)]
 pub struct Mode {
@@ -309,7 +310,8 @@ impl Port {
 }
 
 impl ServiceSpec {
-    /// The spec as the engine shows it. `insert_defaults` adds the defaults of fields that the spec omits.
+    /// The spec as the engine shows it. `insert_defaults` adds the defaults of fields that the spec
+    /// omits.
     pub fn of(spec: &model::ServiceSpec, ids: &IdTexts, insert_defaults: bool) -> Self {
         let default = insert_defaults.then(model::UpdateConfig::default);
         let endpoint = spec.endpoint.as_deref().map(EndpointSpec::from);

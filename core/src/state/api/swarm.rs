@@ -130,8 +130,8 @@ impl From<&ClusterSpec> for SwarmSpec {
 }
 
 impl SwarmSpec {
-    /// Updates a cluster spec. Fields that are absent, empty or zero keep the current value, unless zero is a
-    /// valid setting.
+    /// Updates a cluster spec. Fields that are absent, empty or zero keep the current value, unless
+    /// zero is a valid setting.
     pub fn apply(&self, spec: &mut ClusterSpec) {
         fn set<T: Default + PartialEq + Clone>(field: &mut T, value: &T) {
             if !is_default(value) {

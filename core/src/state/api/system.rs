@@ -1,4 +1,5 @@
-//! The responses to `info`, `version` and `events` (moby `api/types/{system,types}`, `api/types/events`).
+//! The responses to `info`, `version` and `events` (moby `api/types/{system,types}`,
+//! `api/types/events`).
 
 #![expect(missing_docs, reason = "the fields are those of the Docker API")]
 

@@ -1,7 +1,9 @@
-//! Makes the choices of a search from its [`Tape`], and offers only those that can make a difference.
+//! Makes the choices of a search from its [`Tape`], and offers only those that can make a
+//! difference.
 //!
-//! The scheduler's order of 100 nodes is 100! choices, but a task that ties on three kinds of nodes has three. So a
-//! component says which of its items are alike, and how many of the first places count.
+//! The scheduler's order of 100 nodes is 100! choices, but a task that ties on three kinds of nodes
+//! has three. So a component says which of its items are alike, and how many of the first places
+//! count.
 
 use std::sync::Arc;
 
@@ -15,7 +17,8 @@ use crate::state::facts::{digest, digest_all};
 use crate::state::model::{NodeRole, PublishMode, Task, TaskState};
 use crate::state::store::Store;
 
-/// Beyond this many comparisons, an order has too many choices to try anyway, so equal items are not looked for.
+/// Beyond this many comparisons, an order has too many choices to try anyway, so equal items are
+/// not looked for.
 const COMPARISON_COUNT_MAX: usize = 200_000;
 
 /// What a scenario cannot tell apart.
@@ -51,7 +54,8 @@ pub(crate) struct Explorer {
     pub(crate) scaled: Option<String>,
     /// Whether no operation follows the present one.
     pub(crate) is_last: bool,
-    /// Whether a failure may still be injected, which tells a node with a task that stops from one without.
+    /// Whether a failure may still be injected, which tells a node with a task that stops from one
+    /// without.
     pub(crate) awaits_fault: bool,
     pub(crate) pace: Pace,
 }
@@ -105,7 +109,8 @@ impl Explorer {
         self.tape.priority = DrawPriority::Usual;
     }
 
-    /// Decides the first `count` places of an order. With `is_set`, it only matters which items get them.
+    /// Decides the first `count` places of an order. With `is_set`, it only matters which items get
+    /// them.
     pub(crate) fn arrange<T>(&mut self, items: &mut [(Alike, T)], count: usize, is_set: bool) {
         let count = count.min(items.len());
         if count.saturating_mul(count).saturating_mul(items.len()) > COMPARISON_COUNT_MAX {
@@ -186,7 +191,8 @@ impl Explorer {
         })
     }
 
-    /// The manager that a worker tries next, of those that would answer, the leader last, and one that would not.
+    /// The manager that a worker tries next, of those that would answer, the leader last, and one
+    /// that would not.
     pub(crate) fn manager(
         &mut self,
         node: NodeId,
@@ -247,7 +253,8 @@ impl Explorer {
         digest((task.service_id, version, task.desired_state, slot))
     }
 
-    /// The same for a task that waits for a node. When it starts depends on its age, and on the task that it replaces.
+    /// The same for a task that waits for a node. When it starts depends on its age, and on the
+    /// task that it replaces.
     pub(crate) fn waiting_kind(&self, store: &Store, task: &Task) -> u64 {
         let others = (task.service_id.into_iter())
             .flat_map(|service| store.tasks_of_slot(service, task.slot_key()))

@@ -24,7 +24,8 @@ pub(crate) enum ChoiceForm {
     Either,
 }
 
-/// Declares [`ChoiceKind`]. A row has the name, the kind of its subject and of its options, and what is chosen.
+/// Declares [`ChoiceKind`]. A row has the name, the kind of its subject and of its options, and
+/// what is chosen.
 macro_rules! choices {
     ($($name:ident $id:literal, $of:ident, $form:ident, $what:literal;)*) => {
         /// A kind of choice that a real swarm leaves to chance.

@@ -1,4 +1,5 @@
-//! Matches the choice points that a run meets with the entries of its list, and writes down what was chosen.
+//! Matches the choice points that a run meets with the entries of its list, and writes down what
+//! was chosen.
 
 use super::{Choice, ChoiceKind, ChoiceList, ChoiceLot, ChoiceSubject, ChoiceValue};
 use crate::base::collections::{BTreeMap, CollectTree as _, StableSort as _};
@@ -104,7 +105,8 @@ impl Ledger {
         }
     }
 
-    /// Returns the seed of the entry for the next choice about a node, without counting that choice.
+    /// Returns the seed of the entry for the next choice about a node, without counting that
+    /// choice.
     pub(super) fn next_seed(&self, kind: ChoiceKind, hostname: &str) -> Option<u64> {
         let count = self.counts.get(&(kind, hostname.to_owned())).unwrap_or(&0);
         let entry = self

@@ -42,7 +42,8 @@ pub enum ChoiceValue {
     Seeded(u64),
 }
 
-/// A list of choices. Where several entries apply, the one that names its subject most closely does, then the first.
+/// A list of choices. Where several entries apply, the one that names its subject most closely
+/// does, then the first.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ChoiceList {
     entries: Arc<[Choice]>,

@@ -1,15 +1,18 @@
-//! Chance: all that a real swarm leaves to the order of Go's maps, to timers and to the scheduling of goroutines.
+//! Chance: all that a real swarm leaves to the order of Go's maps, to timers and to the scheduling
+//! of goroutines.
 //!
 //! A component that comes to such a point asks the [`Chooser`]. The answer is the first of these:
 //!
 //! 1. what the list of the run says about it, if that is possible there (`list`, `lot`, `ledger`);
-//! 2. a draw from the seed: for times and crashes always, for orders and races if the [`TieRule`] says so;
+//! 2. a draw from the seed: for times and crashes always, for orders and races if the [`TieRule`]
+//!    says so;
 //! 3. the default: the order of names, or the first outcome of a race.
 //!
-//! The draw is made even if the list overrides it, so one entry does not shift the draws of others. `kind` is the
-//! table of all points, and `race` has the odds of races.
+//! The draw is made even if the list overrides it, so one entry does not shift the draws of others.
+//! `kind` is the table of all points, and `race` has the odds of races.
 //!
-//! In a search, an `explorer` takes the place of the seed and of the default. It follows a `tape`, and a `pace` for delays.
+//! In a search, an `explorer` takes the place of the seed and of the default. It follows a `tape`,
+//! and a `pace` for delays.
 
 mod explorer;
 mod kind;
@@ -122,7 +125,8 @@ impl Chance {
         self.explorer.as_deref_mut()
     }
 
-    /// Whether there is one. Callers ask first and do not inline the rest, which keeps it out of the page's first download.
+    /// Whether there is one. Callers ask first and do not inline the rest, which keeps it out of
+    /// the page's first download.
     #[inline]
     pub(crate) const fn is_explored(&self) -> bool {
         self.explorer.is_some()
@@ -133,7 +137,8 @@ impl Chance {
         self.explorer.as_deref()
     }
 
-    /// A stream whose blocks are the lots of tasks, so that an additional task does not affect the others.
+    /// A stream whose blocks are the lots of tasks, so that an additional task does not affect the
+    /// others.
     pub(crate) fn lots(&self, purpose: &str) -> Stream {
         Stream::new(self.seed, purpose)
     }
@@ -213,8 +218,8 @@ impl HasStateFacts for Chance {
 }
 
 impl Chooser<'_> {
-    /// Orders items that upstream takes from a map. They stay as they are by default, so a search has them
-    /// [arranged](Explorer::arrange) before.
+    /// Orders items that upstream takes from a map. They stay as they are by default, so a search
+    /// has them [arranged](Explorer::arrange) before.
     #[inline]
     pub(crate) fn shuffle<T>(
         &mut self,
@@ -245,8 +250,8 @@ impl Chooser<'_> {
         }
     }
 
-    /// Gives items the order of indices that a search has decided. Equal names are told apart by their places before
-    /// that, as they are when the choice is repeated from a list.
+    /// Gives items the order of indices that a search has decided. Equal names are told apart by
+    /// their places before that, as they are when the choice is repeated from a list.
     pub(crate) fn impose<T>(
         &mut self,
         kind: ChoiceKind,
@@ -361,8 +366,8 @@ impl Chooser<'_> {
         )
     }
 
-    /// Whether a race has its rarer outcome. `lot` tells it from other races of its kind. It `decides` if its service
-    /// would fare otherwise after the other outcome.
+    /// Whether a race has its rarer outcome. `lot` tells it from other races of its kind. It
+    /// `decides` if its service would fare otherwise after the other outcome.
     pub(crate) fn is_upset(
         &mut self,
         race: &'static Race,

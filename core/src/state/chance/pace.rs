@@ -1,10 +1,12 @@
-//! The delays that a search tries: the two ends of each range that can change what becomes of a task.
+//! The delays that a search tries: the two ends of each range that can change what becomes of a
+//! task.
 //!
-//! The loss of each node is noticed as early and as late as it can be, and so each node comes back if a task waits.
-//! A node that is repaired before the latest time may not be missed at all, so it is also missed just before its repair.
-//! If time or restarts are limited, one of several lost nodes is also missed just before the others.
-//! The delays of Raft and of the other sessions are all long or all short. Workers use one manager, which does not
-//! lead. Where an agent's own weights make a lost manager a likely pick, one worker at a time keeps picking it.
+//! The loss of each node is noticed as early and as late as it can be, and so each node comes back
+//! if a task waits. A node that is repaired before the latest time may not be missed at all, so it
+//! is also missed just before its repair. If time or restarts are limited, one of several lost
+//! nodes is also missed just before the others. The delays of Raft and of the other sessions are
+//! all long or all short. Workers use one manager, which does not lead. Where an agent's own
+//! weights make a lost manager a likely pick, one worker at a time keeps picking it.
 
 use super::{ChoiceKind, Tape};
 use crate::base::collections::{FlatMap, FlatSet};
@@ -24,13 +26,15 @@ const LEAD_NS: u64 = 100 * MILLISECOND;
 pub(crate) struct Pace {
     /// The nodes that cannot reach a manager, and when each is to be repaired.
     lost: FlatMap<NodeId, SimTime>,
-    /// The nodes whose engines have just started, and until when a task on them can wait for its network.
+    /// The nodes whose engines have just started, and until when a task on them can wait for its
+    /// network.
     pub(crate) starting: FlatMap<NodeId, SimTime>,
     /// When the swarm has last told these nodes, which it does before it asks for a delay.
     now: SimTime,
     /// Whether a task that is to run does not. The swarm keeps it up to date.
     pub(crate) has_waiting_task: bool,
-    /// Whether a time limit or a restart limit depends on how late or how often a task is replaced. The swarm sets this.
+    /// Whether a time limit or a restart limit depends on how late or how often a task is replaced.
+    /// The swarm sets this.
     pub(crate) counts_replacements: bool,
     /// The manager that workers use.
     pub(crate) route: Option<NodeId>,
@@ -82,12 +86,14 @@ impl Pace {
     /// How long it takes to notice the loss of a node.
     fn missed_after_ns(&self, tape: &mut Tape, node: NodeId, [least_ns, most_ns]: [u64; 2]) -> u64 {
         let left_ns = self.lost.get(&node).map_or(0, |it| it.since(self.now));
-        // A repaired node takes a while to come back. Meanwhile it can get the tasks of another that was missed first.
+        // A repaired node takes a while to come back. Meanwhile it can get the tasks of another
+        // that was missed first.
         let soon_ns = least_ns.saturating_add(MOMENT_NS);
         let between_ns = left_ns.saturating_sub(MILLISECOND).max(soon_ns);
         let is_distinct = between_ns > soon_ns || left_ns > 0 && self.lost.len() > 1;
         let has_between = is_distinct && between_ns < most_ns;
-        // The longest chain of replacements needs a node that is missed late, and yet before the node that gets its tasks.
+        // The longest chain of replacements needs a node that is missed late, and yet before the
+        // node that gets its tasks.
         let leads = self.counts_replacements && self.lost.len() > 1;
         let lead = |late_ns: u64| {
             Some(late_ns.saturating_sub(LEAD_NS)).filter(|&it| leads && it > least_ns)
@@ -141,7 +147,8 @@ impl Pace {
                 *self.is_slow.get_or_insert_with(|| tape.decide(2) == 0)
             }
             ChoiceKind::UnknownDown | ChoiceKind::Reconnect | ChoiceKind::ElectionTimeout => true,
-            // These choices are no delays. They are listed so that a new kind of delay does not compile until it has a rule.
+            // These choices are no delays. They are listed so that a new kind of delay does not
+            // compile until it has a rule.
             ChoiceKind::Node
             | ChoiceKind::NodeOrder
             | ChoiceKind::BranchOrder
@@ -182,7 +189,8 @@ impl Pace {
                 self.unlucky = Some(node);
             }
             if self.unlucky == Some(node) {
-                // A worker that is back just after it was marked down stops its tasks before their replacements run.
+                // A worker that is back just after it was marked down stops its tasks before their
+                // replacements run.
                 self.unlucky_pause_ns = Some((silent.grace_ns + MOMENT_NS) % silent.timeout_ns);
                 return Some(silent.host);
             }

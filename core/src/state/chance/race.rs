@@ -1,6 +1,7 @@
 //! The races between goroutines that change what a swarm does, and how often each outcome was seen.
 //!
-//! The weight of an outcome is the number of real races that had it, plus one, so that none is impossible.
+//! The weight of an outcome is the number of real races that had it, plus one, so that none is
+//! impossible.
 
 use super::ChoiceKind;
 
@@ -65,8 +66,8 @@ const fn seen(count: u64, word: &'static str, what: &'static str) -> RaceOutcome
     }
 }
 
-/// The engine tears a container down before it reports the exit (moby `daemon/monitor.go`), while the dispatcher
-/// keeps only the last report of each 100 ms.
+/// The engine tears a container down before it reports the exit (moby `daemon/monitor.go`), while
+/// the dispatcher keeps only the last report of each 100 ms.
 pub(crate) const INSTANT_EXIT: Race = Race {
     kind: ChoiceKind::ExitAtOnce,
     outcomes: [
@@ -97,8 +98,8 @@ const fn goes_on(count: u64) -> RaceOutcome {
     )
 }
 
-/// The worker of a task that fails asks for a slot while the updater hears of the failure, and a `select` takes
-/// either (`update/updater.go`).
+/// The worker of a task that fails asks for a slot while the updater hears of the failure, and a
+/// `select` takes either (`update/updater.go`).
 pub(crate) const NEXT_SLOT_OF_ONE: Race = Race {
     kind: ChoiceKind::NextSlot,
     outcomes: [stops(24), goes_on(0)],
@@ -133,8 +134,8 @@ pub(crate) const FAILURE_ORDER: Race = Race {
     stream: "races of updates",
 };
 
-/// A node object exists before the node has described itself. It gets its global tasks at once, and when its
-/// certificate is issued, the constraint enforcer finds no resources there.
+/// A node object exists before the node has described itself. It gets its global tasks at once, and
+/// when its certificate is issued, the constraint enforcer finds no resources there.
 pub(crate) const JOINING_NODE: Race = Race {
     kind: ChoiceKind::JoiningNode,
     outcomes: [
@@ -164,8 +165,8 @@ pub(crate) const NEW_TASK: Race = Race {
     stream: "races of the enforcer",
 };
 
-/// An engine that stops removes its task containers while it takes its overlay networks down. Without the network, a
-/// removal fails.
+/// An engine that stops removes its task containers while it takes its overlay networks down.
+/// Without the network, a removal fails.
 pub(crate) const ENGINE_STOP: Race = Race {
     kind: ChoiceKind::EngineStop,
     outcomes: [
@@ -184,8 +185,9 @@ pub(crate) const ENGINE_STOP: Race = Race {
     stream: "races of engine stops",
 };
 
-/// An engine that joins a network asks a peer for its table and waits for the answer. It awaits one answer for each peer,
-/// so of two questions at once, one times out (moby `libnetwork/networkdb/cluster.go`, `bulkSyncNode`).
+/// An engine that joins a network asks a peer for its table and waits for the answer. It awaits one
+/// answer for each peer, so of two questions at once, one times out (moby
+/// `libnetwork/networkdb/cluster.go`, `bulkSyncNode`).
 pub(crate) const GOSSIP_SYNC: Race = Race {
     kind: ChoiceKind::GossipSync,
     outcomes: [
@@ -200,8 +202,8 @@ pub(crate) const GOSSIP_SYNC: Race = Race {
     stream: "races of gossip",
 };
 
-/// Both orchestrators of such a leader read the tasks of a job, then write. The second one adds none only if it
-/// reads after the first has written.
+/// Both orchestrators of such a leader read the tasks of a job, then write. The second one adds
+/// none only if it reads after the first has written.
 pub(crate) const SECOND_ORCHESTRATOR: Race = Race {
     kind: ChoiceKind::SecondOrchestrator,
     outcomes: [
@@ -216,8 +218,9 @@ pub(crate) const SECOND_ORCHESTRATOR: Race = Race {
     stream: "races of jobs",
 };
 
-/// The heartbeat timer of the leader's own node fires as soon as the process resumes, and its agent registers again
-/// within 100 ms. The dispatcher writes only the last state of each 100 ms (`dispatcher/dispatcher.go`, `nodeUpdates`).
+/// The heartbeat timer of the leader's own node fires as soon as the process resumes, and its agent
+/// registers again within 100 ms. The dispatcher writes only the last state of each 100 ms
+/// (`dispatcher/dispatcher.go`, `nodeUpdates`).
 pub(crate) const THAWED_LEADER: Race = Race {
     kind: ChoiceKind::ThawedLeader,
     outcomes: [

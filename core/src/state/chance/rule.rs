@@ -12,12 +12,14 @@ use serde::{Deserialize, Serialize};
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum TieRule {
-    /// Nodes go by hostname and ID, branches by label value, and tasks by slot. Each race but `network-join` ends as it mostly does.
+    /// Nodes go by hostname and ID, branches by label value, and tasks by slot. Each race but
+    /// `network-join` ends as it mostly does.
     #[default]
     ByName,
     /// The seed draws them, and every order is equally likely.
     Seeded,
-    /// The seed draws them with the odds of a real swarm, which has a favourite node for as long as its leader stays.
+    /// The seed draws them with the odds of a real swarm, which has a favourite node for as long as
+    /// its leader stays.
     Realistic,
 }
 

@@ -1,7 +1,7 @@
 //! The decisions of one draw of a search, as numbers: each takes one of so many options.
 //!
-//! A search plays the same thing again and again, with a longer script each time. The tape tells it which other
-//! decisions there were, and where two scripts have had the same effect.
+//! A search plays the same thing again and again, with a longer script each time. The tape tells it
+//! which other decisions there were, and where two scripts have had the same effect.
 //!
 //! The `DrawPriority` of a decision says how soon a sample tries its other options.
 
@@ -99,7 +99,8 @@ impl Tape {
         self.count_in(count, index)
     }
 
-    /// One of so many options, several of which may come to the same. [`Self::note_effect`] has to follow.
+    /// One of so many options, several of which may come to the same. [`Self::note_effect`] has to
+    /// follow.
     pub(crate) fn decide_in_part(&mut self, count: usize) -> usize {
         self.is_pending |= count > 1;
         self.next(count, true)
@@ -112,7 +113,8 @@ impl Tape {
         }
     }
 
-    /// Whether [`Self::note_rest`] can spare a draw. It cannot before draws have parted, or once they are too many to play all.
+    /// Whether [`Self::note_rest`] can spare a draw. It cannot before draws have parted, or once
+    /// they are too many to play all.
     pub(crate) fn wants_rest(&self) -> bool {
         let free = self.taken.iter().skip(self.script.len());
         let other_count = free.fold(0_usize, |sum, it| sum.saturating_add(it.1 as usize - 1));

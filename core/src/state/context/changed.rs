@@ -1,4 +1,5 @@
-//! Which services changed, so that waiting commands and expectations are not checked at every event.
+//! Which services changed, so that waiting commands and expectations are not checked at every
+//! event.
 
 use std::mem;
 

@@ -5,8 +5,8 @@
 //! choices. [`Choices`] stores them by task: the k-th simulated task in a slot corresponds to the
 //! k-th recorded one.
 //!
-//! The nodes of tasks become entries of the run's list (`chance`). Recorded times are moments, not delays, so the
-//! components turn them into the option that they offer to the list.
+//! The nodes of tasks become entries of the run's list (`chance`). Recorded times are moments, not
+//! delays, so the components turn them into the option that they offer to the list.
 //!
 //! A choice is used only where the model allows it. For example, the recorded node is preferred
 //! among equally good nodes, but a node that the scheduler would not choose is never chosen. Then
@@ -36,7 +36,8 @@ pub struct Choices {
     rejections: FlatMap<(RecordedSlot, SimTime), SimTime>,
     /// When the scheduler confirmed tasks that were created for a node, likewise.
     confirmations: FlatMap<(RecordedSlot, SimTime), SimTime>,
-    /// The tasks that were still NEW when the constraint enforcer rejected one on their node, likewise.
+    /// The tasks that were still NEW when the constraint enforcer rejected one on their node,
+    /// likewise.
     seen_new: FlatSet<(RecordedSlot, SimTime)>,
     /// Nodes that were promoted but never became managers, and went silent.
     stuck: FlatSet<String>,
@@ -125,7 +126,8 @@ impl Choices {
         self.rejections.insert((place, created_at), at);
     }
 
-    /// Adds when the scheduler confirmed the node of the task of a place that was created at a time.
+    /// Adds when the scheduler confirmed the node of the task of a place that was created at a
+    /// time.
     pub fn push_confirmation(&mut self, place: RecordedSlot, created_at: SimTime, at: SimTime) {
         self.confirmations.insert((place, created_at), at);
     }
@@ -135,8 +137,8 @@ impl Choices {
         self.seen_new.insert((place, created_at));
     }
 
-    /// Notes a node that was promoted but never became a manager. That is a fault, not a choice: only the action
-    /// `stall` makes it happen.
+    /// Notes a node that was promoted but never became a manager. That is a fault, not a choice:
+    /// only the action `stall` makes it happen.
     #[deprecated(note = "no run reads it; use the action `stall`")]
     pub fn push_stuck(&mut self, hostname: String) {
         self.stuck.insert(hostname);

@@ -1,4 +1,5 @@
-//! What a run has assumed or could not simulate, noted where it happens and reported with the verdict.
+//! What a run has assumed or could not simulate, noted where it happens and reported with the
+//! verdict.
 
 use std::sync::Arc;
 

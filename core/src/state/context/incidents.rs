@@ -65,7 +65,8 @@ pub(crate) struct Incidents {
     triggers: Arc<FlatMap<(EngineBug, ObjectId), String>>,
     /// The services that had a task on a working node which a new leader marked down, by name.
     on_slow_nodes: Arc<FlatSet<String>>,
-    /// The tasks that were rejected only because completed tasks of a job hold reservations, with the name of that job.
+    /// The tasks that were rejected only because completed tasks of a job hold reservations, with
+    /// the name of that job.
     displaced: Arc<FlatMap<TaskId, (SimTime, String)>>,
     network_waits: Arc<FlatMap<TaskId, NetworkWait>>,
 }
@@ -80,7 +81,8 @@ impl Incidents {
         Arc::make_mut(&mut self.rollbacks).insert(service, now);
     }
 
-    /// Notes that a service or a container meets the conditions of a bug that is not modelled, whatever the versions of the engines.
+    /// Notes that a service or a container meets the conditions of a bug that is not modelled,
+    /// whatever the versions of the engines.
     pub(crate) fn note_trigger(
         &mut self,
         bug: EngineBug,
@@ -93,7 +95,8 @@ impl Incidents {
         }
     }
 
-    /// Notes that a service loses a task because its node has not reached a new leader in time, although it could have.
+    /// Notes that a service loses a task because its node has not reached a new leader in time,
+    /// although it could have.
     pub(crate) fn note_slow_node(&mut self, service: &str) {
         Arc::make_mut(&mut self.on_slow_nodes).insert(service.to_owned());
     }
@@ -103,7 +106,8 @@ impl Incidents {
         self.on_slow_nodes.iter().any(|it| it == service)
     }
 
-    /// Notes that [`EngineBug::JobsHoldReservations`] rejects a task to make room for the completed tasks of a job.
+    /// Notes that [`EngineBug::JobsHoldReservations`] rejects a task to make room for the completed
+    /// tasks of a job.
     pub(crate) fn note_displaced(&mut self, now: SimTime, task: TaskId, job: &str) {
         Arc::make_mut(&mut self.displaced).insert(task, (now, job.to_owned()));
     }

@@ -96,8 +96,8 @@ pub struct Context {
     pub client: HostShells,
     /// Whether the standard output of the current command goes nowhere.
     pub(crate) discards_output: bool,
-    /// Counts what commands change on purpose: in the swarm, an engine, a file or a shell. It tells `undo`
-    /// which commands only looked.
+    /// Counts what commands change on purpose: in the swarm, an engine, a file or a shell. It tells
+    /// `undo` which commands only looked.
     pub(crate) edit_count: u64,
     /// What the run has assumed or could not simulate.
     pub(crate) gaps: Gaps,
@@ -121,7 +121,8 @@ pub struct Context {
     pub(crate) unplayed_variants: Arc<[String]>,
     /// In a replay, the task about which the leader keeps its decisions.
     pub(crate) watched_task: Option<TaskId>,
-    /// In a closed lesson, where only known images and programs exist: the programs that it lists, by image.
+    /// In a closed lesson, where only known images and programs exist: the programs that it lists,
+    /// by image.
     pub(crate) lesson_programs: Option<Arc<BTreeMap<String, Vec<String>>>>,
     /// Decisions taken from a recording, if the run follows one.
     pub followed: Option<Replay>,
@@ -198,7 +199,8 @@ impl Context {
         }
     }
 
-    /// The machine of a node. For an engine outside of the swarm, that at which the current command runs.
+    /// The machine of a node. For an engine outside of the swarm, that at which the current command
+    /// runs.
     pub fn machine(&self, at: NodeId) -> &NodeDescription {
         let known = self
             .store
@@ -207,7 +209,8 @@ impl Context {
         known.unwrap_or(&self.hosts.current)
     }
 
-    /// The hostname that docker shows for a node. In an imported cluster, several can have the same.
+    /// The hostname that docker shows for a node. In an imported cluster, several can have the
+    /// same.
     pub(crate) fn hostname<'c>(&'c self, node: &'c Node) -> &'c str {
         let real = self.ids.real_hostname(node.id);
         real.unwrap_or_else(|| node.hostname())

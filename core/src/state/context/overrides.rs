@@ -1,6 +1,8 @@
-//! What a what-if changes while a run goes on, because only the run knows the services. No counterpart upstream.
+//! What a what-if changes while a run goes on, because only the run knows the services. No
+//! counterpart upstream.
 //!
-//! An `AwaitedName` is a name in a change that the run must have at some time, or the change counts as not tried.
+//! An `AwaitedName` is a name in a change that the run must have at some time, or the change counts
+//! as not tried.
 
 use std::fmt::Debug;
 use std::panic::RefUnwindSafe;
@@ -23,7 +25,8 @@ pub(crate) struct ServiceOverrides {
     pub(crate) specs: Vec<SpecOverride>,
     /// How much longer a task takes to start, unless it is one of the first of its service.
     pub(crate) start_delay_ns: u64,
-    /// The names in changes that have become steps, until the run has had an object with that name. No file has them.
+    /// The names in changes that have become steps, until the run has had an object with that name.
+    /// No file has them.
     pub(crate) awaited: Vec<AwaitedName>,
 }
 
@@ -81,7 +84,8 @@ impl AwaitedName {
             && (node.hostname() == self.name || context.ids.text(node.id).starts_with(&self.name))
     }
 
-    /// Whether the store has a task with this name. The name of a task depends on its service and its node.
+    /// Whether the store has a task with this name. The name of a task depends on its service and
+    /// its node.
     fn is_of_stored_task(&self, context: &Context) -> bool {
         self.kind == AwaitedKind::Task
             && (context
@@ -136,7 +140,8 @@ pub(crate) struct SpecOverride {
     /// The same as flags of `docker service update`. None if only `create` has them.
     pub(crate) update_flags: Option<String>,
     pub(crate) change: Arc<dyn SpecChange>,
-    /// Whether the change removes an item of a list. If such a change has no effect, the service has no such item.
+    /// Whether the change removes an item of a list. If such a change has no effect, the service
+    /// has no such item.
     pub(crate) is_removal: bool,
     pub(crate) effect: OverrideEffect,
 }
@@ -170,8 +175,8 @@ fn with_defaults(spec: &ServiceSpec) -> ServiceSpec {
 }
 
 impl Context {
-    /// Changes a spec that is sent whole. `service update` and `service scale` build on the stored one, and so have the
-    /// last word.
+    /// Changes a spec that is sent whole. `service update` and `service scale` build on the stored
+    /// one, and so have the last word.
     pub(crate) fn override_spec(&mut self, spec: &mut ServiceSpec) {
         if !self.overrides.specs.is_empty() {
             self.apply_overrides(spec);
@@ -214,7 +219,8 @@ impl Context {
         }
     }
 
-    /// Returns a sentence for each change that was to remove an item which its service has never had.
+    /// Returns a sentence for each change that was to remove an item which its service has never
+    /// had.
     pub(crate) fn idle_removals(&self) -> impl Iterator<Item = String> {
         let specs = self.overrides.specs.iter();
         let idle = specs.filter(|it| it.is_removal && it.effect == OverrideEffect::Unchanged);
@@ -224,8 +230,8 @@ impl Context {
         })
     }
 
-    /// Returns a sentence for each change that has had no effect so far, because docker refuses it or because it names
-    /// something that the run has never had.
+    /// Returns a sentence for each change that has had no effect so far, because docker refuses it
+    /// or because it names something that the run has never had.
     pub(crate) fn untried_changes(&self) -> Vec<String> {
         let of_specs = self
             .overrides
@@ -244,7 +250,8 @@ impl Context {
         let mut missing: Vec<_> = (self.overrides.awaited.iter())
             .filter(|it| !it.exists(self))
             .collect();
-        // One reason is enough for a change, and the task of a missing service would only repeat it.
+        // One reason is enough for a change, and the task of a missing service would only repeat
+        // it.
         missing.dedup_by(|a, b| a.written == b.written);
         let of_steps =
             (missing.into_iter()).map(|it| (&it.written, self.why_missing(it.kind, &it.name)));
@@ -253,7 +260,8 @@ impl Context {
             .collect()
     }
 
-    /// Says that the run has never had an object with a name, and which services, tasks or nodes it has.
+    /// Says that the run has never had an object with a name, and which services, tasks or nodes it
+    /// has.
     fn why_missing(&self, kind: AwaitedKind, name: &str) -> String {
         let store = &self.store;
         let (what, others): (&str, Vec<String>) = match kind {
@@ -290,7 +298,8 @@ impl Context {
         }
     }
 
-    /// What a slow image adds to the start of a task. The first tasks are spared, or the story would begin without them.
+    /// What a slow image adds to the start of a task. The first tasks are spared, or the story
+    /// would begin without them.
     pub(crate) fn start_delay_ns(&self, task: TaskId) -> u64 {
         let is_first = || self.is_first_task(self.store.task(task)?);
         match self.overrides.start_delay_ns {

@@ -114,7 +114,8 @@ impl super::Context {
 }
 
 impl ValueMask {
-    /// Returns a record with the values hidden in its line, its output, its message or the error of its task.
+    /// Returns a record with the values hidden in its line, its output, its message or the error of
+    /// its task.
     pub(crate) fn record<'r>(&self, record: &'r Record) -> Cow<'r, Record> {
         if self.is_empty() {
             return Cow::Borrowed(record);

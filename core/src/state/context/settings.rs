@@ -64,13 +64,14 @@ pub struct Amendment {
     pub parallelism: Option<u64>,
 }
 
-/// How to break ties where SwarmKit's choice is random, because it iterates over a Go map, and how races end.
+/// How to break ties where SwarmKit's choice is random, because it iterates over a Go map, and how
+/// races end.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum Ties {
-    /// Nodes by hostname and ID, branches by label value, tasks by slot; each race as it mostly ends. Predictable, which helps
-    /// to explain and compare runs.
+    /// Nodes by hostname and ID, branches by label value, tasks by slot; each race as it mostly
+    /// ends. Predictable, which helps to explain and compare runs.
     #[default]
     ByName,
     /// Random, by the seed: each seed gives another run that real SwarmKit could have.

@@ -27,7 +27,8 @@ impl HasStateFacts for Context {
             // The search asks for those that take time to pull.
             images: _,
             followed,
-            // These do not change after the start, or only by a command, which a search takes for a state of its own.
+            // These do not change after the start, or only by a command, which a search takes for a
+            // state of its own.
             ids: _,
             edits: _,
             mask: _,
@@ -58,7 +59,8 @@ impl HasStateFacts for Context {
         facts.require(
             queue.is_quiet() && followed.is_none() && network.partitions().next().is_none(),
         );
-        // A task can wait for its network on an engine that has just started. Only requests see the other absences.
+        // A task can wait for its network on an engine that has just started. Only requests see the
+        // other absences.
         for (node, _) in absences.starting(self.now) {
             facts.of_node(node, "starting", ());
         }
@@ -139,7 +141,8 @@ impl HasStateFacts for Service {
             spec,
             // A task says whether it has this version.
             spec_version: _,
-            // Each operation that rolls back has updated first. The search asks for it if a command may not have.
+            // Each operation that rolls back has updated first. The search asks for it if a command
+            // may not have.
             previous_spec: _,
             previous_spec_version: _,
             previous_form: _,

@@ -1,7 +1,8 @@
 //! The table of upstream bugs that users see, by the version of the engine.
 //!
-//! The versions come from the source of each release of moby up to 29.7.2. A bug is either modelled, or a component
-//! notes that a run has met its conditions, and the verdict lists it among the assumptions.
+//! The versions come from the source of each release of moby up to 29.7.2. A bug is either
+//! modelled, or a component notes that a run has met its conditions, and the verdict lists it among
+//! the assumptions.
 
 use std::fmt;
 
@@ -28,7 +29,8 @@ impl EngineVersion {
         Self::parse(&machine.engine.as_ref()?.engine_version)
     }
 
-    /// The newest version of the API that the real engine has, if that is newer than the simulated one.
+    /// The newest version of the API that the real engine has, if that is newer than the simulated
+    /// one.
     pub(crate) fn newer_api(self) -> Option<(u32, u32)> {
         match self.0 {
             [..28, ..] | [28, ..3, _] => None,
@@ -63,8 +65,8 @@ type VersionRange = [[u32; 3]; 2];
 const FIRST: [u32; 3] = [0; 3];
 const UNFIXED: [u32; 3] = [u32::MAX; 3];
 
-/// Declares [`EngineBug`]. A row has the name, whether it is modelled, whose engine counts, the versions, what users
-/// see, when they do, and the source.
+/// Declares [`EngineBug`]. A row has the name, whether it is modelled, whose engine counts, the
+/// versions, what users see, when they do, and the source.
 macro_rules! bugs {
     ($($name:ident $id:literal, $how:ident, $whose:ident, [$($from:tt..$to:tt),*], $what:literal, $when:literal, $source:literal;)*) => {
         /// A bug of Docker, or a change that breaks clients.
@@ -181,8 +183,8 @@ impl EngineBug {
         Self::TEXTS[self as usize][3]
     }
 
-    /// Whether engines of its versions have it in the simulation too. Otherwise it is an assumption of each run that
-    /// meets its conditions.
+    /// Whether engines of its versions have it in the simulation too. Otherwise it is an assumption
+    /// of each run that meets its conditions.
     pub fn is_modelled(self) -> bool {
         Self::KINDS[self as usize].0 == BugHandling::Modelled
     }

@@ -3,8 +3,8 @@
 //! Upstream: moby `daemon/cluster/executor/container/validate.go`, `daemon/container.go`,
 //! `daemon/daemon_unix.go`, `daemon/container_operations.go`, `daemon/logger/factory.go`,
 //! `volume/mounts/linux_parser.go`, `volume/local/local.go`, `oci/caps/utils.go`; runc
-//! `libcontainer/configs/validate/validator.go`. Managers check none of this, so the service is created and
-//! each of its tasks is refused.
+//! `libcontainer/configs/validate/validator.go`. Managers check none of this, so the service is
+//! created and each of its tasks is refused.
 //!
 //! Not modelled: checks that depend on the files of an image, and the rules of Windows engines.
 
@@ -254,8 +254,8 @@ fn log_options(driver: &DriverConfig) -> Result<(), String> {
     }
 }
 
-/// Whether a task shares the network of its machine. That network excludes all others, including the
-/// ingress network (`updateNetworkSettings`).
+/// Whether a task shares the network of its machine. That network excludes all others, including
+/// the ingress network (`updateNetworkSettings`).
 pub fn check_networks(networks: &[NetworkAttachment]) -> Result<bool, &'static str> {
     match networks.iter().position(|it| it.network.driver() == "host") {
         None => Ok(false),
@@ -271,7 +271,8 @@ pub fn check_networks(networks: &[NetworkAttachment]) -> Result<bool, &'static s
     }
 }
 
-/// Checks what the runtime refuses at the start: kernel parameters that would change the whole machine.
+/// Checks what the runtime refuses at the start: kernel parameters that would change the whole
+/// machine.
 pub fn check_start(spec: &TaskSpec, is_host_network: bool) -> Result<(), String> {
     for name in spec.container.runtime.sysctls.keys() {
         let why = match name.split_once(['.', '/']) {

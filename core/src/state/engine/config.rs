@@ -1,7 +1,7 @@
 //! `/etc/docker/daemon.json`, which an engine reads when it starts.
 //!
-//! Upstream: moby `daemon/config/config.go`. Only `labels` changes the model. [`is_harmless`] lists the settings that
-//! would change nothing in it; any other is named as not simulated.
+//! Upstream: moby `daemon/config/config.go`. Only `labels` changes the model. [`is_harmless`] lists
+//! the settings that would change nothing in it; any other is named as not simulated.
 
 use serde_json::{Map, Value};
 
@@ -74,7 +74,8 @@ fn labels(value: &Value) -> Result<Labels, String> {
     Ok(labels)
 }
 
-/// Whether a setting is a default, or concerns only the way to registries, the engine's log or the size of log files.
+/// Whether a setting is a default, or concerns only the way to registries, the engine's log or the
+/// size of log files.
 fn is_harmless(key: &str, value: &Value) -> bool {
     match key {
         "insecure-registries" => strings(value).is_some(),

@@ -1,8 +1,9 @@
-//! What an engine keeps whether or not it is in a swarm: its bridge networks, and the addresses of its
-//! standalone containers.
+//! What an engine keeps whether or not it is in a swarm: its bridge networks, and the addresses of
+//! its standalone containers.
 //!
-//! Upstream: moby `libnetwork/{controller,network,endpoint}.go`. Machines are identified by hostname, because
-//! a machine has no node id outside of a swarm and gets a new one each time it joins.
+//! Upstream: moby `libnetwork/{controller,network,endpoint}.go`. Machines are identified by
+//! hostname, because a machine has no node id outside of a swarm and gets a new one each time it
+//! joins.
 
 use std::sync::Arc;
 
@@ -20,8 +21,8 @@ pub struct Hosts {
     pub networks: BTreeMap<String, Vec<LocalNetwork>>,
     /// The endpoints of all running standalone containers.
     pub endpoints: Vec<LocalEndpoint>,
-    /// The node of each machine when it got its first standalone container, which fixes the ids of its
-    /// predefined networks.
+    /// The node of each machine when it got its first standalone container, which fixes the ids of
+    /// its predefined networks.
     pub first_nodes: BTreeMap<String, NodeId>,
     /// The hostname and the address of each machine, in the order of the scenario.
     pub(crate) machines: Arc<[(String, String)]>,

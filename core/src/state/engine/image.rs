@@ -62,7 +62,8 @@ impl Image {
             || self.serving != Serving::default()
     }
 
-    /// Whether every machine has it from the start. That is the default for an image without a size.
+    /// Whether every machine has it from the start. That is the default for an image without a
+    /// size.
     pub(super) fn is_everywhere(&self) -> bool {
         let is_restricted = self.missing || self.private || !self.preloaded_on.is_empty();
         self.preloaded || self.size.is_none() && !is_restricted

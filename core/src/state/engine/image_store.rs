@@ -1,7 +1,8 @@
 //! The images on each machine, and what was pushed to registries.
 //!
-//! Upstream: moby `daemon/images`, `reference/store.go` (the classic image store). Names are familiar:
-//! `web:1` for a tag, `web@sha256:...` for a digest. An image has one layer, which it shares with no other.
+//! Upstream: moby `daemon/images`, `reference/store.go` (the classic image store). Names are
+//! familiar: `web:1` for a tag, `web@sha256:...` for a digest. An image has one layer, which it
+//! shares with no other.
 
 use std::sync::Arc;
 
@@ -141,7 +142,8 @@ pub struct Images {
     /// The machines that differ from that, by hostname.
     machines: Arc<FlatMap<Arc<str>, Arc<ImageStore>>>,
     pushed: Arc<FlatMap<String, Content>>,
-    /// The digests of the images that machines have built, and those of their names that no registry has by itself.
+    /// The digests of the images that machines have built, and those of their names that no
+    /// registry has by itself.
     built: Arc<BTreeSet<String>>,
 }
 
@@ -221,7 +223,8 @@ impl Images {
         }
     }
 
-    /// Notes a new name of an image. If a machine has built that, the name can only be pulled after a push.
+    /// Notes a new name of an image. If a machine has built that, the name can only be pulled after
+    /// a push.
     pub(crate) fn note_name(&mut self, name: &str, content: &Content) {
         if self.built.contains(&*content.digest) {
             Arc::make_mut(&mut self.built).insert(name.to_owned());

@@ -3,9 +3,9 @@
 //!
 //! [`crate::node::agent`] implements the behaviour.
 //!
-//! `checks` is what an engine refuses, as pure functions. `ports`, `image_store` and `host` keep the
-//! ports, images and bridge networks of each machine. `well_known` describes popular images, and `bugs` what
-//! each version gets wrong. `config` reads `daemon.json`.
+//! `checks` is what an engine refuses, as pure functions. `ports`, `image_store` and `host` keep
+//! the ports, images and bridge networks of each machine. `well_known` describes popular images,
+//! and `bugs` what each version gets wrong. `config` reads `daemon.json`.
 
 pub mod bugs;
 mod checks;

@@ -1,7 +1,8 @@
 //! The ports of machines that lead to containers.
 //!
-//! Upstream: moby `libnetwork/portallocator/portallocator.go`, `libnetwork/endpoint.go`. The scheduler knows
-//! only the fixed ports of tasks; every other conflict shows when the container starts.
+//! Upstream: moby `libnetwork/portallocator/portallocator.go`, `libnetwork/endpoint.go`. The
+//! scheduler knows only the fixed ports of tasks; every other conflict shows when the container
+//! starts.
 
 use std::net::{IpAddr, Ipv4Addr};
 

@@ -25,7 +25,8 @@ pub(crate) fn is_official(reference: &str, name: &str) -> bool {
     before.is_some_and(|it| it.is_empty() || it.ends_with("/library/"))
 }
 
-/// The version in a tag such as `v3.1-alpine`. Such a tag moves on, so the numbers that it leaves open are the highest.
+/// The version in a tag such as `v3.1-alpine`. Such a tag moves on, so the numbers that it leaves
+/// open are the highest.
 pub(crate) fn tag_version(reference: &str) -> Option<[u32; 3]> {
     let tag = repository_and_tag(reference).1.trim_start_matches('v');
     let mut numbers = tag.split('-').next()?.split('.').map(|it| it.parse().ok());

@@ -34,8 +34,8 @@ pub struct EngineTiming {
     pub image_pull_bytes_per_second: u64,
     /// From a machine's recovery until its engine connects to the managers.
     pub node_boot_ns: u64,
-    /// From the first report of an agent until the leader writes it with those that follow. By default, it does
-    /// so every 100 ms.
+    /// From the first report of an agent until the leader writes it with those that follow. By
+    /// default, it does so every 100 ms.
     pub report_delay_ns: Option<u64>,
 }
 

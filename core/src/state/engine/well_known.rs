@@ -204,7 +204,8 @@ impl WellKnownImage {
                     .is_none_or(|(own, from)| own >= from.0)
         })?;
         let names = |list: &str| list.split(' ').any(|it| it == program);
-        // A start script may install it, a mount may bring it, and a bare digest may be that of any build.
+        // A start script may install it, a mount may bring it, and a bare digest may be that of any
+        // build.
         let mut words = container.command.iter().chain(&container.args);
         let may_have = words.any(|it| ["apk ", "apt", ".sh"].iter().any(|part| it.contains(part)))
             || container
@@ -236,7 +237,8 @@ impl WellKnownImage {
         self.tools.split(' ').any(|it| it == program)
     }
 
-    /// Whether its entrypoint takes the first word of the command for a program, and not for an argument of the server.
+    /// Whether its entrypoint takes the first word of the command for a program, and not for an
+    /// argument of the server.
     pub(crate) fn executes(&self, word: &str) -> bool {
         let is_script = self
             .entrypoint
@@ -266,8 +268,8 @@ impl WellKnownImage {
         self.moved.and(self.volumes.first()).map(String::as_str)
     }
 
-    /// If a container has a mount where earlier versions kept their data: the new place, and whether its tag proves a
-    /// later version.
+    /// If a container has a mount where earlier versions kept their data: the new place, and
+    /// whether its tag proves a later version.
     pub(crate) fn stale_mount(
         &self,
         container: &ContainerSpec,
@@ -304,7 +306,8 @@ impl WellKnownImage {
         needed.filter(|_| self.starts_server(container) && !container.env.iter().any(is_needed))
     }
 
-    /// How a container typically behaves. Nothing is known of one with a command, a port or files of its own.
+    /// How a container typically behaves. Nothing is known of one with a command, a port or files
+    /// of its own.
     pub(crate) fn typical(&self, container: &ContainerSpec) -> Option<&Image> {
         if self.lacking(container).is_some() {
             return Some(&self.refusing);

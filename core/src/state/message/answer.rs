@@ -88,7 +88,8 @@ messages! {
     set_to_image(services: Message, count: u64, image: Message) = "{services} {count?is|are} set to the image {image}";
     /// The published ports of services at the end.
     publish(services: Message, count: u64, ports: Message) = "{services} {count?publishes|publish} {ports}";
-    /// Tasks fail by themselves. `most` is the largest number in `tasks`, and `how` is about the last of them.
+    /// Tasks fail by themselves. `most` is the largest number in `tasks`, and `how` is about the
+    /// last of them.
     tasks_fail(tasks: Message, most: u64, services: Message, how: Message) = "{tasks} of {services} {most?fails|fail} {how}";
     /// A number of tasks get a successor.
     replaces_of(tasks: Message, services: Message) = "Swarm replaces {tasks} of {services}";

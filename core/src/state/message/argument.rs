@@ -37,7 +37,8 @@ pub enum Argument {
 impl PartialEq for Argument {
     fn eq(&self, other: &Self) -> bool {
         match (self, other) {
-            // A word is read back from JSON as a text, and a stored message has to equal the original.
+            // A word is read back from JSON as a text, and a stored message has to equal the
+            // original.
             (Self::Word(a), Self::Text(b)) | (Self::Text(b), Self::Word(a)) => a == b,
             (Self::Word(a), Self::Word(b)) => a == b,
             (Self::Text(a), Self::Text(b)) | (Self::CommandLine(a), Self::CommandLine(b)) => a == b,

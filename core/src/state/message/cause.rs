@@ -112,7 +112,8 @@ messages! {
     stranded(nodes: &[String]) = "{nodes} reached none of the managers that {nodes?it|they} knew";
     /// The heartbeats of nodes have timed out, although the nodes themselves were in order.
     marked_down(nodes: &[String]) = "the managers marked {nodes} as down";
-    /// Nodes that had not failed were marked as down, usually because the manager that they used had failed.
+    /// Nodes that had not failed were marked as down, usually because the manager that they used
+    /// had failed.
     found_no_manager(nodes: &[String]) = "{nodes} reached no manager in time and {nodes?was|were} marked as down";
     /// The tasks of a service got a new spec.
     updated(services: &[String]) = "{services} {services?was|were} updated";

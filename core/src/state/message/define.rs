@@ -15,8 +15,9 @@ pub struct CatalogueEntry {
     pub(super) shapes: &'static [super::Shape],
 }
 
-/// Declares a function for each message, and `CATALOG` with all of them. The code of a message consists
-/// of the names of its file and its function. `#[quoted]` marks an argument that may hold the value of a variable.
+/// Declares a function for each message, and `CATALOG` with all of them. The code of a message
+/// consists of the names of its file and its function. `#[quoted]` marks an argument that may hold
+/// the value of a variable.
 macro_rules! messages {
     (in $part:literal; $(
         $(#[doc = $about:literal])+

@@ -1,7 +1,7 @@
 //! What happens in a run: the lines of a timeline.
 //!
-//! Lines of commands and notes are texts of the user or of the scenario, and no messages. Faults and
-//! expectations have their own files.
+//! Lines of commands and notes are texts of the user or of the scenario, and no messages. Faults
+//! and expectations have their own files.
 
 use super::{Message, messages};
 use crate::base::units::Duration;

@@ -1,11 +1,11 @@
 //! Explanations, notices, risks and remedies as values: a stable code, typed arguments, and the
 //! English text.
 //!
-//! Reports build messages with the functions of the modules here, one function per code. The parameters
-//! of a function are the arguments of its message.
-//! Clients get `{code, args, text}`. To show another language, they build the text from `code` and
-//! `args`. The catalogue of all codes ([`catalog`]) becomes a TypeScript type, so a translation that
-//! lacks a message does not compile. The Korean is in `wasm/playground/src/messages`.
+//! Reports build messages with the functions of the modules here, one function per code. The
+//! parameters of a function are the arguments of its message. Clients get `{code, args, text}`. To
+//! show another language, they build the text from `code` and `args`. The catalogue of all codes
+//! ([`catalog`]) becomes a TypeScript type, so a translation that lacks a message does not compile.
+//! The Korean is in `wasm/playground/src/messages`.
 //!
 //! A code is never reused for another meaning. To change what a message says, add a new one.
 //! A released message that is no longer written moves to `retired`.

@@ -1,4 +1,5 @@
-//! The sentences of the narrator: what has just happened, how the swarm stands, and what it waits for.
+//! The sentences of the narrator: what has just happened, how the swarm stands, and what it waits
+//! for.
 
 #![expect(unreachable_pub, reason = "`messages!` declares public functions")]
 

@@ -19,7 +19,8 @@ messages! {
     typographic_quotes(word: &str) = "`{word}` has typographic quotes, which the shell takes for letters; type \" or ' instead";
     /// Two words are joined by a no-break space.
     no_break_space(word: &str) = "`{word}` has a no-break space, so the shell takes it for one word; type the space again";
-    /// A command for containers has got the name of a task or a service, or of a container on another machine.
+    /// A command for containers has got the name of a task or a service, or of a container on
+    /// another machine.
     container_of_task(name: &str, container: &str, node: &str) = "this command needs a container of its own machine; for {name}, type it on {node} with the name {container}";
     /// A line has used a variable that only another machine has.
     foreign_variable(name: &str, machine: &str, owner: &str) = "${name} is empty on {machine}, because each machine has its own shell; it is set on {owner}, where `ssh {machine} COMMAND` fills it in";

@@ -1,5 +1,5 @@
-//! English texts with arguments: `{tasks}` is replaced by the argument `tasks`, `{tasks?waits|wait}`
-//! by `waits` if it stands for one thing and by `wait` otherwise.
+//! English texts with arguments: `{tasks}` is replaced by the argument `tasks`,
+//! `{tasks?waits|wait}` by `waits` if it stands for one thing and by `wait` otherwise.
 
 use std::fmt::{self, Write as _};
 

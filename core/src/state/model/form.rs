@@ -1,7 +1,8 @@
 //! Which optional parts of a spec its client has sent.
 //!
-//! SwarmKit stores a spec as it was sent, and compares those of tasks with `reflect.DeepEqual`. So a part that is
-//! unset differs from an empty one and from its written default, although all mean the same.
+//! SwarmKit stores a spec as it was sent, and compares those of tasks with `reflect.DeepEqual`. So
+//! a part that is unset differs from an empty one and from its written default, although all mean
+//! the same.
 
 use super::{DnsConfig, Placement, RestartPolicy, ServiceSpec, UpdateConfig};
 
@@ -20,8 +21,8 @@ pub(crate) enum SpecPart {
     RollbackMonitor,
 }
 
-/// Which optional parts of a spec are set, as far as that is known. By default nothing is, and such a spec is equal
-/// to any other with the same meaning.
+/// Which optional parts of a spec are set, as far as that is known. By default nothing is, and such
+/// a spec is equal to any other with the same meaning.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct SpecForm {
     /// A bit for each part.
@@ -142,7 +143,8 @@ impl SpecForm {
         }
     }
 
-    /// The same with every part set that has a value in a spec, and none of a restart policy that it lacks.
+    /// The same with every part set that has a value in a spec, and none of a restart policy that
+    /// it lacks.
     #[must_use]
     pub(crate) fn fitted_to(self, spec: &ServiceSpec) -> Self {
         SpecPart::ALL.into_iter().fold(self, |form, part| {

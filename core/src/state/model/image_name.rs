@@ -2,8 +2,8 @@
 
 use std::borrow::Cow;
 
-/// Returns the name of an image with its tag, and without the default registry and the digest. Copies it only to add
-/// the tag.
+/// Returns the name of an image with its tag, and without the default registry and the digest.
+/// Copies it only to add the tag.
 pub(crate) fn familiar_name(reference: &str) -> Cow<'_, str> {
     let name = reference.split('@').next().unwrap_or_default();
     let name = name.strip_prefix("docker.io/").unwrap_or(name);

@@ -1,8 +1,8 @@
 //! The objects of a swarm and their specs, with SwarmKit's names.
 //!
 //! Upstream: `api/objects.proto`, `api/specs.proto`, `api/types.proto`. Stored objects are
-//! immutable: every write creates a new version (see [`crate::state::store`]). Specs are shared, so all
-//! tasks of a service refer to the same one.
+//! immutable: every write creates a new version (see [`crate::state::store`]). Specs are shared, so
+//! all tasks of a service refer to the same one.
 //!
 //! Fields that only matter to a real engine are in [`RuntimeOptions`].
 //!

@@ -123,8 +123,8 @@ pub(crate) const GO_PLATFORMS: [(&str, &str); 8] = [
 ];
 
 impl NodeDescription {
-    /// Returns the operating system and the architecture by the names that Go and images use. A node reports those of
-    /// its kernel. Anything unknown counts as `linux` and `amd64`.
+    /// Returns the operating system and the architecture by the names that Go and images use. A
+    /// node reports those of its kernel. Anything unknown counts as `linux` and `amd64`.
     pub(crate) fn go_platform(&self) -> (&'static str, &'static str) {
         let platform = self.platform.as_ref();
         let is_windows = platform.is_some_and(|it| it.os == "windows");

@@ -181,7 +181,8 @@ pub struct Ulimit {
 }
 
 impl RuntimeOptions {
-    /// What a swarm stores for `isolation`: all words but those of Windows mean the default (`isolationToGRPC`).
+    /// What a swarm stores for `isolation`: all words but those of Windows mean the default
+    /// (`isolationToGRPC`).
     pub(crate) fn stored_isolation(word: &str) -> String {
         let known = ["hyperv", "process"]
             .into_iter()

@@ -259,7 +259,8 @@ pub struct HealthConfig {
 }
 
 impl HealthConfig {
-    /// The time until the first probe, if the spec says it: without a start period, that is one interval.
+    /// The time until the first probe, if the spec says it: without a start period, that is one
+    /// interval.
     pub(crate) fn first_wait_ns(&self) -> Option<u64> {
         let is_on = self.test.first().is_some_and(|it| it != "NONE");
         (is_on && self.start_period_ns == 0 && self.interval_ns > 0).then_some(self.interval_ns)
@@ -380,7 +381,8 @@ pub struct ResourceAmounts {
 }
 
 impl ResourceAmounts {
-    /// Whether so much CPU and memory are enough for all of these together, and none asks for anything else.
+    /// Whether so much CPU and memory are enough for all of these together, and none asks for
+    /// anything else.
     pub(crate) fn fit<'r>(
         mut all: impl Iterator<Item = &'r Self>,
         (mut cpu_nano, mut memory_bytes): (i64, i64),

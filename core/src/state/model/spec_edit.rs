@@ -53,12 +53,13 @@ pub(crate) struct EditForms {
 }
 
 impl SpecEdit {
-    /// The health check of a what-if, which passes as soon as the process listens. It is no advice: on a real overlay network,
-    /// docker's DNS server listens in every container.
+    /// The health check of a what-if, which passes as soon as the process listens. It is no advice:
+    /// on a real overlay network, docker's DNS server listens in every container.
     pub(crate) const LISTENS: &str = "netstat -ltn | grep LISTEN";
     pub(crate) const LISTENS_RETRIES: u64 = 60;
 
-    /// Whether a spec that is sent lacks it. One more replica is for the spec that has one less: others come from scaling.
+    /// Whether a spec that is sent lacks it. One more replica is for the spec that has one less:
+    /// others come from scaling.
     pub(crate) fn is_for(&self, spec: &ServiceSpec) -> bool {
         match self {
             Self::Replicas(count, _) => {

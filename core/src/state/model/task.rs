@@ -59,8 +59,8 @@ pub struct Task {
     pub job_iteration: Option<JobIteration>,
 }
 
-/// Every write clones a task. The derived version spends half of its time on the three lists, which are
-/// mostly empty.
+/// Every write clones a task. The derived version spends half of its time on the three lists, which
+/// are mostly empty.
 impl Clone for Task {
     #[inline]
     fn clone(&self) -> Self {
@@ -155,7 +155,8 @@ impl Task {
         }
     }
 
-    /// Its ports in host mode: as its agent has reported them, or else as the service asks for them.
+    /// Its ports in host mode: as its agent has reported them, or else as the service asks for
+    /// them.
     pub fn host_ports(&self) -> impl Iterator<Item = &PortConfig> {
         let bound = self
             .status

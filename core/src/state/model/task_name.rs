@@ -1,7 +1,8 @@
-//! The name by which users refer to the tasks of a slot: `web.3`, or `agent.w1.lan` for a global service.
+//! The name by which users refer to the tasks of a slot: `web.3`, or `agent.w1.lan` for a global
+//! service.
 //!
-//! The name of a service has no dots, so it ends at the first one. A hostname may have dots and may be a
-//! number, so only the mode of the service says what the rest means.
+//! The name of a service has no dots, so it ends at the first one. A hostname may have dots and may
+//! be a number, so only the mode of the service says what the rest means.
 
 use std::fmt;
 

@@ -1,18 +1,20 @@
 //! When engines have taken part in gossip, and when they have not.
 //!
-//! Upstream: moby `daemon/libnetwork/networkdb/cluster.go`. Gossip runs inside the engine, while the tables that it
-//! fills are in the kernel. So a node whose engine is killed or hangs goes on with what it knew last. The durations
-//! were recorded on Docker 26.1.5.
+//! Upstream: moby `daemon/libnetwork/networkdb/cluster.go`. Gossip runs inside the engine, while
+//! the tables that it fills are in the kernel. So a node whose engine is killed or hangs goes on
+//! with what it knew last. The durations were recorded on Docker 26.1.5.
 
 use crate::base::collections::FlatMap;
 use crate::base::ids::NodeId;
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
 
-/// From the exit of its last container until an engine that shuts down has removed its ingress network.
+/// From the exit of its last container until an engine that shuts down has removed its ingress
+/// network.
 const LEAVE_NS: u64 = 650 * MILLISECOND;
 /// From the first session of an engine until it has the endpoints of the others.
 const JOIN_NS: u64 = 820 * MILLISECOND;
-/// The same for a manager that finds no other one to ask. It waits for a bulk sync, which each peer does every 30 s.
+/// The same for a manager that finds no other one to ask. It waits for a bulk sync, which each peer
+/// does every 30 s.
 const BULK_SYNC_NS: u64 = 14 * SECOND;
 /// How long an engine that has started is busy joining its first networks.
 const STARTING_NS: u64 = 3 * SECOND;
@@ -29,7 +31,8 @@ pub(crate) struct Absence {
     pub(crate) synced_at: SimTime,
     /// Whether it told its peers that it leaves.
     pub(crate) is_announced: bool,
-    /// Whether the rules for published ports outlived the tables, so that packets are dropped and not refused.
+    /// Whether the rules for published ports outlived the tables, so that packets are dropped and
+    /// not refused.
     pub(crate) keeps_rules: bool,
 }
 
@@ -53,7 +56,8 @@ impl Absences {
         self.by_node.values().filter_map(|all| all.last())
     }
 
-    /// Returns the nodes whose engines hang or were killed. Their load balancers go on with what they knew last.
+    /// Returns the nodes whose engines hang or were killed. Their load balancers go on with what
+    /// they knew last.
     pub(crate) fn silent_nodes(&self) -> impl Iterator<Item = NodeId> {
         let is_silent = |it: &Absence| it.back_at == SimTime::MAX && it.from < it.wiped_at;
         let nodes = self
@@ -71,7 +75,8 @@ impl Absences {
         })
     }
 
-    /// Returns the start of an absence that has no end yet. For an engine that is stopping, that is in the future.
+    /// Returns the start of an absence that has no end yet. For an engine that is stopping, that is
+    /// in the future.
     pub(crate) fn absent_from(&self, node: NodeId) -> Option<SimTime> {
         let last = self.of(node).last();
         last.filter(|it| it.back_at == SimTime::MAX)
@@ -89,7 +94,8 @@ impl Absences {
         last.is_some_and(|it| it.from <= now && now < it.back_at)
     }
 
-    /// Whether a node drops packets for published ports, because only the rules of a killed engine are left.
+    /// Whether a node drops packets for published ports, because only the rules of a killed engine
+    /// are left.
     pub(crate) fn drops_packets(&self, node: NodeId, now: SimTime) -> bool {
         let last = self.of(node).last();
         last.is_some_and(|it| it.keeps_rules && it.wiped_at <= now && now < it.synced_at)
@@ -168,7 +174,8 @@ impl Absences {
         all.filter(move |it| now < it.1)
     }
 
-    /// An engine has a session, which gives it the keys and the addresses of the managers to gossip with.
+    /// An engine has a session, which gives it the keys and the addresses of the managers to gossip
+    /// with.
     pub(crate) fn join(&mut self, node: NodeId, now: SimTime, has_peer: bool) {
         let awaits = |it: &Absence| it.back_at <= now && it.synced_at == SimTime::MAX;
         if self.of(node).last().is_some_and(awaits)

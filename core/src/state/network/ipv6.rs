@@ -2,7 +2,8 @@
 //!
 //! Upstream's routing mesh has no IPv6 either (moby `libnetwork/service_linux.go`).
 
-/// Whether a text has the form of an IPv6 address, with or without brackets, a port or a prefix length.
+/// Whether a text has the form of an IPv6 address, with or without brackets, a port or a prefix
+/// length.
 pub fn is_address(text: &str) -> bool {
     let is_part = |it: char| it.is_ascii_hexdigit() || "[]:./".contains(it);
     (text.contains("::") || text.matches(':').count() >= 7) && text.chars().all(is_part)

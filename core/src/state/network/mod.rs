@@ -51,7 +51,8 @@ impl Partition {
         }
     }
 
-    /// Returns whether a node is among `from` and not on the other side. Returns `None` if it is on neither.
+    /// Returns whether a node is among `from` and not on the other side. Returns `None` if it is on
+    /// neither.
     pub(crate) fn side_of(&self, node: NodeId) -> Option<bool> {
         let is_first = self.from.contains(&node);
         (is_first || self.to.as_ref().is_none_or(|it| it.contains(&node))).then_some(is_first)
@@ -296,7 +297,8 @@ impl HostNetwork {
         self.partitions.remove(name).is_some()
     }
 
-    /// Ends all partitions, opens all ports and resets all latencies. False if there was nothing to do.
+    /// Ends all partitions, opens all ports and resets all latencies. False if there was nothing to
+    /// do.
     pub fn heal_all(&mut self) -> bool {
         self.heal_all_at(SimTime::ZERO)
     }

@@ -20,8 +20,8 @@ pub const fn syn_pause_ns(retries: u32) -> u64 {
     SECOND << if doublings > 6 { 6 } else { doublings }
 }
 
-/// The interval after a number of retransmissions on an open connection: from `TCP_RTO_MIN`, doubling up to
-/// `TCP_RTO_MAX`.
+/// The interval after a number of retransmissions on an open connection: from `TCP_RTO_MIN`,
+/// doubling up to `TCP_RTO_MAX`.
 pub(crate) fn resend_pause_ns(retries: u32) -> u64 {
     ((200 * MILLISECOND) << retries.min(10)).min(120 * SECOND)
 }

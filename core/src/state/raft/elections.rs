@@ -57,8 +57,8 @@ impl Elections<'_> {
         })
     }
 
-    /// The latest time at which the leader can have connected to the manager on a host again: its heartbeat had
-    /// to arrive there before the next recorded session.
+    /// The latest time at which the leader can have connected to the manager on a host again: its
+    /// heartbeat had to arrive there before the next recorded session.
     pub(super) fn redial_by(&self, host: NodeId, now: SimTime) -> Option<SimTime> {
         let sessions = self.sessions.get(self.store.node(host)?.hostname())?;
         let at = sessions.iter().find(|at| **at > now)?;

@@ -29,11 +29,14 @@ pub enum Cause {
     Unreachable,
     /// IPVS has forgotten the connection, because it was idle for too long.
     Idle,
-    /// The data path port is closed between the node that received the request and that of the task.
+    /// The data path port is closed between the node that received the request and that of the
+    /// task.
     DataPath,
-    /// The engine of the node that received the request is away, or has not learnt the backends yet.
+    /// The engine of the node that received the request is away, or has not learnt the backends
+    /// yet.
     NoEngine,
-    /// The task runs, but gossip with its node has stopped, so the node that received the request has dropped it.
+    /// The task runs, but gossip with its node has stopped, so the node that received the request
+    /// has dropped it.
     Gossip,
     /// The published ports have changed, and an engine before 29.7 has failed to add the new tasks.
     PortChange,
@@ -45,7 +48,8 @@ pub enum Cause {
     NoNetwork,
     /// The request has come back to a service that waits for it.
     Cycle,
-    /// The port is published in host mode, and only other nodes have a task that accepts connections.
+    /// The port is published in host mode, and only other nodes have a task that accepts
+    /// connections.
     NoHostPort,
 }
 

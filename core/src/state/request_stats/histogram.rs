@@ -15,7 +15,8 @@ const BUCKET_COUNT: usize = 464;
 pub struct Histogram {
     /// Empty until the first latency is added.
     counts: Vec<u64>,
-    /// The buckets from the first to the last that is not empty. A client mostly fills one or two in a second.
+    /// The buckets from the first to the last that is not empty. A client mostly fills one or two
+    /// in a second.
     used: Range<usize>,
     total: u64,
 }

@@ -94,7 +94,8 @@ impl JobTasks {
         self.done.get(&iteration)
     }
 
-    /// The tasks that may matter to a global job: all but those of this execution that were replaced.
+    /// The tasks that may matter to a global job: all but those of this execution that were
+    /// replaced.
     pub(super) fn relevant(&self, iteration: JobIteration) -> impl Iterator<Item = TaskId> {
         let open = self.open.iter().map(|&(_, task)| task);
         let done = self.done.values().flat_map(|done| &done.tasks);

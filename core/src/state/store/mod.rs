@@ -243,8 +243,8 @@ impl Store {
         self.job_tasks(id)?.done(iteration)
     }
 
-    /// The tasks of a global job except those that were replaced in this execution, by slot and then
-    /// by age.
+    /// The tasks of a global job except those that were replaced in this execution, by slot and
+    /// then by age.
     pub fn tasks_of_global_job(&self, id: ServiceId, iteration: JobIteration) -> Vec<&Arc<Task>> {
         let tasks = self.job_tasks(id).into_iter();
         let tasks = tasks.flat_map(|tasks| tasks.relevant(iteration));

@@ -8,7 +8,8 @@ use crate::base::collections::BTreeMap;
 /// The error about missing runs lists at most this many of them.
 const NAMED_COUNT_MAX: usize = 5;
 
-/// Sorts the JSON records of one sweep or check by run. It keeps each record's location (`P`), not the record itself.
+/// Sorts the JSON records of one sweep or check by run. It keeps each record's location (`P`), not
+/// the record itself.
 #[derive(Debug)]
 pub struct Merge<P> {
     first: Option<(RunOrigin, P)>,

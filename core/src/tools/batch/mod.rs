@@ -1,8 +1,8 @@
 //! Batches: the numbered runs of a sweep or a check, to be run in parts and on several machines.
 //!
-//! A run depends only on its [`Batch`] and its number. Its *record* is one line of JSON that names both.
-//! A [`Shard`] selects runs, a [`Cursor`] reads their records back in order, and [`Merge`] puts the
-//! records of several shards together. Threads and files are up to the caller.
+//! A run depends only on its [`Batch`] and its number. Its *record* is one line of JSON that names
+//! both. A [`Shard`] selects runs, a [`Cursor`] reads their records back in order, and [`Merge`]
+//! puts the records of several shards together. Threads and files are up to the caller.
 
 mod merge;
 mod record;
@@ -22,8 +22,8 @@ use crate::run::simulation::{Budget, Options, RunOptions};
 /// The maximum number of runs in a batch.
 pub const RUN_COUNT_MAX: usize = 100_000_000;
 
-/// The first version of swarmlab that wrote run records. Its records have no `job` key, so a job ID is defined as the
-/// batch ID that this version would compute.
+/// The first version of swarmlab that wrote run records. Its records have no `job` key, so a job ID
+/// is defined as the batch ID that this version would compute.
 const FIRST_VERSION: &str = "0.1.0";
 
 /// The values of [`Batch::id`] and [`Batch::job_id`].
@@ -43,13 +43,15 @@ pub trait Batch: Sync {
     /// A hash of everything that the results depend on.
     fn id(&self) -> &str;
 
-    /// Like [`Self::id`], but independent of the version of swarmlab, so that another version can finish the batch.
+    /// Like [`Self::id`], but independent of the version of swarmlab, so that another version can
+    /// finish the batch.
     fn job_id(&self) -> &str {
         self.id()
     }
 
-    /// Returns whether a stored record has this batch's [`Self::job_id`], but comes from a version of swarmlab that
-    /// listed the runs differently. A file with such a record cannot be resumed, so the batch has to start over.
+    /// Returns whether a stored record has this batch's [`Self::job_id`], but comes from a version
+    /// of swarmlab that listed the runs differently. A file with such a record cannot be resumed,
+    /// so the batch has to start over.
     fn supersedes(&self, _record: &str) -> bool {
         false
     }
@@ -57,8 +59,8 @@ pub trait Batch: Sync {
     /// The number of runs.
     fn run_count(&self) -> usize;
 
-    /// Simulates a run, and appends its record to `records` if that is given. `number` must be below
-    /// [`Self::run_count`].
+    /// Simulates a run, and appends its record to `records` if that is given. `number` must be
+    /// below [`Self::run_count`].
     fn play(
         &self,
         player: &mut Self::Player,
@@ -79,8 +81,8 @@ pub struct Invalid {
     pub diagnostics: Diagnostics,
 }
 
-/// Parses a scenario with settings, and returns it with its warnings. `bring` adds the files that the scenario's
-/// commands read. The settings may name variables of these files.
+/// Parses a scenario with settings, and returns it with its warnings. `bring` adds the files that
+/// the scenario's commands read. The settings may name variables of these files.
 pub fn load(
     text: &str,
     settings: &[Setting],
@@ -93,7 +95,8 @@ pub fn load(
         ParsedScenario::parse(overridden.beside(&plain.files))
     })?;
     if !settings.is_empty() {
-        // A change may name a service of a stack file that only the disk has, so it is made again with the files.
+        // A change may name a service of a stack file that only the disk has, so it is made again
+        // with the files.
         let file_count = parsed.files.len();
         bring(&mut parsed);
         if parsed.files.len() > file_count {
@@ -106,7 +109,8 @@ pub fn load(
         operations,
         ..
     } = &mut parsed;
-    // Add the commands of the scenario's `operations` as temporary steps, so that `bring` loads their files too.
+    // Add the commands of the scenario's `operations` as temporary steps, so that `bring` loads
+    // their files too.
     let (count, on) = (scenario.steps.len(), scenario.first_manager().to_owned());
     scenario.steps.extend(operations.commands().map(|line| {
         Step::new(
@@ -148,7 +152,8 @@ impl BatchInput {
         further: &[Setting],
         alternatives: &[Setting],
     ) -> Result<ParsedScenario, Diagnostics> {
-        // Apply `variant=NAME` before the other settings, so that the variant's changes do not override them.
+        // Apply `variant=NAME` before the other settings, so that the variant's changes do not
+        // override them.
         let (variants, others): (Vec<_>, Vec<_>) =
             further.iter().cloned().partition(Setting::selects_variant);
         let settings = [self.settings.clone(), variants, others].concat();
@@ -158,8 +163,8 @@ impl BatchInput {
         Ok(ParsedScenario::parse(text)?.0)
     }
 
-    /// Returns the options for each run. The budget is not part of the input, so that a batch can resume with a larger
-    /// one.
+    /// Returns the options for each run. The budget is not part of the input, so that a batch can
+    /// resume with a larger one.
     pub fn run_options(&self, budget: Budget) -> RunOptions {
         RunOptions {
             budget,
@@ -167,8 +172,8 @@ impl BatchInput {
         }
     }
 
-    /// Returns the IDs of a batch with this input and `parameters`. They ignore the scenario's path, which differs
-    /// between machines.
+    /// Returns the IDs of a batch with this input and `parameters`. They ignore the scenario's
+    /// path, which differs between machines.
     pub(crate) fn ids(&self, parameters: &serde_json::Value) -> BatchIds {
         let settings: Vec<String> = self.settings.iter().map(ToString::to_string).collect();
         let Options {
@@ -189,8 +194,8 @@ impl BatchInput {
         };
         BatchIds {
             batch: hash(env!("CARGO_PKG_VERSION"), &self.text),
-            // Hash the text without the `join_order` line. Generated clusters lacked it before version 0.4, and their
-            // job IDs must stay the same.
+            // Hash the text without the `join_order` line. Generated clusters lacked it before
+            // version 0.4, and their job IDs must stay the same.
             job: hash(
                 FIRST_VERSION,
                 &self.text.replacen("  join_order: unknown\n", "", 1),

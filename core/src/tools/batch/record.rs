@@ -62,8 +62,8 @@ impl RunOrigin {
     }
 }
 
-/// Returns whether a record has the job ID of `batch`, but comes from a version that listed the runs differently: its
-/// run count differs, or its batch ID differs and it cannot be read.
+/// Returns whether a record has the job ID of `batch`, but comes from a version that listed the
+/// runs differently: its run count differs, or its batch ID differs and it cannot be read.
 pub(crate) fn is_of_other_list(batch: &impl Batch, record: &str) -> bool {
     from_line::<RunOrigin>(record).is_ok_and(|it| {
         it.job() == batch.job_id()
@@ -72,10 +72,12 @@ pub(crate) fn is_of_other_list(batch: &impl Batch, record: &str) -> bool {
     })
 }
 
-/// A value as a line of JSON. It is safe for terminals, so files and standard output get the same bytes.
+/// A value as a line of JSON. It is safe for terminals, so files and standard output get the same
+/// bytes.
 pub(crate) fn to_line(value: &impl Serialize) -> String {
     let mut line = serde_json::to_string(value).expect("plain data");
-    // Escape only lines with DEL or non-ASCII text, because JSON has already escaped the other control characters.
+    // Escape only lines with DEL or non-ASCII text, because JSON has already escaped the other
+    // control characters.
     if !line.is_ascii() || line.contains('\u{7f}') {
         line = escape::terminal(&line).into_owned();
     }
@@ -83,7 +85,8 @@ pub(crate) fn to_line(value: &impl Serialize) -> String {
     line
 }
 
-/// Parses the keys that `T` has from the JSON line of a stored run. The error is a message for the user.
+/// Parses the keys that `T` has from the JSON line of a stored run. The error is a message for the
+/// user.
 pub(crate) fn from_line<T: DeserializeOwned>(record: &str) -> Result<T, String> {
     serde_json::from_str(record.trim_end()).map_err(|error| {
         let error = error.to_string().replace(" at line 1 ", " at ");
@@ -96,7 +99,8 @@ pub(crate) fn from_line<T: DeserializeOwned>(record: &str) -> Result<T, String> 
 pub struct Cursor {
     shard: Shard,
     position: usize,
-    /// The number of records from other versions of swarmlab, and how many of them are from `FIRST_VERSION`.
+    /// The number of records from other versions of swarmlab, and how many of them are from
+    /// `FIRST_VERSION`.
     foreign_counts: (usize, usize),
 }
 
@@ -139,11 +143,12 @@ impl Cursor {
         self.read_from(batch, record, true)
     }
 
-    /// Like [`Self::resume`], but hides the sensitive values in `mask`. Also returns the record as it may be shown.
+    /// Like [`Self::resume`], but hides the sensitive values in `mask`. Also returns the record as
+    /// it may be shown.
     ///
-    /// A record may have been written without the mask, and does not mark which parts quote user input. A record that
-    /// contains a hidden value is therefore simulated again. A run of another version would come out differently, so
-    /// the whole text of its record is masked instead.
+    /// A record may have been written without the mask, and does not mark which parts quote user
+    /// input. A record that contains a hidden value is therefore simulated again. A run of another
+    /// version would come out differently, so the whole text of its record is masked instead.
     pub fn resume_masked<'r, B: Batch>(
         &mut self,
         batch: &B,
@@ -179,7 +184,8 @@ impl Cursor {
         Ok(summary)
     }
 
-    /// Returns a record's batch and run number, or an error unless it is the next run of this shard.
+    /// Returns a record's batch and run number, or an error unless it is the next run of this
+    /// shard.
     fn admit(
         self,
         batch: &impl Batch,

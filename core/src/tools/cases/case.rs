@@ -8,8 +8,9 @@ use crate::tools::lab::{ClusterBuilder, Error, Lab, Operation, ServiceBuilder, S
 
 /// A generated test case: a cluster, services that fit it, and operations.
 ///
-/// For a failure, proptest prints the `Debug` form, which plays the case and shows the cluster, the docker commands and
-/// the placement. A test may change the fields, for example in `prop_map` to give each service a constraint.
+/// For a failure, proptest prints the `Debug` form, which plays the case and shows the cluster, the
+/// docker commands and the placement. A test may change the fields, for example in `prop_map` to
+/// give each service a constraint.
 #[derive(Clone)]
 #[non_exhaustive]
 pub struct PlacementCase {
@@ -25,8 +26,8 @@ pub struct PlacementCase {
 }
 
 impl PlacementCase {
-    /// Returns a lab with the cluster, the services and the seed. `case.lab().play(&[])` is the swarm before the
-    /// operations.
+    /// Returns a lab with the cluster, the services and the seed. `case.lab().play(&[])` is the
+    /// swarm before the operations.
     pub fn lab(&self) -> Lab {
         let lab = self.services.iter().fold(self.bare_lab(), Lab::service);
         match self.seed {
@@ -46,7 +47,8 @@ impl PlacementCase {
         self.lab().replay(&self.operations)
     }
 
-    /// Returns the machines that are in the swarm from the start. The Python package builds its cluster from them.
+    /// Returns the machines that are in the swarm from the start. The Python package builds its
+    /// cluster from them.
     #[doc(hidden)]
     pub fn machines(&self) -> Vec<NodeSetup> {
         self.bare_lab().joined_machines()

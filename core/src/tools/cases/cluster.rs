@@ -1,4 +1,5 @@
-//! Draws clusters of any shape: uneven and missing zones, nodes without labels, mixed sizes, and inactive nodes.
+//! Draws clusters of any shape: uneven and missing zones, nodes without labels, mixed sizes, and
+//! inactive nodes.
 
 use std::ops::RangeInclusive;
 
@@ -22,8 +23,9 @@ pub(super) struct GeneratedMachine {
     availability: Availability,
 }
 
-/// The weights that the machines of a cluster share. They are 0 in some clusters, because independent machines would
-/// hardly ever make one that is uniform, fully labelled, or in a single zone.
+/// The weights that the machines of a cluster share. They are 0 in some clusters, because
+/// independent machines would hardly ever make one that is uniform, fully labelled, or in a single
+/// zone.
 #[derive(Clone, Copy)]
 struct ClusterWeights {
     zone_count: usize,
@@ -48,7 +50,8 @@ pub(super) fn roll(
         paused: inactive,
         drained: inactive,
     };
-    // Many operators keep their managers out of the zones and free of tasks, and some do one of the two.
+    // Many operators keep their managers out of the zones and free of tasks, and some do one of the
+    // two.
     let (unlabelled, drained) = [
         (odds.unlabelled, odds.drained),
         (NEARLY_ALWAYS, NEARLY_ALWAYS),

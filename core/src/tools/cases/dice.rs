@@ -1,4 +1,5 @@
-//! The numbers that a case is made of. They are rolled with chosen odds, or read back while a case shrinks.
+//! The numbers that a case is made of. They are rolled with chosen odds, or read back while a case
+//! shrinks.
 
 use std::ops::RangeInclusive;
 
@@ -9,7 +10,8 @@ pub(super) struct CaseDice<'n> {
     /// The source of random numbers. Without one, the numbers come from `given`.
     stream: Option<Stream>,
     given: &'n [Vec<usize>],
-    /// Whether the current row stands for nothing. Its random numbers are then 0, which leaves nothing to shrink.
+    /// Whether the current row stands for nothing. Its random numbers are then 0, which leaves
+    /// nothing to shrink.
     is_blank: bool,
     pub(super) rows: Vec<Vec<usize>>,
     /// Each number of `rows` is below its limit here.
@@ -24,7 +26,8 @@ impl<'n> CaseDice<'n> {
         }
     }
 
-    /// Dice that repeat these numbers. A missing number counts as 0, and one that is too large as the largest.
+    /// Dice that repeat these numbers. A missing number counts as 0, and one that is too large as
+    /// the largest.
     pub(super) const fn replaying(given: &'n [Vec<usize>]) -> Self {
         Self {
             stream: None,
@@ -41,8 +44,8 @@ impl<'n> CaseDice<'n> {
         self.limits.push(Vec::new());
     }
 
-    /// Returns a random index with these odds, which is no number of the case. It may only decide the odds of later
-    /// numbers, because it is 0 in a replay.
+    /// Returns a random index with these odds, which is no number of the case. It may only decide
+    /// the odds of later numbers, because it is 0 in a replay.
     pub(super) fn bias(&mut self, weights: &[u64]) -> usize {
         let Some(stream) = &mut self.stream else {
             return 0;
@@ -57,7 +60,8 @@ impl<'n> CaseDice<'n> {
         0
     }
 
-    /// Returns the next number of the row, which is below `limit`. `random` only runs if the case is not replayed.
+    /// Returns the next number of the row, which is below `limit`. `random` only runs if the case
+    /// is not replayed.
     fn next(&mut self, limit: usize, random: impl FnOnce(&mut Self) -> usize) -> usize {
         let (at, limit) = (self.rows.len() - 1, limit.max(1));
         let number = match self.given.get(at) {
@@ -102,8 +106,9 @@ impl<'n> CaseDice<'n> {
         })
     }
 
-    /// Returns a slot for each item that `counts` allows, of which a random case fills `count`. Each slot has a row,
-    /// which begins with whether it is filled. So removing an item changes one number, and shifts no other.
+    /// Returns a slot for each item that `counts` allows, of which a random case fills `count`.
+    /// Each slot has a row, which begins with whether it is filled. So removing an item changes one
+    /// number, and shifts no other.
     pub(super) fn slots<T>(
         &mut self,
         counts: &RangeInclusive<usize>,
@@ -140,8 +145,8 @@ impl<'n> CaseDice<'n> {
     }
 }
 
-/// Returns the index of the first item that `suits`, from the slot `start` on and then from the beginning. A
-/// reference to a slot thus stays valid when shrinking empties it.
+/// Returns the index of the first item that `suits`, from the slot `start` on and then from the
+/// beginning. A reference to a slot thus stays valid when shrinking empties it.
 pub(super) fn occupant<T>(
     slots: &[Option<T>],
     start: usize,

@@ -9,7 +9,8 @@ use serde::Deserialize;
 pub enum ServiceFeature {
     /// The service is global. Otherwise it has one to eight replicas.
     Global,
-    /// Up to two constraints name a label, the role or the hostname. They usually match some nodes, and sometimes none.
+    /// Up to two constraints name a label, the role or the hostname. They usually match some nodes,
+    /// and sometimes none.
     Constraints,
     /// The tasks are spread over one or two node labels.
     Spread,

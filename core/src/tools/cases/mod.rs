@@ -1,9 +1,12 @@
-//! Test cases of placement, made of small numbers so that proptest and Hypothesis draw and shrink the same ones.
+//! Test cases of placement, made of small numbers so that proptest and Hypothesis draw and shrink
+//! the same ones.
 //!
-//! A case is a table with a row of numbers for each node, service and operation that it could have. Every table is a
-//! valid case, and a smaller number gives a simpler one, so a library only has to lower numbers to shrink it.
+//! A case is a table with a row of numbers for each node, service and operation that it could have.
+//! Every table is a valid case, and a smaller number gives a simpler one, so a library only has to
+//! lower numbers to shrink it.
 //!
-//! Modules, each using only those before it: `dice`, `cluster`, `feature`, `service`, `operation`, `case`.
+//! Modules, each using only those before it: `dice`, `cluster`, `feature`, `service`, `operation`,
+//! `case`.
 
 mod case;
 mod cluster;
@@ -28,7 +31,8 @@ use crate::base::collections::StableSort as _;
 use crate::run::scenario::{NodeSetup, is_zone_name};
 use crate::tools::lab::{DeployMode, Lab, ServiceBuilder};
 
-/// The most workers, services or operations of a case. Each that it could have costs a row, even if it is absent.
+/// The most workers, services or operations of a case. Each that it could have costs a row, even if
+/// it is absent.
 const COUNT_MAX: usize = 100;
 /// The number of seeds for ties and races that a case chooses from, including none.
 const SEED_COUNT: usize = 256;
@@ -59,8 +63,8 @@ struct CaseSlots<'k> {
     operations: Vec<Option<SlotOperation>>,
 }
 
-/// Generates clusters of any shape with services that fit them. By default a case has one to six workers, one to three
-/// services with any [`ServiceFeature`], and no operations.
+/// Generates clusters of any shape with services that fit them. By default a case has one to six
+/// workers, one to three services with any [`ServiceFeature`], and no operations.
 ///
 /// The cluster, the services and the operations of a failing case shrink together.
 pub fn placements() -> PlacementCases {
@@ -80,9 +84,10 @@ pub fn placements() -> PlacementCases {
     }
 }
 
-/// Like [`placements`], for a lab with its own cluster. The drawn services fit the machines that are in the swarm from
-/// the start, and are created after the lab's steps. The operations also scale and update the lab's own services,
-/// except jobs. A lab that sets `seed` or `ties` keeps them.
+/// Like [`placements`], for a lab with its own cluster. The drawn services fit the machines that
+/// are in the swarm from the start, and are created after the lab's steps. The operations also
+/// scale and update the lab's own services, except jobs. A lab that sets `seed` or `ties` keeps
+/// them.
 pub fn placements_on(lab: &Lab) -> PlacementCases {
     let machines = lab.joined_machines();
     let keys = machines.iter().flat_map(|it| it.labels.keys());
@@ -116,7 +121,8 @@ impl PlacementCases {
         self
     }
 
-    /// Allows the services only these features. With none, they differ only in their number of replicas.
+    /// Allows the services only these features. With none, they differ only in their number of
+    /// replicas.
     pub fn features(mut self, features: &[ServiceFeature]) -> Self {
         self.features.allowed = features.into();
         self
@@ -129,7 +135,8 @@ impl PlacementCases {
         self
     }
 
-    /// Gives each case up to `most` operations of these kinds, such as [`DrawnOperation::ALL`]. The limit is 100.
+    /// Gives each case up to `most` operations of these kinds, such as [`DrawnOperation::ALL`]. The
+    /// limit is 100.
     pub fn operations(mut self, most: usize, kinds: &[DrawnOperation]) -> Self {
         (self.operation_count_max, self.operation_kinds) = (most, kinds.into());
         self
@@ -219,7 +226,8 @@ impl PlacementCases {
         let own = self.own_services.iter().map(|_| Some(()));
         let drawn = services.iter().map(|it| it.as_ref().map(drop));
         let targets: Vec<_> = own.chain(drawn).collect();
-        // Long sequences are likelier, because most of what they can break needs an earlier operation.
+        // Long sequences are likelier, because most of what they can break needs an earlier
+        // operation.
         let count = (dice.count(&operation_counts)).max(dice.count(&operation_counts));
         let operations = dice.slots(&operation_counts, count, |dice| {
             operation::roll(dice, &self.operation_kinds, &filled, &targets)

@@ -1,7 +1,7 @@
 //! Draws services that fit a cluster.
 //!
-//! A service is drawn relative to one node, its anchor: its constraints name the anchor's labels, and it reserves a
-//! share of the anchor's resources. So it still fits when the cluster shrinks.
+//! A service is drawn relative to one node, its anchor: its constraints name the anchor's labels,
+//! and it reserves a share of the anchor's resources. So it still fits when the cluster shrinks.
 
 use super::dice::{CaseDice, occupant};
 use super::feature::{FeatureSelection, ServiceFeature};
@@ -67,7 +67,8 @@ impl FeatureDice<'_, '_> {
     }
 }
 
-/// Rolls a service for a cluster with these slots. `keys` has its label keys, the most important first.
+/// Rolls a service for a cluster with these slots. `keys` has its label keys, the most important
+/// first.
 pub(super) fn roll<'k, T>(
     dice: &mut CaseDice<'_>,
     features: &FeatureSelection,
@@ -135,7 +136,8 @@ fn placed(dice: &mut FeatureDice<'_, '_>, keys: &[String], replicas: u64) -> Ser
     service.host_ports.extend(port);
 
     if is_global {
-        // Docker refuses a maximum per node for a global service, and the scheduler ignores its preferences.
+        // Docker refuses a maximum per node for a global service, and the scheduler ignores its
+        // preferences.
         service.max_per_node = None;
         service.spread.clear();
         return service.mode(DeployMode::Global);
@@ -143,7 +145,8 @@ fn placed(dice: &mut FeatureDice<'_, '_>, keys: &[String], replicas: u64) -> Ser
     service.replicas(replicas)
 }
 
-/// Rolls the spread preferences. The top level is usually the first key, and a second level is rare.
+/// Rolls the spread preferences. The top level is usually the first key, and a second level is
+/// rare.
 fn spread(dice: &mut FeatureDice<'_, '_>, keys: &[String]) -> Vec<String> {
     use ServiceFeature::{NestedSpread, Spread};
 

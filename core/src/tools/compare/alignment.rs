@@ -1,9 +1,9 @@
-//! Aligns the events of two runs by subject, so that equal events are found whatever happens between
-//! them.
+//! Aligns the events of two runs by subject, so that equal events are found whatever happens
+//! between them.
 //!
-//! Each subject (a task, a node, a service) has a sequence of events. The next event of a sequence in one
-//! run is compared with the next one in the other. Equal events are dropped, so only those are kept that
-//! the other run has not reached, or never reaches.
+//! Each subject (a task, a node, a service) has a sequence of events. The next event of a sequence
+//! in one run is compared with the next one in the other. Equal events are dropped, so only those
+//! are kept that the other run has not reached, or never reaches.
 
 use super::reason::DivergedTask;
 use super::{Both, Parting, WhichRun};
@@ -19,17 +19,18 @@ use crate::state::context::{Record, RecordKind};
 use crate::state::model::{TaskName, TaskState, Version};
 use crate::state::store::{Change, Delta};
 
-/// The maximum number of tasks, nodes and other objects with unmatched events. Once it is reached, further objects are
-/// not compared.
+/// The maximum number of tasks, nodes and other objects with unmatched events. Once it is reached,
+/// further objects are not compared.
 const OPEN_COUNT_MAX: usize = 500_000;
-/// The maximum number of unmatched events of one task, node or other object. It exceeds what a run can produce before
-/// it is the other run's turn.
+/// The maximum number of unmatched events of one task, node or other object. It exceeds what a run
+/// can produce before it is the other run's turn.
 const AHEAD_COUNT_MAX: usize = 4096;
-/// The maximum number of differing commands and faults that are shown as the cause of a difference. The latest are
-/// kept.
+/// The maximum number of differing commands and faults that are shown as the cause of a difference.
+/// The latest are kept.
 const DONE_COUNT_MAX: usize = 4;
 
-/// What an event is about, such as a task or a node, identified by names that mean the same in both runs.
+/// What an event is about, such as a task or a node, identified by names that mean the same in both
+/// runs.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum EventSubject {
     /// A command that is typed at a moment, or a fault that is injected then.
@@ -47,8 +48,8 @@ enum EventSubject {
     Place(TaskIdentity),
 }
 
-/// A task. Several tasks of one slot differ in `generation`, which counts the versions of the service,
-/// and in `copy`, which counts the earlier tasks of the same version.
+/// A task. Several tasks of one slot differ in `generation`, which counts the versions of the
+/// service, and in `copy`, which counts the earlier tasks of the same version.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct TaskIdentity {
     name: String,
@@ -69,7 +70,8 @@ struct AlignedEvent {
 }
 
 impl AlignedEvent {
-    /// Returns a "still waits for a node" event, to pair with this placement if the other run has not placed the task.
+    /// Returns a "still waits for a node" event, to pair with this placement if the other run has
+    /// not placed the task.
     fn still_waits(&self, member: &TaskIdentity, task: TaskId) -> Self {
         let piece = Piece::Line(TimelineEntry {
             at: self.piece.at(),
@@ -87,12 +89,14 @@ impl AlignedEvent {
     }
 }
 
-/// The events of one task, node or other object that one run has had and the other run has not reached yet.
+/// The events of one task, node or other object that one run has had and the other run has not
+/// reached yet.
 #[derive(Debug)]
 struct Sequence {
     side: WhichRun,
     ahead: VecDeque<AlignedEvent>,
-    /// Whether the runs have already differed for this object. Its later events are consequences, and are ignored.
+    /// Whether the runs have already differed for this object. Its later events are consequences,
+    /// and are ignored.
     has_parted: bool,
 }
 
@@ -111,7 +115,8 @@ struct FirstDivergences(Vec<ObjectDivergence>);
 #[derive(Debug, Default)]
 pub(super) struct Alignment {
     open: BTreeMap<EventSubject, Sequence>,
-    /// Whether `open` has reached its limit. Events of objects that it lacks are then ignored in both runs.
+    /// Whether `open` has reached its limit. Events of objects that it lacks are then ignored in
+    /// both runs.
     is_full: bool,
     seen: Both<Seen>,
     /// The earliest events that both runs have, but at different times.
@@ -249,15 +254,16 @@ impl Alignment {
     fn found(mut self, mut done: Vec<ObjectDivergence>) -> FoundDifferences {
         let placement = self.decided.placed();
         let first = self.parted.at().min(self.decided.at());
-        // If the runs first differ in a placement, list it among the differing events as well as explaining it.
+        // If the runs first differ in a placement, list it among the differing events as well as
+        // explaining it.
         if first == self.decided.at() {
             for apart in self.decided.0 {
                 self.parted.add(apart);
             }
         }
         let first = first.min(self.shifted.at());
-        // Keep the commands and failures that only one run has up to the first difference, and their counterparts in
-        // the other run, even if the counterparts come later.
+        // Keep the commands and failures that only one run has up to the first difference, and
+        // their counterparts in the other run, even if the counterparts come later.
         let mut by_then: BTreeMap<String, Both<bool>> = BTreeMap::new();
         for apart in done.iter().filter(|apart| apart.at() <= first) {
             by_then.extend(apart.subject.line().map(|line| (line, Both::default())));
@@ -272,8 +278,8 @@ impl Alignment {
             true
         });
         done.order_by_key(ObjectDivergence::at);
-        // If both runs have a command or fault but at different times, its effects shift too, so report no shifted
-        // events.
+        // If both runs have a command or fault but at different times, its effects shift too, so
+        // report no shifted events.
         let is_delayed = by_then.values().any(|of| of.a && of.b);
         let reports_shift = self.shifted.at() < self.parted.at() && !is_delayed;
         let done = done.split_off(done.len().saturating_sub(DONE_COUNT_MAX));
@@ -352,8 +358,9 @@ impl FirstDivergences {
         self.at_any().or(Some(u64::MAX))
     }
 
-    /// Returns the differences without the events that come after the earliest moment. Later elections and placements
-    /// are kept, because they are the other run's result of the same decision.
+    /// Returns the differences without the events that come after the earliest moment. Later
+    /// elections and placements are kept, because they are the other run's result of the same
+    /// decision.
     fn at_once(self) -> Vec<ObjectDivergence> {
         let first = self.at_any();
         let mut aparts = self.0;
@@ -371,7 +378,8 @@ impl FirstDivergences {
         aparts
     }
 
-    /// Returns the first task that was placed differently. Later differences in placement may be mere consequences.
+    /// Returns the first task that was placed differently. Later differences in placement may be
+    /// mere consequences.
     fn placed(&self) -> Option<DivergedTask> {
         let number = |apart: &&ObjectDivergence| apart.facts.a.as_ref().map(|fact| fact.number);
         let first = self.0.iter().min_by_key(number)?;
@@ -447,7 +455,8 @@ impl Seen {
             .collect_tree()
     }
 
-    /// Returns the events of a trace record that are compared with the other run, each with what it is about.
+    /// Returns the events of a trace record that are compared with the other run, each with what it
+    /// is about.
     fn facts(&mut self, record: &Record, pieces: Vec<Piece>) -> Vec<(EventSubject, AlignedEvent)> {
         match &record.what {
             RecordKind::Output {
@@ -491,7 +500,8 @@ impl Seen {
         facts
     }
 
-    /// Returns the task, node or other object that an event is about, or `None` if the event is not compared.
+    /// Returns the task, node or other object that an event is about, or `None` if the event is not
+    /// compared.
     fn subject(&mut self, record: &Record, fact: &mut AlignedEvent) -> Option<EventSubject> {
         Some(match &record.what {
             RecordKind::Command { process, .. } => {
@@ -532,8 +542,8 @@ impl Seen {
                 if let Delta::Updated { old, new } = delta {
                     let (before, state) = (old.status.state, new.status.state);
                     if state == TaskState::Pending && !new.status.err.is_empty() {
-                        // Compare only the first report that a task is pending, and not its reason, which changes with
-                        // every node that comes or goes.
+                        // Compare only the first report that a task is pending, and not its reason,
+                        // which changes with every node that comes or goes.
                         if std::mem::replace(&mut known.waits, true) {
                             return None;
                         }

@@ -59,7 +59,8 @@ impl fmt::Display for ScenarioChange {
     }
 }
 
-/// The keys that are listed first, in this order. `nodes` stands for all keys that describe machines.
+/// The keys that are listed first, in this order. `nodes` stands for all keys that describe
+/// machines.
 const FIRST_KEYS: [&str; 16] = [
     "seed",
     "ties",
@@ -80,7 +81,8 @@ const FIRST_KEYS: [&str; 16] = [
 ];
 const NODES: &str = "nodes";
 
-/// Returns the differences between two scenarios. Each key whose saved values differ has at least one.
+/// Returns the differences between two scenarios. Each key whose saved values differ has at least
+/// one.
 pub(super) fn between(a: &ParsedScenario, b: &ParsedScenario) -> Vec<ScenarioChange> {
     let mut found = Changes {
         all: Vec::new(),
@@ -163,7 +165,8 @@ impl Changes<'_> {
         self.all.push(ScenarioChange { sign, text });
     }
 
-    /// Records a change of the setting `name` if `a` and `b` differ. Long values are left out of its text.
+    /// Records a change of the setting `name` if `a` and `b` differ. Long values are left out of
+    /// its text.
     fn value(&mut self, name: &str, a: &str, b: &str) {
         if a == b {
             return;
@@ -228,8 +231,8 @@ impl Changes<'_> {
         }
     }
 
-    /// Records the entries that were removed, changed or added between two maps. `noun` says what they are, as in
-    /// `image`.
+    /// Records the entries that were removed, changed or added between two maps. `noun` says what
+    /// they are, as in `image`.
     fn entries(&mut self, noun: &str, a: &Map<String, Value>, b: &Map<String, Value>) {
         for (name, old) in a {
             match (old, b.get(name)) {
@@ -288,7 +291,8 @@ impl Changes<'_> {
                 for (what, old, new) in fields(node, other) {
                     self.value(&format!("{what} of {}", node.name), &old, &new);
                 }
-                // A default address follows from the position of its machine, and moves whenever one is added.
+                // A default address follows from the position of its machine, and moves whenever
+                // one is added.
                 if a.len() == b.len() {
                     self.value(
                         &format!("address of {}", node.name),
@@ -321,8 +325,8 @@ impl Changes<'_> {
         }
         let mut new: Vec<&StepText> = by_words.into_values().flatten().collect();
         new.order_by_key(|step| step.0);
-        // Report a step that only the first scenario has as changed if the second has a similar command at the same
-        // time. Otherwise report it as removed.
+        // Report a step that only the first scenario has as changed if the second has a similar
+        // command at the same time. Otherwise report it as removed.
         for step in gone {
             let near = new.iter().position(|other| other.0 == step.0);
             let edit = near.and_then(|near| Some((near, edit(&step.1, &new[near].1)?)));
@@ -368,8 +372,8 @@ fn beyond<'d>(all: &'d [StepText], others: &[StepText]) -> Vec<&'d StepText> {
     own.collect()
 }
 
-/// Describes how the arguments of two commands differ, leaving out the words that both begin and end with. Returns
-/// `None` unless their first three words are equal.
+/// Describes how the arguments of two commands differ, leaving out the words that both begin and
+/// end with. Returns `None` unless their first three words are equal.
 fn edit(a: &str, b: &str) -> Option<String> {
     let [a, b]: [Vec<&str>; 2] = [a, b].map(|line| line.split_whitespace().collect());
     let mut from = a.iter().zip(&b).take_while(|(a, b)| a == b).count();
@@ -392,7 +396,8 @@ fn edit(a: &str, b: &str) -> Option<String> {
     })
 }
 
-/// Formats the value of an added or removed entry in parentheses. Returns an empty string if it is empty or too long.
+/// Formats the value of an added or removed entry in parentheses. Returns an empty string if it is
+/// empty or too long.
 fn set(value: &Value) -> String {
     let mut value = value.clone();
     if let Value::Object(fields) = &mut value {

@@ -1,11 +1,11 @@
 //! Two runs side by side: where they diverge, why, and how the results differ.
 //!
-//! Events are aligned by subject (`alignment`): tasks by service and slot, nodes by hostname. Object
-//! numbers would not do, because one additional object shifts them. An object that only one run has is
-//! one difference, and not another one with each of its tasks.
+//! Events are aligned by subject (`alignment`): tasks by service and slot, nodes by hostname.
+//! Object numbers would not do, because one additional object shifts them. An object that only one
+//! run has is one difference, and not another one with each of its tasks.
 //!
-//! The runs take turns, so neither has to be stored. The events of the timeline are compared. Left out:
-//! the output of commands, which contains IDs, and single requests, whose sums are compared.
+//! The runs take turns, so neither has to be stored. The events of the timeline are compared. Left
+//! out: the output of commands, which contains IDs, and single requests, whose sums are compared.
 
 mod alignment;
 mod changes;
@@ -151,7 +151,8 @@ impl<'s> Comparing<'s> {
         Self::of([a, b].map(|it| (&it.scenario, it.clone())), options)
     }
 
-    /// Prepares both runs. In each pair, the timeline borrows the first scenario and the simulation runs the second.
+    /// Prepares both runs. In each pair, the timeline borrows the first scenario and the simulation
+    /// runs the second.
     pub(crate) fn of(
         [a, b]: [(&'s Scenario, ParsedScenario); 2],
         options: &RunOptions,
@@ -289,8 +290,8 @@ impl<'s> ComparedRun<'s> {
         })
     }
 
-    /// The time up to which all events are known. If the run ended because nothing was left to do, there
-    /// is no limit.
+    /// The time up to which all events are known. If the run ended because nothing was left to do,
+    /// there is no limit.
     fn last_seen(&self) -> SimTime {
         match self.end {
             Some(End::Quiet) => SimTime::MAX,

@@ -37,7 +37,8 @@ pub struct Decision {
     pub message: Message,
 }
 
-/// A task that was placed differently, with the time of the decision and the ID of the task in each run.
+/// A task that was placed differently, with the time of the decision and the ID of the task in each
+/// run.
 pub(super) struct DivergedTask {
     pub(super) name: String,
     pub(super) decisions: Both<(SimTime, TaskId)>,

@@ -55,7 +55,8 @@ pub fn render(comparison: &Comparison, names: Both<&str>) -> String {
     text
 }
 
-/// Writes a sentence on the most important difference between the results of the two runs, if there is one.
+/// Writes a sentence on the most important difference between the results of the two runs, if there
+/// is one.
 fn write_answer(text: &mut String, comparison: &Comparison) {
     let Some(row) = comparison.outcomes.rows.first().filter(|it| it.differs) else {
         return;

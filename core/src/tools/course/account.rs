@@ -15,7 +15,8 @@ use crate::state::message::Message;
 use crate::state::model::{Cluster, Node, NodeState, Service, Task, TaskState, UpdateState};
 use crate::state::store::{Change, Delta};
 
-/// The maximum number of entries in the list of events for a learner. A longer list keeps its latest entries.
+/// The maximum number of entries in the list of events for a learner. A longer list keeps its
+/// latest entries.
 const ENTRY_COUNT_MAX: usize = 16;
 const DISK_LOST: &str = "fault.disk_lost";
 const RESTORED: &str = "fault.swarm_state_restored";
@@ -33,7 +34,8 @@ pub struct AccountEntry {
     pub text: String,
 }
 
-/// Tasks of a service that reach the same state, with no reported event between them other than changes of tasks.
+/// Tasks of a service that reach the same state, with no reported event between them other than
+/// changes of tasks.
 struct TaskWave {
     at: SimTime,
     service: ServiceId,
@@ -51,8 +53,8 @@ struct EventSummaryWriter<'r> {
     removed_nodes: Vec<(NodeId, &'r str)>,
 }
 
-/// Lists the events of a finished run from `begins` on, up to `ENTRY_COUNT_MAX` of the latest. `now` is the current
-/// time of the learner's session.
+/// Lists the events of a finished run from `begins` on, up to `ENTRY_COUNT_MAX` of the latest.
+/// `now` is the current time of the learner's session.
 pub(super) fn of(
     run: &Simulation,
     lesson: &Scenario,
@@ -80,7 +82,8 @@ pub(super) fn of(
             _ => {}
         }
     }
-    // Losing or restoring the swarm's state rewrites the whole store, so skip the other records of that moment.
+    // Losing or restoring the swarm's state rewrites the whole store, so skip the other records of
+    // that moment.
     let is_rewrite = |it: &RecordKind| matches!(it, RecordKind::Fault { what, .. } if [DISK_LOST, RESTORED].contains(&what.code()));
     let rewrites = records()
         .filter(|it| is_rewrite(&it.what))
@@ -157,7 +160,8 @@ impl EventSummaryWriter<'_> {
     fn note_task(&mut self, at: SimTime, old: &Task, new: &Task) -> Option<()> {
         let state = match (old.status.state, new.status.state) {
             (before, after) if before == after => return None,
-            // A manager rejects a running task whose node no longer fits. Report that as a stop, not as a failure.
+            // A manager rejects a running task whose node no longer fits. Report that as a stop,
+            // not as a failure.
             (TaskState::Running, TaskState::Rejected) => TaskState::Shutdown,
             (_, TaskState::Rejected) => TaskState::Failed,
             (_, state @ (TaskState::Running | TaskState::Complete | TaskState::Failed))
@@ -181,8 +185,8 @@ impl EventSummaryWriter<'_> {
         Some(())
     }
 
-    /// Writes the collected task changes as one sentence per service, because starts and stops alternate during an
-    /// update or a restart loop.
+    /// Writes the collected task changes as one sentence per service, because starts and stops
+    /// alternate during an update or a restart loop.
     fn flush_task_changes(&mut self) {
         let (language, mut waves) = (self.language, std::mem::take(&mut self.waves));
         while let Some(&TaskWave { at, service, .. }) = waves.first() {

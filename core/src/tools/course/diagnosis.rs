@@ -1,4 +1,5 @@
-//! Finds out why a learner's service does not work, and what the simulator could only guess about it.
+//! Finds out why a learner's service does not work, and what the simulator could only guess about
+//! it.
 
 use super::properties::own_command;
 use super::words::{quote, say};
@@ -56,8 +57,8 @@ pub(super) fn of(swarm: &Swarm, service: &Service, language: &str) -> Option<Str
         .or_else(|| of_ports(context, service, language))
 }
 
-/// Returns whether a task was stopped by its health check. The task's error is not enough to know that: a server that
-/// is stopped before it was ever healthy exits with 0.
+/// Returns whether a task was stopped by its health check. The task's error is not enough to know
+/// that: a server that is stopped before it was ever healthy exits with 0.
 fn was_unhealthy(swarm: &Swarm, task: &Task) -> bool {
     let stop = swarm
         .container(task.id)
@@ -205,7 +206,8 @@ fn of_ports(context: &Context, service: &Service, language: &str) -> Option<Stri
     ))
 }
 
-/// Explains why the last update of a service loses requests, if its update config or health check shows a reason.
+/// Explains why the last update of a service loses requests, if its update config or health check
+/// shows a reason.
 pub(super) fn of_update(swarm: &Swarm, service: &Service, language: &str) -> Option<String> {
     service.update_status.as_ref()?;
     let (context, name, spec) = (&swarm.kernel, service.name(), &service.spec);
@@ -241,8 +243,8 @@ pub(super) fn of_update(swarm: &Swarm, service: &Service, language: &str) -> Opt
     })
 }
 
-/// Describes one thing that the simulator had to guess about the current spec of a service, if there is any. Guesses
-/// about earlier specs are ignored.
+/// Describes one thing that the simulator had to guess about the current spec of a service, if
+/// there is any. Guesses about earlier specs are ignored.
 pub(super) fn guess(swarm: &Swarm, service: &Service, language: &str) -> Option<String> {
     let (context, name, spec) = (&swarm.kernel, service.name(), &service.spec.task);
     let tasks = context
@@ -262,8 +264,8 @@ pub(super) fn guess(swarm: &Swarm, service: &Service, language: &str) -> Option<
                 command.as_deref()?
             }
             GapKind::Template => "",
-            // The simulator also guesses about programs that `docker exec` runs. Count only the guesses about something
-            // that the service's command or health check mentions.
+            // The simulator also guesses about programs that `docker exec` runs. Count only the
+            // guesses about something that the service's command or health check mentions.
             GapKind::Program | GapKind::Absent | GapKind::Answer => {
                 let is_named =
                     |detail: &&String| command.iter().chain(&check).any(|it| it.contains(*detail));

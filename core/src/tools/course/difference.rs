@@ -32,7 +32,8 @@ impl SeenValues<'_> {
         self.get(what, "value").map(ToString::to_string)
     }
 
-    /// Returns a sentence for each property in `wanted` whose observed value is none of the wanted ones.
+    /// Returns a sentence for each property in `wanted` whose observed value is none of the wanted
+    /// ones.
     fn mismatches(
         &self,
         name: &str,
@@ -59,8 +60,9 @@ impl SeenValues<'_> {
     }
 }
 
-/// Describes how a finished run missed a goal. The list is empty if the observed values would not help a learner.
-/// `present` is the learner's current time, if the learner can still type and the swarm changes after that time.
+/// Describes how a finished run missed a goal. The list is empty if the observed values would not
+/// help a learner. `present` is the learner's current time, if the learner can still type and the
+/// swarm changes after that time.
 pub(super) fn of(
     goal: &Expectation,
     judgement: &Judgement,
@@ -88,7 +90,8 @@ pub(super) fn of(
             "매니저에 쿼럼이 없습니다."
         )],
         Claim::Page(it) => vec![output(&format!("curl {}", it.address), &seen, language)],
-        // The output of a shell script would mean nothing to a learner, so show only the goal's `why` text.
+        // The output of a shell script would mean nothing to a learner, so show only the goal's
+        // `why` text.
         Claim::Output(it) if it.line.contains(['|', ';', '$', '{']) => Vec::new(),
         Claim::Output(it) => vec![output(&it.line, &seen, language)],
         Claim::Traffic(_) if seen.count("failed").is_some_and(|it| it > 0) => {

@@ -61,8 +61,8 @@ impl Exercise {
         self.scenario.lesson.as_ref().ok_or(Error::NoLesson)
     }
 
-    /// Runs the scenario to the start of the lesson, and returns the learner's console. `budget` limits the work and
-    /// memory of each typed line.
+    /// Runs the scenario to the start of the lesson, and returns the learner's console. `budget`
+    /// limits the work and memory of each typed line.
     pub fn begin(&self, budget: Budget) -> Result<Console, Error> {
         let begins = self.lesson()?.begins;
         let mut console = Console::start(self.source().clone(), budget).map_err(Error::Scenario)?;
@@ -72,8 +72,8 @@ impl Exercise {
         Ok(console)
     }
 
-    /// Runs the commands of a session to the end of this lesson, and evaluates each goal. If the session cannot run,
-    /// returns one open goal with the error.
+    /// Runs the commands of a session to the end of this lesson, and evaluates each goal. If the
+    /// session cannot run, returns one open goal with the error.
     pub fn goals(&self, console: &Console, language: &str) -> Vec<Goal> {
         let goals = self
             .judge(console)
@@ -96,8 +96,8 @@ impl Exercise {
         inventory.into_subject(expectation.map(|it| &it.claim), console.simulation())
     }
 
-    /// Lists the events of a session from the start of the lesson to its end, or the latest ones if there are many. The
-    /// list is empty if the session cannot run.
+    /// Lists the events of a session from the start of the lesson to its end, or the latest ones if
+    /// there are many. The list is empty if the session cannot run.
     pub fn account(&self, console: &Console, language: &str) -> Vec<AccountEntry> {
         let work = LearnerWork::at(console, &self.scenario);
         match (self.lesson(), self.judge(console).as_typed(&work, true)) {
@@ -112,8 +112,9 @@ impl Exercise {
         }
     }
 
-    /// Returns whether the lesson can still be solved without `undo` or `reset`. That is false if something
-    /// irreversible has happened and no known solution works any more, either whole or from one of its lines on.
+    /// Returns whether the lesson can still be solved without `undo` or `reset`. That is false if
+    /// something irreversible has happened and no known solution works any more, either whole or
+    /// from one of its lines on.
     pub fn is_repairable(&self, console: &Console) -> bool {
         let Some(lesson) = self.lesson().ok().filter(|it| !it.solution.is_empty()) else {
             return true;
@@ -136,7 +137,8 @@ impl Exercise {
                 .steps
                 .iter()
                 .filter(|it| it.at >= lesson.begins);
-            // If the lesson itself wipes a machine, the loss is intended: recovering from it is the exercise.
+            // If the lesson itself wipes a machine, the loss is intended: recovering from it is the
+            // exercise.
             let is_planned = later.any(|it| matches!(it.action, Action::Wipe { .. }));
             played.states.contains(&GoalState::Lost)
                 || is_late && !console.simulation().holds(&Claim::Quorum(true))

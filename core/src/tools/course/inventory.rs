@@ -1,7 +1,8 @@
-//! Checks a lesson with `closed: true`: whatever its `free` key does not list must be unchanged at the end.
+//! Checks a lesson with `closed: true`: whatever its `free` key does not list must be unchanged at
+//! the end.
 //!
-//! A learner may add harmless objects: labels, variables, networks, secrets, configs, files, and services and
-//! containers that cannot interfere with those of the lesson.
+//! A learner may add harmless objects: labels, variables, networks, secrets, configs, files, and
+//! services and containers that cannot interfere with those of the lesson.
 
 use super::properties::{self, Properties, PropertyChange, ROLLOUT, changes, fields};
 use super::words::{quotes, say, term, thing};
@@ -19,13 +20,14 @@ const CONTENT: &str = "content";
 const OVERRIDES: [&str; 5] = ["build", "command", "mounts", "secrets", "configs"];
 /// Settings that keep many real images from starting. The simulator does not model that effect.
 const RESTRICTIONS: [&str; 4] = ["ReadOnly=", "User=", "Dir=", "CapabilityDrop="];
-/// The properties through which a learner's extra service or container could take over the work of a lesson's service.
+/// The properties through which a learner's extra service or container could take over the work of
+/// a lesson's service.
 const CONNECTIONS: [&str; 4] = ["ports", "networks", "mounts", "secrets"];
 
 /// Variables whose names begin with these change which program runs, or where it keeps its data.
 const SYSTEM_VARIABLES: [&str; 3] = ["PATH", "LD_", "PGDATA"];
-/// The minimum length of a value that counts as copied into a new variable. A shorter one, such as `1` or `true`, can
-/// match by chance.
+/// The minimum length of a value that counts as copied into a new variable. A shorter one, such as
+/// `1` or `true`, can match by chance.
 const COPIED_LENGTH_MIN: usize = 5;
 
 /// The objects of a cluster at one moment, with their properties.
@@ -44,8 +46,8 @@ pub struct GoalSubject {
 struct InventoryObject {
     kind: LessonObjectKind,
     name: String,
-    /// Distinguishes a swarm or a volume from others of the same name. Empty for other kinds, so a service that is
-    /// recreated with the same spec counts as unchanged.
+    /// Distinguishes a swarm or a volume from others of the same name. Empty for other kinds, so a
+    /// service that is recreated with the same spec counts as unchanged.
     identity: String,
     properties: Properties,
 }
@@ -232,12 +234,14 @@ impl LessonInventory {
         found.map(|it| &it.properties)
     }
 
-    /// Returns how a service differs in `other`, or `None` unless both inventories have the service.
+    /// Returns how a service differs in `other`, or `None` unless both inventories have the
+    /// service.
     pub(super) fn changes_of(&self, service: &str, other: &Self) -> Option<Vec<PropertyChange>> {
         Some(changes(self.service(service)?, other.service(service)?))
     }
 
-    /// Returns the changes from this inventory to `later` that are neither harmless nor allowed by `free`.
+    /// Returns the changes from this inventory to `later` that are neither harmless nor allowed by
+    /// `free`.
     pub(super) fn breaches(&self, later: &Self, free: &[AllowedChange]) -> Vec<ForbiddenChange> {
         let is_free = |of: &InventoryObject, property: &str, value: &str| {
             property == ROLLOUT
@@ -305,8 +309,9 @@ impl LessonInventory {
         all
     }
 
-    /// Returns whether a service's new environment variable is harmless. It must not configure the image or the loader,
-    /// reuse the name of a variable, or copy a value that the lesson keeps elsewhere, such as a password.
+    /// Returns whether a service's new environment variable is harmless. It must not configure the
+    /// image or the loader, reuse the name of a variable, or copy a value that the lesson keeps
+    /// elsewhere, such as a password.
     fn is_harmless_variable(&self, service: &InventoryObject, entry: &str) -> bool {
         let (name, value) = entry.split_once('=').unwrap_or((entry, ""));
         let family = name.split('_').next();
@@ -330,7 +335,8 @@ impl LessonInventory {
             || known.any(|it| it.len() >= COPIED_LENGTH_MIN && value.contains(it)))
     }
 
-    /// Returns whether a new object could interfere with the lesson's objects or replace one of them.
+    /// Returns whether a new object could interfere with the lesson's objects or replace one of
+    /// them.
     fn is_affected_by(&self, new: &InventoryObject, later: &Self) -> bool {
         new.kind == LessonObjectKind::Node
             || new
@@ -351,7 +357,8 @@ impl LessonInventory {
 }
 
 impl ForbiddenChange {
-    /// Returns whether the swarm itself or a volume with data is gone. A learner cannot recreate either.
+    /// Returns whether the swarm itself or a volume with data is gone. A learner cannot recreate
+    /// either.
     pub(super) const fn is_destructive(&self) -> bool {
         matches!(
             (self.kind, &self.how),

@@ -1,7 +1,8 @@
 //! Evaluates a learner's work by running it in the teacher's lesson and checking the goals.
 //!
-//! The evaluation can need several runs, and a goal has to be reached in all of them: with and without the failures
-//! that the learner has injected, and once for each node that the lesson may fail. Stack files get a run of their own.
+//! The evaluation can need several runs, and a goal has to be reached in all of them: with and
+//! without the failures that the learner has injected, and once for each node that the lesson may
+//! fail. Stack files get a run of their own.
 
 use super::inventory::LessonInventory;
 use super::ruling::PlayedLesson;
@@ -17,15 +18,18 @@ use crate::shell;
 use crate::state::chance::TieRule;
 use crate::state::model::{TaskState, UpdateState};
 
-/// A lesson runs at least this long after the learner's current time, and after a pending update or task start ends.
+/// A lesson runs at least this long after the learner's current time, and after a pending update or
+/// task start ends.
 const AFTER_LINE_NS: u64 = 30 * SECOND;
-/// The longest wait for an update or for starting tasks. The console waits equally long for a command.
+/// The longest wait for an update or for starting tasks. The console waits equally long for a
+/// command.
 const CHANGE_NS_MAX: u64 = HOUR;
 
 /// The version of the rules by which a learner's work is evaluated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Rules {
-    /// The rules for sessions saved before lessons had revisions: a single run of the typed commands, with a fixed end.
+    /// The rules for sessions saved before lessons had revisions: a single run of the typed
+    /// commands, with a fixed end.
     First,
     Current,
 }
@@ -35,7 +39,8 @@ pub(super) enum Rules {
 pub(super) struct LearnerWork {
     /// The commands that the learner has typed, and the failures that the learner has injected.
     pub(super) typed: Vec<Step>,
-    /// The current time of the session. A goal that has failed by this time can no longer be reached.
+    /// The current time of the session. A goal that has failed by this time can no longer be
+    /// reached.
     pub(super) now: SimTime,
     seed: u64,
     ties: TieRule,
@@ -44,8 +49,8 @@ pub(super) struct LearnerWork {
 }
 
 impl LearnerWork {
-    /// Extracts the learner's steps from a session. The cluster, images, other steps and goals come from the teacher's
-    /// lesson.
+    /// Extracts the learner's steps from a session. The cluster, images, other steps and goals come
+    /// from the teacher's lesson.
     pub(super) fn of(session: &ParsedScenario, lesson: &Scenario, now: SimTime) -> Self {
         let steps = session.steps.iter();
         Self {
@@ -118,8 +123,8 @@ pub(super) struct LessonGrader<'e> {
     exercise: &'e Exercise,
     rules: Rules,
     budget: Budget,
-    /// Whether each earlier run reached all goals. This cache helps because many answers are equal once their injected
-    /// failures are removed.
+    /// Whether each earlier run reached all goals. This cache helps because many answers are equal
+    /// once their injected failures are removed.
     known: Vec<(RunKey, bool)>,
 }
 
@@ -168,8 +173,8 @@ impl<'e> LessonGrader<'e> {
         Ok(goals)
     }
 
-    /// Runs the lesson with `steps` and returns the state of each goal. For a lesson with `stacks`, also deploys the
-    /// learner's stack files in a run of their own.
+    /// Runs the lesson with `steps` and returns the state of each goal. For a lesson with `stacks`,
+    /// also deploys the learner's stack files in a run of their own.
     fn hear(
         &self,
         steps: Vec<Step>,
@@ -201,7 +206,8 @@ impl<'e> LessonGrader<'e> {
         )
     }
 
-    /// Returns the steps of a learner who only writes the files as they are in `run`, and deploys the lesson's stacks.
+    /// Returns the steps of a learner who only writes the files as they are in `run`, and deploys
+    /// the lesson's stacks.
     fn deployment(&self, run: &Simulation, work: &LearnerWork) -> LearnerWork {
         let lesson = self.exercise.source();
         let on = lesson.first_manager();
@@ -244,9 +250,11 @@ impl<'e> LessonGrader<'e> {
         }
     }
 
-    /// Returns whether every goal is reached. Reuses cached results, and stops at the first run that misses a goal.
+    /// Returns whether every goal is reached. Reuses cached results, and stops at the first run
+    /// that misses a goal.
     pub(super) fn is_solved(&mut self, work: &LearnerWork) -> bool {
-        // Try the runs in reverse order. The first, which the learner has seen, is the least likely to be cached.
+        // Try the runs in reverse order. The first, which the learner has seen, is the least likely
+        // to be cached.
         self.grading_runs(work)
             .into_iter()
             .rev()
@@ -268,13 +276,15 @@ impl<'e> LessonGrader<'e> {
         lesson.map_or(SimTime::ZERO, |lesson| lesson.begins)
     }
 
-    /// Returns when the goals are evaluated, unless an update or the start of a task is still in progress then.
+    /// Returns when the goals are evaluated, unless an update or the start of a task is still in
+    /// progress then.
     fn end(&self, work: &LearnerWork) -> SimTime {
         let until = self.exercise.scenario.until.unwrap_or_default();
         until.max(work.now + AFTER_LINE_NS)
     }
 
-    /// The runs in which the goals have to be reached. The first is the one that the learner has seen.
+    /// The runs in which the goals have to be reached. The first is the one that the learner has
+    /// seen.
     fn grading_runs(&self, work: &LearnerWork) -> Vec<GradingRun> {
         let scenario = self.exercise.source();
         let teaching = &scenario.teaching;
@@ -287,8 +297,9 @@ impl<'e> LessonGrader<'e> {
         };
         let mut counted = work.typed.clone();
         if self.rules == Rules::First {
-            // Drop commands from before the start of the lesson, unless the seed was changed. In earlier releases, the
-            // `seed` command restarted at 0s instead of at the start of the lesson.
+            // Drop commands from before the start of the lesson, unless the seed was changed. In
+            // earlier releases, the `seed` command restarted at 0s instead of at the start of the
+            // lesson.
             counted.retain(|step| step.at >= begins || work.seed != scenario.seed);
             return vec![grading_run(scenario.steps.clone(), &counted, None)];
         }
@@ -319,8 +330,9 @@ impl<'e> LessonGrader<'e> {
         grading_runs
     }
 
-    /// Returns the console command of a simulator-only action, such as a crash, that does not count in this lesson.
-    /// Returns `None` for Ctrl-C, and if one of the lesson's solutions uses that command.
+    /// Returns the console command of a simulator-only action, such as a crash, that does not count
+    /// in this lesson. Returns `None` for Ctrl-C, and if one of the lesson's solutions uses that
+    /// command.
     pub(super) fn foreign_verb(&self, action: &Action) -> Option<&'static Verb> {
         let verb = action.verb()?;
         let lesson = self.exercise.scenario.lesson.as_ref()?;
@@ -353,7 +365,8 @@ impl<'e> LessonGrader<'e> {
             it.set_tie_rule(work.ties);
         });
         if self.rules == Rules::Current {
-            // Extend the clients that last to the end of the lesson, so that a learner cannot wait until they stop.
+            // Extend the clients that last to the end of the lesson, so that a learner cannot wait
+            // until they stop.
             let clients = scenario.traffic.iter_mut();
             for client in clients.filter(|it| lesson.until.is_some_and(|until| it.until >= until)) {
                 client.until = client.until.max(end + CHANGE_NS_MAX + AFTER_LINE_NS);
@@ -366,8 +379,8 @@ impl<'e> LessonGrader<'e> {
             ..self.budget.into()
         };
         let mut run = Simulation::start(&scenario, &options).map_err(|it| it.to_string())?;
-        // Record the objects as the learner found them. If the first line was typed at the very start of the lesson,
-        // that means a nanosecond earlier.
+        // Record the objects as the learner found them. If the first line was typed at the very
+        // start of the lesson, that means a nanosecond earlier.
         let is_taken = work.typed.iter().any(|it| it.at == self.begins());
         if let Some(untouched_ns) = self.begins().0.checked_sub(is_taken.into()) {
             run.run_until(SimTime(untouched_ns));
@@ -410,8 +423,9 @@ impl<'e> LessonGrader<'e> {
     }
 }
 
-/// If an update or the start of a task is in progress, runs until it ends or `CHANGE_NS_MAX` after `end`, and then for
-/// `AFTER_LINE_NS`. A lesson is therefore graded the same with and without `--detach`.
+/// If an update or the start of a task is in progress, runs until it ends or `CHANGE_NS_MAX` after
+/// `end`, and then for `AFTER_LINE_NS`. A lesson is therefore graded the same with and without
+/// `--detach`.
 fn await_change(run: &mut Simulation, now: SimTime, end: SimTime) {
     let settled_by = now + SECOND;
     run.run_until(settled_by);
@@ -424,7 +438,8 @@ fn await_change(run: &mut Simulation, now: SimTime, end: SimTime) {
                 UpdateState::Updating | UpdateState::RollbackStarted
             )
         });
-        // Do not wait for tasks created after `settled_by`. They are restarts, which can go on for ever.
+        // Do not wait for tasks created after `settled_by`. They are restarts, which can go on for
+        // ever.
         let is_starting = store.tasks().any(|task| {
             task.meta.created_at <= settled_by
                 && task.desired_state <= TaskState::Complete
@@ -438,7 +453,8 @@ fn await_change(run: &mut Simulation, now: SimTime, end: SimTime) {
     }
 }
 
-/// Returns whether a [`Claim`] only limits the number of failed requests. Once exceeded, such a limit stays exceeded.
+/// Returns whether a [`Claim`] only limits the number of failed requests. Once exceeded, such a
+/// limit stays exceeded.
 fn only_grows(claim: &Claim) -> bool {
     match claim {
         Claim::Traffic(claim) => {

@@ -23,8 +23,9 @@ struct GeneratedAnswer {
     lines: Vec<String>,
 }
 
-/// Reports the generated answers that the lesson wrongly accepts or rejects. Skips the kinds of answers that the
-/// lesson's `exempt` key lists, and reports the entries of that key that are not needed.
+/// Reports the generated answers that the lesson wrongly accepts or rejects. Skips the kinds of
+/// answers that the lesson's `exempt` key lists, and reports the entries of that key that are not
+/// needed.
 pub(super) fn wrong_verdicts(
     exercise: &Exercise,
     lesson: &Lesson,
@@ -97,7 +98,8 @@ fn answers(
         }
         let earlier = || scenario.steps.iter().filter(|it| it.at < lesson.begins);
         for step in earlier().filter(|step| step.action.verb().is_some()) {
-            // Try the typical mistake a second before the lesson's failure, and again after reverting the failure.
+            // Try the typical mistake a second before the lesson's failure, and again after
+            // reverting the failure.
             let moment = SimTime(step.at.0.saturating_sub(1_000_000_000));
             add(
                 AnswerKind::TimeTravel,
@@ -128,8 +130,8 @@ fn answers(
     for lines in with_other_images(lesson, &solution, &solved) {
         add(AnswerKind::OtherImage, lines);
     }
-    // Give a job its wrong command when it is created. A later update would run the job twice, and the answer would be
-    // rejected for that reason instead.
+    // Give a job its wrong command when it is created. A later update would run the job twice, and
+    // the answer would be rejected for that reason instead.
     let create = "docker service create ";
     if let Some(index) = solution
         .iter()
@@ -167,7 +169,8 @@ fn answers(
             .flat_map(|line| ["tick 2m".to_owned(), line.clone()]);
         add(AnswerKind::Slow, lines.collect());
     }
-    // Wait for the end of the lesson before each harmful command, because a later step could undo the damage.
+    // Wait for the end of the lesson before each harmful command, because a later step could undo
+    // the damage.
     let wait = at("run until", ends.max(solved.simulation().moment().time));
     solved.type_line(&wait);
     for (kind, line) in spoilers::of(scenario, &solved) {
@@ -176,8 +179,8 @@ fn answers(
     answers
 }
 
-/// Returns the console commands that inject a failure, each for up to `TARGET_COUNT_MAX` nodes or tasks. Leaves out the
-/// commands that one of the lesson's solutions uses.
+/// Returns the console commands that inject a failure, each for up to `TARGET_COUNT_MAX` nodes or
+/// tasks. Leaves out the commands that one of the lesson's solutions uses.
 fn faults(start: &Console, judge: &LessonGrader<'_>) -> Vec<String> {
     let mut lines = Vec::new();
     for verb in Verb::ALL {
@@ -196,7 +199,8 @@ fn faults(start: &Console, judge: &LessonGrader<'_>) -> Vec<String> {
     lines
 }
 
-/// Types a solution. Returns the session, and the indices of the lines that do more than read state or let time pass.
+/// Types a solution. Returns the session, and the indices of the lines that do more than read state
+/// or let time pass.
 fn play_solution(start: &Console, solution: &[String]) -> (Console, Vec<usize>) {
     let (mut console, mut changing) = (start.clone(), Vec::new());
     let counts = |it: &Console| (it.undo_counts().0, it.simulation().input_count());
@@ -211,8 +215,9 @@ fn play_solution(start: &Console, solution: &[String]) -> (Console, Vec<usize>) 
     (console, changing)
 }
 
-/// Returns copies of the solution in which two steps are exchanged whose order the lesson is about: a change and the
-/// wait for one of the lesson's own steps, or any two changes if a goal has to be reached on the way.
+/// Returns copies of the solution in which two steps are exchanged whose order the lesson is about:
+/// a change and the wait for one of the lesson's own steps, or any two changes if a goal has to be
+/// reached on the way.
 fn in_other_order(
     exercise: &Exercise,
     start: &Console,
@@ -250,8 +255,8 @@ fn in_other_order(
     exchanged.collect()
 }
 
-/// Returns copies of the solution with a wrong image, one for each service image that both the solution and the text of
-/// the exercise name.
+/// Returns copies of the solution with a wrong image, one for each service image that both the
+/// solution and the text of the exercise name.
 fn with_other_images(lesson: &Lesson, solution: &[String], solved: &Console) -> Vec<Vec<String>> {
     let is_of_image = |letter: char| letter.is_ascii_alphanumeric() || "/:._-".contains(letter);
     let task = lesson.task.in_language("en");
@@ -286,7 +291,8 @@ fn with_other_images(lesson: &Lesson, solution: &[String], solved: &Console) -> 
     answers
 }
 
-/// Adds `--detach` to a line. Returns `None` unless the line has a `docker service` command that waits.
+/// Adds `--detach` to a line. Returns `None` unless the line has a `docker service` command that
+/// waits.
 fn detached(line: &str) -> Option<String> {
     WAITING.iter().find_map(|name| {
         let command = format!("docker service {name} ");

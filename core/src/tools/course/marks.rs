@@ -73,7 +73,8 @@ pub struct MarkedSession {
     /// Which goals the learner has reached, or why the session cannot be graded.
     #[serde(flatten)]
     pub mark: Mark,
-    /// The first few commands that are not simulated or that hit a limit of the simulator, each with the reason.
+    /// The first few commands that are not simulated or that hit a limit of the simulator, each
+    /// with the reason.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub not_simulated: Vec<String>,
     /// How many hints the learner has read; absent if the file does not say.
@@ -85,7 +86,8 @@ pub struct MarkedSession {
     /// The name of the first other submission that has the same commands at the same times.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub identical_to: Option<String>,
-    /// The name of the first other submission that has the same commands, whatever time has passed between them.
+    /// The name of the first other submission that has the same commands, whatever time has passed
+    /// between them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub same_lines_as: Option<String>,
     #[serde(skip)]
@@ -107,7 +109,8 @@ impl From<Mark> for MarkedSession {
 }
 
 impl MarkedSession {
-    /// Grades a session as [`mark_by_revision`] does, and adds details such as the number of hints used.
+    /// Grades a session as [`mark_by_revision`] does, and adds details such as the number of hints
+    /// used.
     pub fn of(
         name: &str,
         session: &str,
@@ -116,7 +119,8 @@ impl MarkedSession {
         budget: Budget,
     ) -> Self {
         let mut first = None;
-        // Grading can take several runs. Look only at the first, which is the one that the learner has seen.
+        // Grading can take several runs. Look only at the first, which is the one that the learner
+        // has seen.
         let mut see = |run: &Simulation| _ = first.get_or_insert_with(|| not_simulated(run));
         let marked = mark_with_observer(name, session, lessons, language, budget, &mut see);
         Self {
@@ -125,7 +129,8 @@ impl MarkedSession {
         }
     }
 
-    /// Fills in `identical_to` and `same_lines_as` for a class. Sessions in which nothing was typed are not compared.
+    /// Fills in `identical_to` and `same_lines_as` for a class. Sessions in which nothing was typed
+    /// are not compared.
     pub fn compare(class: &mut [Self]) {
         for index in 0..class.len() {
             let own = &class[index];
@@ -150,9 +155,9 @@ fn not_simulated(run: &Simulation) -> Vec<String> {
     first.map(|it| it.to_string()).collect()
 }
 
-/// Grades a session. The goals come from the teacher's lesson for which it was made, never from the session. `lessons`
-/// can have several revisions of one lesson. A session that exceeds the budget, usually [`Budget::LESSON`], is not
-/// graded.
+/// Grades a session. The goals come from the teacher's lesson for which it was made, never from the
+/// session. `lessons` can have several revisions of one lesson. A session that exceeds the budget,
+/// usually [`Budget::LESSON`], is not graded.
 pub fn mark_by_revision(
     name: &str,
     session: &str,
@@ -182,7 +187,8 @@ fn mark_with_observer(
         Ok(lesson) => lesson,
         Err(why) => return Mark::unmarked(name, why).into(),
     };
-    // Use the old grading rules if neither file has a revision. Only earlier releases saved sessions without one.
+    // Use the old grading rules if neither file has a revision. Only earlier releases saved
+    // sessions without one.
     let rules = match session
         .scenario
         .teaching
@@ -218,7 +224,8 @@ fn mark_with_observer(
     }
 }
 
-/// Finds the lesson that a session was made for by its cluster, steps and goals, so the title may have changed since.
+/// Finds the lesson that a session was made for by its cluster, steps and goals, so the title may
+/// have changed since.
 fn lesson_of<'l>(session: &Exercise, lessons: &'l [Exercise]) -> Result<&'l Exercise, String> {
     let has_id = |lesson: &Exercise| Some(session.id()? == lesson.id()?);
     let is_named = |lesson: &Exercise| {
@@ -251,14 +258,15 @@ fn lesson_of<'l>(session: &Exercise, lessons: &'l [Exercise]) -> Result<&'l Exer
     })
 }
 
-/// Returns the size in bytes of the largest session file that is graded within `budget`. The limit is far below the
-/// budget's memory, because parsing takes many times the file's size.
+/// Returns the size in bytes of the largest session file that is graded within `budget`. The limit
+/// is far below the budget's memory, because parsing takes many times the file's size.
 pub const fn session_bytes_max(budget: Budget) -> u64 {
     budget.memory_bytes() / 32
 }
 
-/// Names the first part, such as the goals, in which a session differs from its lesson. The learner's commands do not
-/// count. Neither do texts, so a teacher can reword a lesson after handing it out.
+/// Names the first part, such as the goals, in which a session differs from its lesson. The
+/// learner's commands do not count. Neither do texts, so a teacher can reword a lesson after
+/// handing it out.
 fn altered_part(session: &ParsedScenario, lesson: &ParsedScenario) -> Option<&'static str> {
     fn step(step: &Step) -> impl PartialEq {
         (step.at, &step.action)

@@ -1,14 +1,15 @@
 //! Lessons that the simulator checks itself.
 //!
-//! A lesson is a [`Scenario`] with a `lesson`; its goal is the scenario's `expect`. An [`Exercise`] runs and evaluates
-//! a lesson. After each line of a learner, a copy of the session runs to the end of the lesson ([`verdict`]), so every
-//! solution that reaches the goal counts. [`Exercise::test`] checks a lesson itself: its solutions, its typical
-//! mistake, its question, its translations, and its verdicts on generated answers. [`marks`] grades what learners hand
-//! in, and [`author`] makes a lesson from a session.
+//! A lesson is a [`Scenario`] with a `lesson`; its goal is the scenario's `expect`. An [`Exercise`]
+//! runs and evaluates a lesson. After each line of a learner, a copy of the session runs to the end
+//! of the lesson ([`verdict`]), so every solution that reaches the goal counts. [`Exercise::test`]
+//! checks a lesson itself: its solutions, its typical mistake, its question, its translations, and
+//! its verdicts on generated answers. [`marks`] grades what learners hand in, and [`author`] makes
+//! a lesson from a session.
 //!
-//! `judge` performs the runs, and `ruling` derives the state of each goal from a run. `inventory` compares the
-//! `properties` of objects that must not change. `difference`, `diagnosis` and `account` write feedback with the
-//! helpers in `words`. `law` and `spoilers` generate answers.
+//! `judge` performs the runs, and `ruling` derives the state of each goal from a run. `inventory`
+//! compares the `properties` of objects that must not change. `difference`, `diagnosis` and
+//! `account` write feedback with the helpers in `words`. `law` and `spoilers` generate answers.
 
 mod account;
 pub mod author;
@@ -70,20 +71,23 @@ pub enum LessonVerdict {
     Lost(Goal),
 }
 
-/// A condition that a learner has to meet in a lesson, with whether it is met and the feedback if not.
+/// A condition that a learner has to meet in a lesson, with whether it is met and the feedback if
+/// not.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Goal {
-    /// The index of the goal among the scenario's expectations. The extra goals that a lesson's `closed` and `stacks`
-    /// keys add come after the expectations.
+    /// The index of the goal among the scenario's expectations. The extra goals that a lesson's
+    /// `closed` and `stacks` keys add come after the expectations.
     pub index: usize,
     /// The name of the goal in the learner's language, or else the text of the expectation.
     pub title: String,
     /// Whether the goal is reached.
     pub state: GoalState,
-    /// The text to show for a missed goal: the lesson's reason in the learner's language, or else the expectation.
+    /// The text to show for a missed goal: the lesson's reason in the learner's language, or else
+    /// the expectation.
     pub why: String,
-    /// How the learner's swarm differs from the goal, in the learner's language. Empty if the goal is reached.
+    /// How the learner's swarm differs from the goal, in the learner's language. Empty if the goal
+    /// is reached.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub differences: Vec<String>,
 }
@@ -113,7 +117,8 @@ impl GoalState {
 }
 
 impl LessonVerdict {
-    /// Returns the verdict for `goals`, which names the first lost goal, or else the first open one.
+    /// Returns the verdict for `goals`, which names the first lost goal, or else the first open
+    /// one.
     pub fn of(goals: &[Goal]) -> Self {
         let first = |state: GoalState| goals.iter().find(|goal| goal.state == state).cloned();
         match (first(GoalState::Lost), first(GoalState::Open)) {
@@ -144,7 +149,8 @@ fn commands(text: &str) -> Vec<String> {
     commands
 }
 
-/// Runs a copy of a session to the end of its lesson. Returns that the lesson is solved, or a goal that is missed.
+/// Runs a copy of a session to the end of its lesson. Returns that the lesson is solved, or a goal
+/// that is missed.
 pub fn verdict(console: &Console, language: &str) -> LessonVerdict {
     LessonVerdict::of(&goals(console, language))
 }

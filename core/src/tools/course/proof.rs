@@ -23,11 +23,13 @@ pub struct LessonReport {
     pub wrong_verdicts: Vec<String>,
     /// The texts that are missing in a language.
     pub missing_texts: Vec<String>,
-    /// The wrong answers that this lesson accepts, and that only a lesson with `closed: true` has to reject.
+    /// The wrong answers that this lesson accepts, and that only a lesson with `closed: true` has
+    /// to reject.
     pub notes: Vec<String>,
 }
 
-/// Returns the defects that [`Exercise::test`] finds without generated answers, and the texts missing in [`LANGUAGES`].
+/// Returns the defects that [`Exercise::test`] finds without generated answers, and the texts
+/// missing in [`LANGUAGES`].
 pub(crate) fn prove(exercise: &Exercise, seed_count: u64) -> Result<Vec<String>, Error> {
     let mut faults = missing_texts(&texts(exercise, exercise.lesson()?), &LANGUAGES);
     faults.extend(exercise.authoring_errors(seed_count, Budget::RUN)?);
@@ -35,21 +37,21 @@ pub(crate) fn prove(exercise: &Exercise, seed_count: u64) -> Result<Vec<String>,
 }
 
 impl Exercise {
-    /// Tests the lesson with several seeds by the rules below. If it has no defect other than missing texts, also tests
-    /// that it accepts and rejects the right generated answers.
+    /// Tests the lesson with several seeds by the rules below. If it has no defect other than
+    /// missing texts, also tests that it accepts and rejects the right generated answers.
     ///
     /// - the start alone must not reach the goal;
     /// - `solution` and each alternative in `also` must reach it, with every seed;
     /// - `wrong` must not;
     /// - exactly one answer of `ask` must come true, with every seed;
-    /// - every text must exist in each of `languages`. If `languages` is empty, the texts that the lesson has must
-    ///   exist in the languages of its task.
+    /// - every text must exist in each of `languages`. If `languages` is empty, the texts that the
+    ///   lesson has must exist in the languages of its task.
     pub fn test(&self, seed_count: u64, languages: &[&str]) -> Result<LessonReport, Error> {
         self.test_within(seed_count, languages, Budget::RUN)
     }
 
-    /// Like [`Self::test`], with a budget for each typed line. The question of `ask` keeps the usual budget, as it does
-    /// for learners.
+    /// Like [`Self::test`], with a budget for each typed line. The question of `ask` keeps the
+    /// usual budget, as it does for learners.
     pub fn test_within(
         &self,
         seed_count: u64,
@@ -77,7 +79,8 @@ impl Exercise {
             _ => missing_texts(&texts, languages),
         };
         let faults = self.authoring_errors(seed_count, budget)?;
-        // Skip the generated answers if the lesson has a defect, because they would only report that defect again.
+        // Skip the generated answers if the lesson has a defect, because they would only report
+        // that defect again.
         let verdicts = if faults.is_empty() {
             self.wrong_verdicts(Rules::Current, budget)?
         } else {
@@ -144,8 +147,9 @@ impl Exercise {
         Ok(faults)
     }
 
-    /// Returns the defects of the lesson with its current seed. The empty answer and the typical mistake have to fail
-    /// only with the lesson's own seed (`is_own`), because another placement can make them succeed by luck.
+    /// Returns the defects of the lesson with its current seed. The empty answer and the typical
+    /// mistake have to fail only with the lesson's own seed (`is_own`), because another placement
+    /// can make them succeed by luck.
     fn faults_of_seed(
         &self,
         lesson: &Lesson,
@@ -212,7 +216,8 @@ pub(crate) fn right_answers(
     Ok(right.map(|(index, _)| index).collect())
 }
 
-/// Returns the scenario that decides a lesson's question. It has one expectation for each possible answer.
+/// Returns the scenario that decides a lesson's question. It has one expectation for each possible
+/// answer.
 pub(crate) fn prediction(scenario: &ParsedScenario, ask: &Question) -> ParsedScenario {
     let mut run = scenario.clone();
     run.steps.extend(ask.steps.iter().cloned());

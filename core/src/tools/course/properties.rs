@@ -1,4 +1,5 @@
-//! The properties of services, nodes and the swarm as lists of texts, which can be compared and shown.
+//! The properties of services, nodes and the swarm as lists of texts, which can be compared and
+//! shown.
 //!
 //! Specs that mean the same give the same lists, whichever command or file has made them.
 
@@ -21,7 +22,8 @@ use crate::state::registry::familiar;
 /// The values of each property, under the name that a lesson's `free` key uses for the property.
 pub(super) type Properties = Vec<(&'static str, Vec<String>)>;
 
-/// The property for a service's update config. Learners may always change it, since that is part of making an update.
+/// The property for a service's update config. Learners may always change it, since that is part of
+/// making an update.
 pub(super) const ROLLOUT: &str = "rollout";
 
 /// The values that a property has lost and gained.
@@ -58,7 +60,8 @@ pub(super) fn changes(before: &Properties, after: &Properties) -> Vec<PropertyCh
 pub(super) fn of_swarm(cluster: &Cluster) -> Properties {
     let mut spec = cluster.spec.clone();
     let is_locked = std::mem::take(&mut spec.encryption_config.auto_lock_managers);
-    // Ignore the counter of CA rotations, because a new root certificate is not a change of settings.
+    // Ignore the counter of CA rotations, because a new root certificate is not a change of
+    // settings.
     spec.ca_config.force_rotate = 0;
     vec![
         ("autolock", vec![is_locked.to_string()]),
@@ -236,13 +239,15 @@ pub(super) fn own_command(context: &Context, task: &TaskSpec) -> Option<String> 
         .then(|| own.map(|it| quoted(it)).collect::<Vec<_>>().join(" "))
 }
 
-/// Returns the labels as `KEY=VALUE`, except for the label in which `docker stack deploy` repeats the image.
+/// Returns the labels as `KEY=VALUE`, except for the label in which `docker stack deploy` repeats
+/// the image.
 fn pairs(labels: &Labels) -> Vec<String> {
     let own = labels.iter().filter(|(key, _)| *key != LABEL_IMAGE);
     own.map(|(key, value)| format!("{key}={value}")).collect()
 }
 
-/// Returns the fields of `value`, nested ones included, as sorted `Name=value`. Skips null, false, zero and empty ones.
+/// Returns the fields of `value`, nested ones included, as sorted `Name=value`. Skips null, false,
+/// zero and empty ones.
 pub(super) fn fields(value: &impl Serialize) -> Vec<String> {
     let mut open = vec![(
         String::new(),

@@ -1,7 +1,8 @@
 //! Derives the state of each goal from one run, with feedback for the learner.
 //!
-//! A lesson with `closed: true` has an extra goal after its expectations: everything else must stay unchanged. A lesson
-//! with `stacks` has another: deploying the stack files alone must reach all goals.
+//! A lesson with `closed: true` has an extra goal after its expectations: everything else must stay
+//! unchanged. A lesson with `stacks` has another: deploying the stack files alone must reach all
+//! goals.
 
 use super::inventory::{ForbiddenChange, LessonInventory};
 use super::words::{moment, quotes, say, term};
@@ -11,13 +12,15 @@ use crate::docker::cli::stack::LABEL_NAMESPACE;
 use crate::run::scenario::{Claim, Expectation, ParsedScenario, Teaching, When};
 use crate::run::simulation::Simulation;
 
-/// The maximum number of differences listed for a goal of `closed` or `stacks`, and of causes listed for another goal.
+/// The maximum number of differences listed for a goal of `closed` or `stacks`, and of causes
+/// listed for another goal.
 const DIFFERENCE_COUNT_MAX: usize = 5;
 
 /// A finished run of a lesson.
 pub(super) struct PlayedLesson {
     pub(super) run: Simulation,
-    /// The learner's current time, if the learner can still type and the swarm goes on changing after that time.
+    /// The learner's current time, if the learner can still type and the swarm goes on changing
+    /// after that time.
     pub(super) present: Option<SimTime>,
     /// The state of each expectation.
     pub(super) states: Vec<GoalState>,
@@ -56,7 +59,8 @@ fn files_title(teaching: &Teaching, language: &str) -> String {
     )
 }
 
-/// Builds the extra goal that a lesson's `closed` or `stacks` key adds. It is reached if `differences` is empty.
+/// Builds the extra goal that a lesson's `closed` or `stacks` key adds. It is reached if
+/// `differences` is empty.
 fn further_goal(index: usize, title: String, why: String, mut differences: Vec<String>) -> Goal {
     differences.truncate(DIFFERENCE_COUNT_MAX);
     let state = if differences.is_empty() {
@@ -78,7 +82,8 @@ impl PlayedLesson {
         self.before.breaches(&self.after, &lesson.teaching.free)
     }
 
-    /// Returns the state and feedback of each goal in this run, except for the goal that a lesson's `stacks` key adds.
+    /// Returns the state and feedback of each goal in this run, except for the goal that a lesson's
+    /// `stacks` key adds.
     pub(super) fn goals(&self, lesson: &ParsedScenario, language: &str) -> Vec<Goal> {
         let judged = lesson
             .expectations
@@ -135,8 +140,9 @@ impl PlayedLesson {
         goals
     }
 
-    /// If `goal` is for the end, and a goal that is reached wants the same node to be otherwise until a moment that is
-    /// still to come, returns the node and that moment. To name the difference now would ask the learner to spoil it.
+    /// If `goal` is for the end, and a goal that is reached wants the same node to be otherwise
+    /// until a moment that is still to come, returns the node and that moment. To name the
+    /// difference now would ask the learner to spoil it.
     fn earlier_stage<'l>(
         &self,
         lesson: &'l ParsedScenario,
@@ -175,8 +181,9 @@ impl PlayedLesson {
         })
     }
 
-    /// Returns up to `DIFFERENCE_COUNT_MAX` reasons for a missed goal: problems of the services that the learner has
-    /// created or changed, and a lost quorum. Diagnosing the other services is part of the exercise.
+    /// Returns up to `DIFFERENCE_COUNT_MAX` reasons for a missed goal: problems of the services
+    /// that the learner has created or changed, and a lost quorum. Diagnosing the other services is
+    /// part of the exercise.
     fn causes(&self, claim: &Claim, language: &str) -> Vec<String> {
         let swarm = self.run.swarm();
         let services = swarm.kernel.store.services();
@@ -204,8 +211,8 @@ impl PlayedLesson {
         causes.chain(quorum).take(DIFFERENCE_COUNT_MAX).collect()
     }
 
-    /// If the simulator had to guess about a service, says so in the first missed goal. If no goal is missed, reopens
-    /// the first one, so that no lesson is solved by a guess.
+    /// If the simulator had to guess about a service, says so in the first missed goal. If no goal
+    /// is missed, reopens the first one, so that no lesson is solved by a guess.
     fn withhold_guessed(&self, goals: &mut [Goal], language: &str) {
         let swarm = self.run.swarm();
         let Some(guess) = swarm
@@ -223,7 +230,8 @@ impl PlayedLesson {
         }
     }
 
-    /// Evaluates the goal that the stack files alone solve the lesson. `fresh` is a run that only deploys these files.
+    /// Evaluates the goal that the stack files alone solve the lesson. `fresh` is a run that only
+    /// deploys these files.
     pub(super) fn files_goal(&self, fresh: &Self, lesson: &ParsedScenario, language: &str) -> Goal {
         let goals = fresh.goals(lesson, language);
         let refusal = fresh

@@ -1,4 +1,5 @@
-//! Generates wrong answers that a lesson with `closed: true` has to reject: the solution, then a harmful command.
+//! Generates wrong answers that a lesson with `closed: true` has to reject: the solution, then a
+//! harmful command.
 
 use super::properties::own_command;
 use crate::node::agent::{Listening, health_command};
@@ -80,7 +81,8 @@ fn of_service(
 ) -> Vec<(AnswerKind, String)> {
     let mut all = Vec::new();
     let (name, spec) = (service.name(), &service.spec.task);
-    // These updates are meant to break the service, so turn off automatic rollback, which would repair it.
+    // These updates are meant to break the service, so turn off automatic rollback, which would
+    // repair it.
     let rolls_back = service
         .spec
         .update

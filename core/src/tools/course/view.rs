@@ -61,7 +61,8 @@ pub struct LessonView {
     pub captions: Vec<String>,
     /// The numbers of tasks that the goals require at the end.
     pub wanted: Vec<WantedTasks>,
-    /// The last moment at which a step happens or a goal is due. Until then, waiting can spoil the exercise.
+    /// The last moment at which a step happens or a goal is due. Until then, waiting can spoil the
+    /// exercise.
     pub deadline_ns: Option<u64>,
 }
 
@@ -103,7 +104,8 @@ impl WantedTasks {
 pub struct GoalView {
     /// The name that the lesson gives the goal, or else its expectation in English.
     pub text: String,
-    /// The goal's expectation as a message that can be translated; absent if the lesson names the goal.
+    /// The goal's expectation as a message that can be translated; absent if the lesson names the
+    /// goal.
     pub message: Option<Message>,
 }
 
@@ -135,7 +137,8 @@ pub struct Prediction {
 }
 
 impl Exercise {
-    /// Returns the last moment at which a step happens or a goal is due, if that is after the start of the lesson.
+    /// Returns the last moment at which a step happens or a goal is due, if that is after the start
+    /// of the lesson.
     pub(super) fn deadline(&self) -> Option<SimTime> {
         let begins = self.lesson().ok()?.begins;
         let due = self
@@ -234,8 +237,8 @@ impl Exercise {
             Some(ends) => ends.into_iter().max().unwrap_or_default(),
             None => scenario.until.unwrap_or_default(),
         };
-        // Drop the lesson's later steps, which must not be revealed, and the expectations, because the playground
-        // reports the result itself.
+        // Drop the lesson's later steps, which must not be revealed, and the expectations, because
+        // the playground reports the result itself.
         run.steps.retain(|step| step.at <= ends);
         run.expectations.clear();
         run.uses_well_known_images = run.has_real_images();
@@ -247,8 +250,9 @@ impl Exercise {
         }))
     }
 
-    /// Returns the time in nanoseconds that is shown while the lesson's question is open. That is the start of the
-    /// lesson or, if the question can only be about an earlier failure, a second before that failure.
+    /// Returns the time in nanoseconds that is shown while the lesson's question is open. That is
+    /// the start of the lesson or, if the question can only be about an earlier failure, a second
+    /// before that failure.
     pub fn question_at_ns(&self) -> Result<u64, Error> {
         let (steps, lesson) = (&self.source().steps, self.lesson()?);
         let is_about_past = lesson.ask.as_ref().is_some_and(|it| it.steps.is_empty())

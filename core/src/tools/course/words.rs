@@ -1,5 +1,5 @@
-//! Helpers for feedback in English and Korean. They are in the core because the terminal and the playground show the
-//! same sentences.
+//! Helpers for feedback in English and Korean. They are in the core because the terminal and the
+//! playground show the same sentences.
 
 use crate::base::time::{SECOND, SimTime};
 use crate::run::scenario::{Count, LessonObjectKind};
@@ -19,7 +19,8 @@ macro_rules! say {
 }
 pub(super) use say;
 
-/// The terms for objects and their properties. Each row has the key, the English term and the Korean term.
+/// The terms for objects and their properties. Each row has the key, the English term and the
+/// Korean term.
 const TERMS: &[[&str; 3]] = &[
     ["swarm", "swarm", "스웜"],
     ["node", "node", "노드"],

@@ -1,5 +1,5 @@
-//! Adds clients to an experiment whose scenario has none: one for each working published port and proxy route, up to a
-//! limit.
+//! Adds clients to an experiment whose scenario has none: one for each working published port and
+//! proxy route, up to a limit.
 
 use super::columns::ExperimentColumn;
 use crate::base::collections::{FlatMap, FlatSet};
@@ -13,14 +13,17 @@ use crate::swarm::{Entrance, Swarm};
 use crate::tools::batch::Invalid;
 use crate::tools::rehearse::{ClientProfile, complete_entrances, open_entrances};
 
-/// The maximum number of times that a run is sampled to find when a published port or route starts to work.
+/// The maximum number of times that a run is sampled to find when a published port or route starts
+/// to work.
 const POLL_COUNT_MAX: u64 = 300;
-/// The minimum and maximum time for which clients continue after the last step. Within this range, they stop when all
-/// variants are idle, apart from endless restart loops.
+/// The minimum and maximum time for which clients continue after the last step. Within this range,
+/// they stop when all variants are idle, apart from endless restart loops.
 const RUN_EXTENSION_NS: [u64; 2] = [MINUTE, 5 * MINUTE];
-/// Once a published port or route has worked for this long, it gets its client, even if its service still lacks tasks.
+/// Once a published port or route has worked for this long, it gets its client, even if its service
+/// still lacks tasks.
 const DEPLOYMENT_MAX_NS: u64 = 30 * SECOND;
-/// The maximum duration of an added client. Clients that ran for days would exhaust the budget of the run.
+/// The maximum duration of an added client. Clients that ran for days would exhaust the budget of
+/// the run.
 const LASTING_MAX_NS: u64 = 30 * MINUTE;
 
 /// Adds clients if no variant has any, and then applies the edits that need clients.
@@ -72,8 +75,8 @@ fn start(column: &ExperimentColumn, budget: Budget) -> Result<Simulation, Diagno
     Simulation::start(&column.scenario, &options)
 }
 
-/// Adds clients to one variant. Each starts once its services are deployed, so that the deployment causes no failed
-/// requests.
+/// Adds clients to one variant. Each starts once its services are deployed, so that the deployment
+/// causes no failed requests.
 fn add_to(column: &mut ExperimentColumn, mut run: Simulation, until: SimTime) {
     let first = SimTime(until.0.saturating_sub(LASTING_MAX_NS));
     let step_ns = (until.since(first) / POLL_COUNT_MAX)

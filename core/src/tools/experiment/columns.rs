@@ -45,11 +45,13 @@ pub(super) struct ExperimentColumn {
     /// The values of `--set` that the variant's own changes replace.
     replaced: Vec<Setting>,
     pub(super) added_clients: Vec<String>,
-    /// Questions that the runs of this variant leave open, such as what happens at a port without a client.
+    /// Questions that the runs of this variant leave open, such as what happens at a port without a
+    /// client.
     pub(super) unknown: Vec<String>,
     /// Notes for the report on what had no effect or was left out.
     pub(super) notes: Vec<String>,
-    /// Notes on the changes that left a service spec as it was. Such a change may have an effect in another variant.
+    /// Notes on the changes that left a service spec as it was. Such a change may have an effect in
+    /// another variant.
     pub(super) spec_notes: Vec<String>,
 }
 
@@ -78,8 +80,9 @@ impl ExperimentColumn {
         })
     }
 
-    /// Adds the questions that this variant leaves open to `unknown`: data on removed nodes, and a start delay that hit
-    /// no task. `imported` has the tasks of the first variant, and `swarm` is the final state of this variant's run.
+    /// Adds the questions that this variant leaves open to `unknown`: data on removed nodes, and a
+    /// start delay that hit no task. `imported` has the tasks of the first variant, and `swarm` is
+    /// the final state of this variant's run.
     pub(super) fn note_gaps(&mut self, imported: &[ExistingTask], swarm: &Swarm) {
         let end = &swarm.kernel;
         let nodes: FlatSet<&String> = self.scenario.nodes.iter().map(|it| &it.name).collect();
@@ -171,8 +174,8 @@ impl ExperimentColumn {
         }
     }
 
-    /// Returns the error with which a working swarm rejected `docker stack deploy`, unless the scenario expects the
-    /// error.
+    /// Returns the error with which a working swarm rejected `docker stack deploy`, unless the
+    /// scenario expects the error.
     pub(super) fn refused_stack<'o>(&self, outcome: &'o Outcome) -> Option<&'o Problem> {
         outcome.problems.iter().find(|problem| {
             let Problem::Line(line) = problem else {
@@ -199,7 +202,8 @@ impl ExperimentColumn {
         }
     }
 
-    /// Lists the machines that only this variant has as `+name`, and the ones that only `other` has as `-name`.
+    /// Lists the machines that only this variant has as `+name`, and the ones that only `other` has
+    /// as `-name`.
     pub(super) fn machines_beside(&self, other: &Self) -> Vec<String> {
         let only = |sign, a: &Self, b: &Self| -> Vec<String> {
             let known: FlatSet<&str> = b.scenario.nodes.iter().map(|it| it.name.as_str()).collect();
@@ -248,7 +252,8 @@ pub(super) fn amended(scenario: &ParsedScenario) -> Vec<ExperimentColumn> {
         ExperimentColumn {
             name: name.to_owned(),
             changes: is_trial.then(|| name.to_owned()).into_iter().collect(),
-            // Drop the expectations, because the ordinary run of the scenario has already evaluated them.
+            // Drop the expectations, because the ordinary run of the scenario has already evaluated
+            // them.
             scenario: scenario.edited(|it| it.expectations.clear()),
             amendment,
             is_trial,
@@ -352,8 +357,8 @@ pub(super) fn all_settings(variations: &[Variation]) -> Vec<Setting> {
     variations.iter().flat_map(Variation::settings).collect()
 }
 
-/// Returns the values of `--set` that change the scenario. `ties` is left out, since it only selects among possible
-/// runs.
+/// Returns the values of `--set` that change the scenario. `ties` is left out, since it only
+/// selects among possible runs.
 fn given_changes(input: &BatchInput) -> impl Iterator<Item = &Setting> {
     input.settings.iter().filter(|it| it.name != "ties")
 }
@@ -366,8 +371,8 @@ pub(super) fn shared_changes<'i>(
     given_changes(input).filter(|it| columns.iter().all(|column| !column.replaced.contains(it)))
 }
 
-/// Gives all variants the same end, unless `until` is varied. A late step prolongs its run, and the totals of runs of
-/// different lengths could not be compared.
+/// Gives all variants the same end, unless `until` is varied. A late step prolongs its run, and the
+/// totals of runs of different lengths could not be compared.
 fn end_together(
     columns: &mut [ExperimentColumn],
     unchanged: &ParsedScenario,
@@ -404,7 +409,8 @@ fn end_together(
     }
 }
 
-/// Returns the name of the first `--vary` parameter that a variant in the scenario file would override.
+/// Returns the name of the first `--vary` parameter that a variant in the scenario file would
+/// override.
 fn overruled<'v>(scenario: &ParsedScenario, variations: &'v [Variation]) -> Option<&'v str> {
     let found = variations.iter().find(|variation| {
         let mut own = variation
@@ -422,8 +428,9 @@ fn overruled<'v>(scenario: &ParsedScenario, variations: &'v [Variation]) -> Opti
     found.map(|it| it.name.as_str())
 }
 
-/// Returns all combinations of the values, or `None` if there are none or more than `VARIANT_COUNT_MAX`. A parameter
-/// with a single value is combined both with and without that value, and so are lines of the shell.
+/// Returns all combinations of the values, or `None` if there are none or more than
+/// `VARIANT_COUNT_MAX`. A parameter with a single value is combined both with and without that
+/// value, and so are lines of the shell.
 fn combinations(variations: &[Variation]) -> Option<Vec<Vec<Setting>>> {
     variations
         .iter()
@@ -469,8 +476,8 @@ fn headings(settings: &[Setting], variations: &[Variation], mask: &ValueMask) ->
     headings
 }
 
-/// Shortens a setting for a column heading if that is unambiguous: `shop_web.replicas=3` becomes `replicas=3`. The
-/// title of the experiment has the full name.
+/// Shortens a setting for a column heading if that is unambiguous: `shop_web.replicas=3` becomes
+/// `replicas=3`. The title of the experiment has the full name.
 fn heading(setting: &Setting, variations: &[Variation]) -> String {
     let last = |name: &str| name.rsplit('.').next().unwrap_or_default().to_owned();
     let name = last(&setting.name);

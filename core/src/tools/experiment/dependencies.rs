@@ -1,4 +1,5 @@
-//! Finds the services that count as up only because the simulation does not follow their `depends_on`.
+//! Finds the services that count as up only because the simulation does not follow their
+//! `depends_on`.
 
 use crate::base::collections::{FlatMap, FlatSet};
 use crate::run::availability::uptime::ServiceUptime;
@@ -6,8 +7,9 @@ use crate::run::report::finding::OUTAGE_MIN_NS;
 use crate::run::report::verdict::{Assumption, AssumptionKind};
 use crate::swarm::Swarm;
 
-/// Returns the assumption that services work without those that they depend on, if it matters in a run. It does when
-/// such a service is down, or starts much later, and no `calls` step says what the dependent service needs.
+/// Returns the assumption that services work without those that they depend on, if it matters in a
+/// run. It does when such a service is down, or starts much later, and no `calls` step says what
+/// the dependent service needs.
 pub(super) fn assumption(swarm: &Swarm, uptime: &[ServiceUptime]) -> Option<Assumption> {
     let by_name: FlatMap<&str, &ServiceUptime> =
         uptime.iter().map(|it| (it.service.as_str(), it)).collect();

@@ -1,4 +1,5 @@
-//! Shows and edits an experiment in the playground, which has a console for each variant and one file for all variants.
+//! Shows and edits an experiment in the playground, which has a console for each variant and one
+//! file for all variants.
 
 use serde::{Deserialize, Serialize};
 
@@ -45,7 +46,8 @@ pub struct VariantView {
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum ExperimentEdit {
-    /// Adds the commands from the saved session of each variant. Commands that all sessions have become shared steps.
+    /// Adds the commands from the saved session of each variant. Commands that all sessions have
+    /// become shared steps.
     Sessions(Vec<String>),
     /// Adds a variant.
     Add {
@@ -55,7 +57,8 @@ pub enum ExperimentEdit {
         set: Vec<String>,
         /// The index of a variant whose changes and steps are copied.
         like: Option<usize>,
-        /// The name for the unchanged variant that is added first if the scenario has no variants yet.
+        /// The name for the unchanged variant that is added first if the scenario has no variants
+        /// yet.
         first_name: String,
     },
     /// Removes a variant. The last one that is left becomes a plain scenario.
@@ -64,7 +67,8 @@ pub enum ExperimentEdit {
     Rename(usize, String),
     /// Sets the title.
     Question(String),
-    /// Sets the file's `hide_outcomes` key, which hides the results at first so that students can guess them.
+    /// Sets the file's `hide_outcomes` key, which hides the results at first so that students can
+    /// guess them.
     Hide(bool),
     /// Applies changes to the scenario that all variants share.
     Share(Vec<String>),
@@ -165,7 +169,8 @@ fn brief(errors: &Diagnostics) -> String {
     parts.flatten().collect::<Vec<_>>().join(": ")
 }
 
-/// Moves the shared expectations into the existing variants, so that they do not apply to a variant that is added next.
+/// Moves the shared expectations into the existing variants, so that they do not apply to a variant
+/// that is added next.
 pub(super) fn move_expectations_to_variants(scenario: &mut ParsedScenario) {
     let shared = std::mem::take(&mut scenario.expectations);
     for variant in &mut scenario.variants {
@@ -173,8 +178,8 @@ pub(super) fn move_expectations_to_variants(scenario: &mut ParsedScenario) {
     }
 }
 
-/// Fixes the times of the variants' events that are relative to the last step or the last update, because new steps
-/// would move these events.
+/// Fixes the times of the variants' events that are relative to the last step or the last update,
+/// because new steps would move these events.
 fn pin(scenario: &mut ParsedScenario) -> Result<(), String> {
     let story = scenario.without_variants();
     for variant in &mut scenario.variants {
@@ -187,8 +192,8 @@ fn pin(scenario: &mut ParsedScenario) -> Result<(), String> {
     Ok(())
 }
 
-/// Extends a scenario with a fixed end to `RUN_EXTENSION_NS` after its last step. A saved session ends when it was saved,
-/// which is before its last step has had its effect.
+/// Extends a scenario with a fixed end to `RUN_EXTENSION_NS` after its last step. A saved session
+/// ends when it was saved, which is before its last step has had its effect.
 fn prolong(scenario: &mut ParsedScenario) -> Result<(), String> {
     let all = columns::of_file(scenario).map_err(|it| brief(&it))?;
     let ends = all
@@ -232,7 +237,8 @@ fn add_sessions(scenario: &mut ParsedScenario, sessions: &[String]) -> Result<()
         let has_nodes = on
             .iter()
             .all(|name| scenario.nodes.iter().any(|it| it.name == *name));
-        // A step that fails in only some variants is not shared, because its `fails` differs between them.
+        // A step that fails in only some variants is not shared, because its `fails` differs
+        // between them.
         let is_in = |all: &Vec<Step>| {
             all.iter()
                 .any(|it| is_same(it, &step) && it.fails == step.fails)
@@ -252,9 +258,9 @@ fn add_sessions(scenario: &mut ParsedScenario, sessions: &[String]) -> Result<()
     prolong(scenario)
 }
 
-/// Copies the seed, fixed ties and timing, end time and unjoined machines of `session` to the shared scenario `story`
-/// where they have changed, because all variants have these in common. `began` is the scenario that the session started
-/// from.
+/// Copies the seed, fixed ties and timing, end time and unjoined machines of `session` to the
+/// shared scenario `story` where they have changed, because all variants have these in common.
+/// `began` is the scenario that the session started from.
 fn share_setting(story: &mut ParsedScenario, began: &ParsedScenario, session: &ParsedScenario) {
     if (session.seed, session.tie_rule()) != (began.seed, began.tie_rule()) {
         story.seed = session.seed;

@@ -1,4 +1,5 @@
-//! Gives short names to the variants whose names are too long for the strips and the tables of a report.
+//! Gives short names to the variants whose names are too long for the strips and the tables of a
+//! report.
 
 use super::columns::ExperimentColumn;
 use crate::base::collections::FlatSet;
@@ -43,8 +44,8 @@ fn command(column: &ExperimentColumn) -> Option<&str> {
     }
 }
 
-/// Returns the words of `command` that some other one of `commands` lacks, or else its short form. The question of the
-/// experiment has all commands in full.
+/// Returns the words of `command` that some other one of `commands` lacks, or else its short form.
+/// The question of the experiment has all commands in full.
 fn distinguishing_words(command: &str, commands: &[&str]) -> String {
     let is_own = |word: &&str| {
         commands

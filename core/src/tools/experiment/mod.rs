@@ -17,11 +17,12 @@
 //! # Ok::<(), swarmlab_core::diagnostic::Diagnostics>(())
 //! ```
 //!
-//! `columns` lists the variants, `labels` shortens their names, and `story` tells what they share. `clients` adds
-//! requests to a scenario that has none, `dependencies` says where those would not show an outage, and `editor` changes
-//! the file for the playground. `numbers` has the numbers of a variant that can be dragged there.
-//! `loops` says when runs with a restart loop end. `premises` finds the first event of each
-//! variant and what it leaves `untried`, and `favourite` says where odds are uneven.
+//! `columns` lists the variants, `labels` shortens their names, and `story` tells what they share.
+//! `clients` adds requests to a scenario that has none, `dependencies` says where those would not
+//! show an outage, and `editor` changes the file for the playground. `numbers` has the numbers of a
+//! variant that can be dragged there. `loops` says when runs with a restart loop end. `premises`
+//! finds the first event of each variant and what it leaves `untried`, and `favourite` says where
+//! odds are uneven.
 
 mod clients;
 mod columns;
@@ -61,8 +62,8 @@ use crate::run::simulation::{Budget, Prepared, RunOptions, Simulation};
 use crate::tools::batch::{BatchInput, Invalid};
 use crate::tools::sweep::Variation;
 
-/// The default number of seeds per variant besides the scenario's own. It is lowered if the runs would exceed
-/// `WORK_MAX`.
+/// The default number of seeds per variant besides the scenario's own. It is lowered if the runs
+/// would exceed `WORK_MAX`.
 const SEED_COUNT: u64 = 100;
 /// The work, in simulated events, that the runs with additional seeds may take in all by default.
 const WORK_MAX: u64 = 2_000_000;
@@ -71,8 +72,8 @@ const REQUESTS_PER_EVENT: u64 = 8;
 /// The work of setting up and evaluating one task in a run, expressed as a number of events.
 const TASK_WORK: u64 = 10;
 
-/// The runs of an experiment. Each variant runs first with the scenario's own seed, and then with further seeds that
-/// show how likely each outcome is.
+/// The runs of an experiment. Each variant runs first with the scenario's own seed, and then with
+/// further seeds that show how likely each outcome is.
 #[derive(Debug)]
 pub struct Experiment {
     question: Option<String>,
@@ -80,7 +81,8 @@ pub struct Experiment {
     description: Option<String>,
     columns: Vec<(ExperimentColumn, Prepared)>,
     labels: Vec<String>,
-    /// The run of each variant with the scenario's own seed, which shows that the variant can run and what a run costs.
+    /// The run of each variant with the scenario's own seed, which shows that the variant can run
+    /// and what a run costs.
     first_runs: Vec<(Outcome, Simulation)>,
     premises: Vec<VariantPremises>,
     budget: Budget,
@@ -97,14 +99,16 @@ impl Experiment {
     /// The maximum number of further seeds per variant.
     pub const SEED_COUNT_MAX: u16 = 1_000;
 
-    /// Creates an experiment from the variants of a scenario. A scenario without variants counts as a single variant.
+    /// Creates an experiment from the variants of a scenario. A scenario without variants counts as
+    /// a single variant.
     pub fn of(scenario: &ParsedScenario, options: &RunOptions) -> Result<Self, Diagnostics> {
         let columns = columns::of_file(&scenario.with_options(options))?;
         Self::new(scenario.title.clone(), columns, options.budget).map_err(|it| it.diagnostics)
     }
 
-    /// Creates an experiment that runs each variant with each combination of values, as `swarmlab run --vary` does. A
-    /// variation with a single value is tried with and without that value.
+    /// Creates an experiment that runs each variant with each combination of values, as
+    /// `swarmlab run --vary` does. A variation with a single value is tried with and without that
+    /// value.
     pub fn varying(
         input: &BatchInput,
         variations: &[Variation],
@@ -133,7 +137,8 @@ impl Experiment {
         })
     }
 
-    /// Creates an experiment that tries the usual remedies for failed requests, as `swarmlab run --what-if` does.
+    /// Creates an experiment that tries the usual remedies for failed requests, as
+    /// `swarmlab run --what-if` does.
     pub fn of_usual_changes(
         scenario: &ParsedScenario,
         options: &RunOptions,
@@ -204,7 +209,8 @@ impl Experiment {
         })
     }
 
-    /// Sets the number of further seeds per variant. The default is 100, or fewer if the runs are long.
+    /// Sets the number of further seeds per variant. The default is 100, or fewer if the runs are
+    /// long.
     #[must_use]
     pub fn seeds(mut self, count: u16) -> Self {
         self.seed_count = count.min(Self::SEED_COUNT_MAX).into();
@@ -225,10 +231,11 @@ impl Experiment {
             .map(|(it, _)| (it.name.as_str(), &it.scenario))
     }
 
-    /// Returns the scenario and the options that repeat a run of a variant, with `seed` or else the scenario's own
-    /// seed. If an expectation fails with `seed` or with changes from outside the file, all expectations are removed
-    /// and the end time is kept. `variant` is a name, or the short name that the report gives it. Returns `None`
-    /// for an unknown one. A run that was stopped in an endless restart loop keeps its end too.
+    /// Returns the scenario and the options that repeat a run of a variant, with `seed` or else the
+    /// scenario's own seed. If an expectation fails with `seed` or with changes from outside the
+    /// file, all expectations are removed and the end time is kept. `variant` is a name, or the
+    /// short name that the report gives it. Returns `None` for an unknown one. A run that was
+    /// stopped in an endless restart loop keeps its end too.
     pub fn replay(&self, variant: &str, seed: Option<u64>) -> Option<(ParsedScenario, RunOptions)> {
         let mut columns = self.columns.iter().zip(&self.labels);
         let ((column, prepared), _) =
@@ -268,8 +275,8 @@ impl Experiment {
         }
     }
 
-    /// Returns the requests and updates of each variant of [`Self::of_usual_changes`], with the scenario's own seed.
-    /// Clients that the experiment has added are left out.
+    /// Returns the requests and updates of each variant of [`Self::of_usual_changes`], with the
+    /// scenario's own seed. Clients that the experiment has added are left out.
     pub fn usual_cases(&self) -> Cases {
         let runs = AMENDMENTS.iter().zip(&self.columns).zip(&self.first_runs);
         let cases = runs.map(|(((change, _), (column, _)), (outcome, _))| WhatIfCase {
@@ -302,15 +309,16 @@ impl Experiment {
         let (outcome, simulation) = drawn.as_ref().unwrap_or(&self.first_runs[index]);
         let mut verdict = outcome.verdict_for(self.is_strict);
         if column.is_trial && !self.is_strict {
-            // Let only invalid commands fail this variant. Its changes come from outside the file, so the file's
-            // expectations, including `fails: true`, were not written for it.
+            // Let only invalid commands fail this variant. Its changes come from outside the file,
+            // so the file's expectations, including `fails: true`, were not written for it.
             verdict = verdict.without_failures();
             let is_mistake = |it: &&Problem| {
                 it.is_mistake() && matches!(it, Problem::Line(line) if line.failure.is_some())
             };
             verdict.add_problems(outcome.problems.iter().filter(is_mistake));
         }
-        // Report a stack that is rejected in every variant, because the variants would otherwise just look equal.
+        // Report a stack that is rejected in every variant, because the variants would otherwise
+        // just look equal.
         if self
             .columns
             .iter()
@@ -371,8 +379,8 @@ impl Experiment {
         Some(run)
     }
 
-    /// Combines the outcomes of runs into a result. `played` has the runs in order from number 0, and may lack the last
-    /// ones.
+    /// Combines the outcomes of runs into a result. `played` has the runs in order from number 0,
+    /// and may lack the last ones.
     pub fn result(&self, played: &[VariantOutcome]) -> ExperimentResult {
         let mut result = ExperimentResult::of(self.question.clone(), played, self.columns.len());
         result.shared_changes.clone_from(&self.shared_changes);

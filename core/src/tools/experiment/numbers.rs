@@ -1,4 +1,5 @@
-//! Finds and changes the numbers that a variant sets, such as its replicas, so that the playground can offer sliders.
+//! Finds and changes the numbers that a variant sets, such as its replicas, so that the playground
+//! can offer sliders.
 
 use serde::Serialize;
 
@@ -61,8 +62,8 @@ impl VariantNumber {
         all
     }
 
-    /// Returns the scenario with another `value` for the number that a variant's `change` sets. The variant loses its
-    /// expectations, since they were written for the old number.
+    /// Returns the scenario with another `value` for the number that a variant's `change` sets. The
+    /// variant loses its expectations, since they were written for the old number.
     pub fn set(
         mut scenario: ParsedScenario,
         variant: usize,

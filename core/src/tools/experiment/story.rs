@@ -1,4 +1,5 @@
-//! Tells in a sentence or two what all variants of an experiment share: the cluster, the services and the steps.
+//! Tells in a sentence or two what all variants of an experiment share: the cluster, the services
+//! and the steps.
 
 use crate::base::collections::FlatSet;
 use crate::base::time::{SimTime, format_duration};
@@ -55,7 +56,8 @@ fn counted(count: u64, word: &str) -> String {
     format!("{count} {word}{}", if count == 1 { "" } else { "s" })
 }
 
-/// Returns the range of a count over the variants, such as `3 to 5 managers`, or `None` if it is always 0.
+/// Returns the range of a count over the variants, such as `3 to 5 managers`, or `None` if it is
+/// always 0.
 fn spanned(
     variants: &[PlayedVariant<'_>],
     word: &str,
@@ -124,8 +126,8 @@ fn set_up(variants: &[PlayedVariant<'_>]) -> Option<String> {
     })
 }
 
-/// Returns a sentence on the steps that all variants have. It leaves out the first commands, which set the
-/// services up, and those that only read.
+/// Returns a sentence on the steps that all variants have. It leaves out the first commands, which
+/// set the services up, and those that only read.
 fn steps(variants: &[PlayedVariant<'_>]) -> Option<String> {
     let (scenario, (outcome, simulation)) = variants.first()?;
     let created = simulation

@@ -1,11 +1,12 @@
 //! `swarmlab check`: many runs of one scenario, under failures or after sequences of operations.
 //!
-//! There are two searches: `failures` injects faults, and `operations` tries operations in a row. Both take their
-//! requirements from the run without failures, have one scheduler share their runs, and end in one conclusion. Each run
-//! depends on its scenario only, so callers can play the runs in parallel; the core has no threads.
+//! There are two searches: `failures` injects faults, and `operations` tries operations in a row.
+//! Both take their requirements from the run without failures, have one scheduler share their runs,
+//! and end in one conclusion. Each run depends on its scenario only, so callers can play the runs
+//! in parallel; the core has no threads.
 //!
-//! Modules, each using only those before it: `requirements`, `scheduler`, `failures`, `operations`, `conclusion`.
-//! The other modules only give the public items their paths.
+//! Modules, each using only those before it: `requirements`, `scheduler`, `failures`, `operations`,
+//! `conclusion`. The other modules only give the public items their paths.
 
 pub mod conclusion;
 mod failures;
@@ -18,7 +19,8 @@ pub use crate::compat::in_tools_explore::*;
 pub use crate::tools::{batch, compare, sweep};
 
 pub mod check {
-    //! Fault injection: tries each fault on each node and task at the moments that matter, and then several at once.
+    //! Fault injection: tries each fault on each node and task at the moments that matter, and then
+    //! several at once.
 
     pub use super::failures::check::{CaseDraws, CaseResult, Check, Search, Violations};
     pub use super::failures::coverage::DrawTally;

@@ -244,7 +244,8 @@ impl ImportBuilder<'_, '_> {
         specs.map(placed).collect()
     }
 
-    /// Reads the services. Adds a default overlay network for each network that they use and that no input describes.
+    /// Reads the services. Adds a default overlay network for each network that they use and that
+    /// no input describes.
     fn read_services<'p>(
         &mut self,
         parts: impl Iterator<Item = &'p InputPart>,
@@ -316,8 +317,8 @@ impl ImportBuilder<'_, '_> {
     }
 }
 
-/// Adds configs and secrets that services refer to but that are not in the inputs. Their content is unknown, and
-/// their name tells whether a stack has created them.
+/// Adds configs and secrets that services refer to but that are not in the inputs. Their content is
+/// unknown, and their name tells whether a stack has created them.
 fn references(existing: &mut Existing) {
     let (mut configs, mut secrets) = (FlatMap::new(), FlatMap::new());
     for service in existing.services.iter().map(|it| &it.what) {

@@ -1,8 +1,9 @@
-//! Finds the specs whose tasks keep exiting, so that a service that is broken in the real swarm is broken in the
-//! simulation.
+//! Finds the specs whose tasks keep exiting, so that a service that is broken in the real swarm is
+//! broken in the simulation.
 //!
-//! A slot counts as failing if its last tasks each ended by themselves within a few minutes, and its current task has
-//! not run clearly longer. Rarer crashes stay in the task history, but are not reproduced.
+//! A slot counts as failing if its last tasks each ended by themselves within a few minutes, and
+//! its current task has not run clearly longer. Rarer crashes stay in the task history, but are not
+//! reproduced.
 
 use super::service::ServiceRead;
 use super::task::TaskRead;
@@ -14,14 +15,17 @@ use crate::run::scenario::{ImportedFailure, WallTime};
 use crate::state::model::{TaskState, UpdateState};
 use crate::state::observed::FailureStage;
 
-/// A task that runs longer than this has started successfully, so its exit does not count as part of a restart loop.
+/// A task that runs longer than this has started successfully, so its exit does not count as part
+/// of a restart loop.
 const LIFE_MAX_NS: u64 = 5 * MINUTE;
-/// A task counts as stable if it has run twice as long as its failed predecessors, plus this margin.
+/// A task counts as stable if it has run twice as long as its failed predecessors, plus this
+/// margin.
 const MARGIN_NS: u64 = 30 * SECOND;
 /// The exit code of a container whose node lost its power.
 const UNSEEN: i32 = 255;
 
-/// Returns the recurring failures of the current spec and of a spec that was rolled back. `tasks` must be oldest first.
+/// Returns the recurring failures of the current spec and of a spec that was rolled back. `tasks`
+/// must be oldest first.
 pub(super) fn find(
     service: &ServiceRead,
     tasks: &[TaskRead],
@@ -78,7 +82,8 @@ fn of_spec(
             .enumerate()
             .rev()
             .filter(|(_, it)| it.task.state > TaskState::Running);
-        // For a spec that was rolled back, skip the last tasks if they were shut down before they could fail.
+        // For a spec that was rolled back, skip the last tasks if they were shut down before they
+        // could fail.
         let ended =
             ended.skip_while(|(_, it)| spec.is_some() && it.task.state == TaskState::Shutdown);
         for (index, &task) in ended {

@@ -1,12 +1,13 @@
-//! Imports a real cluster: converts the output of `docker node inspect` and similar commands to a scenario,
-//! so that a change can be rehearsed.
+//! Imports a real cluster: converts the output of `docker node inspect` and similar commands to a
+//! scenario, so that a change can be rehearsed.
 //!
-//! Networks, configs, secrets and services become part of `cluster`, so they exist from the start, with their
-//! specs as they are. The rest of their state goes into `cluster.snapshot`. What the simulator does not support is
-//! left out, with a diagnostic.
+//! Networks, configs, secrets and services become part of `cluster`, so they exist from the start,
+//! with their specs as they are. The rest of their state goes into `cluster.snapshot`. What the
+//! simulator does not support is left out, with a diagnostic.
 //!
-//! These are left out without a diagnostic: the content of secrets and volumes, which docker does not show, the IDs of
-//! everything but nodes, the addresses of containers, and the earlier runs of jobs.
+//! These are left out without a diagnostic: the content of secrets and volumes, which docker does
+//! not show, the IDs of everything but nodes, the addresses of containers, and the earlier runs of
+//! jobs.
 
 mod cluster;
 mod failure;
@@ -38,14 +39,15 @@ pub struct InspectOutput<'a> {
 /// The result of an import.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Imported {
-    /// The cluster, which converts to a [`ParsedScenario`](crate::run::scenario::ParsedScenario). `None` if an input
-    /// has errors.
+    /// The cluster, which converts to a [`ParsedScenario`](crate::run::scenario::ParsedScenario).
+    /// `None` if an input has errors.
     pub scenario: Option<Scenario>,
     /// For each input, its errors and what was left out.
     pub diagnostics: Vec<Diagnostics>,
 }
 
-/// Imports a cluster. With `redact`, names, addresses and values are replaced, and equal ones get the same replacement.
+/// Imports a cluster. With `redact`, names, addresses and values are replaced, and equal ones get
+/// the same replacement.
 pub fn import(inputs: &[InspectOutput<'_>], redact: bool) -> Imported {
     let mut reader = read::InspectReader::new(inputs);
     let found = reader.read();
@@ -63,8 +65,8 @@ pub fn import(inputs: &[InspectOutput<'_>], redact: bool) -> Imported {
     }
 }
 
-/// Returns the IDs of the networks that services use and that no input names. `GET /networks` omits the swarm-scoped
-/// counterparts of `host` and `bridge`, so only running tasks show them.
+/// Returns the IDs of the networks that services use and that no input names. `GET /networks` omits
+/// the swarm-scoped counterparts of `host` and `bridge`, so only running tasks show them.
 pub fn unnamed_networks(inputs: &[InspectOutput<'_>]) -> Vec<String> {
     let existing = import(inputs, false).scenario.unwrap_or_default().existing;
     let strangers = existing

@@ -38,8 +38,9 @@ struct NetworkHead {
     name: String,
 }
 
-/// Reads a swarm-scoped network, unless every swarm has it or it was read before. If the swarm has custom address pools
-/// (`has_own_pools`), even the ingress network is imported, because the simulation would give it another subnet.
+/// Reads a swarm-scoped network, unless every swarm has it or it was read before. If the swarm has
+/// custom address pools (`has_own_pools`), even the ingress network is imported, because the
+/// simulation would give it another subnet.
 pub(super) fn read(
     reader: &mut InspectReader<'_>,
     part: &InputPart,
@@ -89,8 +90,8 @@ pub(super) fn read(
     Some(network)
 }
 
-/// Reads a network that only a task's attachment shows. This also resolves the IDs of the swarm-scoped counterparts of
-/// `host` and `bridge`, which docker does not list.
+/// Reads a network that only a task's attachment shows. This also resolves the IDs of the
+/// swarm-scoped counterparts of `host` and `bridge`, which docker does not list.
 pub(super) fn of_task(
     reader: &mut InspectReader<'_>,
     part: &InputPart,

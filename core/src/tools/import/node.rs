@@ -126,7 +126,8 @@ impl Inspected {
             .is_some_and(|status| status.leader)
     }
 
-    /// Returns whether the node is not ready, or is an unreachable manager. Always false for the leader.
+    /// Returns whether the node is not ready, or is an unreachable manager. Always false for the
+    /// leader.
     pub(super) fn is_away(&self) -> bool {
         let manager = self.manager_status.as_ref();
         !self.leads()
@@ -205,7 +206,8 @@ impl Inspected {
         all
     }
 
-    /// Returns the node's volume, network, log and CSI plugins, except those that are built into every engine.
+    /// Returns the node's volume, network, log and CSI plugins, except those that are built into
+    /// every engine.
     fn plugins(&self) -> Vec<Plugin> {
         let is_built_in = |plugin: &&PluginRead| {
             BUILT_IN

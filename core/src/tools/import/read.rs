@@ -1,7 +1,7 @@
 //! Splits the inputs into objects, and detects their kinds.
 //!
-//! An input is validated as JSON first. Each object is then decoded by the YAML parser (JSON is a subset of
-//! YAML), which knows the position of every value.
+//! An input is validated as JSON first. Each object is then decoded by the YAML parser (JSON is a
+//! subset of YAML), which knows the position of every value.
 
 use std::borrow::Cow;
 use std::fmt::Write as _;
@@ -37,7 +37,8 @@ pub(super) struct InputPart {
     pub(super) range: Range<usize>,
 }
 
-/// A Docker object in the imported output, such as a node or a service, with the position of its JSON.
+/// A Docker object in the imported output, such as a node or a service, with the position of its
+/// JSON.
 #[derive(Clone, Debug)]
 pub(super) struct InspectedObject {
     pub(super) kind: InspectedKind,
@@ -48,7 +49,8 @@ pub(super) struct InspectedObject {
 pub(super) struct InspectReader<'a> {
     sources: Vec<SourceText<'a>>,
     diagnostics: Vec<Diagnostics>,
-    /// For each input index and warning message, the byte range of its first occurrence and the number of further ones.
+    /// For each input index and warning message, the byte range of its first occurrence and the
+    /// number of further ones.
     warnings: BTreeMap<(usize, String), (Range<usize>, u32)>,
     /// The warnings about things that the scenario leaves out.
     left_out: FlatSet<String>,
@@ -57,7 +59,8 @@ pub(super) struct InspectReader<'a> {
 const EXPECTED: &str = "give the JSON of docker node, service, network, config or secret inspect, \
                         or of docker info --format '{{json .}}'";
 
-/// Skips leading whitespace and terminal control sequences, which a recorded session has around its prompts.
+/// Skips leading whitespace and terminal control sequences, which a recorded session has around its
+/// prompts.
 fn visible(mut text: &str) -> &str {
     while let Some(rest) = text.trim_start().strip_prefix("\x1b[") {
         let rest = rest.trim_start_matches(|it| matches!(it, ' '..='?'));
@@ -68,8 +71,8 @@ fn visible(mut text: &str) -> &str {
     text.trim_start()
 }
 
-/// Whether a text begins as docker's JSON does, or its first line is JSON. A prompt can begin with a bracket too:
-/// `[root@manager1 ~]#`, `[12:01:33] $`, `[0] $`.
+/// Whether a text begins as docker's JSON does, or its first line is JSON. A prompt can begin with
+/// a bracket too: `[root@manager1 ~]#`, `[12:01:33] $`, `[0] $`.
 fn is_output(text: &str, line: &str) -> bool {
     let Some(inner) = text.strip_prefix(['[', '{']) else {
         return false;
@@ -92,7 +95,8 @@ impl<'a> InspectReader<'a> {
         }
     }
 
-    /// Returns the Docker objects in all inputs. Reports an error for a JSON value of an unknown kind.
+    /// Returns the Docker objects in all inputs. Reports an error for a JSON value of an unknown
+    /// kind.
     pub(super) fn read(&mut self) -> Vec<InspectedObject> {
         let mut found = Vec::new();
         for input in 0..self.sources.len() {
@@ -125,8 +129,9 @@ impl<'a> InspectReader<'a> {
         found
     }
 
-    /// Returns the byte ranges of the top-level JSON arrays and objects of an input. Other text, such as a prompt or
-    /// IDs above the output, is skipped with a warning. Stops at a syntax error and reports it.
+    /// Returns the byte ranges of the top-level JSON arrays and objects of an input. Other text,
+    /// such as a prompt or IDs above the output, is skipped with a warning. Stops at a syntax error
+    /// and reports it.
     fn values(&mut self, input: usize) -> Vec<Range<usize>> {
         let text = self.sources[input].text();
         let part = |range| InputPart { input, range };
@@ -190,7 +195,8 @@ impl<'a> InspectReader<'a> {
             .push(Diagnostic::new(Code::NotInspected, span, message).help(EXPECTED));
     }
 
-    /// Warns that the import leaves something out, and keeps the message for the scenario's `left_out` list.
+    /// Warns that the import leaves something out, and keeps the message for the scenario's
+    /// `left_out` list.
     pub(super) fn leave_out(&mut self, part: &InputPart, message: impl Into<String>) {
         let message = message.into();
         self.left_out.insert(message.clone());
@@ -223,8 +229,8 @@ impl<'a> InspectReader<'a> {
             ));
     }
 
-    /// Decodes the keys of a part that a type has, and ignores the others. The JSON reader is tried first,
-    /// because it is faster; only `decode` can say where an error is.
+    /// Decodes the keys of a part that a type has, and ignores the others. The JSON reader is tried
+    /// first, because it is faster; only `decode` can say where an error is.
     pub(super) fn pick<T: DeserializeOwned>(&mut self, part: &InputPart) -> Option<T> {
         serde_json::from_str(self.text(part))
             .ok()
@@ -246,8 +252,8 @@ impl<'a> InspectReader<'a> {
         value.filter(|_| !has_errors)
     }
 
-    /// Decodes a part and ignores unknown keys. Reports each unknown key that has a value, except for the top-level
-    /// keys in `passed`. If `passed` is `None`, no key is reported.
+    /// Decodes a part and ignores unknown keys. Reports each unknown key that has a value, except
+    /// for the top-level keys in `passed`. If `passed` is `None`, no key is reported.
     pub(super) fn decode<T: DeserializeOwned>(
         &mut self,
         part: &InputPart,
@@ -313,8 +319,8 @@ fn byte_of(text: &str, line: usize, column: usize) -> usize {
 /// emoji, as two escapes (`\ud83d\ude80`); YAML has one for it (`\U0001f680`).
 struct Escapes<'a> {
     text: Cow<'a, str>,
-    /// The offset in `text` at which each rewritten escape ends. A rewritten escape is shorter than the pair that it
-    /// replaces.
+    /// The offset in `text` at which each rewritten escape ends. A rewritten escape is shorter than
+    /// the pair that it replaces.
     ends: Vec<usize>,
 }
 
@@ -394,7 +400,8 @@ fn within(part: &InputPart, range: &Range<usize>) -> InputPart {
     }
 }
 
-/// Returns whether the JSON value at the start of `rest` is set: not null, false, empty or, for most keys, zero.
+/// Returns whether the JSON value at the start of `rest` is set: not null, false, empty or, for
+/// most keys, zero.
 fn has_value(key: &str, rest: &str) -> bool {
     let rest = rest.trim_start_matches(['"', ' ', '\n', '\r', '\t', ':']);
     let mut values = serde_json::Deserializer::from_str(rest).into_iter::<Value>();

@@ -11,7 +11,8 @@ use crate::state::constraint::Constraint;
 use crate::state::model::{LABEL_NAMESPACE, PublishMode, RestartPolicy, UpdateState};
 use crate::state::observed::DefaultedField;
 
-/// The names of the imported networks and nodes by their IDs, and the IDs of the services that are left out.
+/// The names of the imported networks and nodes by their IDs, and the IDs of the services that are
+/// left out.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Ids {
     pub(super) networks: FlatMap<String, String>,
@@ -71,7 +72,8 @@ pub(super) struct ServiceRead {
     pub(super) previous: Option<ServiceSpec>,
     /// The service's `UpdatedAt`, if known.
     pub(super) updated_at: Option<WallTime>,
-    /// When the service's spec last changed, if the service has a `PreviousSpec` and the time is known.
+    /// When the service's spec last changed, if the service has a `PreviousSpec` and the time is
+    /// known.
     pub(super) spec_changed_at: Option<WallTime>,
     pub(super) iteration: Option<u64>,
     /// The full earlier specs, of which `past.specs` has only the patches.
@@ -175,7 +177,8 @@ fn normalize(spec: &mut ServiceSpec, ids: &Ids) {
     }
 }
 
-/// Returns the image without its digest if the digest is truncated, because managers refuse such a reference.
+/// Returns the image without its digest if the digest is truncated, because managers refuse such a
+/// reference.
 fn before_short_digest(image: &str) -> Option<&str> {
     let (name, hex) = image.split_once("@sha256:")?;
     (hex.len() < 64).then_some(name)
@@ -236,7 +239,8 @@ fn unset(field: DefaultedField, spec: &mut ServiceSpec) -> bool {
 }
 
 impl ServiceRead {
-    /// Returns whether the spec may come from `docker service inspect`, which fills in defaults unlike `GET /services`.
+    /// Returns whether the spec may come from `docker service inspect`, which fills in defaults
+    /// unlike `GET /services`.
     pub(super) fn may_show_defaults(&self) -> bool {
         let spec = &self.spec;
         spec.update_config.is_some()
@@ -244,9 +248,10 @@ impl ServiceRead {
             && is_filled(&spec.task_template)
     }
 
-    /// Sets `as_sent` if the task spec looks as its client sent it, without defaults from the engine. For a service of
-    /// a stack, the empty parts must be the ones that `docker stack deploy` sends. Otherwise the input was edited, and
-    /// `swarmlab plan` would wrongly predict that every task is replaced.
+    /// Sets `as_sent` if the task spec looks as its client sent it, without defaults from the
+    /// engine. For a service of a stack, the empty parts must be the ones that
+    /// `docker stack deploy` sends. Otherwise the input was edited, and `swarmlab plan` would
+    /// wrongly predict that every task is replaced.
     pub(super) fn detect_spec_as_sent(&mut self) {
         let task = &self.spec.task_template;
         let container = &task.container_spec;
@@ -256,8 +261,9 @@ impl ServiceRead {
                 || container.privileges.is_some() && container.dns_config != Some(Dns::default()));
     }
 
-    /// Removes the defaults that `docker service inspect` has added. Tasks show their specs without defaults, so a
-    /// matching task reveals which fields were really set. `tasks` must be newest first.
+    /// Removes the defaults that `docker service inspect` has added. Tasks show their specs without
+    /// defaults, so a matching task reveals which fields were really set. `tasks` must be newest
+    /// first.
     pub(super) fn remove_defaults<'t>(&mut self, mut tasks: impl Iterator<Item = &'t TaskSpec>) {
         let filled = |task: &TaskSpec| {
             let mut task = task.clone();
@@ -285,8 +291,9 @@ impl ServiceRead {
         }
     }
 
-    /// Returns the index of the earlier service spec that a task was created from, or `None` for the current spec. A
-    /// task does not show its ports, so `created_at` decides if only they differ.
+    /// Returns the index of the earlier service spec that a task was created from, or `None` for
+    /// the current spec. A task does not show its ports, so `created_at` decides if only they
+    /// differ.
     pub(super) fn spec_of(
         &mut self,
         task: &TaskSpec,
@@ -299,7 +306,8 @@ impl ServiceRead {
         if spec.task_template.networks.is_empty()
             && self.spec.task_template.container_spec == task.container_spec
         {
-            // Copy the service's networks to the task. Engines up to 28 omit them from tasks if the client was old.
+            // Copy the service's networks to the task. Engines up to 28 omit them from tasks if the
+            // client was old.
             spec.task_template
                 .networks
                 .clone_from(&self.spec.task_template.networks);
@@ -332,7 +340,8 @@ impl ServiceRead {
         }
     }
 
-    /// Returns the task spec of the earlier service spec at `index`, or of the current one for `None`.
+    /// Returns the task spec of the earlier service spec at `index`, or of the current one for
+    /// `None`.
     pub(super) fn task_spec(&self, index: Option<usize>) -> &TaskSpec {
         &index
             .map_or(&self.spec, |index| &self.earlier[index])

@@ -91,8 +91,8 @@ fn passwords(service: &ServiceSpec) -> impl Iterator<Item = String> {
     secret.map(|(name, _)| format!("{name} of {}", service.name))
 }
 
-/// Whether the file of a scenario may hold secrets or the values of environment variables, so that only its
-/// owner should read it.
+/// Whether the file of a scenario may hold secrets or the values of environment variables, so that
+/// only its owner should read it.
 pub fn may_hold_secrets(scenario: &ParsedScenario) -> bool {
     const SIGNS: [&str; 6] = [
         "secret",

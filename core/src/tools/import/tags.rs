@@ -7,15 +7,18 @@ use crate::docker::compose::LABEL_IMAGE;
 use crate::run::scenario::{ImportedState, WallTime};
 use crate::state::registry::familiar;
 
-/// For each tag, its digests with the time at which each was first used. `None` stands for no digest.
+/// For each tag, its digests with the time at which each was first used. `None` stands for no
+/// digest.
 #[derive(Default)]
 pub(super) struct TagHistory(FlatMap<String, FlatMap<Option<String>, WallTime>>);
 
 impl TagHistory {
-    /// Records the current image of a service, and the image of its `PreviousSpec` if a task has used that.
+    /// Records the current image of a service, and the image of its `PreviousSpec` if a task has
+    /// used that.
     pub(super) fn note(&mut self, service: &ServiceRead, tasks: &[TaskRead]) {
         let labels = service.spec.labels.as_ref();
-        // Skip a service whose stack file pins a digest, because that digest says nothing about where the tag points.
+        // Skip a service whose stack file pins a digest, because that digest says nothing about
+        // where the tag points.
         if labels
             .and_then(|it| it.get(LABEL_IMAGE))
             .is_some_and(|it| it.contains('@'))
@@ -41,8 +44,8 @@ impl TagHistory {
         }
     }
 
-    /// Stores for each tag the digest that appeared last. If the tag last appeared without a digest, marks it as
-    /// unresolved.
+    /// Stores for each tag the digest that appeared last. If the tag last appeared without a
+    /// digest, marks it as unresolved.
     pub(super) fn put_into(self, snapshot: &mut ImportedState) {
         for (tag, digests) in self.0 {
             match digests.into_iter().max_by_key(|(_, at)| *at) {

@@ -69,7 +69,8 @@ pub(super) struct AttachedSpec {
 }
 
 impl TaskHead {
-    /// Returns the task's networks, or nothing if the task has ended, because its networks may have been removed since.
+    /// Returns the task's networks, or nothing if the task has ended, because its networks may have
+    /// been removed since.
     pub(super) fn networks(&self) -> impl Iterator<Item = &AttachedNetwork> {
         let all = self.networks_attachments.iter().flatten();
         all.map(|it| &it.network)
@@ -124,8 +125,9 @@ pub(super) fn by_service<'t>(
     groups
 }
 
-/// Reads the tasks of a service, oldest first. For a job, only the last run counts. If the service's spec has defaults
-/// filled in (`shows_defaults`), the specs of the tasks are first used to remove them.
+/// Reads the tasks of a service, oldest first. For a job, only the last run counts. If the
+/// service's spec has defaults filled in (`shows_defaults`), the specs of the tasks are first used
+/// to remove them.
 pub(super) fn read(
     reader: &mut InspectReader<'_>,
     service: &mut ServiceRead,
@@ -209,8 +211,8 @@ pub(super) fn read(
     tasks
 }
 
-/// Marks the tasks that no longer count towards `max_attempts`, because they ended before the window of the restart
-/// policy, or before a change of the service reset the count.
+/// Marks the tasks that no longer count towards `max_attempts`, because they ended before the
+/// window of the restart policy, or before a change of the service reset the count.
 pub(super) fn mark_expired(service: &ServiceRead, tasks: &mut [TaskRead], now: WallTime) {
     let policy = service.spec.task_template.restart_policy.as_ref();
     let Some(policy) = policy.filter(|it| it.max_attempts > 0) else {
@@ -238,8 +240,8 @@ pub(super) fn mark_expired(service: &ServiceRead, tasks: &mut [TaskRead], now: W
     }
 }
 
-/// Returns the newest task of each slot that runs with the current spec, or has completed its part of a job. Moves all
-/// other tasks to `service.past`.
+/// Returns the newest task of each slot that runs with the current spec, or has completed its part
+/// of a job. Moves all other tasks to `service.past`.
 pub(super) fn select_current_tasks(
     service: &mut ServiceRead,
     tasks: Vec<TaskRead>,
@@ -274,8 +276,9 @@ pub(super) fn select_current_tasks(
     plain.into_values().collect()
 }
 
-/// Sorts the services so that the ones that fit on few nodes are scheduled first. Without imported tasks, the scheduler
-/// has to guess the placement, and could otherwise fill these nodes with other services.
+/// Sorts the services so that the ones that fit on few nodes are scheduled first. Without imported
+/// tasks, the scheduler has to guess the placement, and could otherwise fill these nodes with other
+/// services.
 pub(super) fn order_by_need(existing: &mut Existing) {
     existing.services.order_by_key(|placed| {
         let task = &placed.what.task_template;

@@ -1,4 +1,5 @@
-//! Applies operations, such as drains and updates, to a test session, and checks the test's invariants.
+//! Applies operations, such as drains and updates, to a test session, and checks the test's
+//! invariants.
 
 use super::{ClusterSnapshot, Error, Operation, OperationKind, Outcome, Problem, Session, Verdict};
 use crate::base::time::{MINUTE, SimTime};
@@ -35,7 +36,8 @@ impl SwarmOperator for Session {
 
 impl Session {
     /// Adds a condition that is checked now and after every event. Once it is false or an error,
-    /// [`apply`](Self::apply), [`settle`](Self::settle) and [`verdict`](Self::verdict) fail. Other calls go on.
+    /// [`apply`](Self::apply), [`settle`](Self::settle) and [`verdict`](Self::verdict) fail. Other
+    /// calls go on.
     ///
     /// # Panics
     ///
@@ -73,9 +75,9 @@ impl Session {
         Ok(())
     }
 
-    /// Waits up to 15 simulated minutes for the cluster to settle, and fails if an invariant or an expectation is
-    /// broken, as [`apply`](Self::apply) does. Call it to finish an operation that a test has composed of commands and
-    /// faults.
+    /// Waits up to 15 simulated minutes for the cluster to settle, and fails if an invariant or an
+    /// expectation is broken, as [`apply`](Self::apply) does. Call it to finish an operation that a
+    /// test has composed of commands and faults.
     pub fn settle(&mut self) -> Result<(), Error> {
         if self.story.is_empty() {
             return self.begin_steps();
@@ -85,8 +87,9 @@ impl Session {
         self.judge()
     }
 
-    /// Performs a whole operation, after the scenario's own steps. A node that fails or reboots is down for a minute.
-    /// If an invariant or an expectation is broken, the error lists the operations so far.
+    /// Performs a whole operation, after the scenario's own steps. A node that fails or reboots is
+    /// down for a minute. If an invariant or an expectation is broken, the error lists the
+    /// operations so far.
     pub fn apply(&mut self, operation: &Operation) -> Result<(), Error> {
         self.begin_steps()?;
         derive::check(self.simulation().swarm(), self.script(), operation)
@@ -96,8 +99,8 @@ impl Session {
         }
         let first_input = self.simulation().inputs().count();
         let failed_count = self.simulation().failed_lines().len();
-        // Wait until the cluster is idle, unless a service is known to be in a restart loop. A cluster that is merely
-        // busy may still be finishing an earlier command.
+        // Wait until the cluster is idle, unless a service is known to be in a restart loop. A
+        // cluster that is merely busy may still be finishing an earlier command.
         let patience = ConvergenceRule::for_busy_cluster(self.simulation());
         let live_count = live_nodes(self.simulation().swarm()).count();
         if !perform(self, operation, MINUTE, &patience) {
@@ -105,8 +108,8 @@ impl Session {
                 "`{operation}` did not end: the cluster stayed busy, or a node did not come back"
             ));
         } else if operation.kind == OperationKind::Outage {
-            // Wait until all nodes are back. If a service is in a restart loop, the outage of a leader can end before
-            // the other nodes have registered again.
+            // Wait until all nodes are back. If a service is in a restart loop, the outage of a
+            // leader can end before the other nodes have registered again.
             let are_back = |run: &Simulation| live_nodes(run.swarm()).count() >= live_count;
             if !are_back(self.simulation()) {
                 patience.settle(self, &|run| !run.has_tolerated_violation() && are_back(run));
@@ -122,8 +125,8 @@ impl Session {
         }
     }
 
-    /// Returns whether the session would pass if it ended now, judging its invariants and the scenario's commands and
-    /// expectations.
+    /// Returns whether the session would pass if it ended now, judging its invariants and the
+    /// scenario's commands and expectations.
     pub fn verdict(&self) -> Verdict {
         let mut end = self.simulation().fork();
         end.finish();
@@ -137,8 +140,9 @@ impl Session {
         verdict
     }
 
-    /// Runs until the scenario's steps are done and its timed expectations have begun, then waits up to `PATIENCE_NS`
-    /// for the cluster to settle. Fails if a command of the scenario has failed, but not if the wait times out.
+    /// Runs until the scenario's steps are done and its timed expectations have begun, then waits
+    /// up to `PATIENCE_NS` for the cluster to settle. Fails if a command of the scenario has
+    /// failed, but not if the wait times out.
     pub(super) fn finish_setup(&mut self) -> Result<(), Error> {
         let moments = self
             .script()
@@ -170,7 +174,8 @@ impl Session {
     pub(super) fn begin_steps(&mut self) -> Result<(), Error> {
         if self.story.is_empty() {
             self.finish_setup()?;
-            // A property that is false now has not held just because its time limit has yet to run out.
+            // A property that is false now has not held just because its time limit has yet to run
+            // out.
             let limit = self.simulation().moment().time + PATIENCE_NS;
             if self.simulation().has_tolerated_violation() {
                 self.wait(limit, &|run| !run.has_tolerated_violation());

@@ -32,7 +32,8 @@ impl OpenChance {
         self.kinds.iter().map(entry).collect()
     }
 
-    /// Returns entries that name what a seeded entry draws the first `count` times for each subject.
+    /// Returns entries that name what a seeded entry draws the first `count` times for each
+    /// subject.
     ///
     /// The caller has to test whether they do the same. They name only what the lab has after its
     /// steps, a delay becomes an end of its range, and a race gets its rarer outcome.

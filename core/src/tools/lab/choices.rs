@@ -1,4 +1,5 @@
-//! Lists the scheduler ties, delays and races that a `Lab` leaves to chance, so that property tests can vary them.
+//! Lists the scheduler ties, delays and races that a `Lab` leaves to chance, so that property tests
+//! can vary them.
 
 use super::{Choice, ChoiceKind, ChoiceValue, Error, Lab, OpenChance, ParsedScenario};
 use crate::base::collections::StableSort as _;
@@ -20,7 +21,8 @@ const ENDS: [&str; 2] = ["latest", "earliest"];
 pub struct OpenChoice {
     /// Which kind of scheduler tie, delay or race is left to chance.
     pub kind: ChoiceKind,
-    /// The service or node that the tie, delay or race concerns. `None` stands for all that have no entry of their own.
+    /// The service or node that the tie, delay or race concerns. `None` stands for all that have no
+    /// entry of their own.
     pub of: Option<String>,
     /// The names to order, or the values to take one of.
     pub options: Vec<String>,
@@ -44,8 +46,8 @@ impl OpenChoice {
         self.kind.form() == ChoiceForm::Order
     }
 
-    /// Returns an entry for [`Lab::choose`] that orders `picks` first, or selects the first of them. Unknown and
-    /// repeated names are ignored. Returns `None` if no name remains.
+    /// Returns an entry for [`Lab::choose`] that orders `picks` first, or selects the first of
+    /// them. Unknown and repeated names are ignored. Returns `None` if no name remains.
     pub fn entry(&self, picks: &[String]) -> Option<Choice> {
         let mut names: Vec<String> = Vec::new();
         for pick in picks {
@@ -61,16 +63,17 @@ impl OpenChoice {
         };
         let mut entry = Choice::new(self.kind, is);
         entry.of.clone_from(&self.of);
-        // Fix only the first occurrence of the `NewTask` race. The replacement of a rejected task runs the race again,
-        // and no real swarm always loses it.
+        // Fix only the first occurrence of the `NewTask` race. The replacement of a rejected task
+        // runs the race again, and no real swarm always loses it.
         entry.nth = (self.kind == ChoiceKind::NewTask).then_some(1);
         Some(entry)
     }
 }
 
 impl Lab {
-    /// Fixes the outcomes of ties, delays and races, as a scenario's `choices` key does. The lab's existing entries for
-    /// the same service or node win. An entry has no effect if its situation never arises.
+    /// Fixes the outcomes of ties, delays and races, as a scenario's `choices` key does. The lab's
+    /// existing entries for the same service or node win. An entry has no effect if its situation
+    /// never arises.
     #[must_use]
     pub fn choose(self, choices: impl IntoIterator<Item = Choice>) -> Self {
         self.edited(|it| {
@@ -79,9 +82,9 @@ impl Lab {
         })
     }
 
-    /// Returns the choices that strategies can vary: orders of nodes, services, tasks and slots, the times at which a
-    /// loss is noticed, and races. The list omits what the lab's own `choices` decide, and is empty if the lab sets
-    /// `seed` or `ties`.
+    /// Returns the choices that strategies can vary: orders of nodes, services, tasks and slots,
+    /// the times at which a loss is noticed, and races. The list omits what the lab's own `choices`
+    /// decide, and is empty if the lab sets `seed` or `ties`.
     pub fn open_choices(&self) -> Result<Vec<OpenChoice>, Error> {
         Ok(self.open_chance()?.choices)
     }
@@ -131,7 +134,8 @@ fn has_seed_or_ties(scenario: &ParsedScenario) -> bool {
     scenario.seed != 1 || scenario.ties != Ties::default() || scenario.fixes_ties
 }
 
-/// If a scenario has one of these keys, even with its default value, property tests do not vary its ties and timing.
+/// If a scenario has one of these keys, even with its default value, property tests do not vary its
+/// ties and timing.
 pub(super) const RANDOMNESS_KEYS: [&str; 2] = ["seed", "ties"];
 
 pub(super) fn has_randomness_key(text: &str) -> bool {
@@ -154,8 +158,8 @@ fn open_in(store: &Store, scenario: &ParsedScenario) -> Vec<OpenChoice> {
         .map(|it| it.name.as_str())
         .collect();
     let mut all = vec![
-        // This order of equally suitable nodes names no service, so it applies to the services that a test creates
-        // later.
+        // This order of equally suitable nodes names no service, so it applies to the services that
+        // a test creates later.
         OpenChoice::new(ChoiceKind::NodeOrder, None, &takers),
         OpenChoice::new(
             ChoiceKind::ServiceOrder,

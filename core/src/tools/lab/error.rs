@@ -22,9 +22,11 @@ pub enum Error {
     Fault(String),
     /// Services still lack tasks, and nothing more happens or an hour has passed.
     NotConverged(Vec<Problem>),
-    /// There is no such node, service or task. For nodes and services, the text suggests existing names.
+    /// There is no such node, service or task. For nodes and services, the text suggests existing
+    /// names.
     Unknown(String),
-    /// An invariant or an expectation is broken. Holds the operations, such as drains and updates, that led there.
+    /// An invariant or an expectation is broken. Holds the operations, such as drains and updates,
+    /// that led there.
     Violated(Box<Counterexample>),
     /// A file exceeds a limit. The text names the file and the limit.
     Limit(String),
@@ -41,7 +43,8 @@ impl Error {
     }
 }
 
-/// Prints the `Display` text, because `unwrap` and tests that return an error show the `Debug` form.
+/// Prints the `Display` text, because `unwrap` and tests that return an error show the `Debug`
+/// form.
 impl fmt::Debug for Error {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         fmt::Display::fmt(self, f)
@@ -64,7 +67,8 @@ impl fmt::Display for Error {
             }
             Self::Command(line) => {
                 write!(f, "{}: {}", line.command, line.error)?;
-                // Add the rest of the command's output, such as the usage or what a service waits for.
+                // Add the rest of the command's output, such as the usage or what a service waits
+                // for.
                 let message = line.message.trim_end();
                 match message.strip_prefix(line.error.as_str()) {
                     Some(rest) => f.write_str(rest),

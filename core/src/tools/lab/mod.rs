@@ -1,10 +1,12 @@
-//! The API for tests and tools: deploy a stack, inject faults, and fork a cluster to compare outcomes.
+//! The API for tests and tools: deploy a stack, inject faults, and fork a cluster to compare
+//! outcomes.
 //!
-//! A [`Lab`] holds a scenario: a cluster and the steps to run on it. [`Lab::run`] runs all steps and fails as
-//! a test should: on a missing file, a failed command, or an expectation that does not hold. [`Lab::start`]
-//! returns a [`Session`] instead, in which a test runs commands, advances the time, injects faults and
-//! inspects the cluster. [`Lab::check`] searches for faults that the scenario does not survive.
-//! [`Lab::service`] creates a service from a [`ServiceBuilder`], and [`Session::placement`] says where its tasks are.
+//! A [`Lab`] holds a scenario: a cluster and the steps to run on it. [`Lab::run`] runs all steps
+//! and fails as a test should: on a missing file, a failed command, or an expectation that does not
+//! hold. [`Lab::start`] returns a [`Session`] instead, in which a test runs commands, advances the
+//! time, injects faults and inspects the cluster. [`Lab::check`] searches for faults that the
+//! scenario does not survive. [`Lab::service`] creates a service from a [`ServiceBuilder`], and
+//! [`Session::placement`] says where its tasks are.
 //!
 //! ```
 //! use std::time::Duration;
@@ -94,7 +96,8 @@ pub struct Lab {
     /// Without a source of files, the commands need no dry run to find the files that they read.
     files: Option<ReadFile>,
 
-    /// The properties that must hold at every moment, once the cluster has settled after the last step.
+    /// The properties that must hold at every moment, once the cluster has settled after the last
+    /// step.
     always: Vec<Property>,
     budget: Budget,
     /// Whether the scenario's source sets `seed` or `ties`, even to the default.
@@ -106,7 +109,8 @@ pub struct Lab {
 /// The result of a run.
 #[derive(Clone, Debug)]
 pub struct Report {
-    /// Expectations, problems, services, requests: the data that `swarmlab run --format json` prints.
+    /// Expectations, problems, services, requests: the data that `swarmlab run --format json`
+    /// prints.
     pub outcome: Outcome,
     /// The cluster at the end of the run. It is a session, so commands can be run there.
     pub end: Session,
@@ -205,8 +209,8 @@ impl From<&BatchInput> for Source {
 }
 
 impl Lab {
-    /// A lab for a scenario: the text of a scenario file, or a [`ParsedScenario`]. [`run`](Self::run),
-    /// [`start`](Self::start) and [`check`](Self::check) return its errors.
+    /// A lab for a scenario: the text of a scenario file, or a [`ParsedScenario`].
+    /// [`run`](Self::run), [`start`](Self::start) and [`check`](Self::check) return its errors.
     pub fn new(scenario: impl Into<Source>) -> Self {
         let Source {
             scenario,
@@ -230,8 +234,8 @@ impl Lab {
         ))
     }
 
-    /// Provides the files that commands read, and those that these refer to. `read` gets a name as written,
-    /// such as `shop.yml`, and returns `None` if there is no such file.
+    /// Provides the files that commands read, and those that these refer to. `read` gets a name as
+    /// written, such as `shop.yml`, and returns `None` if there is no such file.
     ///
     /// ```
     /// # use swarmlab_core::lab::Lab;
@@ -249,15 +253,16 @@ impl Lab {
         self.edited(|it| drop(it.files.insert(name.to_owned(), text.to_owned())))
     }
 
-    /// Deploys a stack file after the other steps. The stack has the name of the file: the service `web` of
-    /// `shop.yml` is `shop_web`. [`file`](Self::file) or [`files`](Self::files) provides its text.
+    /// Deploys a stack file after the other steps. The stack has the name of the file: the service
+    /// `web` of `shop.yml` is `shop_web`. [`file`](Self::file) or [`files`](Self::files) provides
+    /// its text.
     #[must_use]
     pub fn stack(self, file: &str) -> Self {
         self.with_command(|it| questions::deployment(file).line(it, &PlanOptions::default()))
     }
 
-    /// Creates a service after the other steps. If docker refuses it, [`run`](Self::run) and [`play`](Self::play)
-    /// return docker's error.
+    /// Creates a service after the other steps. If docker refuses it, [`run`](Self::run) and
+    /// [`play`](Self::play) return docker's error.
     #[must_use]
     pub fn service(self, service: &ServiceBuilder) -> Self {
         self.with_command(|_| service.to_string())
@@ -289,14 +294,15 @@ impl Lab {
     }
 
     /// Restricts [`search`](Self::search) and the proptest strategies to these operations, as in
-    /// `lab.only([Operation::update("web"), "maintain".parse().unwrap()])`. A kind without a subject stands for all of its kind.
+    /// `lab.only([Operation::update("web"), "maintain".parse().unwrap()])`. A kind without a
+    /// subject stands for all of its kind.
     #[must_use]
     pub fn only(self, operations: impl IntoIterator<Item = Operation>) -> Self {
         self.edited(|it| it.operations = OperationFilter::only(operations))
     }
 
-    /// Gives each run and each session this budget for work and memory, such as `Budget::RUN.times(10)`.
-    /// [`search`](Self::search) has [`SequenceSearch::budget`] instead.
+    /// Gives each run and each session this budget for work and memory, such as
+    /// `Budget::RUN.times(10)`. [`search`](Self::search) has [`SequenceSearch::budget`] instead.
     #[must_use]
     pub const fn within(mut self, budget: Budget) -> Self {
         self.budget = budget;
@@ -319,8 +325,9 @@ impl Lab {
         self
     }
 
-    /// Sets the seed of everything that SwarmKit leaves to chance. With another seed, the scheduler may choose other
-    /// nodes that are equally suitable. The proptest strategies then do not vary ties, delays and races.
+    /// Sets the seed of everything that SwarmKit leaves to chance. With another seed, the scheduler
+    /// may choose other nodes that are equally suitable. The proptest strategies then do not vary
+    /// ties, delays and races.
     #[must_use]
     pub fn seed(mut self, seed: u64) -> Self {
         if let Ok(scenario) = &mut self.scenario {
@@ -330,9 +337,9 @@ impl Lab {
         self
     }
 
-    /// Runs the scenario to its end. Returns an error if a command fails or an expectation does not hold;
-    /// steps with `fails: true` are expected to fail. Services that lack tasks at the end are listed in
-    /// [`Outcome::problems`], but are no error.
+    /// Runs the scenario to its end. Returns an error if a command fails or an expectation does not
+    /// hold; steps with `fails: true` are expected to fail. Services that lack tasks at the end are
+    /// listed in [`Outcome::problems`], but are no error.
     pub fn run(&self) -> Result<Report, Error> {
         let mut session = self.start()?;
         let end = session.simulation_mut().run_to_end();
@@ -364,14 +371,14 @@ impl Lab {
         Session::new(self.scenario()?, self)
     }
 
-    /// Runs the scenario many times, with one or more faults at each moment that matters, and returns the
-    /// requirements that they violate. Tests assert [`Findings::hold`].
+    /// Runs the scenario many times, with one or more faults at each moment that matters, and
+    /// returns the requirements that they violate. Tests assert [`Findings::hold`].
     pub fn check(&self, search: &Search) -> Result<Findings, Error> {
         self.check_with_random_runs(search, None)
     }
 
-    /// Like [`check`](Self::check), but with `count` random runs in all, on top of [`Search::run_count_max`]. With `None`,
-    /// each failure gets 20 as far as that limit allows.
+    /// Like [`check`](Self::check), but with `count` random runs in all, on top of
+    /// [`Search::run_count_max`]. With `None`, each failure gets 20 as far as that limit allows.
     pub fn check_with_random_runs(
         &self,
         search: &Search,
@@ -394,7 +401,8 @@ impl Lab {
         nodes.map(|it| it.name.clone()).collect()
     }
 
-    /// Returns the machines that are in the swarm from the start, or nothing if the scenario has errors.
+    /// Returns the machines that are in the swarm from the start, or nothing if the scenario has
+    /// errors.
     pub(crate) fn joined_machines(&self) -> Vec<NodeSetup> {
         let nodes = self.scenario.iter().flat_map(|it| &it.nodes);
         nodes.filter(|it| it.joined).cloned().collect()

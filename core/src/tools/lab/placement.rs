@@ -28,7 +28,8 @@ pub struct ServicePlacement {
     pub tasks: Vec<TaskPlacement>,
     /// The names of the nodes that meet the constraints of the service, in whatever state they are.
     pub matching_nodes: Vec<String>,
-    /// The nodes that meet the constraints, and are ready and active. They need not have room for a task.
+    /// The nodes that meet the constraints, and are ready and active. They need not have room for a
+    /// task.
     pub eligible_nodes: Vec<Arc<NodeSnapshot>>,
     /// The labels that a node has now or had at the start, or that the cluster's strategy draws.
     known_labels: Arc<[String]>,
@@ -55,8 +56,9 @@ pub struct TaskPlacement {
     pub state: TaskState,
     /// The node that the scheduler has given the task. It is `None` while the task is pending.
     pub node: Option<Arc<NodeSnapshot>>,
-    /// Docker's text for a task that no node can take, such as `no suitable node (insufficient resources on 2
-    /// nodes)`. [`Session::explain`] has the reason for each node.
+    /// Docker's text for a task that no node can take, such as
+    /// `no suitable node (insufficient resources on 2 nodes)`. [`Session::explain`] has the reason
+    /// for each node.
     pub pending_reason: Option<String>,
 }
 
@@ -77,8 +79,8 @@ impl ServicePlacement {
     }
 
     /// Counts the tasks in each group of nodes that has a task or an eligible node. `per` is
-    /// `"node"`, `"node.hostname"`, `"node.id"`, `"node.role"`, a node label such as `"zone"`, or an
-    /// engine label such as `"engine.labels.disk"`.
+    /// `"node"`, `"node.hostname"`, `"node.id"`, `"node.role"`, a node label such as `"zone"`, or
+    /// an engine label such as `"engine.labels.disk"`.
     ///
     /// As in the scheduler, the nodes without the label are one group, named `""`. So a misspelled
     /// label gives one group; [`checked_tasks_per`](Self::checked_tasks_per) refuses it.
@@ -95,8 +97,8 @@ impl ServicePlacement {
         counts
     }
 
-    /// Returns how many more tasks the fullest group of [`tasks_per`](Self::tasks_per) has than the emptiest. A spread
-    /// is even if that is 0 or 1.
+    /// Returns how many more tasks the fullest group of [`tasks_per`](Self::tasks_per) has than the
+    /// emptiest. A spread is even if that is 0 or 1.
     pub fn skew(&self, per: &str) -> usize {
         let counts = self.tasks_per(per);
         let ends = counts.values().max().zip(counts.values().min());

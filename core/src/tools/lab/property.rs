@@ -11,19 +11,21 @@ use crate::run::scenario::{
     Selector, ServiceClaim, TaskTotals, Translated, When,
 };
 
-/// A condition on tasks or nodes that a test expects to hold. Where a function takes `per`, that is `"node"` to look at
-/// each node, or the key of any label, such as `"zone"`, to group the nodes by its value. It can also be
-/// `"node.hostname"`, `"node.id"`, `"node.role"` or `"engine.labels.KEY"`.
+/// A condition on tasks or nodes that a test expects to hold. Where a function takes `per`, that is
+/// `"node"` to look at each node, or the key of any label, such as `"zone"`, to group the nodes by
+/// its value. It can also be `"node.hostname"`, `"node.id"`, `"node.role"` or
+/// `"engine.labels.KEY"`.
 ///
-/// `service` and `nodes` are selectors: a name, a pattern (`"shop_*"`), a label (`"zone=a"`, `"node.role=manager"`), or
-/// several of these with commas between them. The tasks of several services count together. A property fails if a part
-/// of a selector matches nothing.
+/// `service` and `nodes` are selectors: a name, a pattern (`"shop_*"`), a label (`"zone=a"`,
+/// `"node.role=manager"`), or several of these with commas between them. The tasks of several
+/// services count together. A property fails if a part of a selector matches nothing.
 #[derive(Clone, Debug)]
 pub struct Property(Claim);
 
 impl Property {
-    /// Requires that `count` tasks serve, as in `Property::serving("web", 1..)`. The lower bound counts the healthy
-    /// tasks that could answer a new connection, and the upper bound every container that runs and is healthy.
+    /// Requires that `count` tasks serve, as in `Property::serving("web", 1..)`. The lower bound
+    /// counts the healthy tasks that could answer a new connection, and the upper bound every
+    /// container that runs and is healthy.
     pub fn serving(service: &str, count: impl RangeBounds<u64>) -> Self {
         Self::counting(
             service,
@@ -63,8 +65,8 @@ impl Property {
         }))
     }
 
-    /// Requires `count` serving tasks on each node that has a task of the service or could take one. `per` is `"node"`,
-    /// or a label such as `"zone"` to count by its values instead.
+    /// Requires `count` serving tasks on each node that has a task of the service or could take
+    /// one. `per` is `"node"`, or a label such as `"zone"` to count by its values instead.
     pub fn serving_per(service: &str, per: &str, count: impl RangeBounds<u64>) -> Self {
         Self(Claim::Placement(PlacementClaim {
             serving: Some(count_of(&count)),
@@ -72,8 +74,8 @@ impl Property {
         }))
     }
 
-    /// Requires that `count` nodes have a task of the service. `per` is `"node"`, or a label such as `"zone"` to count
-    /// its values instead.
+    /// Requires that `count` nodes have a task of the service. `per` is `"node"`, or a label such
+    /// as `"zone"` to count its values instead.
     pub fn distinct(service: &str, per: &str, count: impl RangeBounds<u64>) -> Self {
         Self(Claim::Placement(PlacementClaim {
             distinct: Some(count_of(&count)),
@@ -81,8 +83,8 @@ impl Property {
         }))
     }
 
-    /// Requires that each node with a task of `service` also has a task of `other`. `per` is `"node"`, or a label such
-    /// as `"zone"` to treat the nodes with the same value as one.
+    /// Requires that each node with a task of `service` also has a task of `other`. `per` is
+    /// `"node"`, or a label such as `"zone"` to treat the nodes with the same value as one.
     pub fn together(service: &str, other: &str, per: &str) -> Self {
         Self(Claim::Placement(PlacementClaim {
             together_with: Some(other.to_owned()),
@@ -90,8 +92,8 @@ impl Property {
         }))
     }
 
-    /// Requires that no node has tasks of both `service` and `other`. `per` is `"node"`, or a label such as `"zone"` to
-    /// treat the nodes with the same value as one.
+    /// Requires that no node has tasks of both `service` and `other`. `per` is `"node"`, or a label
+    /// such as `"zone"` to treat the nodes with the same value as one.
     pub fn apart(service: &str, other: &str, per: &str) -> Self {
         Self(Claim::Placement(PlacementClaim {
             apart_from: Some(other.to_owned()),
@@ -99,8 +101,9 @@ impl Property {
         }))
     }
 
-    /// Requires that the numbers of serving tasks differ by at most `most` between the nodes that have a task of the
-    /// service or could take one. `per` is `"node"`, or a label such as `"zone"` to count by its values instead.
+    /// Requires that the numbers of serving tasks differ by at most `most` between the nodes that
+    /// have a task of the service or could take one. `per` is `"node"`, or a label such as `"zone"`
+    /// to count by its values instead.
     pub fn max_skew(service: &str, per: &str, most: u64) -> Self {
         Self(Claim::Placement(PlacementClaim {
             max_skew: Some(most),
@@ -108,8 +111,8 @@ impl Property {
         }))
     }
 
-    /// Requires that each replica stays on the node where it first ran. `per` is `"node"`, or a label such as `"zone"`
-    /// to allow moves between nodes with the same value.
+    /// Requires that each replica stays on the node where it first ran. `per` is `"node"`, or a
+    /// label such as `"zone"` to allow moves between nodes with the same value.
     pub fn stays(service: &str, per: &str) -> Self {
         Self(Claim::Placement(PlacementClaim {
             stays: true,
@@ -117,8 +120,8 @@ impl Property {
         }))
     }
 
-    /// Requires that each of the nodes runs `count` tasks, over all services. A node that a pattern or a label selects
-    /// may have fewer while it is down, paused or drained.
+    /// Requires that each of the nodes runs `count` tasks, over all services. A node that a pattern
+    /// or a label selects may have fewer while it is down, paused or drained.
     pub fn tasks(nodes: &str, count: impl RangeBounds<u64>) -> Self {
         let (nodes, tasks) = (Selector::parse(nodes), Some(count_of(&count)));
         if let Some(name) = nodes.single_name() {
@@ -135,7 +138,8 @@ impl Property {
         Self(Claim::Placement(PlacementClaim::about_nodes(nodes, limits)))
     }
 
-    /// Requires that tasks reserve at most these shares of each node's CPUs and memory. More than 100 counts as 100.
+    /// Requires that tasks reserve at most these shares of each node's CPUs and memory. More than
+    /// 100 counts as 100.
     pub fn max_reserved(nodes: &str, cpu_percent: u8, memory_percent: u8) -> Self {
         let [cpus, memory] =
             [cpu_percent, memory_percent].map(|it| Some(Percent(it.min(100).into())));
@@ -149,7 +153,8 @@ impl Property {
         )))
     }
 
-    /// Restricts the property to some nodes, as in `Property::running("shop_*", ..=0).on("node.role=manager")`.
+    /// Restricts the property to some nodes, as in
+    /// `Property::running("shop_*", ..=0).on("node.role=manager")`.
     ///
     /// # Panics
     ///
@@ -173,7 +178,8 @@ impl Property {
         }))
     }
 
-    /// Allows the property to be false for up to `duration` at a time under [`Lab::always`](super::Lab::always).
+    /// Allows the property to be false for up to `duration` at a time under
+    /// [`Lab::always`](super::Lab::always).
     #[must_use]
     pub fn tolerate(self, duration: Duration) -> Self {
         Self(self.0.strict().clone().tolerating(nanoseconds(duration)))
@@ -198,7 +204,8 @@ impl Property {
 }
 
 impl From<Claim> for Property {
-    /// Wraps any condition that a scenario's expectations can assert, including those that have no constructor here.
+    /// Wraps any condition that a scenario's expectations can assert, including those that have no
+    /// constructor here.
     fn from(claim: Claim) -> Self {
         Self(claim)
     }
@@ -211,8 +218,9 @@ fn placement(service: &str, per: &str) -> PlacementClaim {
     }
 }
 
-/// Converts a condition that only counts the tasks of one named service, on all nodes or one named node, into a
-/// `ServiceClaim`, as parsing a scenario file would. Other conditions stay as they are.
+/// Converts a condition that only counts the tasks of one named service, on all nodes or one named
+/// node, into a `ServiceClaim`, as parsing a scenario file would. Other conditions stay as they
+/// are.
 fn simplest(claim: PlacementClaim) -> Claim {
     let node = claim.nodes.as_ref().map(Selector::single_name);
     match &claim.total {

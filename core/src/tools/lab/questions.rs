@@ -30,8 +30,9 @@ impl Lab {
         Ok(derive::operations(swarm, scenario)?)
     }
 
-    /// Returns how full the active nodes are after the steps: the reserved share of all their CPUs or of all their
-    /// memory, whichever is larger, in percent. It is none if a task has found no node.
+    /// Returns how full the active nodes are after the steps: the reserved share of all their CPUs
+    /// or of all their memory, whichever is larger, in percent. It is none if a task has found no
+    /// node.
     pub fn reserved_percent(&self) -> Result<Option<u64>, Error> {
         let mut session = self.start()?;
         session.finish_setup()?;
@@ -62,16 +63,16 @@ impl Lab {
         let mut session = self.start()?;
         session.begin_steps()?;
         if operations.is_empty() {
-            // Validate the lab's list of operations. If one is invalid, a proptest strategy generates an empty
-            // sequence, and the test would pass without this error.
+            // Validate the lab's list of operations. If one is invalid, a proptest strategy
+            // generates an empty sequence, and the test would pass without this error.
             derive::operations(session.simulation().swarm(), session.script())?;
         }
         operations.iter().try_for_each(|it| session.apply(it))?;
         Ok(session)
     }
 
-    /// Finds the shortest sequence of operations that breaks each requirement, and a remedy, as `swarmlab check
-    /// --depth` does. Tests assert [`SequenceFindings::hold`].
+    /// Finds the shortest sequence of operations that breaks each requirement, and a remedy, as
+    /// `swarmlab check --depth` does. Tests assert [`SequenceFindings::hold`].
     pub fn search(&self, search: &SequenceSearch) -> Result<SequenceFindings, Error> {
         let (batch, results) = SequenceBatch::search(&self.scenario()?, search)?;
         Ok(conclude_reviewed(&batch, &results, Some(&|_, _| true)))
@@ -84,7 +85,8 @@ impl Lab {
         Ok(Experiment::of(&scenario, &self.budget.into())?.run())
     }
 
-    /// Adds a variant for [`Self::experiment`], with changes such as `managers=5` or `web.update-order=start-first`.
+    /// Adds a variant for [`Self::experiment`], with changes such as `managers=5` or
+    /// `web.update-order=start-first`.
     #[must_use]
     pub fn variant(mut self, name: &str, changes: &[&str]) -> Self {
         self.scenario = self.scenario.and_then(|mut it| {
@@ -125,8 +127,8 @@ impl Lab {
         Ok(best)
     }
 
-    /// Returns how many workers the lab's services and the stack `files` need to survive a loss, as `swarmlab size`
-    /// does.
+    /// Returns how many workers the lab's services and the stack `files` need to survive a loss, as
+    /// `swarmlab size` does.
     pub fn size(&self, files: &[&str], lose: &Lose) -> Result<Sizing, Error> {
         let files: Vec<String> = files.iter().map(|&it| it.to_owned()).collect();
         let stacks = Deployment::of_files(&files);

@@ -1,4 +1,5 @@
-//! Formats the results of a lab as the program does, so that they can be the message of an assertion.
+//! Formats the results of a lab as the program does, so that they can be the message of an
+//! assertion.
 
 use std::fmt;
 

@@ -10,8 +10,9 @@ use crate::swarm::Swarm;
 /// The maximum number of competing services that a counterexample shows.
 const COMPETING_SERVICES_SHOWN: usize = 3;
 
-/// Returns up to `COMPETING_SERVICES_SHOWN` services that hold a host port or a resource which a service in `named` needs, on a
-/// node that its constraints allow. The largest reservations come first.
+/// Returns up to `COMPETING_SERVICES_SHOWN` services that hold a host port or a resource which a
+/// service in `named` needs, on a node that its constraints allow. The largest reservations come
+/// first.
 pub(super) fn of<'s>(swarm: &'s Swarm, named: &[&str]) -> Vec<&'s str> {
     let store = &swarm.kernel.store;
     let is_in_the_way = |other: &Service, own: &Service| {

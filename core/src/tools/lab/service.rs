@@ -38,13 +38,15 @@ pub struct ServiceBuilder {
     pub image: String,
     /// Whether the service is replicated, global or a job.
     pub mode: DeployMode,
-    /// The number of tasks. Without it, a replicated service has one task, and a global one has a task on each node.
+    /// The number of tasks. Without it, a replicated service has one task, and a global one has a
+    /// task on each node.
     pub replicas: Option<u64>,
     /// The labels of the service, by which a [`Property`](super::Property) can select it.
     pub labels: Labels,
     /// The constraints that a node has to meet, such as `node.labels.zone==a`.
     pub constraints: Vec<String>,
-    /// The labels over which the tasks are spread, such as `node.labels.zone`. The first is the top level.
+    /// The labels over which the tasks are spread, such as `node.labels.zone`. The first is the top
+    /// level.
     pub spread: Vec<String>,
     /// The CPU that each task reserves, in billionths of a core.
     pub cpu_reserved_nano: i64,

@@ -24,17 +24,19 @@ use crate::tools::explore::sequences::StoryStep;
 
 /// A simulated cluster at a point in time.
 ///
-/// Simulated time passes only when a command waits for something, or when [`advance`](Self::advance) or
-/// [`converge`](Self::converge) ask for it.
+/// Simulated time passes only when a command waits for something, or when
+/// [`advance`](Self::advance) or [`converge`](Self::converge) ask for it.
 #[derive(Clone)]
 pub struct Session {
     pub(super) console: Console,
     files: Option<ReadFile>,
     /// The labels that the machines of the scenario have, or that their strategy draws.
     pub(super) declared_labels: FlatSet<String>,
-    /// The state of the cluster before the first operation, such as a drain or an update, and after each one.
+    /// The state of the cluster before the first operation, such as a drain or an update, and after
+    /// each one.
     pub(super) story: Vec<StoryStep>,
-    /// A note for each operation, such as a drain, after which the cluster stayed busy or a node did not come back.
+    /// A note for each operation, such as a drain, after which the cluster stayed busy or a node
+    /// did not come back.
     pub(super) cut_short: Vec<String>,
     pub(super) unfinished_update: Option<UnfinishedUpdate>,
 }
@@ -80,8 +82,8 @@ impl Session {
         })
     }
 
-    /// Runs a command on the first manager and waits until it returns. A failed command is an error:
-    /// [`Error::Command`] has its output.
+    /// Runs a command on the first manager and waits until it returns. A failed command is an
+    /// error: [`Error::Command`] has its output.
     pub fn docker(&mut self, line: &str) -> Result<Output, Error> {
         let node = self.script().first_manager().to_owned();
         self.docker_at(&node, line)
@@ -124,13 +126,16 @@ impl Session {
         self.console.state_mut().go_to_moment(moment);
     }
 
-    /// Advances the time, by up to an hour, until every service has converged: all its containers run, no update is
-    /// left to do, and a job has completed. The error lists the services that do not get there.
+    /// Advances the time, by up to an hour, until every service has converged: all its containers
+    /// run, no update is left to do, and a job has completed. The error lists the services that do
+    /// not get there.
     pub fn converge(&mut self) -> Result<(), Error> {
-        // First run the steps that are due now, as at the start, because they may create the services to wait for.
+        // First run the steps that are due now, as at the start, because they may create the
+        // services to wait for.
         self.console.state_mut().run_due_events();
         let has_converged = self.console.state_mut().converge();
-        // Report an invalid command of the scenario first, because the services to wait for may then not even exist.
+        // Report an invalid command of the scenario first, because the services to wait for may
+        // then not even exist.
         for problem in problems::of_commands(self.simulation()) {
             if problem.is_mistake()
                 && problem.line().is_some()
@@ -147,8 +152,8 @@ impl Session {
         )))
     }
 
-    /// Injects a fault, or ends one. A fault without effect is an error, such as the crash of a node that has
-    /// already crashed.
+    /// Injects a fault, or ends one. A fault without effect is an error, such as the crash of a
+    /// node that has already crashed.
     pub fn inject(&mut self, fault: Fault) -> Result<(), Error> {
         if fault.0.verb().is_some() {
             for word in fault.0.node_words() {
@@ -168,8 +173,8 @@ impl Session {
         }
     }
 
-    /// The newest task of each slot of a service, or of each node of a global one, sorted by name. An older
-    /// task that still runs while its replacement is prepared is listed, too.
+    /// The newest task of each slot of a service, or of each node of a global one, sorted by name.
+    /// An older task that still runs while its replacement is prepared is listed, too.
     pub fn tasks(&self, service: &str) -> Result<Vec<Task>, Error> {
         let service = find_service(self.simulation().swarm(), service)?;
         let store = &self.simulation().swarm().kernel.store;
@@ -213,8 +218,8 @@ impl Session {
         }
     }
 
-    /// Returns the number of tasks of a service that the managers see running. This includes the tasks of a dead node
-    /// until its heartbeat times out, unlike [`serving`](Self::serving).
+    /// Returns the number of tasks of a service that the managers see running. This includes the
+    /// tasks of a dead node until its heartbeat times out, unlike [`serving`](Self::serving).
     pub fn running(&self, service: &str) -> Result<usize, Error> {
         let tasks = self.tasks(service)?.into_iter();
         Ok(tasks
@@ -222,8 +227,8 @@ impl Session {
             .count())
     }
 
-    /// Explains why a task is on its node, or on none. `task` is a name such as `web.3`, or the beginning of
-    /// an id. The result implements `Display`.
+    /// Explains why a task is on its node, or on none. `task` is a name such as `web.3`, or the
+    /// beginning of an id. The result implements `Display`.
     pub fn explain(&self, task: &str) -> Result<Why, Error> {
         why::ask(self.simulation(), task).map_err(Error::Unknown)
     }
@@ -269,7 +274,8 @@ impl Session {
         picture::svg(self.simulation(), self.script())
     }
 
-    /// The session so far as a scenario. [`ParsedScenario::to_yaml`] converts it to a file for `swarmlab run`.
+    /// The session so far as a scenario. [`ParsedScenario::to_yaml`] converts it to a file for
+    /// `swarmlab run`.
     pub fn saved(&self) -> ParsedScenario {
         self.console.saved()
     }
@@ -298,7 +304,8 @@ impl Session {
             return Ok(());
         };
         let mut asked = BTreeSet::new();
-        // List the needed files again after each one, because a stack file's references are known only once it is read.
+        // List the needed files again after each one, because a stack file's references are known
+        // only once it is read.
         while let Some(name) = self
             .console
             .files_of(line)

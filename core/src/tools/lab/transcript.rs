@@ -7,9 +7,9 @@ use crate::state::context::Ties;
 use crate::state::model::Availability;
 
 impl Lab {
-    /// Plays these operations, and returns the cluster, the docker commands and faults, and the placement after the
-    /// steps and after each operation. The text ends with the reason for the placement of each
-    /// service, or with the error if the run fails.
+    /// Plays these operations, and returns the cluster, the docker commands and faults, and the
+    /// placement after the steps and after each operation. The text ends with the reason for the
+    /// placement of each service, or with the error if the run fails.
     pub fn transcript(&self, operations: &[Operation]) -> String {
         let mut lines = Vec::new();
         if let Err(error) = self.transcribe(operations, &mut lines) {
@@ -18,8 +18,8 @@ impl Lab {
         lines.join("\n")
     }
 
-    /// Plays these operations, and returns the run as a scenario file for `swarmlab run` and the playground. If a
-    /// property of the lab breaks, the file ends there.
+    /// Plays these operations, and returns the run as a scenario file for `swarmlab run` and the
+    /// playground. If a property of the lab breaks, the file ends there.
     pub fn replay(&self, operations: &[Operation]) -> Result<String, Error> {
         match self.play(operations) {
             Ok(session) => Ok(session.saved().to_yaml()),

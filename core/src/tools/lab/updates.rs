@@ -85,15 +85,16 @@ fn updating_service(run: &Simulation) -> Option<&str> {
 }
 
 impl Session {
-    /// [Settles](Self::settle), and fails if an update is stuck, is paused or was rolled back by the
-    /// swarm, now or after an earlier operation. [`Lab::search`](super::Lab::search) requires the
-    /// same by itself; a property test writes `story.play()?.check_updates()?`.
+    /// [Settles](Self::settle), and fails if an update is stuck, is paused or was rolled back by
+    /// the swarm, now or after an earlier operation. [`Lab::search`](super::Lab::search) requires
+    /// the same by itself; a property test writes `story.play()?.check_updates()?`.
     ///
     /// An update that is still in progress gets 15 more simulated minutes, and then fails too.
     pub fn check_updates(&mut self) -> Result<(), Error> {
         self.settle()?;
 
-        // Beside a service in a restart loop, a cluster counts as settled in the middle of an update.
+        // Beside a service in a restart loop, a cluster counts as settled in the middle of an
+        // update.
         if self.unfinished_update.is_none() && updating_service(self.simulation()).is_some() {
             let limit = self.simulation().moment().time + PATIENCE_NS;
             self.wait(limit, &|run| updating_service(run).is_none());

@@ -40,7 +40,8 @@ pub struct NodeSnapshot {
     pub serving: Vec<String>,
     /// The service of each task on the node that could answer a new connection.
     pub available: Vec<String>,
-    /// The ID of the node, as `docker node ls` shows it. It depends on the seed, so `==` ignores it.
+    /// The ID of the node, as `docker node ls` shows it. It depends on the seed, so `==` ignores
+    /// it.
     pub id: String,
     /// The labels of the node's engine.
     pub engine_labels: Labels,
@@ -84,13 +85,15 @@ pub(super) fn label_names(labels: &Labels, engine_labels: &Labels) -> impl Itera
 }
 
 impl ClusterSnapshot<'_> {
-    /// The number of tasks of a service whose containers run and are healthy, whatever the managers know.
+    /// The number of tasks of a service whose containers run and are healthy, whatever the managers
+    /// know.
     pub fn serving(&self, service: &str) -> Result<usize, Error> {
         self.count(service, Swarm::is_healthy)
     }
 
-    /// The number of tasks of a service that could answer a new connection. Unlike [`serving`](Self::serving), it
-    /// leaves out tasks that do not listen yet, have left the load balancer or are cut off.
+    /// The number of tasks of a service that could answer a new connection. Unlike
+    /// [`serving`](Self::serving), it leaves out tasks that do not listen yet, have left the load
+    /// balancer or are cut off.
     pub fn available(&self, service: &str) -> Result<usize, Error> {
         self.count(service, Swarm::is_available)
     }
@@ -143,7 +146,8 @@ impl ClusterSnapshot<'_> {
 }
 
 impl Session {
-    /// The number of tasks of a service that could answer a new connection; see [`ClusterSnapshot::available`].
+    /// The number of tasks of a service that could answer a new connection; see
+    /// [`ClusterSnapshot::available`].
     pub fn available(&self, service: &str) -> Result<usize, Error> {
         self.snapshot().available(service)
     }

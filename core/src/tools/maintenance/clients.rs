@@ -1,8 +1,9 @@
 //! The clients that send requests during a maintenance.
 //!
-//! A *turn* is the maintenance of one node. In a large cluster, most turns do not affect most routes. A client
-//! therefore sends only during the turn of a manager, of a node that it sends to, or of a node with a task that its
-//! requests depend on. It also keeps sending while its requests fail.
+//! A *turn* is the maintenance of one node. In a large cluster, most turns do not affect most
+//! routes. A client therefore sends only during the turn of a manager, of a node that it sends to,
+//! or of a node with a task that its requests depend on. It also keeps sending while its requests
+//! fail.
 
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::ServiceId;
@@ -23,10 +24,11 @@ use crate::tools::rehearse::{ClientProfile, open_entrances};
 
 /// Clients send fewer requests if there would be more than about this many in all.
 const REQUEST_COUNT: u64 = 1_000_000;
-/// Each reboot changes the load-balancing table of each port on each node. If ports times nodes exceeds this number,
-/// clients send to fewer nodes, down to `NODE_COUNT_MIN` per port.
+/// Each reboot changes the load-balancing table of each port on each node. If ports times nodes
+/// exceeds this number, clients send to fewer nodes, down to `NODE_COUNT_MIN` per port.
 const TABLE_COUNT_MAX: usize = 300;
-/// The minimum number of nodes through which a port of the routing mesh gets requests, if the cluster has that many.
+/// The minimum number of nodes through which a port of the routing mesh gets requests, if the
+/// cluster has that many.
 const NODE_COUNT_MIN: usize = 8;
 
 /// The clients of a maintenance, and their results so far.
@@ -37,7 +39,8 @@ pub(super) struct MaintenanceClients {
     sending: Vec<usize>,
     /// The services whose clients always send, because the maintenance of any node may affect them.
     always_watched: FlatSet<ServiceId>,
-    /// The services whose running tasks have changed while a client that depends on them was paused.
+    /// The services whose running tasks have changed while a client that depends on them was
+    /// paused.
     missed: FlatSet<ServiceId>,
 }
 
@@ -48,7 +51,8 @@ struct MaintenanceClient {
     needs: Option<ClientNeeds>,
     /// The client's results up to the last change of the set of sending clients.
     earlier: Sums,
-    /// The number of the client's requests that had failed when the maintenance of the current node began.
+    /// The number of the client's requests that had failed when the maintenance of the current node
+    /// began.
     failed_count: u64,
 }
 
@@ -61,8 +65,8 @@ struct ClientNeeds {
 }
 
 impl MaintenanceClients {
-    /// Adds a client for each published port and each route, or prolongs the scenario's own clients. Also returns notes
-    /// on what the clients do not test.
+    /// Adds a client for each published port and each route, or prolongs the scenario's own
+    /// clients. Also returns notes on what the clients do not test.
     pub(super) fn add_to(
         scenario: &mut Scenario,
         settled: &Simulation,
@@ -102,7 +106,8 @@ impl MaintenanceClients {
         self.always_watched.extend(services.iter().copied());
     }
 
-    /// Starts the clients that the maintenance of `node` can affect. Stops the others, unless their requests fail.
+    /// Starts the clients that the maintenance of `node` can affect. Stops the others, unless their
+    /// requests fail.
     pub(super) fn begin_turn(&mut self, simulation: &mut Simulation, node: &Node) {
         let mut watched = services_on(&simulation.swarm().kernel.store, node);
         watched.extend(self.always_watched.iter().copied());
@@ -124,8 +129,8 @@ impl MaintenanceClients {
         for (&index, sums) in self.sending.iter().zip(simulation.final_sums()) {
             let client = &mut self.all[index];
             client.earlier.merge(&sums);
-            // Keep a client sending if its last requests have failed. A request that hangs fails only after the
-            // maintenance of its node has ended.
+            // Keep a client sending if its last requests have failed. A request that hangs fails
+            // only after the maintenance of its node has ended.
             if client.earlier.counts.failed() > client.failed_count {
                 sending.push(index);
             }
@@ -141,7 +146,8 @@ impl MaintenanceClients {
         self.sending = sending;
     }
 
-    /// Handles the start or stop of a task: adds `service` to `missed` if a client that depends on it is paused.
+    /// Handles the start or stop of a task: adds `service` to `missed` if a client that depends on
+    /// it is paused.
     pub(super) fn observe_task_change(&mut self, service: ServiceId) {
         let misses = |(index, client): (usize, &MaintenanceClient)| {
             let needs = client.needs.as_ref();
@@ -153,7 +159,8 @@ impl MaintenanceClients {
         }
     }
 
-    /// Returns the services whose running tasks have changed while a client that depends on them was paused.
+    /// Returns the services whose running tasks have changed while a client that depends on them
+    /// was paused.
     pub(super) fn missed(&self) -> &FlatSet<ServiceId> {
         &self.missed
     }
@@ -191,8 +198,8 @@ impl MaintenanceClient {
         }
     }
 
-    /// Returns whether the client has to send while `node` is maintained. `services` are the services that may change
-    /// meanwhile.
+    /// Returns whether the client has to send while `node` is maintained. `services` are the
+    /// services that may change meanwhile.
     fn sends_during_maintenance(&self, node: &Node, services: &FlatSet<ServiceId>) -> bool {
         self.needs.as_ref().is_none_or(|needs| {
             node.role == NodeRole::Manager
@@ -209,7 +216,8 @@ fn services_on(store: &Store, node: &Node) -> FlatSet<ServiceId> {
     tasks.filter_map(|it| it.service_id).collect()
 }
 
-/// Returns a client for each working published port and route, and notes on what these clients do not test.
+/// Returns a client for each working published port and route, and notes on what these clients do
+/// not test.
 fn for_entrances(
     settled: &Simulation,
     from: SimTime,
@@ -231,7 +239,8 @@ fn for_entrances(
     } else {
         FlatMap::new()
     };
-    // Divide the nodes among the ports, so that the work grows with the nodes, not with nodes times ports.
+    // Divide the nodes among the ports, so that the work grows with the nodes, not with nodes times
+    // ports.
     let share = all.len().div_ceil(mesh_ports.len().max(1));
     let share = share.clamp(NODE_COUNT_MIN, most);
     let client = |entrance: &Entrance| {
@@ -268,7 +277,8 @@ fn for_entrances(
     (open.iter().map(client).collect(), unknown)
 }
 
-/// Lowers the rate of all clients if they would send too many requests, going by where the tasks are now.
+/// Lowers the rate of all clients if they would send too many requests, going by where the tasks
+/// are now.
 fn limit_rate(clients: &mut [MaintenanceClient], store: &Store, turns: &[String], turn_ns: u64) {
     let turns: FlatSet<&str> = turns.iter().map(String::as_str).collect();
     let mut count = 0;
@@ -287,7 +297,8 @@ fn limit_rate(clients: &mut [MaintenanceClient], store: &Store, turns: &[String]
     }
 }
 
-/// Returns, for each host-mode port, the nodes that have or could get a task with that port. Only they answer on it.
+/// Returns, for each host-mode port, the nodes that have or could get a task with that port. Only
+/// they answer on it.
 fn hosts(context: &Context) -> FlatMap<u32, FlatSet<String>> {
     let store = &context.store;
     let ports_of = |service: &Service| -> Vec<PortConfig> {

@@ -12,10 +12,12 @@ use crate::state::message::listed;
 use crate::state::model::TaskName;
 use crate::tools::plan::Shortfall;
 
-/// Returns the report of a maintenance, with its shell script. `others` are the other node orders that were tried.
+/// Returns the report of a maintenance, with its shell script. `others` are the other node orders
+/// that were tried.
 ///
-/// The script is left out if it contains a value that reports mask. The script itself cannot be masked, because it
-/// compares these values with the real cluster. It is also left out if the set-up has failed.
+/// The script is left out if it contains a value that reports mask. The script itself cannot be
+/// masked, because it compares these values with the real cluster. It is also left out if the
+/// set-up has failed.
 pub fn document(maintenance: &Maintenance, others: &[Maintenance]) -> Document {
     let mut document = document_without_script(maintenance, others);
     if maintenance.has_failed_setup() {
@@ -35,7 +37,8 @@ pub fn document(maintenance: &Maintenance, others: &[Maintenance]) -> Document {
     document
 }
 
-/// Like [`document`], but without the shell script, for a caller that passes the script on in another way.
+/// Like [`document`], but without the shell script, for a caller that passes the script on in
+/// another way.
 pub fn document_without_script(maintenance: &Maintenance, others: &[Maintenance]) -> Document {
     let count = maintenance.nodes.len();
     let plural = if count == 1 { "" } else { "s" };
@@ -124,7 +127,8 @@ fn turns(maintenance: &Maintenance) -> Table {
     table
 }
 
-/// Lists the problems to fix before the maintenance, such as a lost quorum or data that is left behind.
+/// Lists the problems to fix before the maintenance, such as a lost quorum or data that is left
+/// behind.
 fn trouble(maintenance: &Maintenance) -> Vec<ListItem> {
     let mut items = Vec::new();
     for turn in &maintenance.nodes {
@@ -159,7 +163,8 @@ fn trouble(maintenance: &Maintenance) -> Vec<ListItem> {
     items
 }
 
-/// Lists the services that the maintenance leaves under-replicated, each with the reason and a suggested fix if known.
+/// Lists the services that the maintenance leaves under-replicated, each with the reason and a
+/// suggested fix if known.
 fn lasting(maintenance: &Maintenance) -> Vec<ListItem> {
     let item = |one: &Shortfall| {
         let text = format!(
@@ -174,7 +179,8 @@ fn lasting(maintenance: &Maintenance) -> Vec<ListItem> {
     maintenance.short.iter().map(item).collect()
 }
 
-/// Lists the services that have no running task for a while, each with the nodes whose maintenance causes that.
+/// Lists the services that have no running task for a while, each with the nodes whose maintenance
+/// causes that.
 fn unserved(maintenance: &Maintenance) -> Vec<ListItem> {
     let mut services: FlatMap<&str, Vec<(&NodeMaintenance, u64)>> = FlatMap::default();
     for turn in &maintenance.nodes {
@@ -215,7 +221,8 @@ fn unserved(maintenance: &Maintenance) -> Vec<ListItem> {
     services.into_iter().map(item).collect()
 }
 
-/// Lists the services that lose some but not all tasks while a node is maintained, with how many remain at worst.
+/// Lists the services that lose some but not all tasks while a node is maintained, with how many
+/// remain at worst.
 fn short(maintenance: &Maintenance) -> Vec<ListItem> {
     let mut services: FlatMap<&str, (u64, u64, u64)> = FlatMap::default();
     for turn in &maintenance.nodes {

@@ -1,5 +1,5 @@
-//! Derives the findings of a maintenance. Where possible they name a service instead of a node, because the placement
-//! of tasks changes from week to week.
+//! Derives the findings of a maintenance. Where possible they name a service instead of a node,
+//! because the placement of tasks changes from week to week.
 
 use super::{Maintenance, NodeMaintenance};
 use crate::run::report::finding::{
@@ -7,8 +7,9 @@ use crate::run::report::finding::{
 };
 use crate::state::message::finding;
 
-/// Adds the findings of a maintenance to its verdict: the `troubles` at its end, the `events` during it, and failed
-/// reboots and requests. Also records refused commands and waits that timed out.
+/// Adds the findings of a maintenance to its verdict: the `troubles` at its end, the `events`
+/// during it, and failed reboots and requests. Also records refused commands and waits that timed
+/// out.
 pub(super) fn judge(
     maintenance: &mut Maintenance,
     troubles: &[ServiceProblem],
@@ -60,8 +61,8 @@ pub(super) fn judge(
     }
 }
 
-/// Rates a finding, and adds to its message which node was being maintained. A lost quorum becomes one finding, with
-/// its own ID, for each node whose reboot causes it.
+/// Rates a finding, and adds to its message which node was being maintained. A lost quorum becomes
+/// one finding, with its own ID, for each node whose reboot causes it.
 fn of_event(maintenance: &Maintenance, mut event: SwarmFinding) -> Vec<RatedFinding> {
     let turns = || maintenance.nodes.iter();
     if event.kind == FindingKind::Quorum && turns().any(NodeMaintenance::loses_quorum) {
@@ -87,7 +88,8 @@ fn of_event(maintenance: &Maintenance, mut event: SwarmFinding) -> Vec<RatedFind
     ]
 }
 
-/// Returns the findings about a rebooted node itself: that it stays locked, or does not become ready again.
+/// Returns the findings about a rebooted node itself: that it stays locked, or does not become
+/// ready again.
 pub(super) fn of_reboot(turn: &NodeMaintenance) -> impl Iterator<Item = SwarmFinding> {
     let node = &turn.node;
     let not_back = || SwarmFinding::new(FindingKind::NotBack, node, finding::not_back(node));

@@ -1,9 +1,10 @@
 //! Rehearses maintenance: drains, reboots and reactivates every node, one after the other.
 //!
-//! A [`Rehearsal`] prepares the cluster and proposes orders of the nodes. [`Rehearsal::play`] simulates one order on a
-//! fork, so callers can compare several in parallel ([`best`]). Clients send requests to every published port and every
-//! route of a proxy meanwhile, through a load balancer that checks the nodes each second. [`Maintenance::script`]
-//! performs the maintenance on a real swarm.
+//! A [`Rehearsal`] prepares the cluster and proposes orders of the nodes. [`Rehearsal::play`]
+//! simulates one order on a fork, so callers can compare several in parallel ([`best`]). Clients
+//! send requests to every published port and every route of a proxy meanwhile, through a load
+//! balancer that checks the nodes each second. [`Maintenance::script`] performs the maintenance on
+//! a real swarm.
 //!
 //! Left out: nodes that are maintained at the same time, and upgrades of the engine.
 
@@ -94,9 +95,11 @@ pub struct Maintenance {
     /// The requests by published port or route.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub routes: Vec<RouteResult>,
-    /// The services that lack tasks after the last node is done, unless they lacked as many before the maintenance.
+    /// The services that lack tasks after the last node is done, unless they lacked as many before
+    /// the maintenance.
     pub short: Vec<Shortfall>,
-    /// The running tasks of each service over time, as Docker counts them. `verdict.uptime` has the available ones.
+    /// The running tasks of each service over time, as Docker counts them. `verdict.uptime` has the
+    /// available ones.
     pub services: Vec<running::Availability>,
     /// Whether the maintenance passes, with its findings and assumptions.
     pub verdict: Verdict,
@@ -133,7 +136,8 @@ pub struct NodeMaintenance {
     pub interruptions: Vec<Interruption>,
     /// Tasks that fit on no other node and wait for this one.
     pub unplaced: Vec<Unplaced>,
-    /// The tasks that move to another node and find an empty volume there, because their data stays behind.
+    /// The tasks that move to another node and find an empty volume there, because their data stays
+    /// behind.
     pub left_behind: Vec<Message>,
     /// The managers that remain while this node is down, if it is a manager.
     pub managers: Option<Managers>,
@@ -141,7 +145,8 @@ pub struct NodeMaintenance {
     pub refusals: Vec<String>,
     /// Whether the node is ready again after its reboot.
     pub is_back: bool,
-    /// Whether the node is a manager that needs the unlock key after its reboot. The rehearsal enters the key at once.
+    /// Whether the node is a manager that needs the unlock key after its reboot. The rehearsal
+    /// enters the key at once.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_locked: bool,
     /// Whether the rehearsal went on before the cluster had settled, because that took too long.
@@ -166,8 +171,8 @@ impl NodeMaintenance {
             .is_some_and(|managers| managers.reachable < managers.quorum)
     }
 
-    /// Returns whether the node comes back unlocked, without an outage, lost data, a lost quorum, or a failed request
-    /// or command.
+    /// Returns whether the node comes back unlocked, without an outage, lost data, a lost quorum,
+    /// or a failed request or command.
     pub fn succeeds(&self) -> bool {
         self.is_back
             && !self.is_locked
@@ -180,25 +185,26 @@ impl NodeMaintenance {
 }
 
 impl Maintenance {
-    /// Whether every service keeps a running task and its data, and recovers, no request fails and the managers keep
-    /// their quorum.
+    /// Whether every service keeps a running task and its data, and recovers, no request fails and
+    /// the managers keep their quorum.
     pub fn succeeds(&self) -> bool {
         self.verdict.passes
     }
 
-    /// Returns whether the cluster could not be set up as its scenario says. The script should not be run then, because
-    /// it was rehearsed on a different cluster.
+    /// Returns whether the cluster could not be set up as its scenario says. The script should not
+    /// be run then, because it was rehearsed on a different cluster.
     pub const fn has_failed_setup(&self) -> bool {
         self.verdict.has_failed_setup()
     }
 
-    /// Returns whether the shell script contains values that reports mask, such as those of variables. The script needs
-    /// them to recognise the swarm.
+    /// Returns whether the shell script contains values that reports mask, such as those of
+    /// variables. The script needs them to recognise the swarm.
     pub const fn script_has_hidden_values(&self) -> bool {
         self.has_hidden_values
     }
 
-    /// A POSIX shell script that does the maintenance on the real swarm, and stops at the first problem.
+    /// A POSIX shell script that does the maintenance on the real swarm, and stops at the first
+    /// problem.
     pub fn script(&self) -> &str {
         &self.script
     }
@@ -223,7 +229,8 @@ pub struct Rehearsal {
 }
 
 impl Rehearsal {
-    /// Runs the steps of a scenario, waits for the cluster to settle, and prepares the clients and node orders.
+    /// Runs the steps of a scenario, waits for the cluster to settle, and prepares the clients and
+    /// node orders.
     pub fn prepare(
         scenario: &ParsedScenario,
         options: &RunOptions,

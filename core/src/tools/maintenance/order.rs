@@ -142,7 +142,8 @@ fn harm(maintenance: &Maintenance) -> [u64; 7] {
     [
         turns().filter(|turn| turn.loses_quorum()).count() as u64,
         turns().map(|turn| turn.left_behind.len() as u64).sum(),
-        // Count downtime in whole seconds, so that a few milliseconds do not outweigh failed requests.
+        // Count downtime in whole seconds, so that a few milliseconds do not outweigh failed
+        // requests.
         unserved.map(|one| one.down_ns).sum::<u64>() / SECOND,
         maintenance.failed_requests,
         missing().map(|one| one.short_ns).sum(),

@@ -23,7 +23,8 @@ use crate::tools::plan::{Interruption, Shortfall};
 use crate::tools::rehearse::{self, ConvergenceRule, Majority, NodeTurn, SwarmOperator, Unplaced};
 
 impl Rehearsal {
-    /// Simulates the maintenance of `nodes`, in that order, on a copy of the cluster, and returns its effects.
+    /// Simulates the maintenance of `nodes`, in that order, on a copy of the cluster, and returns
+    /// its effects.
     pub fn play(&self, order_by: OrderBy, nodes: &[String]) -> Maintenance {
         let mut clients = self.clients.clone();
         let began_at = self.simulation.moment().time;
@@ -34,8 +35,9 @@ impl Rehearsal {
             if run.clients.missed().is_empty() {
                 break (run, turns);
             }
-            // A service on other nodes was affected while its clients did not send, for example because its health
-            // check queries a database. Repeat the run with these clients sending.
+            // A service on other nodes was affected while its clients did not send, for example
+            // because its health check queries a database. Repeat the run with these clients
+            // sending.
             clients.always_watch(run.clients.missed());
         };
         let (counts, now) = (run.clients.counts(&run.simulation), run.now());
@@ -81,8 +83,9 @@ impl Rehearsal {
         maintenance
     }
 
-    /// Returns the problems that services have at the end of a maintenance and did not have before, and the new
-    /// findings during it. Leaves out the services in `restarting_services`, whose tasks kept restarting before.
+    /// Returns the problems that services have at the end of a maintenance and did not have before,
+    /// and the new findings during it. Leaves out the services in `restarting_services`, whose
+    /// tasks kept restarting before.
     fn observe(
         &self,
         end: &Simulation,
@@ -210,7 +213,8 @@ impl MaintenanceRun<'_> {
             .count() as u64
     }
 
-    /// Returns the availability of the services since a moment, except for those that were already in a restart loop.
+    /// Returns the availability of the services since a moment, except for those that were already
+    /// in a restart loop.
     fn uptime(&self, since: SimTime) -> Vec<ServiceUptime> {
         let mut services = uptime::since(self.simulation.swarm(), since);
         services.retain(|it| !self.patience.is_restarting_service(&it.service));
@@ -232,7 +236,8 @@ impl MaintenanceRun<'_> {
         left.map(LeftData::message).collect()
     }
 
-    /// Waits until the last change has had its effect and the new tasks have warmed up. Returns false on a timeout.
+    /// Waits until the last change has had its effect and the new tasks have warmed up. Returns
+    /// false on a timeout.
     fn settle(&mut self) -> bool {
         self.patience.settle(self, &|_| true)
     }
@@ -273,7 +278,8 @@ impl SwarmOperator for MaintenanceRun<'_> {
         !halt.is_cut_short()
     }
 
-    /// Returns the current time for the next command, because the maintenance script does not wait for a whole second.
+    /// Returns the current time for the next command, because the maintenance script does not wait
+    /// for a whole second.
     fn next_moment(&self) -> SimTime {
         self.now()
     }

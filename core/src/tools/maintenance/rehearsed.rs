@@ -1,8 +1,9 @@
-//! Describes the cluster state that the maintenance script relies on, with a line for each node and service. The script
-//! has `docker inspect` print these lines for the real swarm, and stops if they differ.
+//! Describes the cluster state that the maintenance script relies on, with a line for each node and
+//! service. The script has `docker inspect` print these lines for the real swarm, and stops if they
+//! differ.
 //!
-//! Left out: the resources of nodes, since a new kernel reports other memory, and the values of most options of a
-//! volume, which may hold a password.
+//! Left out: the resources of nodes, since a new kernel reports other memory, and the values of
+//! most options of a volume, which may hold a password.
 
 use std::fmt::Write as _;
 
@@ -26,7 +27,8 @@ pub(super) const SERVICE_FORMAT: &str = "service {{.Spec.Name}}{{with .Spec.Mode
     {{end}}{{end}}{{end}}{{end}}{{end}}\
     {{with .Spec.EndpointSpec}}{{range .Ports}}{{if eq .PublishMode \"host\"}} host-port={{.PublishedPort}}{{end}}{{end}}{{end}}";
 
-/// The nodes and services at the start of the simulated maintenance, which the script compares with the real swarm.
+/// The nodes and services at the start of the simulated maintenance, which the script compares with
+/// the real swarm.
 pub(super) struct RehearsedState {
     /// The `docker inspect` template that prints the line of a node that is ready.
     pub(super) node_format: String,
@@ -64,8 +66,8 @@ pub(super) fn has_hidden_values(context: &Context) -> bool {
     })
 }
 
-/// A node attribute that a placement constraint uses. The maintenance script does not compare other labels with the
-/// real swarm, since they may change or be secret.
+/// A node attribute that a placement constraint uses. The maintenance script does not compare other
+/// labels with the real swarm, since they may change or be secret.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 enum ConstrainedFact {
     Label(String),

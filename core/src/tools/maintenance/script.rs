@@ -1,4 +1,5 @@
-//! Generates the shell script that repeats a simulated maintenance for real. Its functions are in `script.sh`.
+//! Generates the shell script that repeats a simulated maintenance for real. Its functions are in
+//! `script.sh`.
 
 use std::fmt::Write as _;
 
@@ -23,11 +24,13 @@ const HEAD: &str = r#"#!/bin/sh
 #   TIMEOUT  seconds for each wait; default: 900
 # shellcheck disable=SC2317,SC2329 # `await` calls the checks.
 "#;
-/// The version of the file in which the script records its progress. Raise it when a line there changes its meaning.
+/// The version of the file in which the script records its progress. Raise it when a line there
+/// changes its meaning.
 const PROGRESS_VERSION: u32 = 2;
 const FUNCTIONS: &str = include_str!("script.sh");
 
-/// Returns the script for a maintenance that began in `swarm`. `restarting_services` names the services in a restart loop.
+/// Returns the script for a maintenance that began in `swarm`. `restarting_services` names the
+/// services in a restart loop.
 pub(super) fn script(
     maintenance: &Maintenance,
     swarm: &Swarm,
@@ -55,10 +58,11 @@ pub(super) fn script(
     });
     let turns = turns(maintenance, swarm, restarting_services);
     let lines = lines.join(" \\\n    ");
-    // The hash keeps the script from resuming the progress file of another rehearsal or another `PROGRESS_VERSION`.
+    // The hash keeps the script from resuming the progress file of another rehearsal or another
+    // `PROGRESS_VERSION`.
     let hash = blake3::hash(format!("{PROGRESS_VERSION}{lines}{turns}").as_bytes()).to_hex();
-    // Wrap the script in a subshell. If it is pasted, it is then read to its end before it begins, and `exit` leaves
-    // the terminal open.
+    // Wrap the script in a subshell. If it is pasted, it is then read to its end before it begins,
+    // and `exit` leaves the terminal open.
     format!(
         "{HEAD}(\nrehearsal={}\nnode_format={}\nservice_format={}\nrehearsed() {{\n  printf '%s\\n' \\\n    {lines}\n}}\n\
          unwatched={unwatched}\nshort={short}\nglobal={global}\nmovable_with_data={movable}\n\n{FUNCTIONS}\n{turns}rm -f \"$PROGRESS\"\nsay \"All nodes are done.\"\n)\n",
@@ -71,9 +75,11 @@ pub(super) fn script(
 /// How many tasks of a service the script waits for.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum TaskWaitPolicy {
-    /// The script waits for no task, because the service's tasks come and go, or none ran in the rehearsal.
+    /// The script waits for no task, because the service's tasks come and go, or none ran in the
+    /// rehearsal.
     Never,
-    /// The script waits for one task, because the service was already under-replicated in the rehearsal.
+    /// The script waits for one task, because the service was already under-replicated in the
+    /// rehearsal.
     Short,
     Full,
 }
@@ -100,8 +106,8 @@ fn is_global(service: &Service) -> bool {
     matches!(service.spec.mode, ServiceMode::Global)
 }
 
-/// Returns the script's `maintain` line for each node, which lists the services that lacked tasks during that node's
-/// simulated maintenance. Adds `unwatch` lines for services that do not recover.
+/// Returns the script's `maintain` line for each node, which lists the services that lacked tasks
+/// during that node's simulated maintenance. Adds `unwatch` lines for services that do not recover.
 fn turns(maintenance: &Maintenance, swarm: &Swarm, restarting_services: &[&str]) -> String {
     let (context, store) = (&swarm.kernel, &swarm.kernel.store);
     let mut lines = String::new();
@@ -113,7 +119,8 @@ fn turns(maintenance: &Maintenance, swarm: &Swarm, restarting_services: &[&str])
     for turn in &maintenance.nodes {
         let waiting: FlatSet<&str> = turn.unplaced.iter().map(Unplaced::service).collect();
         let waiting: Vec<&str> = waiting.into_iter().collect();
-        // List the services that stay down with the node. Any other service is down only while its task moves.
+        // List the services that stay down with the node. Any other service is down only while its
+        // task moves.
         let down = turn.interruptions.iter().filter(|it| it.running == 0);
         let down: Vec<_> = down
             .filter_map(|it| store.service_by_name(&it.service))
@@ -123,8 +130,8 @@ fn turns(maintenance: &Maintenance, swarm: &Swarm, restarting_services: &[&str])
                     || TaskWaitPolicy::of(swarm, it, restarting_services) == TaskWaitPolicy::Short
             })
             .collect();
-        // From this node on, stop waiting for services that do not recover. That includes global services that are down
-        // with a paused node, which gets no task back.
+        // From this node on, stop waiting for services that do not recover. That includes global
+        // services that are down with a paused node, which gets no task back.
         let gone = lost.extract_if(.., |name| {
             turn.interruptions.iter().any(|it| it.service == *name)
         });

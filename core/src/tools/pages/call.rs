@@ -1,4 +1,5 @@
-//! Splits a command of a page into words, flags and operands. Docker's own parser would reject the placeholders.
+//! Splits a command of a page into words, flags and operands. Docker's own parser would reject the
+//! placeholders.
 
 use std::net::Ipv4Addr;
 use std::ops::Range;
@@ -21,8 +22,8 @@ pub(super) struct WrittenCall {
     pub(super) remote: Option<String>,
     /// The subcommand of the first docker command, such as `["swarm", "init"]`.
     pub(super) path: Vec<&'static str>,
-    /// The flags of the first docker command by long name. Each comes with its value, or with its own word if it takes
-    /// none.
+    /// The flags of the first docker command by long name. Each comes with its value, or with its
+    /// own word if it takes none.
     pub(super) flags: Vec<(&'static str, WrittenWord)>,
     pub(super) operands: Vec<WrittenWord>,
 }
@@ -36,7 +37,8 @@ pub(super) fn angle_placeholders(text: &str) -> Vec<Range<usize>> {
             ('<', _) if before != '<' && !text[at + 1..].starts_with([' ', '<', '>']) => {
                 opened = Some(at);
             }
-            // Allow a slash only after a letter: `<name/id>` is a placeholder, but `</etc/hosts>copy` is not.
+            // Allow a slash only after a letter: `<name/id>` is a placeholder, but
+            // `</etc/hosts>copy` is not.
             ('/', start) if before.is_alphabetic() => opened = start,
             ('\n' | '&' | '|' | ';' | '<' | '>' | '(' | '/' | '\'' | '"', _) => {}
             (_, start) => opened = start,
@@ -46,8 +48,8 @@ pub(super) fn angle_placeholders(text: &str) -> Vec<Range<usize>> {
     found
 }
 
-/// Returns the byte ranges of placeholders such as `[NODE]` or `{service name}`. Templates, variables and lists are
-/// skipped.
+/// Returns the byte ranges of placeholders such as `[NODE]` or `{service name}`. Templates,
+/// variables and lists are skipped.
 pub(super) fn bracketed(text: &str) -> impl Iterator<Item = Range<usize>> {
     text.match_indices(['[', '{']).filter_map(|(at, sign)| {
         let rest = &text[at + 1..];
@@ -59,7 +61,8 @@ pub(super) fn bracketed(text: &str) -> impl Iterator<Item = Range<usize>> {
     })
 }
 
-/// Overwrites each byte of a placeholder with an underscore, so that a shell does not read `<NODE>` as redirections.
+/// Overwrites each byte of a placeholder with an underscore, so that a shell does not read `<NODE>`
+/// as redirections.
 pub(super) fn blanked(text: &str) -> String {
     let mut bytes = text.as_bytes().to_vec();
     for range in angle_placeholders(text).into_iter().chain(bracketed(text)) {
@@ -68,8 +71,8 @@ pub(super) fn blanked(text: &str) -> String {
     String::from_utf8_lossy(&bytes).into_owned()
 }
 
-/// Returns the words of a text that consist of ASCII letters, digits and `-_.`. The text around them can be in any
-/// language.
+/// Returns the words of a text that consist of ASCII letters, digits and `-_.`. The text around
+/// them can be in any language.
 pub(super) fn names(text: &str) -> impl DoubleEndedIterator<Item = &str> {
     let parts = text.split(|it: char| !it.is_ascii_alphanumeric() && !"-_.".contains(it));
     parts
@@ -83,8 +86,8 @@ pub(super) fn addresses(text: &str) -> impl Iterator<Item = Ipv4Addr> {
     all.filter(|it| !it.is_loopback() && matches!(it.octets(), [1..=223, _, _, 1..=254]))
 }
 
-/// Splits a command into words, up to a comment or a here-document. With `opens_quotes`, also splits quoted text, as
-/// the remote shell of `ssh` does.
+/// Splits a command into words, up to a comment or a here-document. With `opens_quotes`, also
+/// splits quoted text, as the remote shell of `ssh` does.
 fn split(text: &str, opens_quotes: bool) -> Vec<WrittenWord> {
     let mut words = Vec::new();
     let mut push = |range: Range<usize>| {
@@ -128,7 +131,8 @@ fn split(text: &str, opens_quotes: bool) -> Vec<WrittenWord> {
 impl WrittenCall {
     pub(super) fn of(text: &str) -> Self {
         let is_remote = text.split_whitespace().take(3).any(|it| it == "ssh");
-        // Parse `ID=$(docker ...)` as the docker command inside it, because that decides on which machine it can run.
+        // Parse `ID=$(docker ...)` as the docker command inside it, because that decides on which
+        // machine it can run.
         let assigned = text
             .strip_suffix(')')
             .and_then(|it| it.split_once("=$(docker "))
@@ -219,7 +223,8 @@ impl WrittenCall {
             .map(|(_, value)| value)
     }
 
-    /// Whether the command is `docker swarm VERB`, and does not only ask for help or print such a command.
+    /// Whether the command is `docker swarm VERB`, and does not only ask for help or print such a
+    /// command.
     pub(super) fn is_swarm(&self, verb: &str) -> bool {
         self.path == ["swarm", verb] && !self.has_word("--help") && self.word(0) != "echo"
     }
@@ -257,7 +262,8 @@ impl WrittenCall {
                 && last.is_none_or(|it| it.text.ends_with("sh")))
     }
 
-    /// For `docker exec NAME docker ...`, returns the container's name and the byte offset of the inner command.
+    /// For `docker exec NAME docker ...`, returns the container's name and the byte offset of the
+    /// inner command.
     pub(super) fn nested_docker(&self) -> Option<(&str, usize)> {
         let mut words = self
             .words
@@ -279,8 +285,8 @@ impl WrittenCall {
         }
     }
 
-    /// Returns whether the command only logs in to a machine, lists the machines or shows an address. Each author has
-    /// another tool for that, and the swarm does not depend on it.
+    /// Returns whether the command only logs in to a machine, lists the machines or shows an
+    /// address. Each author has another tool for that, and the swarm does not depend on it.
     pub(super) fn is_about_machines(&self) -> bool {
         let words = self.words.iter().map(|it| it.text.as_str());
         if words.clone().any(|it| it.starts_with([';', '&', '>'])) || !self.path.is_empty() {
@@ -306,7 +312,8 @@ impl WrittenCall {
             )
     }
 
-    /// Returns whether the result of the command depends on the machine at which it is typed, even among managers.
+    /// Returns whether the result of the command depends on the machine at which it is typed, even
+    /// among managers.
     pub(super) fn depends_on_machine(&self) -> bool {
         let is_loopback =
             |it: &WrittenWord| it.text.contains("localhost") || it.text.contains("127.0.0.1");

@@ -57,7 +57,8 @@ pub struct PlaceholderChoice {
     pub is_invented: bool,
 }
 
-/// The words that show a placeholder's kind. The first matching row counts, so `<worker1 container>` is a container.
+/// The words that show a placeholder's kind. The first matching row counts, so
+/// `<worker1 container>` is a container.
 const NAMES: [(PlaceholderKind, &[&str]); 16] = [
     (PlaceholderKind::Number, &["number", "replicas", "개수"]),
     (PlaceholderKind::Address, &["ip", "addr", "주소", "아이피"]),
@@ -111,8 +112,8 @@ impl PlaceholderKind {
         }
     }
 
-    /// Returns the values that a placeholder of this kind can take now in a command on `machine`, the most likely
-    /// first. Numbers, ports and images get fixed examples.
+    /// Returns the values that a placeholder of this kind can take now in a command on `machine`,
+    /// the most likely first. Numbers, ports and images get fixed examples.
     pub fn choices(self, console: &Console, machine: &str) -> Vec<PlaceholderChoice> {
         ChoiceFinder::new(console).all(self, machine)
     }
@@ -141,7 +142,8 @@ impl PlaceholderChoice {
     }
 }
 
-/// Looks up values for placeholders. It runs its commands in a copy of the console, so the session stays unchanged.
+/// Looks up values for placeholders. It runs its commands in a copy of the console, so the session
+/// stays unchanged.
 pub(super) struct ChoiceFinder<'c> {
     pub(super) console: &'c Console,
     copy: Option<Console>,
@@ -158,7 +160,8 @@ impl<'c> ChoiceFinder<'c> {
         }
     }
 
-    /// Returns whether an ID, name, address or variable from the author's cluster is also valid in the simulated one.
+    /// Returns whether an ID, name, address or variable from the author's cluster is also valid in
+    /// the simulated one.
     pub(super) fn exists(&mut self, piece: &CommandPiece, machine: &str) -> bool {
         let (console, text) = (self.console, piece.text.as_str());
         if let Some(name) = variable(text) {
@@ -168,7 +171,8 @@ impl<'c> ChoiceFinder<'c> {
                 .is_some_and(|it| !it.is_empty());
         }
         let kind = piece.placeholder.unwrap_or(PlaceholderKind::Other);
-        // Compare only the first 12 characters of IDs, because docker's lists shorten them to that length.
+        // Compare only the first 12 characters of IDs, because docker's lists shorten them to that
+        // length.
         let is_same = |own: &str| own == text || (is_id(text) && own.get(..12) == text.get(..12));
         let mut same = self
             .all(kind, machine)
@@ -183,8 +187,8 @@ impl<'c> ChoiceFinder<'c> {
         })
     }
 
-    /// The values that a placeholder can mean. With `may_move`, a container can be on another machine, unless
-    /// the placeholder names this one.
+    /// The values that a placeholder can mean. With `may_move`, a container can be on another
+    /// machine, unless the placeholder names this one.
     pub(super) fn candidate_values(
         &mut self,
         piece: &CommandPiece,
@@ -263,7 +267,8 @@ impl<'c> ChoiceFinder<'c> {
             // A name can match several tasks of a slot. Keep the newest, which is listed first.
             found.truncate(1);
         }
-        // If the text is as long as a node ID, replace it with an ID, because a `node.id` constraint takes no hostname.
+        // If the text is as long as a node ID, replace it with an ID, because a `node.id`
+        // constraint takes no hostname.
         for node in found
             .iter_mut()
             .filter(|it| kind == PlaceholderKind::Node && piece.text.len() == it.about.len())
@@ -273,8 +278,9 @@ impl<'c> ChoiceFinder<'c> {
         found
     }
 
-    /// Narrows `choices` to the value that a placeholder has had before, if it still fits. Otherwise puts the values of
-    /// other placeholders last. `earlier` has the placeholders of the page so far, each with its value.
+    /// Narrows `choices` to the value that a placeholder has had before, if it still fits.
+    /// Otherwise puts the values of other placeholders last. `earlier` has the placeholders of the
+    /// page so far, each with its value.
     pub(super) fn follow(
         &self,
         piece: &CommandPiece,
@@ -390,8 +396,8 @@ impl<'c> ChoiceFinder<'c> {
         choices.collect()
     }
 
-    /// Returns the nodes, or all machines while there is no swarm. Managers come first for `Manager`, and otherwise
-    /// workers do.
+    /// Returns the nodes, or all machines while there is no swarm. Managers come first for
+    /// `Manager`, and otherwise workers do.
     fn nodes(&self, kind: PlaceholderKind) -> Vec<PlaceholderChoice> {
         let kernel = &self.console.simulation().swarm().kernel;
         if kernel.store.node_count() == 0 {
@@ -416,7 +422,8 @@ impl<'c> ChoiceFinder<'c> {
     }
 }
 
-/// Returns whether a placeholder names a machine, as `<container of worker2>` names `swarm-worker2`.
+/// Returns whether a placeholder names a machine, as `<container of worker2>` names
+/// `swarm-worker2`.
 fn names_machine(placeholder: &str, machine: &str) -> bool {
     let placeholder = placeholder.to_ascii_lowercase();
     let mut words = placeholder.split(|it: char| !it.is_ascii_alphanumeric());
@@ -431,7 +438,8 @@ fn names_machine(placeholder: &str, machine: &str) -> bool {
         )
 }
 
-/// Returns what tells a placeholder from others. `<SERVICE-ID>` and `<your service name>` both give `service`.
+/// Returns what tells a placeholder from others. `<SERVICE-ID>` and `<your service name>` both give
+/// `service`.
 fn placeholder_stem(placeholder: &str) -> String {
     const FILLERS: [&str; 9] = [
         "id", "my", "name", "of", "or", "the", "your", "또는", "이름",
@@ -441,7 +449,8 @@ fn placeholder_stem(placeholder: &str) -> String {
     words.filter(|it| !FILLERS.contains(it)).collect()
 }
 
-/// Returns whether two placeholders are meant to have different values, as `<node a>` and `<node b>` are.
+/// Returns whether two placeholders are meant to have different values, as `<node a>` and
+/// `<node b>` are.
 pub(super) fn are_distinct(first: &str, second: &str) -> bool {
     let [first, second] = [first, second].map(placeholder_stem);
     !first.contains(&second) && !second.contains(&first)

@@ -1,4 +1,5 @@
-//! Infers the cluster of a page that declares none from the machines that its prompts, commands and output name.
+//! Infers the cluster of a page that declares none from the machines that its prompts, commands and
+//! output name.
 
 use std::fmt::Write as _;
 use std::net::Ipv4Addr;
@@ -54,7 +55,8 @@ struct ClusterReader<'p> {
     commands: Vec<&'p TranscriptEntry>,
     /// The command that creates the swarm, if the page starts without one.
     founding: Option<&'p TranscriptEntry>,
-    /// The machines found so far. After `choose_first`, the first is the one at which the page's reader starts.
+    /// The machines found so far. After `choose_first`, the first is the one at which the page's
+    /// reader starts.
     machines: Vec<PageMachine>,
 }
 
@@ -68,14 +70,16 @@ pub(super) enum ClusterRules {
     WithoutPromotions,
 }
 
-/// Returns the YAML of the scenario inferred for a page, or `None` if the default cluster fits the page.
+/// Returns the YAML of the scenario inferred for a page, or `None` if the default cluster fits the
+/// page.
 pub(super) fn infer(blocks: &[DraftBlock], markdown: &str, rules: ClusterRules) -> Option<String> {
     let commands: Vec<_> = blocks.iter().flat_map(DraftBlock::working).collect();
     let first = commands
         .iter()
         .copied()
         .find(|it| it.call.creates_swarm() || it.call.is_swarm("leave"));
-    // A page with `docker swarm init || true` allows for an existing swarm, so it does not have to start without one.
+    // A page with `docker swarm init || true` allows for an existing swarm, so it does not have to
+    // start without one.
     let founding = first
         .filter(|it| it.call.creates_swarm() && !it.text.contains("||") && it.call.word(0) != "if");
     let mut reader = ClusterReader {
@@ -98,7 +102,8 @@ pub(super) fn infer(blocks: &[DraftBlock], markdown: &str, rules: ClusterRules) 
     Some(reader.scenario()).filter(|it| *it != course_beginning())
 }
 
-/// Sets the public address of each machine whose private address shares a line of the page with one public address.
+/// Sets the public address of each machine whose private address shares a line of the page with one
+/// public address.
 pub(super) fn read_public_addresses(machines: &mut [PageMachine], markdown: &str) {
     for line in markdown.lines().filter(|it| !it.contains("docker ")) {
         let (private, public): (Vec<_>, Vec<_>) = addresses(line).partition(Ipv4Addr::is_private);
@@ -150,7 +155,8 @@ impl<'p> ClusterReader<'p> {
         rows.filter_map(move |(own, words)| (own == kind).then_some(words))
     }
 
-    /// Returns whether commands or `<!-- swarmlab ... -->` comments rely on the default cluster's names or addresses.
+    /// Returns whether commands or `<!-- swarmlab ... -->` comments rely on the default cluster's
+    /// names or addresses.
     fn is_written_for_default(&self) -> bool {
         let is_name = |word: &str| COURSE_MACHINES.iter().any(|(name, _)| *name == word);
         let is_address = |word: &str| COURSE_MACHINES.iter().any(|(_, address)| *address == word);
@@ -162,8 +168,8 @@ impl<'p> ClusterReader<'p> {
                 .chain(block.values.values())
                 .flat_map(|it| names(it))
         });
-        // True if the page names a machine of the default cluster that no printed `docker node ls` lists, or uses the
-        // address of such a machine and lists no nodes.
+        // True if the page names a machine of the default cluster that no printed `docker node ls`
+        // lists, or uses the address of such a machine and lists no nodes.
         words.any(|it| {
             (is_name(it) && self.find(it).is_none()) || (is_address(it) && self.machines.is_empty())
         })
@@ -180,7 +186,8 @@ impl<'p> ClusterReader<'p> {
             .collect()
     }
 
-    /// Adds the nodes of each `docker node ls` that the page prints. Returns whether there is more than one node.
+    /// Adds the nodes of each `docker node ls` that the page prints. Returns whether there is more
+    /// than one node.
     fn add_listed(&mut self) -> bool {
         let promoted = self.promoted();
         for row in self.rows(PlaceholderKind::Node) {
@@ -193,8 +200,9 @@ impl<'p> ClusterReader<'p> {
         self.machines.len() > 1
     }
 
-    /// Adds the machines that prompts and commands name. If the page prints a node list (`is_listed`), adds only
-    /// machines that it logs in to or joins, because any other name is the author's laptop or a mistake.
+    /// Adds the machines that prompts and commands name. If the page prints a node list
+    /// (`is_listed`), adds only machines that it logs in to or joins, because any other name is the
+    /// author's laptop or a mistake.
     fn add_named(&mut self, is_listed: bool, reads_constraints: bool) {
         let ids: Vec<&str> = self
             .rows(PlaceholderKind::Node)
@@ -300,7 +308,8 @@ impl<'p> ClusterReader<'p> {
         );
     }
 
-    /// Adds workers that the page needs and does not name. Without a `docker swarm join`, a new swarm has one node.
+    /// Adds workers that the page needs and does not name. Without a `docker swarm join`, a new
+    /// swarm has one node.
     fn add_unnamed(&mut self) {
         let joins = || self.commands.iter().filter(|it| it.call.is_swarm("join"));
         let mentions_workers = self.blocks.iter().any(|block| {
@@ -332,8 +341,8 @@ impl<'p> ClusterReader<'p> {
         }
     }
 
-    /// Takes the addresses of machines from the `docker swarm` commands. Also lets a machine start outside of the swarm
-    /// if it joins before any `docker swarm leave`.
+    /// Takes the addresses of machines from the `docker swarm` commands. Also lets a machine start
+    /// outside of the swarm if it joins before any `docker swarm leave`.
     fn read_joins(&mut self) {
         let mut has_left = false;
         for entry in self.commands.clone() {
@@ -385,7 +394,8 @@ impl<'p> ClusterReader<'p> {
             own.is_some_and(|it| it.octets()[..3] == address.octets()[..3])
                 || (address.is_private() && !may_be_container)
         };
-        // If a line has a machine's name and one likely address, as in a table or `/etc/hosts`, pair the two.
+        // If a line has a machine's name and one likely address, as in a table or `/etc/hosts`,
+        // pair the two.
         for line in markdown
             .lines()
             .filter(|it| crate::shell::prompt_length(it).is_none() && !it.contains("docker "))
@@ -397,7 +407,8 @@ impl<'p> ClusterReader<'p> {
             }
         }
         for index in 0..self.machines.len() {
-            // Read the address from a hostname such as `ip-10-0-0-5`, because EC2 names a machine after its address.
+            // Read the address from a hostname such as `ip-10-0-0-5`, because EC2 names a machine
+            // after its address.
             let digits = self.machines[index]
                 .name
                 .strip_prefix("ip-")

@@ -1,6 +1,7 @@
 //! Compares what a command has printed in the run with what the page prints under it.
 //!
-//! Only `facts` count, and whether there was an answer. IDs, ages, addresses and the placement of ties do not.
+//! Only `facts` count, and whether there was an answer. IDs, ages, addresses and the placement of
+//! ties do not.
 
 use super::call::WrittenCall;
 use super::facts::{FactAspect, OutputFact, OutputFacts, OutputKind, is_same_image};
@@ -16,8 +17,8 @@ use crate::swarm::ServiceStatus;
 const QUOTE_BYTES_MAX: usize = 100;
 
 impl PageBlock {
-    /// Returns a warning for each way in which the command at `index` has contradicted the page. `console` has just
-    /// run it, and printed `output`.
+    /// Returns a warning for each way in which the command at `index` has contradicted the page.
+    /// `console` has just run it, and printed `output`.
     pub fn compare(&self, index: usize, console: &Console, output: &str) -> Vec<Message> {
         let Some(context) = self.contexts.get(index) else {
             return Vec::new();
@@ -77,7 +78,8 @@ fn quote(output: &str) -> Message {
     }
 }
 
-/// Returns the HTTP status that an output shows, with its line: in a header, in the title of an error page, or alone.
+/// Returns the HTTP status that an output shows, with its line: in a header, in the title of an
+/// error page, or alone.
 fn status(output: &str) -> Option<(u16, &str)> {
     output.lines().find_map(|line| {
         let rest = match (line.split_once("HTTP/"), line.split_once("<title>")) {
@@ -129,7 +131,8 @@ struct OutputComparison<'c> {
 }
 
 impl OutputComparison<'_> {
-    /// Returns a warning if the page shows tasks on a machine that is no node here. No tie explains that.
+    /// Returns a warning if the page shows tasks on a machine that is no node here. No tie explains
+    /// that.
     fn missing_machines(&self) -> Option<Message> {
         let store = &self.console.simulation().swarm().kernel.store;
         let mut missing = self.page.nodes.clone();
@@ -141,7 +144,8 @@ impl OutputComparison<'_> {
         (!missing.is_empty()).then(|| page::not_in_swarm(&missing))
     }
 
-    /// Returns whether a tie of the scheduler can decide if the machine of the command has a task of a service.
+    /// Returns whether a tie of the scheduler can decide if the machine of the command has a task
+    /// of a service.
     fn may_be_tie(&self, service: &str) -> bool {
         let swarm = self.console.simulation().swarm();
         let named = self.call.operands.first().map(|it| it.text.as_str());
@@ -154,7 +158,8 @@ impl OutputComparison<'_> {
         });
         let running = match swarm.kernel.store.service_by_name(service) {
             Some(service) => ServiceStatus::of(swarm, service).running,
-            // Docker has made up another name here, or the containers of a removed service are still stopping.
+            // Docker has made up another name here, or the containers of a removed service are
+            // still stopping.
             None => {
                 u64::from(is_generated(service) && swarm.kernel.store.services().next().is_some())
             }
@@ -247,7 +252,8 @@ fn is_generated(name: &str) -> bool {
     })
 }
 
-/// Returns whether docker may have generated both names. The services of stacks have that shape too, but share a part.
+/// Returns whether docker may have generated both names. The services of stacks have that shape
+/// too, but share a part.
 fn are_both_generated(first: &str, second: &str) -> bool {
     is_generated(first)
         && is_generated(second)

@@ -9,7 +9,8 @@ use super::{MarkdownPage, PageError, ShownLine, ShownReason, mistake};
 use crate::shell::prompt_length;
 
 const DEPTH_MAX: usize = 40;
-/// The maximum number of elements in a page. A few bytes of a table can make many cells for a browser to render.
+/// The maximum number of elements in a page. A few bytes of a table can make many cells for a
+/// browser to render.
 const ELEMENT_COUNT_MAX: usize = 30_000;
 
 /// An element of a page.
@@ -86,7 +87,8 @@ struct PageReader {
     open: Vec<PageNode>,
     marks: BlockMarks,
     blocks: Vec<DraftBlock>,
-    /// Whether a comment that looks like a mistyped `<!-- swarmlab ... -->` is ignored instead of rejected.
+    /// Whether a comment that looks like a mistyped `<!-- swarmlab ... -->` is ignored instead of
+    /// rejected.
     is_lenient: bool,
     cluster_line: Option<u32>,
     /// The text of the last paragraph, list item or heading since the previous code block.
@@ -105,7 +107,8 @@ struct PageReader {
     is_in_table_head: bool,
 }
 
-/// Parses Markdown. Returns the page, all its code blocks, and the line of its `<!-- swarmlab cluster` comment, if any.
+/// Parses Markdown. Returns the page, all its code blocks, and the line of its
+/// `<!-- swarmlab cluster` comment, if any.
 pub(super) fn read(
     text: &str,
     is_lenient: bool,
@@ -154,8 +157,8 @@ pub(super) fn read(
     }
 }
 
-/// Returns the length of the YAML front matter in bytes. The Markdown parser has an option for this, but that would
-/// also hide the text between two horizontal rules further down.
+/// Returns the length of the YAML front matter in bytes. The Markdown parser has an option for
+/// this, but that would also hide the text between two horizontal rules further down.
 pub(super) fn front_matter_length(text: &str) -> usize {
     let mut length = 0;
     for (index, line) in text.split_inclusive('\n').enumerate() {
@@ -325,7 +328,8 @@ impl PageReader {
         }
     }
 
-    /// Notes a docker command that is lost with a piece of HTML. Returns whether the piece has any content.
+    /// Notes a docker command that is lost with a piece of HTML. Returns whether the piece has any
+    /// content.
     fn leave_out(&mut self, html: &str) -> bool {
         let texts = html.split("<pre>").flat_map(|it| it.split("<code>"));
         if let Some(command) = texts.flat_map(str::lines).find_map(draft::docker_command) {
@@ -357,7 +361,8 @@ impl PageReader {
     }
 }
 
-/// Numbers the blocks that have commands or a file, starting at `next`, and turns the others into plain text.
+/// Numbers the blocks that have commands or a file, starting at `next`, and turns the others into
+/// plain text.
 pub(super) fn number_blocks(nodes: &mut [PageNode], drafts: &[DraftBlock], next: &mut usize) {
     for node in nodes {
         match drafts

@@ -1,4 +1,5 @@
-//! Follows the commands of a page in order, and notes for each what the rest of the page says about it.
+//! Follows the commands of a page in order, and notes for each what the rest of the page says about
+//! it.
 
 use std::net::Ipv4Addr;
 
@@ -31,19 +32,23 @@ pub struct CommandContext {
     pub shell: Option<PageShell>,
     /// The error that the page prints under the command.
     pub error: Option<String>,
-    /// The stack file that the page prints under or after the command. It is written first, unless the machine has it.
+    /// The stack file that the page prints under or after the command. It is written first, unless
+    /// the machine has it.
     pub file: Option<PageFile>,
     /// Whether an earlier command of the same block has chosen the machine, as `ssh` does.
     pub is_logged_in: bool,
-    /// Whether the command assumes that all machines have joined the swarm, and the page has no later join.
+    /// Whether the command assumes that all machines have joined the swarm, and the page has no
+    /// later join.
     pub needs_nodes: bool,
     /// Whether this command or a later one is `docker swarm join`.
     pub awaits_join: bool,
-    /// The machine on which a comment or the prose says to run the command, even if that cannot work.
+    /// The machine on which a comment or the prose says to run the command, even if that cannot
+    /// work.
     pub stated_node: Option<String>,
     /// Whether the command repeats the previous one on another machine.
     pub is_repeat: bool,
-    /// The address in `docker swarm join`, if the page has advertised other addresses and no machine has this one.
+    /// The address in `docker swarm join`, if the page has advertised other addresses and no
+    /// machine has this one.
     pub stray_address: Option<String>,
     /// The line of the block in which the command begins, counted from 1.
     #[serde(default)]
@@ -55,13 +60,15 @@ pub struct CommandContext {
     pub printed: Option<String>,
     /// Where the page says to type the command.
     pub place: Option<PagePlace>,
-    /// The machines that the page names, and that have to be in the swarm by now because the command creates tasks.
+    /// The machines that the page names, and that have to be in the swarm by now because the
+    /// command creates tasks.
     #[serde(default)]
     pub counts_on: Vec<String>,
     /// The files that the page has printed earlier, and that the command reads.
     #[serde(default)]
     pub carried: Vec<CarriedFile>,
-    /// The values that the mark for the command's line gives. An empty one is for the reader to choose.
+    /// The values that the mark for the command's line gives. An empty one is for the reader to
+    /// choose.
     #[serde(default)]
     pub values: BTreeMap<String, String>,
     /// Whether the mark for the command's line says that it fails.
@@ -95,12 +102,14 @@ struct ContextReader<'p> {
     /// The names of the objects and variables that earlier commands have defined.
     given: BTreeSet<&'p str>,
     tokens: PrintedTokens<'p>,
-    /// The indices in `machines` of those that have yet to join the swarm that the page created last.
+    /// The indices in `machines` of those that have yet to join the swarm that the page created
+    /// last.
     outside: Vec<usize>,
     files: PrintedFiles,
     /// The inferred machines that start outside of the swarm, and whose names are in the page.
     awaited: &'p [String],
-    /// Whether the prompts of the page name several machines. The only name in all prompts can mean any machine.
+    /// Whether the prompts of the page name several machines. The only name in all prompts can mean
+    /// any machine.
     has_several_hosts: bool,
     has_opened_shell: bool,
     has_left: bool,
@@ -108,8 +117,8 @@ struct ContextReader<'p> {
     advertised: BTreeSet<Ipv4Addr>,
 }
 
-/// Returns the blocks that have commands or a file. If `machines` is empty, no machine is inferred for them.
-/// `awaited` has the machines that the page has to let join before it creates a service.
+/// Returns the blocks that have commands or a file. If `machines` is empty, no machine is inferred
+/// for them. `awaited` has the machines that the page has to let join before it creates a service.
 pub(super) fn blocks<'p>(
     drafts: &'p [DraftBlock],
     machines: &[PageMachine],
@@ -149,8 +158,8 @@ pub(super) fn blocks<'p>(
     Ok(blocks)
 }
 
-/// Returns the output that the page prints for a command, if it has facts. The output below a block of several commands
-/// belongs to the last command of each kind.
+/// Returns the output that the page prints for a command, if it has facts. The output below a block
+/// of several commands belongs to the last command of each kind.
 fn printed_output(draft: &DraftBlock, index: usize) -> Option<String> {
     let (entry, later) = draft.entries[index..].split_first()?;
     let kind = OutputKind::of(&entry.call).filter(|_| !draft.marks.block.ignores_output)?;
@@ -180,8 +189,8 @@ fn with_guesses(mut block: PageBlock) -> PageBlock {
     block
 }
 
-/// Returns whether it matters that a command is typed in a place. Every manager gives the same answer, so a manager's
-/// command may run on any if the place is not known.
+/// Returns whether it matters that a command is typed in a place. Every manager gives the same
+/// answer, so a manager's command may run on any if the place is not known.
 fn applies(place: &PagePlace, entry: &TranscriptEntry) -> bool {
     let may_be_refused = !place.machines.is_empty() || place.name.contains("worker");
     !entry.has_container_prompt()
@@ -287,7 +296,8 @@ impl<'p> ContextReader<'p> {
         Ok(with_guesses(block))
     }
 
-    /// Adds a command to `block` once for each of `nodes`. `named` is the machine that the command or a mark names.
+    /// Adds a command to `block` once for each of `nodes`. `named` is the machine that the command
+    /// or a mark names.
     fn add(
         &self,
         block: &mut PageBlock,
@@ -330,7 +340,8 @@ impl<'p> ContextReader<'p> {
         }
     }
 
-    /// Returns where the fence or the text before a block says to type it. `guess` is the machine taken from them.
+    /// Returns where the fence or the text before a block says to type it. `guess` is the machine
+    /// taken from them.
     fn place_of_block(&self, draft: &DraftBlock, guess: Option<usize>) -> Option<PagePlace> {
         let guess = guess.map(|it| PagePlace::of(&[it], self.machines));
         if self.machines.is_empty() {
@@ -353,7 +364,8 @@ impl<'p> ContextReader<'p> {
             .or(guess)
     }
 
-    /// Updates `place` for the next command of its block. `guess` is the machine taken from its prompt or comment.
+    /// Updates `place` for the next command of its block. `guess` is the machine taken from its
+    /// prompt or comment.
     fn follow_place(
         &self,
         entry: &TranscriptEntry,
@@ -453,8 +465,8 @@ impl<'p> ContextReader<'p> {
         })
     }
 
-    /// Records the names of the objects that a command creates, and the variables that it sets, so that later commands
-    /// do not take them for placeholders.
+    /// Records the names of the objects that a command creates, and the variables that it sets, so
+    /// that later commands do not take them for placeholders.
     fn note_names(&mut self, entry: &'p TranscriptEntry) {
         let call = &entry.call;
         let is_creation = matches!(
@@ -472,7 +484,8 @@ impl<'p> ContextReader<'p> {
         }
     }
 
-    /// For a `docker swarm leave` that names no machine, the node that the page removes right after it.
+    /// For a `docker swarm leave` that names no machine, the node that the page removes right after
+    /// it.
     fn leaver(&self, entry: &TranscriptEntry, draft: &DraftBlock) -> Option<usize> {
         let is_named = |text: &str| !places::mentioned(text, self.machines, false).is_empty();
         let is_plain = entry.call.is_swarm("leave")
@@ -494,8 +507,9 @@ impl<'p> ContextReader<'p> {
         places::named(&removed.text, self.machines)
     }
 
-    /// Returns the machines that run a `docker swarm join` that names none. Authors show the command once, so the last
-    /// join for a role stands for all machines of that role that are still outside of the swarm.
+    /// Returns the machines that run a `docker swarm join` that names none. Authors show the
+    /// command once, so the last join for a role stands for all machines of that role that are
+    /// still outside of the swarm.
     fn joiners(&self, entry: &TranscriptEntry, prose: &str) -> Vec<Option<usize>> {
         let is_manager = self.tokens.joins_as_manager(entry) == Some(true);
         let later = self

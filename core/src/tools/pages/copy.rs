@@ -12,8 +12,8 @@ use super::{BlockRun, MarkdownPage, PageBlock, PageError, content, mistake};
 use crate::base::collections::BTreeMap;
 
 impl MarkdownPage {
-    /// Returns `text`, from which this page was parsed, with the marks that repeat `runs` exactly. The IDs and tokens
-    /// in them hold for the seed of that run.
+    /// Returns `text`, from which this page was parsed, with the marks that repeat `runs` exactly.
+    /// The IDs and tokens in them hold for the seed of that run.
     pub fn marked_copy(&self, text: &str, runs: &[BlockRun]) -> Result<String, PageError> {
         if self.is_exact {
             return Ok(text.to_owned());
@@ -74,7 +74,8 @@ impl MarkdownPage {
     }
 }
 
-/// Returns what has to stand before a comment, so that it is in the same list or quote as the block after it.
+/// Returns what has to stand before a comment, so that it is in the same list or quote as the block
+/// after it.
 fn margin(prefix: &str, is_fenced: bool) -> String {
     let mut margin = String::new();
     for letter in prefix.chars() {
@@ -213,7 +214,8 @@ impl TypedLines<'_> {
         marks.collect()
     }
 
-    /// Returns a value that turns the command in a line into `typed`. It replaces the words that differ, or else all.
+    /// Returns a value that turns the command in a line into `typed`. It replaces the words that
+    /// differ, or else all.
     fn replacement(&self, line: u32, typed: &str) -> BTreeMap<String, String> {
         let written = self.written(line);
         let [old, new] = [written, typed].map(|it| it.split(' ').collect::<Vec<_>>());

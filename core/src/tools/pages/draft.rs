@@ -12,17 +12,21 @@ use super::{
 };
 use crate::shell::{prompt_length, quoted};
 
-/// A code block that is being classified, with the prose and the `<!-- swarmlab ... -->` settings before it.
+/// A code block that is being classified, with the prose and the `<!-- swarmlab ... -->` settings
+/// before it.
 #[derive(Default)]
 pub(super) struct DraftBlock {
     pub(super) marks: BlockMarks,
     /// The language after the opening fence, in lower case.
     pub(super) language: String,
-    /// The text of the last paragraph, list item or heading since the previous code block. Empty if there is none.
+    /// The text of the last paragraph, list item or heading since the previous code block. Empty if
+    /// there is none.
     pub(super) prose: String,
-    /// All the text since the previous code block, with a line for each paragraph. It ends with `prose`.
+    /// All the text since the previous code block, with a line for each paragraph. It ends with
+    /// `prose`.
     pub(super) passage: String,
-    /// The byte of `passage` at which its last heading begins. What comes before it is about another step.
+    /// The byte of `passage` at which its last heading begins. What comes before it is about
+    /// another step.
     pub(super) section_start: usize,
     /// The byte of the page at which the block begins.
     pub(super) start: usize,
@@ -49,7 +53,8 @@ impl DraftBlock {
             || matches!(self.language.as_str(), "yaml" | "yml" | "dockerfile")
     }
 
-    /// Returns whether the block is a file. Unless its marks are all that counts, its language or its text can show that.
+    /// Returns whether the block is a file. Unless its marks are all that counts, its language or
+    /// its text can show that.
     pub(super) fn is_file(&self) -> bool {
         if self.marks.block.is_exact || self.marks.commands.is_some() || facts::is_list(self.text())
         {
@@ -63,7 +68,8 @@ impl DraftBlock {
         !self.marks.is_skipped && (self.marks.block.file.is_some() || !self.entries.is_empty())
     }
 
-    /// Removes and returns each `docker-machine create` of a machine that the cluster has from the start.
+    /// Removes and returns each `docker-machine create` of a machine that the cluster has from the
+    /// start.
     pub(super) fn leave_out_creation(&mut self, machines: &[PageMachine]) -> Vec<ShownLine> {
         let is_inferred = !self.marks.block.is_exact && self.marks.commands.is_none();
         let is_creation = |it: &mut TranscriptEntry| {
@@ -79,7 +85,8 @@ impl DraftBlock {
             .collect()
     }
 
-    /// Returns the commands that are meant to succeed. Only they are evidence of the author's cluster.
+    /// Returns the commands that are meant to succeed. Only they are evidence of the author's
+    /// cluster.
     pub(super) fn working(&self) -> impl Iterator<Item = &TranscriptEntry> {
         self.entries
             .iter()
@@ -87,7 +94,8 @@ impl DraftBlock {
     }
 }
 
-/// Finds the commands and the files of all blocks. Returns the lines that look like commands and are only shown.
+/// Finds the commands and the files of all blocks. Returns the lines that look like commands and
+/// are only shown.
 pub(super) fn read(blocks: &mut [DraftBlock]) -> Result<Vec<ShownLine>, PageError> {
     let scripts = blocks.iter().filter(|it| it.fence() == FenceKind::Shell);
     let (behind, others): (Vec<_>, Vec<_>) =
@@ -146,7 +154,8 @@ pub(super) fn read(blocks: &mut [DraftBlock]) -> Result<Vec<ShownLine>, PageErro
     Ok(shown)
 }
 
-/// Sets the commands of a block that is no file. Returns the lines that look like commands and are only shown.
+/// Sets the commands of a block that is no file. Returns the lines that look like commands and are
+/// only shown.
 fn read_commands(
     block: &mut DraftBlock,
     has_root_prompts: bool,
@@ -203,7 +212,8 @@ fn open_editors(entries: &mut [TranscriptEntry]) {
     }
 }
 
-/// Returns the docker command in a line, unless the line is a caption, a row of a table or a drawing, or a usage line.
+/// Returns the docker command in a line, unless the line is a caption, a row of a table or a
+/// drawing, or a usage line.
 pub(super) fn docker_command(line: &str) -> Option<&str> {
     let command = line[prompt_length(line).unwrap_or(0)..].trim();
     let command = command.strip_prefix("sudo ").unwrap_or(command);
@@ -218,7 +228,8 @@ pub(super) fn docker_command(line: &str) -> Option<&str> {
     (is_command && !transcript::is_usage(&WrittenCall::of(command))).then_some(command)
 }
 
-/// Returns the heading of a list under a block whose commands only change the swarm. Its author has left out a command.
+/// Returns the heading of a list under a block whose commands only change the swarm. Its author has
+/// left out a command.
 fn stray_list(block: &DraftBlock) -> Option<ShownLine> {
     let only_changes = |it: &TranscriptEntry| {
         let verb = it.call.path.last();
@@ -270,7 +281,8 @@ pub(super) fn dropped_command(block: &DraftBlock) -> Option<&str> {
     })
 }
 
-/// Removes and returns the commands with placeholders that the text presents as syntax, and not as a step.
+/// Removes and returns the commands with placeholders that the text presents as syntax, and not as
+/// a step.
 fn leave_out_syntax(block: &mut DraftBlock, next: Option<&DraftBlock>) -> Vec<ShownLine> {
     if block.marks.line.is_some() || block.marks.block.is_exact {
         return Vec::new();
@@ -327,8 +339,9 @@ fn leave_out_syntax(block: &mut DraftBlock, next: Option<&DraftBlock>) -> Vec<Sh
     shown
 }
 
-/// Records which machine the page has logged in to when it creates or joins the swarm. If the page builds its swarm
-/// with Docker in Docker, each container counts as a machine. A login with another tool becomes `ssh`.
+/// Records which machine the page has logged in to when it creates or joins the swarm. If the page
+/// builds its swarm with Docker in Docker, each container counts as a machine. A login with another
+/// tool becomes `ssh`.
 fn follow_logins(blocks: &mut [DraftBlock]) {
     let inner = |it: &TranscriptEntry| {
         it.call
@@ -363,8 +376,8 @@ fn edited_file(entry: &TranscriptEntry) -> Option<&str> {
     (transcript::is_editor(call.word(0)) && call.words.len() == 2).then(|| call.word(1))
 }
 
-/// Treats a block without commands as the output of the previous command. If that command opens an editor, the block
-/// becomes the edited file instead, and the command is removed and returned.
+/// Treats a block without commands as the output of the previous command. If that command opens an
+/// editor, the block becomes the edited file instead, and the command is removed and returned.
 fn attach(before: &mut DraftBlock, block: &mut DraftBlock) -> Option<ShownLine> {
     let last = before.entries.last_mut()?;
     if !block.entries.is_empty()

@@ -1,4 +1,5 @@
-//! Numbers blocks as version 0.3 did, because the links and the saved progress of that version refer to these numbers.
+//! Numbers blocks as version 0.3 did, because the links and the saved progress of that version
+//! refer to these numbers.
 
 use super::call::blanked;
 use super::draft::DraftBlock;

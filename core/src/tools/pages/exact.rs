@@ -31,7 +31,8 @@ pub(super) fn check_lines(
     Ok(())
 }
 
-/// Adds a command to `block` once for each of its `line=` marks, after the lines that the mark types first.
+/// Adds a command to `block` once for each of its `line=` marks, after the lines that the mark
+/// types first.
 ///
 /// `inferred` is what the page says about the command. Only the parts that check a run are kept.
 pub(super) fn add(

@@ -1,7 +1,8 @@
 //! Extracts the facts from the output of a command: nodes and their states, replicas and images.
 //!
-//! The output on a page and the output of a run are read in the same way. Rows are recognized by their words, because
-//! the columns differ between versions of docker, and copying often destroys their alignment.
+//! The output on a page and the output of a run are read in the same way. Rows are recognized by
+//! their words, because the columns differ between versions of docker, and copying often destroys
+//! their alignment.
 
 use super::PlaceholderKind;
 use super::call::WrittenCall;
@@ -89,7 +90,8 @@ impl OutputKind {
         printed::lines(output).any(|it| heading(it) == Some(self))
     }
 
-    /// Returns whether such a command is read-only, so that its reader would repeat it until it shows the right thing.
+    /// Returns whether such a command is read-only, so that its reader would repeat it until it
+    /// shows the right thing.
     pub(super) fn is_read_only(self) -> bool {
         !matches!(self, Self::Deployment | Self::Progress)
     }
@@ -222,7 +224,8 @@ impl OutputFacts {
                 .filter(|it| !matches!(*it, "\\_" | "_"));
             let words: Vec<&str> = words.collect();
             match Self::heading(&words) {
-                // Of several lists of one kind, such as the screens of `watch`, the last one counts.
+                // Of several lists of one kind, such as the screens of `watch`, the last one
+                // counts.
                 Some(own) => {
                     is_own_list =
                         own == kind || (own == OutputKind::Tasks && call.path == ["node", "ps"]);
@@ -423,7 +426,8 @@ impl OutputFacts {
         }
     }
 
-    /// Reads an output whose layout is not known. Its facts are the states of nodes and the replicas that it has.
+    /// Reads an output whose layout is not known. Its facts are the states of nodes and the
+    /// replicas that it has.
     fn read_states(&mut self, output: &str) {
         let lines = output
             .lines()
@@ -452,7 +456,8 @@ pub(super) fn is_list(text: &str) -> bool {
     OutputFacts::heading(&first.split_whitespace().collect::<Vec<_>>()).is_some()
 }
 
-/// Returns whether two texts can name the same image. An ID, or a digest in place of a tag, leaves that part open.
+/// Returns whether two texts can name the same image. An ID, or a digest in place of a tag, leaves
+/// that part open.
 pub(super) fn is_same_image(first: &str, second: &str) -> bool {
     fn parts(image: &str) -> Option<(&str, Option<&str>)> {
         let (name, digest) = image.split_once('@').unwrap_or((image, ""));

@@ -1,4 +1,5 @@
-//! The files that a page prints: their names, their later versions, and the commands that read them.
+//! The files that a page prints: their names, their later versions, and the commands that read
+//! them.
 
 use serde::{Deserialize, Serialize};
 
@@ -9,7 +10,8 @@ use super::transcript::TranscriptEntry;
 use super::{CommandContext, PageBlock, ShownLine, ShownReason};
 use crate::base::collections::{BTreeMap, BTreeSet};
 
-/// The size of the largest file that is extended, or carried to another machine. Each use keeps a copy of the file.
+/// The size of the largest file that is extended, or carried to another machine. Each use keeps a
+/// copy of the file.
 const FILE_BYTES_MAX: usize = 16 << 10;
 /// The maximum number of files that are carried to one command.
 const FILE_COUNT_MAX: usize = 4;
@@ -32,8 +34,8 @@ pub struct PageFile {
 pub struct CarriedFile {
     /// The file as the page has printed it last.
     pub file: PageFile,
-    /// The checksums of its earlier versions. Any other content on the machine is the reader's, and stays. If this is
-    /// absent, a mark asks for the file, and it replaces any content.
+    /// The checksums of its earlier versions. Any other content on the machine is the reader's, and
+    /// stays. If this is absent, a mark asks for the file, and it replaces any content.
     pub earlier: Option<Vec<u32>>,
 }
 
@@ -67,7 +69,8 @@ pub(super) fn begins_as_stack_file(text: &str) -> bool {
     text.starts_with("services:") || (text.starts_with("version:") && text.contains("\nservices:"))
 }
 
-/// Returns whether a text is a stack file, which may begin with comments or with another of its keys.
+/// Returns whether a text is a stack file, which may begin with comments or with another of its
+/// keys.
 pub(super) fn is_stack_file(text: &str) -> bool {
     let is_yaml = |line: &str| {
         line.trim().is_empty()
@@ -82,8 +85,9 @@ pub(super) fn printed_by(call: &WrittenCall) -> Option<&str> {
     (call.word(0) == "cat" && call.words.len() == 2).then(|| call.word(1))
 }
 
-/// Names each file block. The name comes from its first comment, from the prose before it, or from the next command
-/// that reads a YAML file. The default is `compose.yml`, or `Dockerfile` for a block in that language.
+/// Names each file block. The name comes from its first comment, from the prose before it, or from
+/// the next command that reads a YAML file. The default is `compose.yml`, or `Dockerfile` for a
+/// block in that language.
 pub(super) fn name(blocks: &mut [DraftBlock]) {
     let is_yaml = |name: &&str| matches!(name.rsplit_once('.'), Some((stem, "yml" | "yaml")) if !stem.is_empty());
     let commands = blocks.iter().flat_map(|it| &it.entries);
@@ -117,8 +121,8 @@ pub(super) fn name(blocks: &mut [DraftBlock]) {
     }
 }
 
-/// Decides what a second block for a file does: it extends the file, replaces it, or is an excerpt. Returns the
-/// excerpts, which are only shown, because the stack would be lost if they replaced it.
+/// Decides what a second block for a file does: it extends the file, replaces it, or is an excerpt.
+/// Returns the excerpts, which are only shown, because the stack would be lost if they replaced it.
 pub(super) fn follow_versions(drafts: &mut [DraftBlock]) -> Vec<ShownLine> {
     let (mut files, mut excerpts) = (BTreeMap::<String, String>::new(), Vec::new());
     for draft in drafts.iter_mut().filter(|it| it.is_active()) {
@@ -147,8 +151,8 @@ pub(super) fn follow_versions(drafts: &mut [DraftBlock]) -> Vec<ShownLine> {
     excerpts
 }
 
-/// Inserts `addition` at the end of the file's `services`. Returns `None` if `addition` repeats a top-level key, as a
-/// new version of the whole file does.
+/// Inserts `addition` at the end of the file's `services`. Returns `None` if `addition` repeats a
+/// top-level key, as a new version of the whole file does.
 fn extended(file: &str, addition: &str) -> Option<String> {
     let keys: Vec<&str> = file.lines().filter_map(top_level_key).collect();
     if addition
@@ -173,7 +177,8 @@ struct FileVersions {
     text: String,
     /// The checksums of the earlier versions.
     earlier: Vec<u32>,
-    /// Whether a command may have changed, moved or copied the file since. The page then looks after it itself.
+    /// Whether a command may have changed, moved or copied the file since. The page then looks
+    /// after it itself.
     is_handled: bool,
 }
 
@@ -261,7 +266,8 @@ impl PrintedFiles {
         for path in words.filter(|it| !it.contains(['~', '$', '<', '\\'])) {
             match self.so_far.get(base_name(path)) {
                 Some(it) if it.is_handled || it.text.len() > FILE_BYTES_MAX => {}
-                // A file that only `cat` has printed yields to the one in the page's folder, which may be more complete.
+                // A file that only `cat` has printed yields to the one in the page's folder, which
+                // may be more complete.
                 Some(it) if it.earlier.is_empty() && context.file.is_some() => {}
                 Some(it) if context.carried.len() < FILE_COUNT_MAX => {
                     context.carried.push(CarriedFile {

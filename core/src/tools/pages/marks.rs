@@ -1,4 +1,5 @@
-//! The marks of a page: comments such as `<!-- swarmlab on=worker1 fails -->`, which other renderers do not show.
+//! The marks of a page: comments such as `<!-- swarmlab on=worker1 fails -->`, which other
+//! renderers do not show.
 
 use std::ops::Range;
 
@@ -10,7 +11,8 @@ use crate::base::diagnostic::nearest;
 use crate::base::time::{HOUR, SECOND, format_duration, parse_duration};
 use crate::shell::{quoted, split};
 
-/// The default pause after a block, which is about the time that a reader needs to get to the next one.
+/// The default pause after a block, which is about the time that a reader needs to get to the next
+/// one.
 const PAUSE_NS: u64 = 5 * SECOND;
 /// The maximum number of files in the mark for a line.
 const LINE_FILE_COUNT_MAX: usize = 8;
@@ -36,7 +38,8 @@ pub(super) struct BlockMarks {
     pub(super) has_pause: bool,
     /// Whether the block is added to its file instead of replacing it.
     pub(super) is_addition: bool,
-    /// The lines of each command, counted from 0, if a mark lists them. The mark `output` lists none.
+    /// The lines of each command, counted from 0, if a mark lists them. The mark `output` lists
+    /// none.
     pub(super) commands: Option<Vec<Range<usize>>>,
     /// The marks for single commands.
     pub(super) lines: Vec<LineMarks>,
@@ -70,7 +73,8 @@ pub(super) struct LineApproach {
     pub(super) node: Option<String>,
 }
 
-/// A mark that begins with `line=N`. It says how the command in that line of the block is typed once.
+/// A mark that begins with `line=N`. It says how the command in that line of the block is typed
+/// once.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct LineMarks {
     pub(super) line: u32,
@@ -79,7 +83,8 @@ pub(super) struct LineMarks {
     pub(super) approach: LineApproach,
     /// The files to write first, each with its text unless the page prints that.
     pub(super) files: Vec<(String, Option<String>)>,
-    /// The texts to replace, each in angle brackets, with their values. An empty value is for the reader to choose.
+    /// The texts to replace, each in angle brackets, with their values. An empty value is for the
+    /// reader to choose.
     pub(super) values: BTreeMap<String, String>,
     pub(super) fails: bool,
 }
@@ -172,7 +177,8 @@ fn is_placeholder(key: &str) -> bool {
     key.starts_with('<') && key.ends_with('>')
 }
 
-/// Returns the key under which a mark gives a value to a text of a command. That is the text in angle brackets.
+/// Returns the key under which a mark gives a value to a text of a command. That is the text in
+/// angle brackets.
 pub(super) fn value_key(text: &str) -> String {
     if is_placeholder(text) {
         text.to_owned()
@@ -212,14 +218,16 @@ fn unescaped(text: &str) -> String {
     parts.join("\\")
 }
 
-/// Returns the text after the word `swarmlab` in an HTML comment, or `None` if the comment begins otherwise.
+/// Returns the text after the word `swarmlab` in an HTML comment, or `None` if the comment begins
+/// otherwise.
 pub(super) fn body(comment: &str) -> Option<&str> {
     let rest = comment.trim_start().strip_prefix("swarmlab")?;
     rest.starts_with(char::is_whitespace)
         .then(|| rest.trim_start())
 }
 
-/// Rejects a mistyped `<!-- swarmlab ... -->` comment, such as `<!-- swarmlab: skip -->`, instead of ignoring it.
+/// Rejects a mistyped `<!-- swarmlab ... -->` comment, such as `<!-- swarmlab: skip -->`, instead
+/// of ignoring it.
 pub(super) fn check_spelling(comment: &str) -> Result<(), String> {
     const KEYS: [&str; 11] = [
         "on=",
@@ -266,7 +274,8 @@ impl BlockMarks {
         line: u32,
         page: &mut MarkdownPage,
     ) -> Result<(), String> {
-        // Put `swarmlab` first, because the shell's parser would take a leading `on=NODE` for a variable assignment.
+        // Put `swarmlab` first, because the shell's parser would take a leading `on=NODE` for a
+        // variable assignment.
         let words =
             split(&format!("swarmlab {}", body.replace(['\r', '\n'], " "))).map_err(|why| {
                 format!("this mark cannot be read: {why}; put values in single quotes")

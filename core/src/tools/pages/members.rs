@@ -21,8 +21,8 @@ pub(super) fn role(console: &Console, machine: &str) -> Option<NodeRole> {
     node(console, machine).map(|it| it.role)
 }
 
-/// Returns the machines whose engine runs and whose role is `wanted`, in the order of the scenario. `None` selects the
-/// machines outside of the swarm.
+/// Returns the machines whose engine runs and whose role is `wanted`, in the order of the scenario.
+/// `None` selects the machines outside of the swarm.
 pub(super) fn with_role(
     console: &Console,
     wanted: Option<NodeRole>,

@@ -1,17 +1,19 @@
 //! Markdown pages that run: prose with commands, such as a day of a course.
 //!
-//! `swarmlab run PAGE.md` and the playground read a page with the same parser. A page is untrusted text: its HTML is
-//! left out, its images are not loaded, and links lead only to the web.
+//! `swarmlab run PAGE.md` and the playground read a page with the same parser. A page is untrusted
+//! text: its HTML is left out, its images are not loaded, and links lead only to the web.
 //!
-//! Reading a page needs no simulation. `content` reads the Markdown, and `marks` the `<!-- swarmlab ... -->` comments.
-//! `draft` classifies the code blocks, and `transcript` splits a block into commands and output, which `call` and
-//! `printed` parse. `cluster` infers the machines. `context` then gives each command its machine (`places`), its
-//! `placeholders`, `tokens`, `files` and `waits`. In an `exact` block, these come from marks.
+//! Reading a page needs no simulation. `content` reads the Markdown, and `marks` the
+//! `<!-- swarmlab ... -->` comments. `draft` classifies the code blocks, and `transcript` splits a
+//! block into commands and output, which `call` and `printed` parse. `cluster` infers the machines.
+//! `context` then gives each command its machine (`places`), its `placeholders`, `tokens`, `files`
+//! and `waits`. In an `exact` block, these come from marks.
 //!
-//! Running a page needs a console. `step` decides where and with which values (`choices`) a command is typed, `compare`
-//! checks the `facts` in its output against the page, and `repairs` lists the steps that a page leaves out. Both the
-//! playground and `play` use these. From the result of `play`, `suggest` finds the repairs that help, and `copy` writes
-//! an exact page. `fallback` plays a page that fails as earlier releases did.
+//! Running a page needs a console. `step` decides where and with which values (`choices`) a command
+//! is typed, `compare` checks the `facts` in its output against the page, and `repairs` lists the
+//! steps that a page leaves out. Both the playground and `play` use these. From the result of
+//! `play`, `suggest` finds the repairs that help, and `copy` writes an exact page. `fallback` plays
+//! a page that fails as earlier releases did.
 
 mod call;
 mod choices;
@@ -69,7 +71,8 @@ use tokens::PrintedTokens;
 
 const BYTES_MAX: usize = 256 << 10;
 const COMMAND_COUNT_MAX: usize = 1_000;
-/// The maximum number of unfilled placeholders, such as `<NODE>`, in a command. Each costs a lookup in the cluster.
+/// The maximum number of unfilled placeholders, such as `<NODE>`, in a command. Each costs a lookup
+/// in the cluster.
 const PLACEHOLDER_COUNT_MAX: usize = 100;
 
 /// A parsed Markdown page, with the cluster on which its commands run.
@@ -89,7 +92,8 @@ pub struct MarkdownPage {
     pub content: Vec<PageNode>,
     /// The blocks that have commands or a file, in order.
     pub blocks: Vec<PageBlock>,
-    /// The number of code blocks that are only displayed, such as output, and are therefore not in `blocks`.
+    /// The number of code blocks that are only displayed, such as output, and are therefore not in
+    /// `blocks`.
     pub text_block_count: u32,
     /// The number of images and pieces of HTML that are left out.
     pub left_out_count: u32,
@@ -112,8 +116,8 @@ pub struct ShownLine {
     pub line: u32,
     /// Why the line is not run.
     pub reason: ShownReason,
-    /// The first two words of the line, up to any `=`. The rest is dropped, because secret values can be masked only in
-    /// commands that run.
+    /// The first two words of the line, up to any `=`. The rest is dropped, because secret values
+    /// can be masked only in commands that run.
     pub beginning: String,
     /// The warning, if a reader would carry out what is left out here.
     pub warning: Option<Message>,
@@ -168,9 +172,11 @@ pub enum ShownReason {
     NotSimulated,
     /// The line is a part of a drawing.
     Drawing,
-    /// The line is a docker command in a block of another language, among output, in prose or in HTML.
+    /// The line is a docker command in a block of another language, among output, in prose or in
+    /// HTML.
     Dropped,
-    /// The block is only a part of a stack file that the page has printed before. The line is the name of that file.
+    /// The block is only a part of a stack file that the page has printed before. The line is the
+    /// name of that file.
     Excerpt,
     /// The line is the heading of one of docker's lists, under commands that print no such list.
     StrayList,
@@ -223,7 +229,8 @@ pub struct PageBlock {
     pub file: Option<String>,
     /// The machine on which the block runs. By default, that is the console's current machine.
     pub node: Option<String>,
-    /// Whether `node` was inferred from the page instead of set by a `<!-- swarmlab ... -->` comment.
+    /// Whether `node` was inferred from the page instead of set by a `<!-- swarmlab ... -->`
+    /// comment.
     pub is_node_guessed: bool,
     /// Whether one of the block's commands is meant to fail.
     pub fails: bool,
@@ -239,13 +246,17 @@ pub struct PageBlock {
     pub label: Option<String>,
     /// What the page says about each command of the block.
     pub contexts: Vec<CommandContext>,
-    /// Whether `file` was inferred from the page instead of set by a `<!-- swarmlab ... -->` comment.
+    /// Whether `file` was inferred from the page instead of set by a `<!-- swarmlab ... -->`
+    /// comment.
     pub is_file_guessed: bool,
-    /// The index of the block in version 0.3, if [`MarkdownPage::parse_stored`] has read a page of that version.
+    /// The index of the block in version 0.3, if [`MarkdownPage::parse_stored`] has read a page of
+    /// that version.
     pub earlier_index: Option<u32>,
-    /// The whole resulting file, if the page says to add this block to a file that it has shown before.
+    /// The whole resulting file, if the page says to add this block to a file that it has shown
+    /// before.
     pub extended_file: Option<String>,
-    /// Whether the block runs only as its marks say: its page has the mark `exact`, or it has a mark `line=N`.
+    /// Whether the block runs only as its marks say: its page has the mark `exact`, or it has a
+    /// mark `line=N`.
     #[serde(default)]
     pub is_exact: bool,
     /// Whether `pause_ns` is a wait that the text after the block states.
@@ -254,8 +265,8 @@ pub struct PageBlock {
     /// Whether a mark says not to compare the output that the page prints.
     #[serde(default)]
     pub ignores_output: bool,
-    /// The values that placeholders have had in earlier commands of the page. The caller collects them from
-    /// [`PageStep::remembered`].
+    /// The values that placeholders have had in earlier commands of the page. The caller collects
+    /// them from [`PageStep::remembered`].
     #[serde(default)]
     pub earlier_values: BTreeMap<String, String>,
     /// Whether no command waits for the output that the page prints, as in version 0.4.
@@ -275,7 +286,8 @@ impl PageBlock {
         self.node.is_some() && !self.is_node_guessed
     }
 
-    /// Returns the value that a mark or the reader has given to a placeholder of the command at `index`.
+    /// Returns the value that a mark or the reader has given to a placeholder of the command at
+    /// `index`.
     fn value(&self, index: usize, placeholder: &str) -> Option<&String> {
         let keys = [placeholder.to_owned(), format!("<{placeholder}>")];
         let own = self.contexts.get(index).map(|it| &it.values);
@@ -329,13 +341,15 @@ fn mistake(line: u32, message: impl Into<String>) -> PageError {
 }
 
 impl MarkdownPage {
-    /// Parses a page. Any Markdown is accepted unless it exceeds a limit or has an invalid `<!-- swarmlab -->` comment.
+    /// Parses a page. Any Markdown is accepted unless it exceeds a limit or has an invalid
+    /// `<!-- swarmlab -->` comment.
     pub fn parse(text: &str) -> Result<Self, PageError> {
         Self::read(text, None, false)
     }
 
-    /// Parses a page with the scenario that was stored with it, so that a reader's saved commands run on the same
-    /// cluster again. Version 0.3 stored no scenario, so its pages that declare none get the default cluster.
+    /// Parses a page with the scenario that was stored with it, so that a reader's saved commands
+    /// run on the same cluster again. Version 0.3 stored no scenario, so its pages that declare
+    /// none get the default cluster.
     pub fn parse_stored(text: &str, scenario: Option<&str>) -> Result<Self, PageError> {
         Self::read(
             text,
@@ -344,8 +358,8 @@ impl MarkdownPage {
         )
     }
 
-    /// Keeps the paths and the words of the shell in the page's commands from being masked. A sample password may
-    /// consist of such words, and the page shows them to everybody.
+    /// Keeps the paths and the words of the shell in the page's commands from being masked. A
+    /// sample password may consist of such words, and the page shows them to everybody.
     pub fn show_in(&self, values: &mut KnownValues) {
         const KEYWORDS: [&str; 10] = [
             "case", "do", "done", "elif", "else", "esac", "for", "then", "until", "while",
@@ -461,8 +475,9 @@ fn machines_of(yaml: &str, line: u32) -> Result<Vec<PageMachine>, PageError> {
     Ok(machines.collect())
 }
 
-/// Rejects a command with too many unfilled placeholders. Also rejects a `<!-- swarmlab ... -->` comment that misspells
-/// a placeholder, because the intended placeholder would get a guessed value.
+/// Rejects a command with too many unfilled placeholders. Also rejects a `<!-- swarmlab ... -->`
+/// comment that misspells a placeholder, because the intended placeholder would get a guessed
+/// value.
 fn check_placeholders(block: &PageBlock) -> Result<(), PageError> {
     let open = |index: usize| {
         let pieces = block.commands[index].iter();

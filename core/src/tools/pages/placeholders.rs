@@ -1,4 +1,5 @@
-//! Finds what a reader has to replace in a command: `<NODE>`, and the tokens, IDs and addresses of its author.
+//! Finds what a reader has to replace in a command: `<NODE>`, and the tokens, IDs and addresses of
+//! its author.
 
 use std::ops::Range;
 
@@ -39,7 +40,8 @@ pub(super) fn is_in_word(letter: char) -> bool {
     letter.is_alphanumeric() || letter == '_' || letter == '-'
 }
 
-/// The texts to which marks give a value. `'<NODE>=a'` means `<NODE>`, or the word `NODE` if its block has no `<NODE>`.
+/// The texts to which marks give a value. `'<NODE>=a'` means `<NODE>`, or the word `NODE` if its
+/// block has no `<NODE>`.
 #[derive(Default)]
 pub(super) struct MarkedTexts<'m>(Vec<(&'m str, &'m str)>);
 
@@ -56,7 +58,8 @@ impl<'m> MarkedTexts<'m> {
         Self(texts.filter(|(text, _)| !text.is_empty()).collect())
     }
 
-    /// Returns the places of these texts in a command, in order and apart, each with the key of its mark.
+    /// Returns the places of these texts in a command, in order and apart, each with the key of its
+    /// mark.
     pub(super) fn find(all: &[&Self], command: &str) -> Vec<(Range<usize>, &'m str)> {
         let is_border = |at: usize| {
             !(command[..at].ends_with(is_in_word) && command[at..].starts_with(is_in_word))
@@ -84,7 +87,8 @@ impl<'m> MarkedTexts<'m> {
 #[serde(rename_all = "lowercase")]
 #[non_exhaustive]
 pub enum PlaceholderTarget {
-    /// The object with this name. A join token is named after its role, and a container after its task.
+    /// The object with this name. A join token is named after its role, and a container after its
+    /// task.
     Named(String),
     /// The service or the container with this image.
     Image(String),
@@ -96,7 +100,8 @@ pub enum PlaceholderTarget {
 
 type PlaceholderMeaning = (PlaceholderKind, Option<PlaceholderTarget>);
 
-/// Whether a word describes a value instead of being one: `MANAGER-IP`, `node_id`, `yourcontainerid`.
+/// Whether a word describes a value instead of being one: `MANAGER-IP`, `node_id`,
+/// `yourcontainerid`.
 pub(super) fn is_descriptive(word: &str) -> bool {
     let lower = word.to_lowercase();
     let has_ending = lower
@@ -114,11 +119,13 @@ pub(super) struct PlaceholderFinder<'p> {
     pub(super) entry: &'p TranscriptEntry,
     pub(super) machines: &'p [PageMachine],
     pub(super) printed: &'p PrintedObjects,
-    /// Returns whether an earlier command has created an object or set a variable with the given name.
+    /// Returns whether an earlier command has created an object or set a variable with the given
+    /// name.
     pub(super) is_given: &'p dyn Fn(&str) -> bool,
     /// Whether the command needs the join token for managers.
     pub(super) joins_as_manager: bool,
-    /// Whether the command has wrong values on purpose, so that only explicit placeholders like `<NAME>` are replaced.
+    /// Whether the command has wrong values on purpose, so that only explicit placeholders like
+    /// `<NAME>` are replaced.
     pub(super) is_literal: bool,
     /// Whether only marked texts and `<NAME>` are placeholders.
     pub(super) is_exact: bool,
@@ -127,13 +134,14 @@ pub(super) struct PlaceholderFinder<'p> {
 }
 
 impl PlaceholderFinder<'_> {
-    /// Splits the command at its placeholders. `of_line` has the texts to which the mark for its line gives a value.
+    /// Splits the command at its placeholders. `of_line` has the texts to which the mark for its
+    /// line gives a value.
     pub(super) fn pieces(&self, of_line: &MarkedTexts<'_>) -> Vec<CommandPiece> {
         let (text, call) = (&self.entry.text, &self.entry.call);
         let mut written = angle_placeholders(text);
         if !call.path.is_empty() && !self.is_exact {
-            // Brackets in an `--env` or `--label` value or in a container's command, as in `-e LIST=[a]` or `echo {b}`,
-            // are not placeholders.
+            // Brackets in an `--env` or `--label` value or in a container's command, as in
+            // `-e LIST=[a]` or `echo {b}`, are not placeholders.
             let has_program = matches!(call.path.last(), Some(&("exec" | "run" | "create")));
             let last = if has_program {
                 call.operands.first()
@@ -202,7 +210,8 @@ impl PlaceholderFinder<'_> {
         pieces
     }
 
-    /// Returns for each byte whether it is in quotes, a comment or a here-document, where brackets are literal.
+    /// Returns for each byte whether it is in quotes, a comment or a here-document, where brackets
+    /// are literal.
     fn content(&self) -> Vec<bool> {
         let (text, call) = (&self.entry.text, &self.entry.call);
         let is_remote = call.remote.is_some() && matches!(call.path[..], ["swarm" | "node", _]);
@@ -302,7 +311,8 @@ impl PlaceholderFinder<'_> {
             (None, ["service", "scale"]) if before.ends_with('=') => Kind::Number,
             (Some("publish" | "publish-add"), _) => Kind::Port,
             (None, ["service", "create"] | [.., "run"]) if is_first => Kind::Image,
-            // Offer no existing object here, because these values name a new object, a file or a label.
+            // Offer no existing object here, because these values name a new object, a file or a
+            // label.
             (Some("name" | "compose-file" | "label" | "label-add"), _)
             | (None, [_, "create" | "deploy"]) => Kind::Other,
             (None, _) if is_first && Kind::of_operands(call) != Kind::Other => match own {
@@ -335,8 +345,8 @@ impl PlaceholderFinder<'_> {
             || variable(word).map_or_else(|| word.contains('$'), self.is_given)
     }
 
-    /// Finds a host to replace: the public address of a machine or, after `ssh`, another form of its name or a word
-    /// such as `machinename`.
+    /// Finds a host to replace: the public address of a machine or, after `ssh`, another form of
+    /// its name or a word such as `machinename`.
     fn foreign_host(&self, word: &WrittenWord) -> Option<(Range<usize>, PlaceholderMeaning)> {
         let call = &self.entry.call;
         if call.remote.as_ref() == Some(&word.text)
@@ -377,8 +387,8 @@ impl PlaceholderFinder<'_> {
         ))
     }
 
-    /// Returns whether a word of a `docker` command is just a variable, such as `$TOKEN`. The page may have set it on
-    /// another machine.
+    /// Returns whether a word of a `docker` command is just a variable, such as `$TOKEN`. The page
+    /// may have set it on another machine.
     fn is_variable(&self, word: &str) -> bool {
         self.entry.call.word(0) == "docker" && variable(word).is_some()
     }
@@ -464,7 +474,8 @@ pub(super) fn variable(word: &str) -> Option<&str> {
         .then_some(name)
 }
 
-/// Returns a word up to its first `:` or `=`, and that byte range. This drops a port, a path or a number of replicas.
+/// Returns a word up to its first `:` or `=`, and that byte range. This drops a port, a path or a
+/// number of replicas.
 fn head(word: &WrittenWord) -> (&str, Range<usize>) {
     let text = word.text.split([':', '=']).next().unwrap_or_default();
     (text, word.range.start..word.range.start + text.len())

@@ -1,4 +1,5 @@
-//! Infers the machine on which a command runs from its code fence, prompt, comment or the text before its block.
+//! Infers the machine on which a command runs from its code fence, prompt, comment or the text
+//! before its block.
 
 use serde::{Deserialize, Serialize};
 
@@ -47,7 +48,8 @@ impl PagePlace {
     }
 }
 
-/// Returns the short name that prompts and prose use for a machine: `lab2` for `lab2-7f3a` and for `lab2.example.com`.
+/// Returns the short name that prompts and prose use for a machine: `lab2` for `lab2-7f3a` and for
+/// `lab2.example.com`.
 fn short_name(name: &str) -> &str {
     let host = name.split('.').next().unwrap_or(name);
     let first = host.split('-').next();
@@ -56,7 +58,8 @@ fn short_name(name: &str) -> &str {
         .unwrap_or(host)
 }
 
-/// Returns the index of the machine that `name` means. `name` is an address, or a hostname in its short or long form.
+/// Returns the index of the machine that `name` means. `name` is an address, or a hostname in its
+/// short or long form.
 pub(super) fn named(name: &str, machines: &[PageMachine]) -> Option<usize> {
     let (address, host) = (name.parse().ok(), name.split('.').next());
     let same = machines.iter().position(|it| {
@@ -70,8 +73,8 @@ pub(super) fn named(name: &str, machines: &[PageMachine]) -> Option<usize> {
     })
 }
 
-/// The machines that a text names, in its order: `swarm-worker1`, `Worker1`, `worker 1` or `워커1`. With `takes_roles`,
-/// `worker` means the last worker and `manager` the first manager.
+/// The machines that a text names, in its order: `swarm-worker1`, `Worker1`, `worker 1` or `워커1`.
+/// With `takes_roles`, `worker` means the last worker and `manager` the first manager.
 pub(super) fn mentioned(text: &str, machines: &[PageMachine], takes_roles: bool) -> Vec<usize> {
     let plain = |name: &str| name.to_lowercase().replace(['-', '_'], "");
     let text = text[..text.floor_char_boundary(TEXT_BYTES_MAX)]
@@ -149,8 +152,9 @@ fn unknown_machine(text: &str, machines: &[PageMachine]) -> Option<String> {
     names.find(|it| is_numbered_machine(it) && mentioned(it, machines, false).is_empty())
 }
 
-/// Returns where the last sentence about a machine in `text` says to type. Unlike [`stated`], this keeps a place that
-/// is not understood, so that the run can warn of it. `entries` are the commands that the text is about.
+/// Returns where the last sentence about a machine in `text` says to type. Unlike [`stated`], this
+/// keeps a place that is not understood, so that the run can warn of it. `entries` are the commands
+/// that the text is about.
 pub(super) fn said(
     text: &str,
     entries: &[TranscriptEntry],
@@ -212,7 +216,8 @@ pub(super) fn said(
     None
 }
 
-/// Returns the machine to which a sentence sends its reader, as "Log in to worker2" and the heading "worker2" do.
+/// Returns the machine to which a sentence sends its reader, as "Log in to worker2" and the heading
+/// "worker2" do.
 fn destination<'s>(sentence: &'s str, machines: &[PageMachine]) -> Option<&'s str> {
     const VERBS: [&str; 9] = [
         "back to ",
@@ -251,7 +256,8 @@ fn lone_name<'p>(phrase: &'p str, sentence: &str) -> Option<&'p str> {
     (stands_alone && is_name && !OTHER_WORDS.split(' ').any(|it| it == name)).then_some(name)
 }
 
-/// The machines at which a text tells its reader to type, as in "On both workers:" or "Run this on node2 and node3".
+/// The machines at which a text tells its reader to type, as in "On both workers:" or "Run this on
+/// node2 and node3".
 pub(super) fn stated(text: &str, machines: &[PageMachine]) -> Vec<usize> {
     let sentence = last_sentence(text);
     let Some(phrase) = place_phrase(&sentence) else {
@@ -292,8 +298,8 @@ pub(super) fn stated(text: &str, machines: &[PageMachine]) -> Vec<usize> {
     found
 }
 
-/// Returns the words of a sentence that say on which machine to type. "Start a task on worker1" has none, because it
-/// says where the task runs.
+/// Returns the words of a sentence that say on which machine to type. "Start a task on worker1" has
+/// none, because it says where the task runs.
 fn place_phrase(sentence: &str) -> Option<&str> {
     if let Some((place, rest)) = sentence.split_once("에서") {
         let rest = rest.trim_matches([' ', ':', '.']);
@@ -327,7 +333,8 @@ fn place_phrase(sentence: &str) -> Option<&str> {
         .any(|it| before.ends_with(it));
         is_order.then_some(rest)
     })?;
-    // The phrase ends at the first word that cannot describe a machine, such as "ping" in "On node1, ping node2".
+    // The phrase ends at the first word that cannot describe a machine, such as "ping" in "On
+    // node1, ping node2".
     let words = rest.split_inclusive(' ').take_while(|word| {
         let word = word.trim_matches(|it: char| !it.is_alphanumeric());
         word.contains(char::is_numeric)
@@ -339,7 +346,8 @@ fn place_phrase(sentence: &str) -> Option<&str> {
     Some(&rest[..words.map(str::len).sum::<usize>().max(first)])
 }
 
-/// Returns whether the commands of a block can be repeated on several machines, as "On both workers:" asks.
+/// Returns whether the commands of a block can be repeated on several machines, as "On both
+/// workers:" asks.
 pub(super) fn is_repeatable(block: &DraftBlock) -> bool {
     block.entries.iter().all(|it| {
         let call = &it.call;
@@ -354,21 +362,23 @@ pub(super) fn is_repeatable(block: &DraftBlock) -> bool {
     })
 }
 
-/// Returns whether a node that the prose names is what the command is about, rather than the machine that runs it.
+/// Returns whether a node that the prose names is what the command is about, rather than the
+/// machine that runs it.
 fn is_about_others(entry: &TranscriptEntry) -> bool {
     let call = &entry.call;
     (call.needs_manager() || call.is_swarm("init") || call.path == ["network", "create"])
         && printed::error(&entry.output).is_none()
 }
 
-/// Returns whether it matters on which machine a command is typed. It does not for `ssh` or for the console commands
-/// that inject failures, which name their machine themselves.
+/// Returns whether it matters on which machine a command is typed. It does not for `ssh` or for the
+/// console commands that inject failures, which name their machine themselves.
 fn is_local(entry: &TranscriptEntry) -> bool {
     let program = entry.call.word(0);
     crate::shell::find(program).is_some() || matches!(program, "systemctl" | "service" | "reboot")
 }
 
-/// Returns the terminal, counted from 0, that a fence such as `term1` names. The site "Play with Docker" has those.
+/// Returns the terminal, counted from 0, that a fence such as `term1` names. The site "Play with
+/// Docker" has those.
 pub(super) fn terminal(block: &DraftBlock) -> Option<usize> {
     let number = block.language.strip_prefix("term")?;
     usize::from(number.parse::<u8>().ok()?).checked_sub(1)

@@ -1,4 +1,5 @@
-//! Runs all blocks of a page unattended, within the work and memory budget of a scenario, and reports which ones fail.
+//! Runs all blocks of a page unattended, within the work and memory budget of a scenario, and
+//! reports which ones fail.
 
 use super::call::WrittenCall;
 use super::compare::first_line;
@@ -31,13 +32,14 @@ pub(super) enum RepairPolicy {
 }
 
 impl MarkdownPage {
-    /// Runs each block in `console`, which must be at the start of the page's scenario. `bring` is called before each
-    /// command to provide its files. All blocks share the budget of the console.
+    /// Runs each block in `console`, which must be at the start of the page's scenario. `bring` is
+    /// called before each command to provide its files. All blocks share the budget of the console.
     pub fn play(&self, console: &mut Console, bring: LineFileLoader<'_>) -> Vec<BlockRun> {
         PagePlayer::new(console, bring, RepairPolicy::Offered).play(self)
     }
 
-    /// Like [`Self::play`], but applies each [`PageRepair`], and uses the first value for each unfilled placeholder.
+    /// Like [`Self::play`], but applies each [`PageRepair`], and uses the first value for each
+    /// unfilled placeholder.
     pub fn play_with_repairs(
         &self,
         console: &mut Console,
@@ -51,11 +53,13 @@ pub(super) struct PagePlayer<'p> {
     console: &'p mut Console,
     bring: LineFileLoader<'p>,
     policy: RepairPolicy,
-    /// Counts all work for the page, including work outside of the simulation and work that `undo` reverts.
+    /// Counts all work for the page, including work outside of the simulation and work that `undo`
+    /// reverts.
     meter: Meter,
     /// The simulation's own count of work when it was last added to `meter`.
     paid: Expense,
-    /// The known messages about containers whose commands are not simulated. Only a new message fails a block.
+    /// The known messages about containers whose commands are not simulated. Only a new message
+    /// fails a block.
     gaps: Vec<String>,
     /// The number of failed commands that have been searched for steps of the cluster's scenario.
     failed_count: usize,
@@ -126,15 +130,16 @@ impl<'p> PagePlayer<'p> {
         matches!(self.run.failure, Some(BlockFailure::OverBudget(_)))
     }
 
-    /// Records the first failure of the current block. An exceeded budget replaces an earlier failure.
+    /// Records the first failure of the current block. An exceeded budget replaces an earlier
+    /// failure.
     fn note(&mut self, result: Result<(), BlockFailure>) {
         if self.run.failure.is_none() || matches!(result, Err(BlockFailure::OverBudget(_))) {
             self.run.failure = result.err();
         }
     }
 
-    /// Simulates the pause after a block. After the last block, also runs a copy until it is idle, for at most
-    /// `OVERTIME_NS`, to find remaining problems.
+    /// Simulates the pause after a block. After the last block, also runs a copy until it is idle,
+    /// for at most `OVERTIME_NS`, to find remaining problems.
     fn pause(&mut self, block: &PageBlock, is_last: bool) -> Result<(), BlockFailure> {
         let next = self.console.simulation().moment().time + block.pause_ns;
         self.console.state_mut().skip_to(next);
@@ -213,8 +218,8 @@ impl<'p> PagePlayer<'p> {
             marks
                 .values
                 .retain(|key, _| !marked.values.contains_key(key));
-            // In a block marked `fails`, following a log counts as the failure, because version 0.3 required that
-            // setting if the log was quiet.
+            // In a block marked `fails`, following a log counts as the failure, because version 0.3
+            // required that setting if the log was quiet.
             let fails = typed.is_some()
                 && (self.console.has_failed() || self.console.ending().was_followed);
             self.run.lines.push((marks, typed));
@@ -264,7 +269,8 @@ impl<'p> PagePlayer<'p> {
         if context.is_added {
             return self.type_added(step.line);
         }
-        // Look twice, because a swarm that a repair has just created lacks the node that the line names.
+        // Look twice, because a swarm that a repair has just created lacks the node that the line
+        // names.
         for _ in (0..2).filter(|_| takes_offers) {
             let mut repairs = PageRepair::of_line(self.console, step.machine(), &step.line);
             repairs.retain(|it| it.file.is_none());
@@ -317,7 +323,8 @@ impl<'p> PagePlayer<'p> {
         }
     }
 
-    /// Determines the machine and the placeholder values of a command. A chosen value applies to the rest of the block.
+    /// Determines the machine and the placeholder values of a command. A chosen value applies to
+    /// the rest of the block.
     fn prepare(&mut self, block: &mut PageBlock, index: usize) -> Result<PageStep, BlockFailure> {
         loop {
             let mut expense = Expense::default();
@@ -417,8 +424,8 @@ impl<'p> PagePlayer<'p> {
         }
     }
 
-    /// Writes the files that a command reads. A file that the page has printed before comes first, then one that the
-    /// caller has, and then one that the page prints under or after the command.
+    /// Writes the files that a command reads. A file that the page has printed before comes first,
+    /// then one that the caller has, and then one that the page prints under or after the command.
     fn provide_files(&mut self, step: &PageStep, is_marked: bool) -> Result<(), BlockFailure> {
         let write = |player: &mut Self, file: &PageFile| {
             player.marks.files.push((file.name.clone(), None));
@@ -444,7 +451,8 @@ impl<'p> PagePlayer<'p> {
         Ok(())
     }
 
-    /// Records the steps that the page leaves out, and runs those that the policy takes. That may replace `line`.
+    /// Records the steps that the page leaves out, and runs those that the policy takes. That may
+    /// replace `line`.
     fn offer(&mut self, repairs: Vec<PageRepair>, line: &mut String) -> Result<(), BlockFailure> {
         for repair in repairs {
             if !self.run.repairs.contains(&repair) {
@@ -476,7 +484,8 @@ impl<'p> PagePlayer<'p> {
         let approach = self.take_approach();
         self.marks.added.push((approach, line.clone()));
         self.type_line(&line)?;
-        // `exit` returns the code of the last command in the container, which has been judged already.
+        // `exit` returns the code of the last command in the container, which has been judged
+        // already.
         if line == "exit" {
             return Ok(());
         }
@@ -493,7 +502,8 @@ impl<'p> PagePlayer<'p> {
     }
 
     fn type_line(&mut self, line: &str) -> Result<(), BlockFailure> {
-        // Make all lines share one budget. Repeat that for every line, because `seed` starts a new simulation.
+        // Make all lines share one budget. Repeat that for every line, because `seed` starts a new
+        // simulation.
         self.console.state_mut().simulation.treat_lines_as_steps();
         let (prompt, answer) = (self.console.prompt(), self.console.type_line(line));
         if answer.request.is_some_and(|it| it != CallerRequest::Exit) {

@@ -1,4 +1,5 @@
-//! Extracts facts about the author's cluster from the output that a page prints: nodes, IDs, tokens and errors.
+//! Extracts facts about the author's cluster from the output that a page prints: nodes, IDs, tokens
+//! and errors.
 
 use super::call::{WrittenCall, names};
 use super::transcript::TranscriptEntry;
@@ -19,7 +20,8 @@ pub(super) fn is_id(word: &str) -> bool {
             || word.bytes().all(|it| it.is_ascii_hexdigit()))
 }
 
-/// Returns the lines of an output without leading `#` and blanks, because some authors put output into comments.
+/// Returns the lines of an output without leading `#` and blanks, because some authors put output
+/// into comments.
 pub(super) fn lines(output: &str) -> impl Iterator<Item = &str> {
     output
         .lines()
@@ -34,7 +36,8 @@ pub(super) fn is_ellipsis(line: &str) -> bool {
         && ["", "snip", "truncated", "output truncated", "생략", "중략"].contains(&word.as_str())
 }
 
-/// The rows of docker's lists in an output, each with the kind of its object and at least two words.
+/// The rows of docker's lists in an output, each with the kind of its object and at least two
+/// words.
 pub(super) fn rows(output: &str) -> impl Iterator<Item = (PlaceholderKind, Vec<&str>)> {
     let mut table = None;
     lines(output).filter_map(move |line| {
@@ -93,8 +96,8 @@ pub(super) fn error(output: &str) -> Option<&str> {
     })
 }
 
-/// Returns whether `output` contains the error that a page prints. Half of the error's words are enough, because IDs
-/// differ and versions of docker change the wording.
+/// Returns whether `output` contains the error that a page prints. Half of the error's words are
+/// enough, because IDs differ and versions of docker change the wording.
 pub(super) fn has_error(output: &str, error: &str) -> bool {
     const FRAME: [&str; 8] = [
         "error", "response", "from", "daemon", "rpc", "code", "desc", "docker",
@@ -124,7 +127,8 @@ pub(super) fn tokens(entry: &TranscriptEntry) -> impl Iterator<Item = (&str, boo
     })
 }
 
-/// Returns the task of a container: `web.1` for `web.1.ID`, and just `web` for a container of a global service.
+/// Returns the task of a container: `web.1` for `web.1.ID`, and just `web` for a container of a
+/// global service.
 pub(super) fn task_of(container: &str) -> Option<&str> {
     let (task, _) = container
         .rsplit_once('.')
@@ -136,8 +140,8 @@ pub(super) fn task_of(container: &str) -> Option<&str> {
     )
 }
 
-/// Returns whether docker may have generated a name, such as `eager_turing`. A name that begins with a known stack does
-/// not count.
+/// Returns whether docker may have generated a name, such as `eager_turing`. A name that begins
+/// with a known stack does not count.
 pub(super) fn is_made_up(name: &str, is_given: &dyn Fn(&str) -> bool) -> bool {
     let base = name.split('.').next().unwrap_or(name);
     !is_given(base)
@@ -146,7 +150,8 @@ pub(super) fn is_made_up(name: &str, is_given: &dyn Fn(&str) -> bool) -> bool {
             .is_some_and(|(stack, _)| !is_given(stack))
 }
 
-/// The objects that a page has printed so far, by their IDs and by the names that docker has generated.
+/// The objects that a page has printed so far, by their IDs and by the names that docker has
+/// generated.
 #[derive(Default)]
 pub(super) struct PrintedObjects {
     by_id: BTreeMap<String, (PlaceholderKind, PlaceholderTarget)>,
@@ -155,7 +160,8 @@ pub(super) struct PrintedObjects {
 }
 
 impl PrintedObjects {
-    /// Records the objects in a command's output. `is_given` returns whether an earlier command has defined a name.
+    /// Records the objects in a command's output. `is_given` returns whether an earlier command has
+    /// defined a name.
     pub(super) fn learn(
         &mut self,
         call: &WrittenCall,
@@ -205,7 +211,8 @@ impl PrintedObjects {
         }
     }
 
-    /// Returns the object with the generated name `word`, or whose ID begins with `word` or is its first 12 characters.
+    /// Returns the object with the generated name `word`, or whose ID begins with `word` or is its
+    /// first 12 characters.
     pub(super) fn find(&self, word: &str) -> Option<&(PlaceholderKind, PlaceholderTarget)> {
         let next = self.by_id.range(word.to_owned()..).next();
         let found =

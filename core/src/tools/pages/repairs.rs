@@ -1,4 +1,5 @@
-//! Supplies the steps that a page leaves out. The playground offers each as a button, and `run --repair` applies all.
+//! Supplies the steps that a page leaves out. The playground offers each as a button, and
+//! `run --repair` applies all.
 
 use std::fmt;
 
@@ -63,7 +64,8 @@ impl PageRepair {
         }
     }
 
-    /// Returns a repair that joins the swarm for each running machine outside of it, if the swarm has working managers.
+    /// Returns a repair that joins the swarm for each running machine outside of it, if the swarm
+    /// has working managers.
     pub fn joins(console: &Console) -> Vec<Self> {
         let swarm = console.simulation().swarm();
         let Some(docker) = members::manager(console)
@@ -87,7 +89,8 @@ impl PageRepair {
                 }
                 lines.push(format!("{docker} node rm --force {id}"));
             }
-            // A machine whose node was removed by force still considers itself a member, so it has to leave first.
+            // A machine whose node was removed by force still considers itself a member, so it has
+            // to leave first.
             lines.extend(
                 console
                     .simulation()

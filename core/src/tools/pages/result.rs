@@ -34,18 +34,22 @@ pub struct BlockRun {
     pub fails_as_printed: bool,
     /// The ways in which the run is not what the page says, although they do not fail the block.
     pub warnings: Vec<String>,
-    /// The commands that have failed without failing the block, because they only list machines or show an address.
+    /// The commands that have failed without failing the block, because they only list machines or
+    /// show an address.
     pub excused: Vec<String>,
-    /// The line of the block that needs the joins among `repairs`, after [`MarkdownPage::suggest_repairs`].
+    /// The line of the block that needs the joins among `repairs`, after
+    /// [`MarkdownPage::suggest_repairs`].
     ///
     /// [`MarkdownPage::suggest_repairs`]: super::MarkdownPage::suggest_repairs
     pub needed_by: Option<u32>,
-    /// The marks that would repeat each command that was reached, with the line that was typed for it, if any.
+    /// The marks that would repeat each command that was reached, with the line that was typed for
+    /// it, if any.
     pub(super) lines: Vec<(LineMarks, Option<String>)>,
 }
 
 impl super::PageBlock {
-    /// Returns the words of a mark for the file and the pause that were inferred from the text around the block.
+    /// Returns the words of a mark for the file and the pause that were inferred from the text
+    /// around the block.
     pub(super) fn guessed_marks(&self) -> Vec<String> {
         let key = if self.extended_file.is_some() {
             "add-to"
@@ -65,7 +69,8 @@ impl super::PageBlock {
 }
 
 impl BlockRun {
-    /// Returns the `<!-- swarmlab ... -->` settings that would make explicit what was inferred for `block`.
+    /// Returns the `<!-- swarmlab ... -->` settings that would make explicit what was inferred for
+    /// `block`.
     pub fn inferred_marks(&self, block: &super::PageBlock) -> Vec<String> {
         let mut marks = Vec::new();
         if let [node] = &self.nodes[..]
@@ -85,8 +90,8 @@ impl BlockRun {
         marks
     }
 
-    /// Returns each filled placeholder with the distinct values that it took in the block, in order. A
-    /// `<!-- swarmlab ... -->` comment can state only one value.
+    /// Returns each filled placeholder with the distinct values that it took in the block, in
+    /// order. A `<!-- swarmlab ... -->` comment can state only one value.
     pub fn values(&self) -> Vec<(&str, Vec<&str>)> {
         let mut all: Vec<(&str, Vec<&str>)> = Vec::new();
         for (name, value) in &self.filled {
@@ -99,8 +104,8 @@ impl BlockRun {
         all
     }
 
-    /// Masks hidden values in the commands, their output and the other texts of the result. A marked copy has to be
-    /// made before that.
+    /// Masks hidden values in the commands, their output and the other texts of the result. A
+    /// marked copy has to be made before that.
     pub fn hide_values(&mut self, mask: &ValueMask) {
         self.lines.clear();
         for command in &mut self.commands {
@@ -157,8 +162,8 @@ pub enum BlockFailure {
     Succeeds,
     /// The block cannot run, for the given reason.
     Impossible(String),
-    /// The block needs something that is not simulated. The `fails` mark does not cover this error, because the block
-    /// may work in a real swarm.
+    /// The block needs something that is not simulated. The `fails` mark does not cover this error,
+    /// because the block may work in a real swarm.
     NotSimulated(String),
     /// The page has exceeded this limit of its budget, and ends here.
     OverBudget(String),
@@ -196,11 +201,12 @@ impl fmt::Display for BlockFailure {
     }
 }
 
-/// Returns whether a page's reader sees a command fail. Ending a followed log with Ctrl-C is not a failure, but giving
-/// up on a command that keeps waiting is.
+/// Returns whether a page's reader sees a command fail. Ending a followed log with Ctrl-C is not a
+/// failure, but giving up on a command that keeps waiting is.
 ///
-/// This uses only the exit code and the output. [`Console::has_failed`](crate::console::Console::has_failed) also sees
-/// an invalid command in a pipeline.
+/// This uses only the exit code and the output.
+/// [`Console::has_failed`](crate::console::Console::has_failed) also sees an invalid command in a
+/// pipeline.
 pub fn has_failed(exit_code: u8, output: &str) -> bool {
     (exit_code != 0 && !output.ends_with(&follow_note()) && !output.ends_with(QUIET_NOTE))
         || output.lines().any(|it| it.starts_with(GAVE_UP))

@@ -1,6 +1,8 @@
-//! Decides how a command of a page is typed into the cluster as it is now: where, and with which values.
+//! Decides how a command of a page is typed into the cluster as it is now: where, and with which
+//! values.
 //!
-//! The decision needs only the block and the console, so a reader can run blocks in any order and rewind.
+//! The decision needs only the block and the console, so a reader can run blocks in any order and
+//! rewind.
 
 use serde::Serialize;
 
@@ -20,8 +22,8 @@ use crate::shell::{COMMAND_BYTES_MAX, quoted};
 use crate::state::message::{Message, page};
 use crate::state::model::NodeRole;
 
-/// The pauses, in seconds, that are tried in turn until a command does what the page shows. The third one outlasts the
-/// three missed heartbeats after which a node is down.
+/// The pauses, in seconds, that are tried in turn until a command does what the page shows. The
+/// third one outlasts the three missed heartbeats after which a node is down.
 const WAIT_SECONDS: [u32; 4] = [0, 5, 20, 60];
 /// The maximum number of earlier placeholders that a placeholder is compared with.
 const EARLIER_COUNT_MAX: usize = 200;
@@ -31,11 +33,13 @@ const EARLIER_COUNT_MAX: usize = 200;
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct PageStep {
-    /// The seconds to wait first, if the command fails or contradicts the page only because it comes too early.
+    /// The seconds to wait first, if the command fails or contradicts the page only because it
+    /// comes too early.
     pub wait_seconds: u32,
     /// Whether `exit` has to leave a container first.
     pub leaves_container: bool,
-    /// Whether the command cannot be typed, because it is meant for a container and no shell is open in one.
+    /// Whether the command cannot be typed, because it is meant for a container and no shell is
+    /// open in one.
     pub lacks_container: bool,
     /// The machine of the console before the step.
     pub home: String,
@@ -43,27 +47,32 @@ pub struct PageStep {
     pub node: Option<String>,
     /// A file to write first, unless the caller has one of that name.
     pub file: Option<PageFile>,
-    /// The files of the page that the command reads, and that its machine lacks or has in an earlier version.
+    /// The files of the page that the command reads, and that its machine lacks or has in an
+    /// earlier version.
     pub carried: Vec<PageFile>,
     /// The line to type.
     pub line: String,
     /// The placeholders that have only one sensible value, each with that value.
     pub filled: Vec<(String, String)>,
-    /// The entries of `filled` that apply to the rest of the block. The caller adds them to the block's `values`.
+    /// The entries of `filled` that apply to the rest of the block. The caller adds them to the
+    /// block's `values`.
     pub kept: BTreeMap<String, String>,
-    /// The first placeholder for which the reader has to choose. The line cannot be typed before that.
+    /// The first placeholder for which the reader has to choose. The line cannot be typed before
+    /// that.
     pub open: Option<CommandPiece>,
     /// The possible values for `open`, the most likely first.
     pub choices: Vec<PlaceholderChoice>,
-    /// The values that placeholders keep through the page. The caller adds them to `earlier_values` of later commands.
+    /// The values that placeholders keep through the page. The caller adds them to `earlier_values`
+    /// of later commands.
     pub remembered: BTreeMap<String, String>,
     /// The ways in which the step differs from what the page says.
     pub warnings: Vec<Message>,
 }
 
 impl PageBlock {
-    /// Prepares the command at `index`, or finds the machine for a file. If the reader has chosen a machine or values
-    /// for placeholders, put them into `node` and `values` first. The `delay_ns` of the command has to be over.
+    /// Prepares the command at `index`, or finds the machine for a file. If the reader has chosen a
+    /// machine or values for placeholders, put them into `node` and `values` first. The `delay_ns`
+    /// of the command has to be over.
     pub fn step(&self, index: usize, console: &Console) -> PageStep {
         self.metered_step(index, console, &mut Expense::default())
     }
@@ -117,8 +126,9 @@ impl PageBlock {
         first_working.unwrap_or(step)
     }
 
-    /// Tries a step in `copy`. Returns whether its output agrees with the page, or `None` if it fails. If the reader has
-    /// yet to fill a placeholder, it is enough that there are values to choose from.
+    /// Tries a step in `copy`. Returns whether its output agrees with the page, or `None` if it
+    /// fails. If the reader has yet to fill a placeholder, it is enough that there are values to
+    /// choose from.
     fn try_step(&self, index: usize, step: &PageStep, copy: &mut Console) -> Option<bool> {
         if step.open.is_some() {
             return (!step.choices.is_empty()).then_some(true);
@@ -132,9 +142,10 @@ impl PageBlock {
             .then(|| self.has_earlier_timing || self.compare(index, copy, &output).is_empty())
     }
 
-    /// Returns whether a command may have to wait for an earlier one to take effect. The first command of a block
-    /// already follows a pause. That is too short only for `docker node rm`, where the node has to be down, and for a
-    /// command whose printed output shows that its author has waited.
+    /// Returns whether a command may have to wait for an earlier one to take effect. The first
+    /// command of a block already follows a pause. That is too short only for `docker node rm`,
+    /// where the node has to be down, and for a command whose printed output shows that its author
+    /// has waited.
     fn may_wait(&self, index: usize, step: &PageStep) -> bool {
         let call = WrittenCall::of(&step.line);
         let depends = match call.path[..] {
@@ -151,8 +162,8 @@ impl PageBlock {
             })
     }
 
-    /// Returns whether a placeholder stands for a node in all commands of the block. Its value is then kept even if the
-    /// node's role changes.
+    /// Returns whether a placeholder stands for a node in all commands of the block. Its value is
+    /// then kept even if the node's role changes.
     fn means_one_node(&self, name: &str) -> bool {
         use PlaceholderKind::{Manager, Node, Worker};
         let mut same = self.commands.iter().flatten().filter(|it| it.text == name);
@@ -181,7 +192,8 @@ impl PageBlock {
             .clone()
             .filter(|_| self.is_exact || !is_marked)
             .or(marked);
-        // Do not switch to the current machine: switching back after the block would undo an `ssh` in it.
+        // Do not switch to the current machine: switching back after the block would undo an `ssh`
+        // in it.
         step.node
             .take_if(|it| !is_marked && !self.is_exact && *it == step.home);
         if is_free && context.error.is_none() {
@@ -255,12 +267,14 @@ fn is_inside_word(pieces: &[CommandPiece], position: usize) -> bool {
         || after.is_some_and(|it| it.text.starts_with(is_in_word))
 }
 
-/// Returns whether docker commands go to the engine of another machine than the one at which they are typed.
+/// Returns whether docker commands go to the engine of another machine than the one at which they
+/// are typed.
 fn has_remote_engine(console: &Console) -> bool {
     console.host().shell().value("DOCKER_HOST").is_some()
 }
 
-/// Returns the machine to switch to if a command makes no sense on `machine`, such as a manager for `docker node ls`.
+/// Returns the machine to switch to if a command makes no sense on `machine`, such as a manager for
+/// `docker node ls`.
 fn suitable<'c>(
     console: &'c Console,
     call: &WrittenCall,
@@ -271,7 +285,8 @@ fn suitable<'c>(
     if has_remote_engine(console) {
         None
     } else if call.needs_manager() {
-        // "On the manager" does not say which one, so it moves a command only from a manager that is down.
+        // "On the manager" does not say which one, so it moves a command only from a manager that
+        // is down.
         let is_named = context.place.is_some() || !console.simulation().has_engine(machine);
         let mut managers = members::with_role(console, Some(NodeRole::Manager));
         let stated = managers.find(|it| is_named && context.stated_node.as_deref() == Some(it));
@@ -331,8 +346,8 @@ impl PageStep {
         Some(value.clone())
     }
 
-    /// Returns the value of a placeholder. Returns `None` if the text stays as written, or if the reader has to choose,
-    /// in which case `open` and `choices` are set.
+    /// Returns the value of a placeholder. Returns `None` if the text stays as written, or if the
+    /// reader has to choose, in which case `open` and `choices` are set.
     fn fill(
         &mut self,
         block: &PageBlock,
@@ -378,8 +393,8 @@ impl PageStep {
         let choice = match (chosen, &choices[..]) {
             (Some(value), _) => choices.iter().find(|it| it.value == *value),
             (None, [only]) if !only.is_invented => Some(only),
-            // If no value fits, leave the text as written, so that docker reports the missing object. `<NAME>` cannot
-            // stay, because the shell would read it as redirections.
+            // If no value fits, leave the text as written, so that docker reports the missing
+            // object. `<NAME>` cannot stay, because the shell would read it as redirections.
             (None, []) if !piece.text.starts_with('<') => None,
             (None, _) => {
                 (self.open, self.choices) = (Some(piece.clone()), choices);

@@ -5,7 +5,8 @@ use super::{BlockFailure, BlockRun, MarkdownPage, PageRepair, PageRepairKind};
 use crate::base::collections::{BTreeMap, BTreeSet};
 use crate::run::console::Console;
 
-/// The maximum number of times that a page is played to find the block before which machines have to join.
+/// The maximum number of times that a page is played to find the block before which machines have
+/// to join.
 const TRIAL_COUNT_MAX: usize = 6;
 
 fn is_join(repair: &PageRepair) -> bool {
@@ -23,10 +24,12 @@ fn rank(run: &BlockRun) -> (bool, usize, usize) {
 }
 
 impl MarkdownPage {
-    /// Replaces the `repairs` and the `chosen` values in `runs`, the result of [`Self::play`], by those that were seen
-    /// to cure a failure or a warning. `start` is the console as it was before that run.
+    /// Replaces the `repairs` and the `chosen` values in `runs`, the result of [`Self::play`], by
+    /// those that were seen to cure a failure or a warning. `start` is the console as it was before
+    /// that run.
     ///
-    /// A join goes to the last block at which it still helps, and `needed_by` names the block that it cures.
+    /// A join goes to the last block at which it still helps, and `needed_by` names the block that
+    /// it cures.
     pub fn suggest_repairs(
         &self,
         start: &Console,

@@ -1,4 +1,5 @@
-//! Reads a block of code as a person does: which lines are typed, and which are prompts, comments and output.
+//! Reads a block of code as a person does: which lines are typed, and which are prompts, comments
+//! and output.
 
 use std::ops::Range;
 
@@ -16,7 +17,8 @@ pub(super) struct TranscriptEntry {
     /// The lines of the block that the command takes up, counted from 0.
     pub(super) lines: Range<usize>,
     pub(super) prompt: String,
-    /// The machine that the page has logged in to for this command, with `ssh` or, for Docker in Docker, `docker exec`.
+    /// The machine that the page has logged in to for this command, with `ssh` or, for Docker in
+    /// Docker, `docker exec`.
     pub(super) login: Option<String>,
     /// The comments between the previous command and this one.
     pub(super) comment: String,
@@ -40,9 +42,11 @@ pub(super) struct BlockTranscript {
 /// What the word after the fence says about a block.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum FenceKind {
-    /// The block is a script on an exact page. Its commands are the lines with a prompt, or else all but comments.
+    /// The block is a script on an exact page. Its commands are the lines with a prompt, or else
+    /// all but comments.
     Exact,
-    /// The block has a `<!-- swarmlab ... -->` comment before it, and is therefore taken to have commands.
+    /// The block has a `<!-- swarmlab ... -->` comment before it, and is therefore taken to have
+    /// commands.
     Marked,
     Shell,
     /// The block may have commands or output.
@@ -114,7 +118,8 @@ pub(super) fn is_framed(line: &str) -> bool {
     line.starts_with(['│', '┃', '║']) || (line.starts_with('|') && line.ends_with('|'))
 }
 
-/// Returns whether a line without a prompt belongs to a drawing, as its caption or as the label above a connector.
+/// Returns whether a line without a prompt belongs to a drawing, as its caption or as the label
+/// above a connector.
 fn is_in_drawing(line: &str, below: &str, has_drawing: bool) -> bool {
     let is_connector =
         |it: &str| it.starts_with(' ') && is_drawn(it) && !it.contains(char::is_alphanumeric);
@@ -133,7 +138,8 @@ pub(super) fn resembles_docker(line: &str) -> bool {
             .is_some_and(|it| it != "version" && ROOT.child("docker", it).is_some())
 }
 
-/// Whether a line of a script is a command, perhaps a mistyped one, and not what the command before it has printed.
+/// Whether a line of a script is a command, perhaps a mistyped one, and not what the command before
+/// it has printed.
 fn is_typed(line: &str, before: Option<&TranscriptEntry>) -> bool {
     let mut words = line.split_whitespace();
     let (first, second) = (
@@ -170,7 +176,8 @@ fn is_typed(line: &str, before: Option<&TranscriptEntry>) -> bool {
             || (is_name && !is_echo))
 }
 
-/// Returns the command after a lone `#` or `>`. A line that begins with "docker" without a subcommand or flag is prose.
+/// Returns the command after a lone `#` or `>`. A line that begins with "docker" without a
+/// subcommand or flag is prose.
 fn command_after_prompt(line: &str, sign: char) -> Option<&str> {
     let rest = line.trim_start().strip_prefix(sign)?.trim_start();
     let is_prose =
@@ -178,7 +185,8 @@ fn command_after_prompt(line: &str, sign: char) -> Option<&str> {
     (is_known(rest) && !is_prose).then_some(rest)
 }
 
-/// Returns whether all commands of a block follow the character `sign`, which may then be their prompt.
+/// Returns whether all commands of a block follow the character `sign`, which may then be their
+/// prompt.
 pub(super) fn is_behind(text: &str, sign: char) -> bool {
     let mut lines = text.lines();
     let mut pairs = std::iter::once("").chain(text.lines()).zip(text.lines());
@@ -230,7 +238,8 @@ pub(super) fn is_usage(call: &WrittenCall) -> bool {
                 .iter()
                 .any(|it| inner.starts_with(it))
     };
-    // Detect alternatives such as `(worker|manager)`, which the parser has split into three words at the `|`.
+    // Detect alternatives such as `(worker|manager)`, which the parser has split into three words
+    // at the `|`.
     let has_alternatives = call.words.windows(3).any(|it| {
         it[0].text.starts_with(['[', '<', '(', '{'])
             && it[0].text.ends_with(char::is_alphabetic)
@@ -240,7 +249,8 @@ pub(super) fn is_usage(call: &WrittenCall) -> bool {
     if call.word(0).starts_with("docker-") {
         return call.words.iter().any(|it| is_syntax(&it.text));
     }
-    // For `exec`, `run` and `create`, check only the first operand. The others belong to the container's command.
+    // For `exec`, `run` and `create`, check only the first operand. The others belong to the
+    // container's command.
     let own = if matches!(call.path.last(), Some(&("exec" | "run" | "create"))) {
         1
     } else {
@@ -255,8 +265,8 @@ pub(super) fn is_usage(call: &WrittenCall) -> bool {
                 .any(|it| is_syntax(&it.text) || OPERANDS.contains(&it.text.as_str())))
 }
 
-/// Returns whether a command installs `docker-compose` or `docker-machine`. The download would fail and leave an empty
-/// file that shadows the simulated program.
+/// Returns whether a command installs `docker-compose` or `docker-machine`. The download would fail
+/// and leave an empty file that shadows the simulated program.
 fn installs_docker(call: &WrittenCall) -> bool {
     matches!(call.word(0), "curl" | "wget" | "chmod")
         && call.words.iter().any(|it| {
@@ -264,8 +274,8 @@ fn installs_docker(call: &WrittenCall) -> bool {
         })
 }
 
-/// Returns whether to run the commands of a block that is not declared as a shell script. A block that only sets up a
-/// machine, with programs that are not simulated, is not run.
+/// Returns whether to run the commands of a block that is not declared as a shell script. A block
+/// that only sets up a machine, with programs that are not simulated, is not run.
 fn is_worth_running(entries: &[TranscriptEntry]) -> bool {
     let mut entries = entries
         .iter()
@@ -284,7 +294,8 @@ fn normalized(text: &str) -> String {
     text.replace("\r\n", "\n").replace(['\r', '\u{a0}'], " ")
 }
 
-/// Returns the commands in the given lines of a block. Each has the lines below it, up to the next prompt, as output.
+/// Returns the commands in the given lines of a block. Each has the lines below it, up to the next
+/// prompt, as output.
 pub(super) fn read_lines(text: &str, ranges: &[Range<usize>]) -> Vec<TranscriptEntry> {
     let text = normalized(text);
     let lines: Vec<&str> = text.lines().collect();
@@ -452,9 +463,11 @@ impl BlockTranscript {
                 continue;
             }
             if let Some(remark) = remark {
-                // In a shell script, a comment ends the output, because it introduces the next command.
+                // In a shell script, a comment ends the output, because it introduces the next
+                // command.
                 is_in_output &= fence == FenceKind::Plain;
-                // Keep the comment for the next command, unless it is a separator line or a row of a table.
+                // Keep the comment for the next command, unless it is a separator line or a row of
+                // a table.
                 if remark.contains(char::is_alphanumeric) && !remark.trim().contains("  ") {
                     comment.extend([remark, "\n"]);
                 }
@@ -473,7 +486,8 @@ impl BlockTranscript {
                     };
                     self.shown.push((reason, line.to_owned()));
                 }
-                // A line after "command:" is still output: `docker swarm init` prints a command for another machine.
+                // A line after "command:" is still output: `docker swarm init` prints a command for
+                // another machine.
                 (is_in_output, is_quoted) = (true, line.ends_with("command:"));
             }
             if let Some(entry) = self.entries.last_mut() {
@@ -495,14 +509,15 @@ impl TranscriptEntry {
         (self.call, self.text) = (WrittenCall::of(&text), text);
     }
 
-    /// Returns the machine that the page has logged in to for this command, or else the hostname in the prompt.
+    /// Returns the machine that the page has logged in to for this command, or else the hostname in
+    /// the prompt.
     pub(super) fn host(&self) -> Option<&str> {
         if self.login.is_some() {
             return self.login.as_deref();
         }
         let prompt = self.prompt.as_str();
-        // The host follows the `@`, unless the prompt is like `[node1] (local) root@192.168.0.8 ~` (Play with Docker)
-        // or `[5s] node1$` (swarmlab's console).
+        // The host follows the `@`, unless the prompt is like `[node1] (local) root@192.168.0.8 ~`
+        // (Play with Docker) or `[5s] node1$` (swarmlab's console).
         let from = match prompt.split_once('@') {
             Some((before, after)) if !before.contains(']') => after,
             None if prompt.starts_with(['/', '~', '➜', '→']) || prompt.contains('\\') => {

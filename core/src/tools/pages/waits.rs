@@ -1,4 +1,5 @@
-//! The time that passes between the commands of a page: what a person needs, or what the text says to wait.
+//! The time that passes between the commands of a page: what a person needs, or what the text says
+//! to wait.
 
 use super::PageBlock;
 use super::draft::DraftBlock;
@@ -10,7 +11,8 @@ pub(super) const TYPING_NS: u64 = 2 * SECOND;
 /// The longest stated wait that is kept.
 const STATED_NS_MAX: u64 = 30 * MINUTE;
 
-/// Lengthens the pause of each block after which the text says to wait, unless a mark sets that pause.
+/// Lengthens the pause of each block after which the text says to wait, unless a mark sets that
+/// pause.
 pub(super) fn keep_stated(drafts: &mut [DraftBlock]) {
     let mut wait_ns = 0;
     for draft in drafts.iter_mut().rev() {

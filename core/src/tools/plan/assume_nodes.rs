@@ -1,4 +1,5 @@
-//! Gives a generated cluster's nodes the hostnames, labels and platforms that stack files' constraints require.
+//! Gives a generated cluster's nodes the hostnames, labels and platforms that stack files'
+//! constraints require.
 
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::docker::compose::{self, Purpose};
@@ -9,10 +10,12 @@ use crate::state::constraint::{Constraint, Operator, strip_prefix_fold};
 use crate::state::model::{NodeRole, ServiceMode, ServiceSpec};
 use crate::swarm::local_data::has_local_data;
 
-/// Gives the nodes of a generated cluster the hostnames, labels and platforms that the stack files' constraints
-/// require. Returns a description of each assigned value, or an empty list if the files cannot be read.
+/// Gives the nodes of a generated cluster the hostnames, labels and platforms that the stack files'
+/// constraints require. Returns a description of each assigned value, or an empty list if the files
+/// cannot be read.
 ///
-/// A label that pins a service goes to one node. The values of any other label are assigned round-robin, workers first.
+/// A label that pins a service goes to one node. The values of any other label are assigned
+/// round-robin, workers first.
 pub fn assume_nodes(scenario: &mut Scenario, client: &HostShells, files: &[String]) -> Vec<String> {
     let specs = specs_of(client, "", files);
     RequiredNodeAttributes::of(&specs)
@@ -60,8 +63,8 @@ impl ConstraintAttribute {
         })
     }
 
-    /// Returns whether a real node can report `value`. A node reports its architecture as `uname -m` does, so never as
-    /// `amd64`.
+    /// Returns whether a real node can report `value`. A node reports its architecture as
+    /// `uname -m` does, so never as `amd64`.
     fn can_be(&self, value: &str) -> bool {
         let values = match self {
             Self::Os => "linux windows",
@@ -73,7 +76,8 @@ impl ConstraintAttribute {
         values.split(' ').any(|it| it.eq_ignore_ascii_case(value))
     }
 
-    /// Sets this attribute on a node. Returns the text of the assumption, or `None` if the node already had the value.
+    /// Sets this attribute on a node. Returns the text of the assumption, or `None` if the node
+    /// already had the value.
     fn set(&self, node: &mut NodeSetup, value: &str) -> Option<String> {
         let (own, what) = match self {
             Self::Name => (&mut node.name, "node ".to_owned()),
@@ -100,7 +104,8 @@ struct ServiceNodeConstraints {
     avoided: Vec<AttributeWithValue>,
     is_single: bool,
     has_data: bool,
-    /// Whether the service only works on a manager and names no role, so that its owner has labelled managers for it.
+    /// Whether the service only works on a manager and names no role, so that its owner has
+    /// labelled managers for it.
     selects_managers: bool,
 }
 
@@ -178,7 +183,8 @@ pub(crate) struct RequiredNodeAttributes {
     services: Vec<ServiceNodeConstraints>,
     /// The attributes that pin a service, and that therefore go to a single node.
     pins: FlatSet<AttributeWithValue>,
-    /// The values of the labels and platforms that pin no service. They are spread evenly over the nodes.
+    /// The values of the labels and platforms that pin no service. They are spread evenly over the
+    /// nodes.
     shared: FlatMap<ConstraintAttribute, FlatSet<Option<String>>>,
 }
 
@@ -202,8 +208,9 @@ impl RequiredNodeAttributes {
             let is_pin = match mark.0 {
                 ConstraintAttribute::Name => true,
                 ConstraintAttribute::Os | ConstraintAttribute::Architecture => false,
-                // A label goes to a single node if one single-replica service requires it, or if a service with local
-                // data does and all others have data or one replica. Any other label names a group of nodes.
+                // A label goes to a single node if one single-replica service requires it, or if a
+                // service with local data does and all others have data or one replica. Any other
+                // label names a group of nodes.
                 ConstraintAttribute::Label(_) | ConstraintAttribute::EngineLabel(_) => {
                     users().all(|it| it.is_single || it.has_data)
                         && (users().any(|it| it.has_data) || users().count() == 1)
@@ -231,21 +238,23 @@ impl RequiredNodeAttributes {
         }
     }
 
-    /// Returns the largest number of groups into which a label or platform that pins no service divides the nodes.
+    /// Returns the largest number of groups into which a label or platform that pins no service
+    /// divides the nodes.
     pub(crate) fn group_count(&self) -> usize {
         self.shared.values().map(FlatSet::len).max().unwrap_or(1)
     }
 
-    /// Returns the number of nodes needed for all required hostnames, and for all values of each label that pins a
-    /// service.
+    /// Returns the number of nodes needed for all required hostnames, and for all values of each
+    /// label that pins a service.
     pub(crate) fn pinned_count(&self) -> usize {
         let count =
             |mark: &AttributeWithValue| self.pins.iter().filter(|it| it.0 == mark.0).count();
         self.pins.iter().map(count).max().unwrap_or(0)
     }
 
-    /// Assigns hostnames, labels and platforms to nodes. Each service first gets a node that meets its constraints, if
-    /// one can. Then the labels and platforms that pin no service are spread over the nodes that still lack them.
+    /// Assigns hostnames, labels and platforms to nodes. Each service first gets a node that meets
+    /// its constraints, if one can. Then the labels and platforms that pin no service are spread
+    /// over the nodes that still lack them.
     pub(crate) fn assign_to(&self, nodes: &mut [NodeSetup]) -> AttributeAssignment {
         let mut all: Vec<(AssignedAttributes, &mut NodeSetup)> = nodes
             .iter_mut()
@@ -327,7 +336,8 @@ impl RequiredNodeAttributes {
         }
     }
 
-    /// Whether a proxy that needs a manager selects its nodes by this label, without a constraint on their role.
+    /// Whether a proxy that needs a manager selects its nodes by this label, without a constraint
+    /// on their role.
     fn is_for_managers(&self, key: &ConstraintAttribute, value: Option<&String>) -> bool {
         let proxies = self.services.iter().filter(|it| it.selects_managers);
         !matches!(
@@ -338,7 +348,8 @@ impl RequiredNodeAttributes {
             .any(|it| (&it.0, Some(&it.1)) == (key, value))
     }
 
-    /// Returns the attributes that a node keeps: its labels, and its hostname if a constraint requires it.
+    /// Returns the attributes that a node keeps: its labels, and its hostname if a constraint
+    /// requires it.
     fn attributes_of(&self, node: &NodeSetup) -> AssignedAttributes {
         let name = Some((ConstraintAttribute::Name, node.name.clone()))
             .filter(|it| self.pins.contains(it));

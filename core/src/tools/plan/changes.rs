@@ -64,8 +64,8 @@ pub struct Field {
     pub replaces_tasks: bool,
 }
 
-/// Compares the state before a deployment with the state right after its command. `records` are all records since the
-/// deployment began.
+/// Compares the state before a deployment with the state right after its command. `records` are all
+/// records since the deployment began.
 pub(super) fn between(
     before: &Store,
     context: &Context,
@@ -117,7 +117,8 @@ fn simple(action: ChangeKind, kind: &'static str, name: &str) -> ObjectChange {
     }
 }
 
-/// Adds a change for each network, secret or config. The maps go from its name to the value that is compared.
+/// Adds a change for each network, secret or config. The maps go from its name to the value that is
+/// compared.
 fn sets<T: PartialEq>(
     changes: &mut Vec<ObjectChange>,
     kind: &'static str,
@@ -185,9 +186,11 @@ fn compare(
     renewed: &RenewedSlots,
 ) -> ObjectChange {
     let json = |service: &Service| {
-        // If either spec leaves open whether an optional part was sent, show that part alike in both.
+        // If either spec leaves open whether an optional part was sent, show that part alike in
+        // both.
         let form = service.form.as_far_as(old.form).as_far_as(new.form);
-        // Ignore whether the monitor periods were sent: an import does not know that, and it replaces no task.
+        // Ignore whether the monitor periods were sent: an import does not know that, and it
+        // replaces no task.
         let form = (form.without(SpecPart::UpdateMonitor)).without(SpecPart::RollbackMonitor);
         let form = SpecForm::of(&|part| {
             form.has(part)
@@ -224,7 +227,8 @@ fn compare(
     for field in &mut fields {
         field.replaces_tasks = replaced_tasks > 0 && replaces_tasks(&field.path);
     }
-    // Tasks can be replaced although no field differs, because any deployment resumes a paused update.
+    // Tasks can be replaced although no field differs, because any deployment resumes a paused
+    // update.
     let action = if fields.is_empty() && replaced_tasks == 0 {
         ChangeKind::Keep
     } else {
@@ -238,8 +242,8 @@ fn compare(
     }
 }
 
-/// Returns the change between an unset part of a spec and an empty one. `differences` misses it, since it compares only
-/// leaves.
+/// Returns the change between an unset part of a spec and an empty one. `differences` misses it,
+/// since it compares only leaves.
 fn empty_part(known: &[Field], path: &str, specs: &[Value; 2]) -> Option<Field> {
     let pointer = format!("/{}", path.replace('.', "/"));
     let [before, after] = specs.each_ref().map(|it| it.pointer(&pointer).cloned());
@@ -269,8 +273,8 @@ fn name_networks(spec: &mut Value, context: &Context) {
     }
 }
 
-/// Returns whether the field at `path` is copied into tasks, so that changing it can replace them. A change of
-/// placement alone replaces only the tasks whose node no longer fits.
+/// Returns whether the field at `path` is copied into tasks, so that changing it can replace them.
+/// A change of placement alone replaces only the tasks whose node no longer fits.
 fn replaces_tasks(path: &str) -> bool {
     path.starts_with("TaskTemplate") || path.starts_with("EndpointSpec")
 }

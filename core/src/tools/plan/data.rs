@@ -11,7 +11,8 @@ use crate::state::store::Store;
 use crate::swarm::local_data::is_local_volume;
 use crate::tools::rehearse::unsaved_data;
 
-/// Returns the risk that a moved task finds its volume empty or outdated, because the data is on the previous node.
+/// Returns the risk that a moved task finds its volume empty or outdated, because the data is on
+/// the previous node.
 pub(super) fn left_behind(left: &LeftData) -> Risk {
     let LeftData {
         volume, new, old, ..
@@ -24,8 +25,8 @@ pub(super) fn left_behind(left: &LeftData) -> Risk {
     Risk::with_full_message(RiskKind::DataLeftBehind, &left.task, message)
 }
 
-/// Returns the risks from volumes that the stack's services no longer mount, and from volume changes that docker
-/// ignores.
+/// Returns the risks from volumes that the stack's services no longer mount, and from volume
+/// changes that docker ignores.
 pub(super) fn of_specs(
     before: &Context,
     after: &Context,
@@ -75,8 +76,8 @@ fn users<'s>(store: &'s Store, volume: &'s str) -> impl Iterator<Item = (&'s Tas
     mounting.filter_map(|task| Some((&**task, store.node(task.node_id?)?.hostname())))
 }
 
-/// Returns the risks to the local volumes of a removed service. A volume is safe if another task mounts it on the same
-/// node, as after a service is renamed.
+/// Returns the risks to the local volumes of a removed service. A volume is safe if another task
+/// mounts it on the same node, as after a service is renamed.
 fn pruned(before: &Store, after: &Store, old: &Service) -> Vec<Risk> {
     let mut risks = Vec::new();
     for volume in mounts(old)
@@ -128,7 +129,8 @@ fn unmounted(old: &Service, new: &Service) -> Vec<Risk> {
     let lost = volumes.filter_map(|mount| match mount.source.as_str() {
         "" => Some(message::anonymous_volume(&mount.target)),
         volume if mounts(new).any(|it| it.source == volume) => None,
-        // Report nothing if a new mount has the same driver options, since it may be the same share of a file server.
+        // Report nothing if a new mount has the same driver options, since it may be the same share
+        // of a file server.
         _ if !is_local_volume(mount)
             && mounts(new)
                 .any(|it| it.options.volume_driver_opts == mount.options.volume_driver_opts) =>
@@ -141,8 +143,8 @@ fn unmounted(old: &Service, new: &Service) -> Vec<Risk> {
         .collect()
 }
 
-/// Returns a risk if a volume already exists with another driver or other options than the mount has. The engine then
-/// uses the existing volume (moby `volume/service/store.go`).
+/// Returns a risk if a volume already exists with another driver or other options than the mount
+/// has. The engine then uses the existing volume (moby `volume/service/store.go`).
 fn kept(context: &Context, service: &Service, mount: &Mount) -> Option<Risk> {
     let (driver, options) = (
         mount.volume_driver.as_str(),

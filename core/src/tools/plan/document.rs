@@ -21,7 +21,8 @@ const EVENTS_SHOWN: usize = 60;
 const REMEDIES_SHOWN: usize = 3;
 /// The maximum number of names in a list.
 const NAMES_SHOWN: usize = 6;
-/// The maximum number of changed or removed objects that the shortest report still lists one by one.
+/// The maximum number of changed or removed objects that the shortest report still lists one by
+/// one.
 const CHANGES_SHOWN: usize = 3;
 /// The width of [`render`].
 const WIDTH: usize = 100;
@@ -101,8 +102,8 @@ pub fn document(plan: &DeploymentPlan) -> Document {
     })
 }
 
-/// Returns the parts of a plan that the short report keeps: docker's warnings and the changes. New objects share a
-/// line. With `is_tight`, so do changed and removed objects, unless they are few.
+/// Returns the parts of a plan that the short report keeps: docker's warnings and the changes. New
+/// objects share a line. With `is_tight`, so do changed and removed objects, unless they are few.
 pub(crate) fn folded_parts(plan: &DeploymentPlan, is_tight: bool) -> Vec<DocumentPart> {
     let mut items = Vec::new();
     for (action, sign) in [
@@ -255,7 +256,8 @@ fn interruptions(plan: &DeploymentPlan) -> Vec<ListItem> {
     plan.interruptions.iter().map(item).collect()
 }
 
-/// Lists the tasks that fit on no node. Tasks of a service that wait for the same reason share an item.
+/// Lists the tasks that fit on no node. Tasks of a service that wait for the same reason share an
+/// item.
 fn unplaced(plan: &DeploymentPlan) -> Vec<ListItem> {
     let is_alike = |a: &Unplaced, b: &Unplaced| {
         let reason = |one: &Unplaced| (one.why.clone(), one.waits_already, one.may_fit);
@@ -324,8 +326,8 @@ const fn heading(kind: RiskKind) -> &'static str {
     }
 }
 
-/// Returns a list item for each kind of risk, with the affected services, networks or nodes. `risks` must be sorted by
-/// kind.
+/// Returns a list item for each kind of risk, with the affected services, networks or nodes.
+/// `risks` must be sorted by kind.
 fn risks(risks: &[&Risk]) -> Vec<ListItem> {
     let item = |group: &[&Risk]| {
         let kind = group[0].kind;
@@ -351,8 +353,8 @@ fn risks(risks: &[&Risk]) -> Vec<ListItem> {
     risks.chunk_by(|a, b| a.kind == b.kind).map(item).collect()
 }
 
-/// Returns a sentence about the node whose failure leaves the least memory free, and on a tie the least CPU. None if no
-/// service reserves either.
+/// Returns a sentence about the node whose failure leaves the least memory free, and on a tie the
+/// least CPU. None if no service reserves either.
 fn worst_loss(plan: &DeploymentPlan) -> Option<String> {
     let losses = plan.losses.iter().filter(|_| plan.reserves);
     let loss = losses.min_by_key(|loss| (loss.memory_left_bytes, loss.cpu_left_nano))?;
@@ -364,7 +366,8 @@ fn worst_loss(plan: &DeploymentPlan) -> Option<String> {
     ))
 }
 
-/// Returns a test case for each service of the stack, or a single one for the whole stack if docker refuses it.
+/// Returns a test case for each service of the stack, or a single one for the whole stack if docker
+/// refuses it.
 fn cases(plan: &DeploymentPlan) -> Vec<TestCase> {
     let place = |line| {
         plan.files.first().map(|file| FileLocation {

@@ -6,8 +6,9 @@ use crate::shell::HostShells;
 use crate::state::api;
 use crate::state::model::OVERLAY;
 
-/// Adds the missing external networks, secrets and configs of stack files to a generated cluster. Returns their names,
-/// or an empty list if the files cannot be read. Skips the networks in `created`, which an earlier stack creates.
+/// Adds the missing external networks, secrets and configs of stack files to a generated cluster.
+/// Returns their names, or an empty list if the files cannot be read. Skips the networks in
+/// `created`, which an earlier stack creates.
 pub fn assume_external(
     scenario: &mut Scenario,
     client: &HostShells,
@@ -17,7 +18,8 @@ pub fn assume_external(
     assume(scenario, client, files, created, |_| true)
 }
 
-/// Like [`assume_external`], for an imported cluster. Adds only the kinds of objects that the import could not read.
+/// Like [`assume_external`], for an imported cluster. Adds only the kinds of objects that the
+/// import could not read.
 pub fn assume_unread(
     scenario: &mut Scenario,
     client: &HostShells,

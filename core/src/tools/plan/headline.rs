@@ -20,7 +20,8 @@ pub(super) fn rating(plan: &DeploymentPlan) -> Rating {
     }
 }
 
-/// Returns the conditions, such as "a tag has moved", under which a service that looks unchanged would be updated.
+/// Returns the conditions, such as "a tag has moved", under which a service that looks unchanged
+/// would be updated.
 pub(super) fn unseen(plan: &DeploymentPlan) -> Vec<&'static str> {
     let assumed = UNSEEN
         .iter()
@@ -74,7 +75,8 @@ pub(super) fn headline(plan: &DeploymentPlan) -> String {
     format!("{}.", clauses.join("; "))
 }
 
-/// Returns the end of the headline for a plan in which no service lacks tasks, such as "would run, after 5s".
+/// Returns the end of the headline for a plan in which no service lacks tasks, such as "would run,
+/// after 5s".
 fn result(plan: &DeploymentPlan) -> String {
     if let Some(room) = clause(
         plan.unplaced.iter().map(Unplaced::service),
@@ -207,7 +209,8 @@ fn troubles(plan: &DeploymentPlan) -> Vec<String> {
         .collect()
 }
 
-/// Returns the headline clauses for late health checks, images that exit, shared data and temporarily failing requests.
+/// Returns the headline clauses for late health checks, images that exit, shared data and
+/// temporarily failing requests.
 fn other_problem_clauses(plan: &DeploymentPlan) -> Vec<Option<String>> {
     let first = |kind| {
         let mut all = plan.verdict.findings.iter();

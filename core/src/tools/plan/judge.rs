@@ -15,8 +15,8 @@ use crate::state::model::{ServiceSpec, SpecPart, TaskName};
 use crate::swarm::local_data::is_local_volume;
 use crate::tools::rehearse::{dropped_ports, spec_findings};
 
-/// The changes that a snapshot of a real cluster cannot reveal, and that may update a service which looks unchanged.
-/// Each entry has the kind of assumption and its wording in the headline.
+/// The changes that a snapshot of a real cluster cannot reveal, and that may update a service which
+/// looks unchanged. Each entry has the kind of assumption and its wording in the headline.
 pub(super) const UNSEEN: [(AssumptionKind, &str); 4] = [
     (AssumptionKind::Tag, "a tag has moved"),
     (AssumptionKind::Content, "a secret or config has changed"),
@@ -27,8 +27,9 @@ pub(super) const UNSEEN: [(AssumptionKind, &str); 4] = [
     ),
 ];
 
-/// Adds assumptions about what a snapshot does not show: unused volumes, the current digests of tags, the content of
-/// secrets and configs, whether defaults were written out, and the version of the docker client.
+/// Adds assumptions about what a snapshot does not show: unused volumes, the current digests of
+/// tags, the content of secrets and configs, whether defaults were written out, and the version of
+/// the docker client.
 pub(super) fn assume_unseen(
     plan: &mut DeploymentPlan,
     before: &Context,
@@ -97,8 +98,8 @@ pub(super) fn assume_unseen(
     verdict.assume(AssumptionKind::ClientVersion, reordered);
 }
 
-/// Whether the ports of a service stay as they are with some versions of the docker client, and change with others.
-/// `new` has them in the order of the older clients.
+/// Whether the ports of a service stay as they are with some versions of the docker client, and
+/// change with others. `new` has them in the order of the older clients.
 fn depends_on_client(old: &ServiceSpec, new: &ServiceSpec) -> bool {
     let (Some(old), Some(new)) = (&old.endpoint, &new.endpoint) else {
         return false;
@@ -108,9 +109,10 @@ fn depends_on_client(old: &ServiceSpec, new: &ServiceSpec) -> bool {
     (old.ports == new.ports) != (old.ports == sorted)
 }
 
-/// Adds the findings to the verdict, and the assumptions about images, existing objects and placement
-/// ([`assume_unseen`] adds others). `troubles` are the problems of the stack's own services, and `observed` has the
-/// findings that the deployment has caused anywhere in the cluster.
+/// Adds the findings to the verdict, and the assumptions about images, existing objects and
+/// placement ([`assume_unseen`] adds others). `troubles` are the problems of the stack's own
+/// services, and `observed` has the findings that the deployment has caused anywhere in the
+/// cluster.
 pub(super) fn judge(
     plan: &mut DeploymentPlan,
     troubles: &[ServiceProblem],
@@ -137,7 +139,8 @@ pub(super) fn judge(
         it.at(place.cloned())
     });
     let findings: Vec<RatedFinding> = findings.collect();
-    // Mask the names of routes only now, because the code above needs the full names to match routes.
+    // Mask the names of routes only now, because the code above needs the full names to match
+    // routes.
     let cut = plan.cut_routes.iter_mut().map(|it| &mut it.route);
     for route in plan.routes.iter_mut().map(|it| &mut it.route).chain(cut) {
         mask.edit(route);
@@ -161,7 +164,8 @@ pub(super) fn judge(
     );
 }
 
-/// Adds the findings that the specs of the stack's services show without any failure, such as a missing volume.
+/// Adds the findings that the specs of the stack's services show without any failure, such as a
+/// missing volume.
 pub(super) fn add_spec_findings(
     plan: &mut DeploymentPlan,
     after: &Simulation,
@@ -179,8 +183,8 @@ pub(super) fn add_spec_findings(
     plan.verdict.add_findings(placed.collect());
 }
 
-/// Returns a finding for each problem that the stack's services still have after the deployment. These fail the plan,
-/// except for a pending task that may fit in the real cluster.
+/// Returns a finding for each problem that the stack's services still have after the deployment.
+/// These fail the plan, except for a pending task that may fit in the real cluster.
 fn of_service_problems(plan: &DeploymentPlan, troubles: &[ServiceProblem]) -> Vec<RatedFinding> {
     let mut found = Vec::new();
     for own in troubles.chunk_by(|a, b| a.service == b.service) {
@@ -224,7 +228,8 @@ fn of_observed(plan: &DeploymentPlan, one: SwarmFinding) -> RatedFinding {
     }
 }
 
-/// Returns findings for the requests that fail during the deployment, and for the routes that stay broken after it.
+/// Returns findings for the requests that fail during the deployment, and for the routes that stay
+/// broken after it.
 fn of_routes(plan: &DeploymentPlan, mask: &ValueMask) -> impl Iterator<Item = RatedFinding> {
     plan.routes.iter().filter_map(|it| {
         let route = &mask.text(&it.route);
@@ -245,10 +250,12 @@ fn of_risks(plan: &DeploymentPlan) -> impl Iterator<Item = RatedFinding> {
         let is_task = plan.places.contains_key(service) || kind == FindingKind::DataLeftBehind;
         let name = if is_task { service } else { subject };
         let mut one = risk.finding(name);
-        // Drop the generic advice to add replicas, which does not help a service that only one node can run.
+        // Drop the generic advice to add replicas, which does not help a service that only one node
+        // can run.
         one.remedy.take_if(|_| risk.kind == RiskKind::OneNode);
         if kind == FindingKind::DataLeftBehind && risk.message.arg("target").is_some() {
-            // The task has not moved, but mounts another volume at the same path. So advise keeping the old volume.
+            // The task has not moved, but mounts another volume at the same path. So advise keeping
+            // the old volume.
             one.remedy = Some(finding::keep_volume());
         }
         let one = RatedFinding::from(one);

@@ -29,8 +29,9 @@ pub struct Loss {
     pub unplaced: Vec<Unplaced>,
 }
 
-/// Simulates the failure of each ready node that runs tasks, up to `NODES_TRIED_MAX`. Returns the results, and notes on
-/// what was not simulated. Managers that the quorum needs are skipped, because a separate risk covers them.
+/// Simulates the failure of each ready node that runs tasks, up to `NODES_TRIED_MAX`. Returns the
+/// results, and notes on what was not simulated. Managers that the quorum needs are skipped,
+/// because a separate risk covers them.
 fn losses(simulation: &Simulation) -> (Vec<Loss>, Vec<String>) {
     let store = &simulation.swarm().kernel.store;
     let running_on = |node: &Node| {
@@ -75,8 +76,9 @@ fn losses(simulation: &Simulation) -> (Vec<Loss>, Vec<String>) {
     (losses, unknown)
 }
 
-/// The effect of losing each node, before the first stack of a plan and after the last. The states in between are
-/// temporary, and simulating each would take time proportional to stacks times tasks.
+/// The effect of losing each node, before the first stack of a plan and after the last. The states
+/// in between are temporary, and simulating each would take time proportional to stacks times
+/// tasks.
 pub(super) struct PlanLosses<'s> {
     pub(super) before: Vec<Loss>,
     pub(super) after: Vec<Loss>,
@@ -109,8 +111,9 @@ impl<'s> PlanLosses<'s> {
         }
     }
 
-    /// Reduces `losses` to the tasks that the plan of `stack` reports, which are its own. The last stack also reports
-    /// tasks from outside of the plan, if they fitted on another node before the deployment.
+    /// Reduces `losses` to the tasks that the plan of `stack` reports, which are its own. The last
+    /// stack also reports tasks from outside of the plan, if they fitted on another node before the
+    /// deployment.
     pub(super) fn of_interest(&self, store: &Store, losses: &[Loss], stack: &str) -> Vec<Loss> {
         let is_of = |one: &Unplaced, stack: &str| {
             store

@@ -1,8 +1,8 @@
 //! Hides secret values in a plan before it is rendered, because plans are posted on pull requests.
 //!
-//! The [mask of all reports](crate::run::mask) takes out the values that it knows. The fields that a
-//! deployment changes need more, because a CI job without secrets does not know the values that were
-//! deployed. So an old word is shown only if the new stack files have it literally.
+//! The [mask of all reports](crate::run::mask) takes out the values that it knows. The fields that
+//! a deployment changes need more, because a CI job without secrets does not know the values that
+//! were deployed. So an old word is shown only if the new stack files have it literally.
 
 use serde_json::Value;
 
@@ -15,7 +15,8 @@ use crate::run::mask::{KnownValues, StackWords, ValueMask, is_apart};
 use crate::run::scenario::Scenario;
 use crate::state::context::Context;
 
-/// The path prefixes of the spec fields whose old values are shown, because they are the point of a plan.
+/// The path prefixes of the spec fields whose old values are shown, because they are the point of a
+/// plan.
 const OPEN_FIELDS: [&str; 10] = [
     "EndpointSpec.",
     "Mode.",
@@ -28,7 +29,8 @@ const OPEN_FIELDS: [&str; 10] = [
     "TaskTemplate.RestartPolicy.",
     "UpdateConfig.",
 ];
-/// For each field outside of `OPEN_FIELDS`, a part of its path and the keys of a stack file that set it.
+/// For each field outside of `OPEN_FIELDS`, a part of its path and the keys of a stack file that
+/// set it.
 const FIELD_KEYS: [(&str, &[&str]); 16] = [
     ("Labels.", &["labels", "deploy"]),
     ("LogDriver", &["logging"]),
@@ -65,12 +67,13 @@ pub(super) struct HiddenValues {
 }
 
 impl HiddenValues {
-    /// Returns the values to hide for each stack. All share one mask. `context` is the cluster before any is deployed.
+    /// Returns the values to hide for each stack. All share one mask. `context` is the cluster
+    /// before any is deployed.
     pub(super) fn of(context: &Context, scenario: &Scenario, stacks: &[Deployment]) -> Vec<Self> {
         let mut values = KnownValues::default();
         values.add_swarm(context);
-        // Switch to the first manager to get its current variables. The client still has those of its last program,
-        // which lack any later `export`.
+        // Switch to the first manager to get its current variables. The client still has those of
+        // its last program, which lack any later `export`.
         let mut client = context.client.clone();
         client.stand_at(scenario.first_manager());
         let words: Vec<StackWords> = stacks
@@ -119,7 +122,8 @@ impl HiddenValues {
                         keys.contains(&key.as_str())
                     })
             }
-            // A variable outside of services may be in a volume's options, which the spec has under `Mounts`.
+            // A variable outside of services may be in a volume's options, which the spec has under
+            // `Mounts`.
             None => path.ends_with(".Mounts"),
         });
         let own = ValueMask::of_field(variables.clone().map(|it| (&*it.name, &*it.value)));
@@ -150,7 +154,8 @@ impl HiddenValues {
                 hide_old_words(old, is_free, &is_known);
             }
             for value in sides.iter_mut().filter_map(|side| side.as_mut()) {
-                // For labels, driver options and sysctls, the path ends in a user's key, which may identify a password.
+                // For labels, driver options and sysctls, the path ends in a user's key, which may
+                // identify a password.
                 let key = ["Labels.", "Options.", "Sysctls."]
                     .iter()
                     .find_map(|it| path.split_once(it));
@@ -166,13 +171,15 @@ impl HiddenValues {
     }
 }
 
-/// Masks each word of an old value for which `is_known` is false. Only fields with arbitrary text are affected.
+/// Masks each word of an old value for which `is_known` is false. Only fields with arbitrary text
+/// are affected.
 fn hide_old_words(old: &mut Value, is_free: bool, is_known: &dyn Fn(&str) -> bool) {
     match old {
         Value::String(text) if is_free => {
             let words = text.split_inclusive(is_apart).map(|part| {
                 let word = part.trim_end_matches(is_apart);
-                // Keep `CMD`, `CMD-SHELL` and `NONE` visible, since they are docker's own prefixes of a health check.
+                // Keep `CMD`, `CMD-SHELL` and `NONE` visible, since they are docker's own prefixes
+                // of a health check.
                 let is_kept = ["", "CMD", "CMD-SHELL", "NONE"].contains(&word) || is_known(word);
                 [if is_kept { word } else { MASK }, &part[word.len()..]].concat()
             });

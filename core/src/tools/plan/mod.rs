@@ -1,10 +1,11 @@
 //! The dry run: what would `docker stack deploy` do to this cluster?
 //!
-//! Docker has no such command. The plan deploys to a fork of the simulation (`play`) and compares it with the state
-//! before: created, changed and removed objects ([`changes`](ObjectChange)), the timeline until the swarm settles,
-//! services that are under-replicated meanwhile, tasks that fit on no node and why, and risks (`risks`, `data`,
-//! `networks`, and the loss of each node, `losses`). `judge` turns the results into a verdict. The original simulation
-//! does not change. `chance` repeats the deployment with other ties and timings.
+//! Docker has no such command. The plan deploys to a fork of the simulation (`play`) and compares
+//! it with the state before: created, changed and removed objects ([`changes`](ObjectChange)), the
+//! timeline until the swarm settles, services that are under-replicated meanwhile, tasks that fit
+//! on no node and why, and risks (`risks`, `data`, `networks`, and the loss of each node,
+//! `losses`). `judge` turns the results into a verdict. The original simulation does not change.
+//! `chance` repeats the deployment with other ties and timings.
 //!
 //! Left out: the loss of several nodes at once.
 
@@ -113,7 +114,8 @@ impl Deployment {
 
     /// The command that deploys the stack.
     pub(crate) fn line(&self, cluster: &Scenario, options: &PlanOptions) -> String {
-        // The user's environment is passed on for the stack files, but must not point this command at a real engine.
+        // The user's environment is passed on for the stack files, but must not point this command
+        // at a real engine.
         let names_engine = ["DOCKER_HOST", "DOCKER_CONTEXT"]
             .iter()
             .any(|name| cluster.environment.contains_key(*name));
@@ -168,8 +170,8 @@ pub struct DeploymentPlan {
     pub warnings: Vec<String>,
     /// Objects that are created, changed and removed, in docker's order.
     pub changes: Vec<ObjectChange>,
-    /// Images of the stack that the scenario does not describe: they are pulled at once, and their processes
-    /// start within a second.
+    /// Images of the stack that the scenario does not describe: they are pulled at once, and their
+    /// processes start within a second.
     pub undescribed_images: Vec<String>,
     /// Services of the stack that the files no longer have. Without `--prune` they stay.
     pub unlisted: Vec<String>,
@@ -189,12 +191,14 @@ pub struct DeploymentPlan {
     cut_routes: Vec<requests::CutRoute>,
     /// Tasks that fit on no node.
     pub unplaced: Vec<Unplaced>,
-    /// Services that end up under-replicated or not updated. Those whose tasks only lack a node are in `unplaced`.
+    /// Services that end up under-replicated or not updated. Those whose tasks only lack a node are
+    /// in `unplaced`.
     pub short: Vec<Shortfall>,
     /// The services in `short` whose tasks only wait for their first health check.
     #[serde(skip)]
     starting: Vec<String>,
-    /// Whether the scenario does not say on which nodes the existing tasks run, so that their placement is a guess.
+    /// Whether the scenario does not say on which nodes the existing tasks run, so that their
+    /// placement is a guess.
     pub guessed_placement: bool,
     /// Problems that this deployment causes, or that a later node failure or update would expose.
     pub risks: Vec<Risk>,
@@ -204,8 +208,9 @@ pub struct DeploymentPlan {
     /// Whether anything in the cluster reserves CPU or memory.
     #[serde(skip)]
     reserves: bool,
-    /// The effect of losing each node that runs tasks, for at most the 200 with the most tasks. Managers that the
-    /// quorum needs are skipped. With several stacks, only the plan of the last has this list.
+    /// The effect of losing each node that runs tasks, for at most the 200 with the most tasks.
+    /// Managers that the quorum needs are skipped. With several stacks, only the plan of the last
+    /// has this list.
     pub losses: Vec<Loss>,
     /// What remains unknown because a limit stopped the simulation, one line each.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -272,7 +277,8 @@ impl Shortfall {
         )
     }
 
-    /// Converts a service's problem. Returns `None` for tasks without a node, which are reported as [`Unplaced`].
+    /// Converts a service's problem. Returns `None` for tasks without a node, which are reported as
+    /// [`Unplaced`].
     pub(crate) fn of(trouble: &ServiceProblem) -> Option<Self> {
         let text = |it: &Option<Message>| it.as_ref().map(ToString::to_string).unwrap_or_default();
         (!trouble.is_unplaced).then(|| Self {
@@ -325,8 +331,8 @@ impl DeploymentPlan {
             .any(|change| change.action != ChangeKind::Keep)
     }
 
-    /// Whether the plan passes: docker accepts the deployment, the services get all their tasks, and no other finding,
-    /// such as a broken route, fails it.
+    /// Whether the plan passes: docker accepts the deployment, the services get all their tasks,
+    /// and no other finding, such as a broken route, fails it.
     pub fn succeeds(&self) -> bool {
         self.verdict.passes
     }
@@ -339,8 +345,8 @@ pub fn json_schema() -> serde_json::Value {
 }
 
 impl Deployment {
-    /// Plans this deployment from the current state of a simulation. Passwords and the values of variables are hidden,
-    /// unless the options say otherwise.
+    /// Plans this deployment from the current state of a simulation. Passwords and the values of
+    /// variables are hidden, unless the options say otherwise.
     pub fn plan(
         &self,
         simulation: &Simulation,

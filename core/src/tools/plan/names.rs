@@ -6,8 +6,8 @@ use super::Deployment;
 const NAMELESS: &str = "stack";
 
 impl Deployment {
-    /// Returns one deployment per file, with the stack named after the file. Files with equal names, such as several
-    /// `docker-compose.yml`, are named after their folders.
+    /// Returns one deployment per file, with the stack named after the file. Files with equal
+    /// names, such as several `docker-compose.yml`, are named after their folders.
     pub fn of_files(paths: &[String]) -> Vec<Self> {
         let mut all: Vec<Self> = Vec::new();
         for path in paths {

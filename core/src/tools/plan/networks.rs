@@ -1,4 +1,5 @@
-//! What docker does to networks without a warning: it keeps existing ones unchanged, and lets services share a name.
+//! What docker does to networks without a warning: it keeps existing ones unchanged, and lets
+//! services share a name.
 
 use super::belongs;
 use super::{Risk, RiskKind};
@@ -8,7 +9,8 @@ use crate::state::message::risk as message;
 use crate::state::model::{Network, OVERLAY, Service};
 use crate::state::store::Store;
 
-/// Returns a risk for each existing network that the stack file describes differently. Docker leaves it unchanged.
+/// Returns a risk for each existing network that the stack file describes differently. Docker
+/// leaves it unchanged.
 pub(super) fn kept(before: &Store, stack: &str, config: &StackConfig) -> Vec<Risk> {
     let mut risks = Vec::new();
     for wanted in compose::networks(stack, config).own {
@@ -49,8 +51,8 @@ fn differences(present: &Network, wanted: &StackNetwork) -> Vec<&'static str> {
     other.map(|(key, _)| key).collect()
 }
 
-/// Returns a risk for each network alias in the stack that a service outside of the stack also has on the same network
-/// (libnetwork, `ResolveName`).
+/// Returns a risk for each network alias in the stack that a service outside of the stack also has
+/// on the same network (libnetwork, `ResolveName`).
 pub(super) fn shared_names(context: &Context, stack: &str) -> Vec<Risk> {
     let services = context.store.services().map(|it| &**it);
     let (own, others): (Vec<&Service>, Vec<&Service>) =

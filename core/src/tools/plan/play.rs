@@ -26,11 +26,13 @@ use crate::state::store::{Change, Store};
 use crate::swarm::ServiceStatus;
 use crate::tools::rehearse::{self, belongs, unplaced};
 
-/// While some services keep restarting, the others count as settled once they have not changed for this long.
+/// While some services keep restarting, the others count as settled once they have not changed for
+/// this long.
 const SETTLE_NS: u64 = 5 * MINUTE;
 
-/// Plans the stacks one after the other, each on the result of the earlier ones, and stops after the first that docker
-/// rejects. Also returns the final cluster. Only the last plan has a picture and the effects of node failures.
+/// Plans the stacks one after the other, each on the result of the earlier ones, and stops after
+/// the first that docker rejects. Also returns the final cluster. Only the last plan has a picture
+/// and the effects of node failures.
 pub(crate) fn plan_in_turn(
     stacks: &[Deployment],
     start: &Simulation,
@@ -45,8 +47,8 @@ pub(crate) fn plan_in_turn(
     let start = start.with_mask(hidden.first().map_or(start.mask(), |it| &it.mask));
     let (mut simulation, mut count) = (start.fork(), 0);
     let mut repeated_task_count = 0;
-    // Deploy all stacks once without planning, because each plan needs the final cluster. Deploying twice takes less
-    // memory than keeping a copy of the cluster after each stack.
+    // Deploy all stacks once without planning, because each plan needs the final cluster. Deploying
+    // twice takes less memory than keeping a copy of the cluster after each stack.
     for stack in stacks {
         let mut run = DeploymentRun::new(&simulation);
         run.fork
@@ -216,7 +218,8 @@ fn interruptions(services: &[ServiceUptime]) -> Vec<Interruption> {
     all
 }
 
-/// Whether the deployment has started an existing job again. `before` is the store before the deployment.
+/// Whether the deployment has started an existing job again. `before` is the store before the
+/// deployment.
 fn runs_again(before: &Store, service: &Service) -> bool {
     let iteration = |service: &Service| service.job_status.as_ref().map(|job| job.iteration);
     before
@@ -276,7 +279,8 @@ impl DeploymentRun {
             let update = observer.failed_one_off_update(it);
             observer.troubles(it).into_iter().chain(update)
         });
-        // A pitfall, such as a task that docker still counts on a lost node, does not keep the stack from running.
+        // A pitfall, such as a task that docker still counts on a lost node, does not keep the
+        // stack from running.
         all.filter(|it| it.kind != FindingKind::Pitfall).collect()
     }
 
@@ -298,8 +302,8 @@ impl DeploymentRun {
         self.records().iter().filter(|it| self.is_own(it))
     }
 
-    /// Runs until the swarm settles, apart from services that keep restarting anyway, and returns when that was.
-    /// Returns `None` if it has not settled within `WATCH_NS`.
+    /// Runs until the swarm settles, apart from services that keep restarting anyway, and returns
+    /// when that was. Returns `None` if it has not settled within `WATCH_NS`.
     pub(super) fn settle(&mut self, before: &Simulation, stack: &str) -> Option<SimTime> {
         let halt = self
             .fork
@@ -323,8 +327,8 @@ impl DeploymentRun {
             .filter(|it| is_ignored(it))
             .map(|it| it.id)
             .collect();
-        // To find the last change, look at availability as well as records, because a task's warm-up ends without a
-        // record.
+        // To find the last change, look at availability as well as records, because a task's
+        // warm-up ends without a record.
         let uptime = self.uptime();
         let changes = uptime.iter().filter_map(|it| Some(it.series.last()?.at_ns));
         let last = changes
@@ -385,7 +389,8 @@ fn places(stack: &str, config: &StackConfig) -> FlatMap<String, FileLocation> {
     places.collect()
 }
 
-/// Returns the tasks of a stack that have no node after the deployment, and marks those that had none before it either.
+/// Returns the tasks of a stack that have no node after the deployment, and marks those that had
+/// none before it either.
 fn waiting(before: &Simulation, after: &Simulation, stack: &str) -> Vec<Unplaced> {
     let waited = unplaced(before.swarm(), Some(stack));
     let mut waiting = unplaced(after.swarm(), Some(stack));
@@ -438,8 +443,8 @@ fn undescribed_images(context: &Context, stack: &str) -> Vec<String> {
     images
 }
 
-/// Adds to each pending task the changes that would give it a node. They are computed once per service, since its tasks
-/// wait for the same reason.
+/// Adds to each pending task the changes that would give it a node. They are computed once per
+/// service, since its tasks wait for the same reason.
 fn with_remedies(
     simulation: &Simulation,
     mut waiting: Vec<Unplaced>,

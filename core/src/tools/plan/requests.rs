@@ -19,8 +19,8 @@ use crate::tools::rehearse::{ClientProfile, proxy_wait_ns};
 
 /// How long gossip and the load balancer may take to catch up with a swarm that has settled.
 const CATCH_UP_NS: u64 = 3 * SECOND;
-/// How long test requests are sent once the deployment has settled and the load balancer has caught up. A port or route
-/// that fails in this time counts as broken.
+/// How long test requests are sent once the deployment has settled and the load balancer has caught
+/// up. A port or route that fails in this time counts as broken.
 const PROBE_NS: u64 = 3 * SECOND;
 
 /// A route that is broken for a known reason.
@@ -35,8 +35,9 @@ pub(super) struct CutRoute {
 /// The results of the requests, and the routes that the deployment breaks for good.
 pub(super) type RouteFindings = (Vec<RouteResult>, Vec<CutRoute>);
 
-/// Repeats the deployment while clients send requests to the published ports and routes that involve the stack.
-/// `deploy` types the command, and `after` is the result of the deployment without clients.
+/// Repeats the deployment while clients send requests to the published ports and routes that
+/// involve the stack. `deploy` types the command, and `after` is the result of the deployment
+/// without clients.
 pub(super) fn send(
     before: &Simulation,
     after: &Simulation,
@@ -51,7 +52,8 @@ pub(super) fn send(
             .find_map(|it| it.kernel.store.service_by_name(name));
         service.is_some_and(|it| belongs(&it.spec.annotations.labels, stack))
     };
-    // If services call each other, test every port and route, because any of them may depend on the stack.
+    // If services call each other, test every port and route, because any of them may depend on the
+    // stack.
     let has_calls = swarm.proxies.callers().next().is_some();
     let mut entrances = swarm.entrances(true);
     entrances.retain(|it| {
@@ -118,8 +120,8 @@ pub(super) fn send(
     (routes, broken)
 }
 
-/// Returns a risk for each service whose published ports change while old tasks still run, if any node's engine then
-/// drops the new tasks from the routing mesh.
+/// Returns a risk for each service whose published ports change while old tasks still run, if any
+/// node's engine then drops the new tasks from the routing mesh.
 pub(super) fn port_changes(before: &Store, after: &Context) -> Vec<Risk> {
     let ports = |service: &Service| {
         ingress_ports(service.endpoint.as_deref())

@@ -1,4 +1,5 @@
-//! Finds the risks of a deployed stack, both in its specs and in the cluster and the placement of tasks.
+//! Finds the risks of a deployed stack, both in its specs and in the cluster and the placement of
+//! tasks.
 
 use super::belongs;
 use super::losses::Loss;
@@ -36,8 +37,8 @@ fn services<'k>(context: &'k Context, stack: &str) -> Vec<&'k Service> {
         .collect()
 }
 
-/// Adds a risk for each node whose failure leaves tasks that fit nowhere else. Skips services that only this node can
-/// run, because they already have a `OneNode` risk.
+/// Adds a risk for each node whose failure leaves tasks that fit nowhere else. Skips services that
+/// only this node can run, because they already have a `OneNode` risk.
 fn node_losses(risks: &mut Vec<Risk>, losses: &[Loss]) {
     let bound: Vec<(String, String)> = risks
         .iter()
@@ -88,7 +89,8 @@ fn one_node(risks: &mut Vec<Risk>, context: &Context, service: &Service, possibl
     let tasks = context.store.tasks_of_service(service.id);
     let running = tasks.filter(|task| task.status.state == TaskState::Running);
     let mut nodes: Vec<_> = running.filter_map(|task| task.node_id).collect();
-    // A service that lacks tasks has a finding for that, and its missing tasks may go to other nodes.
+    // A service that lacks tasks has a finding for that, and its missing tasks may go to other
+    // nodes.
     if (nodes.len() as u64) < wanted {
         return;
     }

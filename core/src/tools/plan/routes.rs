@@ -1,5 +1,5 @@
-//! Compares the routes of proxies before and after a deployment. Finds routes that disappear, and routes that labels
-//! declare but no proxy serves.
+//! Compares the routes of proxies before and after a deployment. Finds routes that disappear, and
+//! routes that labels declare but no proxy serves.
 
 use super::requests::CutRoute;
 use super::{DeploymentPlan, belongs};
@@ -12,8 +12,8 @@ use crate::state::model::Service;
 use crate::swarm::{Entrance, Swarm};
 use crate::tools::rehearse::{running_traefiks, unserved};
 
-/// Returns whether a route that worked before the deployment is gone, so that its requests are no longer forwarded to
-/// its service.
+/// Returns whether a route that worked before the deployment is gone, so that its requests are no
+/// longer forwarded to its service.
 fn is_gone([before, after]: [&Swarm; 2], old: &Entrance, entrances: &[Entrance]) -> bool {
     let key = |it: &Entrance| (it.port.published_port, it.port.protocol);
     let mut on_port = entrances.iter().filter(|it| key(it) == key(old));
@@ -32,14 +32,14 @@ fn is_gone([before, after]: [&Swarm; 2], old: &Entrance, entrances: &[Entrance])
         Handling::Forwards(call) if Some(&call.service) == old.upstream.as_ref() => false,
         Handling::Fixed(300.., _) => false,
         Handling::Fails(_) | Handling::Closed => true,
-        // With any other handling of the request, the route is gone, unless the proxy's config has new parts that are
-        // not simulated. Those parts are reported as assumptions instead.
+        // With any other handling of the request, the route is gone, unless the proxy's config has
+        // new parts that are not simulated. Those parts are reported as assumptions instead.
         _ => is.doubts_about(request, port).is_subset(&known),
     }
 }
 
-/// Adds the routes that are broken after the deployment to the plan, and an assumption for the routes that only a proxy
-/// outside of the simulation could serve.
+/// Adds the routes that are broken after the deployment to the plan, and an assumption for the
+/// routes that only a proxy outside of the simulation could serve.
 pub(super) fn compare(plan: &mut DeploymentPlan, [before, after]: [&Swarm; 2]) {
     let (stack, verdict) = (plan.stack.as_str(), &mut plan.verdict);
     let (results, cuts) = (&mut plan.routes, &mut plan.cut_routes);
@@ -94,7 +94,8 @@ pub(super) fn compare(plan: &mut DeploymentPlan, [before, after]: [&Swarm; 2]) {
         .filter(|it| is_gone([before, after], it, &entrances))
     {
         let service = old.upstream.as_deref().unwrap_or_default();
-        // A route that is gone does not fail the plan, because its label may have been removed on purpose.
+        // A route that is gone does not fail the plan, because its label may have been removed on
+        // purpose.
         add(
             &old.unmasked_name,
             message::gone(&old.port.published_port.to_string(), service),

@@ -13,8 +13,8 @@ use crate::shell::{WORKING_DIRECTORY, absolute};
 /// The directory of the first manager into which the console's files are copied for the deployment.
 const COPIES: &str = "/stack-files";
 
-/// Plans a deployment once the swarm of a session is idle. Later steps of the session's scenario are ignored. The files
-/// are named as in [`Console::files`].
+/// Plans a deployment once the swarm of a session is idle. Later steps of the session's scenario
+/// are ignored. The files are named as in [`Console::files`].
 pub fn plan_in_session(
     console: &Console,
     question: &Deployment,
@@ -37,7 +37,8 @@ pub fn plan_in_session(
     question.assumed = assume_unread(&mut scenario, &client, &question.files);
     let budget = console.simulation().budget();
     let mut simulation = SettledCluster::of(&scenario, &budget.into())?.simulation;
-    // Start the plan at a whole second, so that the milliseconds that typed lines took do not show in its durations.
+    // Start the plan at a whole second, so that the milliseconds that typed lines took do not show
+    // in its durations.
     let rested_at = simulation.moment().time.as_nanos();
     simulation.run_until(SimTime(rested_at.next_multiple_of(SECOND)));
     override_variables(&mut simulation, &mut scenario, &question, &client);
@@ -46,7 +47,8 @@ pub fn plan_in_session(
     Ok(plan)
 }
 
-/// Guesses which deployed stack `files` are a new version of. Returns the stack that has most of their services.
+/// Guesses which deployed stack `files` are a new version of. Returns the stack that has most of
+/// their services.
 pub fn likely_stack(console: &Console, files: &[String]) -> Option<String> {
     let files: Vec<String> = files
         .iter()

@@ -5,8 +5,9 @@ use crate::base::collections::StableSort as _;
 use crate::shell::HostShells;
 
 impl Deployment {
-    /// Sorts stacks by name, but puts each after the stacks whose networks it uses. Which tasks fit depends on the
-    /// order of deployment, and the result must not depend on the order of arguments.
+    /// Sorts stacks by name, but puts each after the stacks whose networks it uses. Which tasks fit
+    /// depends on the order of deployment, and the result must not depend on the order of
+    /// arguments.
     pub(crate) fn in_order(stacks: &[Self], client: &HostShells) -> Vec<Self> {
         let mut left: Vec<_> = stacks.iter().map(|it| (it, it.networks(client))).collect();
         left.order_by(|(a, _), (b, _)| (&a.stack, &a.files).cmp(&(&b.stack, &b.files)));

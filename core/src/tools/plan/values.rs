@@ -31,8 +31,8 @@ pub(super) fn change(field: &Field) -> String {
         let mut added: Vec<&Value> = after.iter().filter(|one| !before.contains(one)).collect();
         let mut parts = Vec::new();
         for old in before.iter().filter(|one| !after.contains(one)) {
-            // If a removed and an added item print alike, show them as one change with the details that differ, such as
-            // a mount option.
+            // If a removed and an added item print alike, show them as one change with the details
+            // that differ, such as a mount option.
             let Some(index) = added
                 .iter()
                 .position(|new| old.is_object() && item(new) == item(old))

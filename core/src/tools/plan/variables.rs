@@ -1,4 +1,5 @@
-//! Finds and sets the environment variables that a deployment uses. A saved scenario must not contain any others.
+//! Finds and sets the environment variables that a deployment uses. A saved scenario must not
+//! contain any others.
 
 use super::Deployment;
 use crate::base::collections::{BTreeSet, FlatSet};
@@ -7,8 +8,9 @@ use crate::run::scenario::{Action, Scenario, Step};
 use crate::run::simulation::{Simulation, follow_lines};
 use crate::shell::{HostShells, quoted};
 
-/// Adds the variables of `caller` to a scenario. Skips variables that the scenario's own steps and files mention,
-/// because they would change the cluster that these steps build. Call this before the planned files are added.
+/// Adds the variables of `caller` to a scenario. Skips variables that the scenario's own steps and
+/// files mention, because they would change the cluster that these steps build. Call this before
+/// the planned files are added.
 pub fn share_variables(cluster: &mut Scenario, caller: &HostShells) {
     let mut own = used_by_steps(cluster);
     let in_files = cluster.files.values().flat_map(|text| in_script(text));
@@ -20,8 +22,8 @@ pub fn share_variables(cluster: &mut Scenario, caller: &HostShells) {
     }
 }
 
-/// Returns an `export` command with `caller`'s values of the deployment's variables, or `None` if `client` already has
-/// them.
+/// Returns an `export` command with `caller`'s values of the deployment's variables, or `None` if
+/// `client` already has them.
 pub(crate) fn export_line(
     question: &Deployment,
     caller: &HostShells,
@@ -39,8 +41,9 @@ pub(crate) fn export_line(
     (!changed.is_empty()).then(|| format!("export {}", changed.join(" ")))
 }
 
-/// Gives the variables that the stack files use the values of `caller`, where the simulated shell has different ones.
-/// The new values come from an added `export` step, so the scenario's earlier steps keep theirs.
+/// Gives the variables that the stack files use the values of `caller`, where the simulated shell
+/// has different ones. The new values come from an added `export` step, so the scenario's earlier
+/// steps keep theirs.
 pub fn override_variables(
     simulation: &mut Simulation,
     cluster: &mut Scenario,
@@ -97,8 +100,8 @@ fn used_by_steps(cluster: &Scenario) -> BTreeSet<String> {
     names
 }
 
-/// Returns the variable names in `$NAME`, `${NAME}` and `--env NAME`. Also returns each whole line, since an env file
-/// can have a bare name.
+/// Returns the variable names in `$NAME`, `${NAME}` and `--env NAME`. Also returns each whole line,
+/// since an env file can have a bare name.
 fn in_script(script: &str) -> impl Iterator<Item = &str> {
     let is_of_name = |letter: char| letter.is_ascii_alphanumeric() || letter == '_';
     let lines = script.lines().map(str::trim);

@@ -1,4 +1,5 @@
-//! Tests remedies for stack files by repeating each command, as the user would after editing the files.
+//! Tests remedies for stack files by repeating each command, as the user would after editing the
+//! files.
 
 use super::StackReview;
 use crate::run::report::finding::{
@@ -72,8 +73,8 @@ impl StackReview<'_> {
         ReviewedInput(self)
     }
 
-    /// Tests remedies for the worst findings of `maintain` by repeating it with each change, and adds the results to
-    /// `maintenance`.
+    /// Tests remedies for the worst findings of `maintain` by repeating it with each change, and
+    /// adds the results to `maintenance`.
     pub fn test_maintenance(
         &self,
         maintenance: &mut Maintenance,
@@ -108,8 +109,8 @@ impl StackReview<'_> {
         );
     }
 
-    /// Tests remedies for the worst findings that occur without any failure, by deploying the stacks again with each
-    /// change. Adds the results to `verdict`.
+    /// Tests remedies for the worst findings that occur without any failure, by deploying the
+    /// stacks again with each change. Adds the results to `verdict`.
     pub fn test_deployment(
         &self,
         verdict: &mut Verdict,
@@ -140,7 +141,8 @@ impl StackReview<'_> {
         }
     }
 
-    /// Tests remedies for the worst findings of [`super::StackProject::size`], and adds the results to `sizing`.
+    /// Tests remedies for the worst findings of [`super::StackProject::size`], and adds the results
+    /// to `sizing`.
     pub fn test_size(&self, sizing: &mut Sizing, cluster: &ResizableCluster, lose: &Lose) {
         let (needed, mut larger) = (sizing.workers, Vec::new());
         let found = self.test(
@@ -171,7 +173,8 @@ impl StackReview<'_> {
                 advice.costs.extend(cost.clone());
             }
         }
-        // Offer the needed number of workers as a remedy without another test, because `size` has already tested it.
+        // Offer the needed number of workers as a remedy without another test, because `size` has
+        // already tested it.
         let grown = needed.map(|count| Advice {
             what: format!("run {count} workers"),
             ..Advice::default()
@@ -181,8 +184,8 @@ impl StackReview<'_> {
             .note_trial(&|it| it.kind == FindingKind::TooSmall, grown.as_ref(), &[]);
     }
 
-    /// Returns a line for each of the worst findings that the stacks have while nothing fails. Findings of low severity
-    /// are left out, unless they are of a kind that every report mentions.
+    /// Returns a line for each of the worst findings that the stacks have while nothing fails.
+    /// Findings of low severity are left out, unless they are of a kind that every report mentions.
     pub fn warnings(&self, scenario: &ParsedScenario) -> Vec<String> {
         self.baseline_verdict(scenario)
             .worst_findings()
@@ -203,8 +206,9 @@ impl StackReview<'_> {
         verdict
     }
 
-    /// Tests remedies for a command other than `check`. `ask` repeats the command with a change, and returns the
-    /// verdict and the cluster. Returns the IDs of the findings that have a remedy, each with its change.
+    /// Tests remedies for a command other than `check`. `ask` repeats the command with a change,
+    /// and returns the verdict and the cluster. Returns the IDs of the findings that have a remedy,
+    /// each with its change.
     pub(super) fn test(
         &self,
         verdict: &mut Verdict,

@@ -1,5 +1,6 @@
-//! Generates a cluster for stack files. By default the cluster is *sound*, meaning that it has no weakness of its own:
-//! it has three managers, a spare worker, and everything that the files ask of nodes.
+//! Generates a cluster for stack files. By default the cluster is *sound*, meaning that it has no
+//! weakness of its own: it has three managers, a spare worker, and everything that the files ask of
+//! nodes.
 
 use super::StackProject;
 use crate::base::collections::{FlatMap, FlatSet};
@@ -50,9 +51,9 @@ impl NodeSizing {
 }
 
 impl StackProject {
-    /// Generates a cluster that has the project's files. `nodes` gives the numbers of managers and workers, which then
-    /// have the default size. Without it, the cluster is sized to fit the stacks with a worker to spare,
-    /// or has as many nodes as the owner has stated.
+    /// Generates a cluster that has the project's files. `nodes` gives the numbers of managers and
+    /// workers, which then have the default size. Without it, the cluster is sized to fit the
+    /// stacks with a worker to spare, or has as many nodes as the owner has stated.
     pub fn make_up(&mut self, nodes: Option<(u32, u32)>) -> Result<ParsedScenario, Diagnostics> {
         self.node_size = Some(NodeSizing::for_option(nodes));
         let nodes = nodes.or(self.stated_nodes());
@@ -78,7 +79,8 @@ impl StackProject {
         self.node_size == Some(NodeSizing::Fitted)
     }
 
-    /// Generates nodes for the project's services with `edits` applied. Also returns what is assumed of the nodes.
+    /// Generates nodes for the project's services with `edits` applied. Also returns what is
+    /// assumed of the nodes.
     fn generate_nodes(
         &self,
         counts: Option<(u32, u32)>,
@@ -96,8 +98,8 @@ impl StackProject {
             .map(|(cluster, assumed)| (cluster.scenario.nodes, assumed))
     }
 
-    /// Generates the nodes again for the services with `edits` applied. None unless `scenario` still has the generated
-    /// nodes.
+    /// Generates the nodes again for the services with `edits` applied. None unless `scenario`
+    /// still has the generated nodes.
     pub(super) fn regenerated(
         &self,
         scenario: &ParsedScenario,
@@ -121,7 +123,8 @@ impl StackProject {
     }
 }
 
-/// Generates a cluster without services whose nodes suit `specs`. Also returns what is assumed of the nodes.
+/// Generates a cluster without services whose nodes suit `specs`. Also returns what is assumed of
+/// the nodes.
 pub(super) fn cluster_for(
     specs: &[ServiceSpec],
     counts: Option<(u32, u32)>,
@@ -158,7 +161,8 @@ pub(super) fn large_machine(service: &Service) -> Option<SwarmFinding> {
     ))
 }
 
-/// Returns the most tasks of a service that can end up on one node, and the fewest nodes that the service needs.
+/// Returns the most tasks of a service that can end up on one node, and the fewest nodes that the
+/// service needs.
 fn spread(spec: &ServiceSpec) -> (u64, u64) {
     let mut ports = spec.endpoint.iter().flat_map(|it| &it.ports);
     let has_host_port =
@@ -178,8 +182,8 @@ fn spread(spec: &ServiceSpec) -> (u64, u64) {
     }
 }
 
-/// Returns how many workers to generate, up to `WORKER_COUNT_MAX`. Each group of nodes with the same labels gets one
-/// more than any service needs, and pinned services may add further workers.
+/// Returns how many workers to generate, up to `WORKER_COUNT_MAX`. Each group of nodes with the
+/// same labels gets one more than any service needs, and pinned services may add further workers.
 fn worker_count(specs: &[ServiceSpec], required_attributes: &RequiredNodeAttributes) -> u32 {
     let needed = specs.iter().map(|it| spread(it).1).fold(1, u64::max);
     let grouped = needed
@@ -189,8 +193,8 @@ fn worker_count(specs: &[ServiceSpec], required_attributes: &RequiredNodeAttribu
     u32::try_from(count.min(WORKER_COUNT_MAX)).unwrap_or_default()
 }
 
-/// Gives each node the services' plugins and, up to a limit, room for all tasks plus one. Returns the names of the
-/// added plugins and generic resources.
+/// Gives each node the services' plugins and, up to a limit, room for all tasks plus one. Returns
+/// the names of the added plugins and generic resources.
 fn provision_nodes(nodes: &mut [NodeSetup], specs: &[ServiceSpec]) -> Vec<String> {
     let total = |amount: &dyn Fn(&ServiceSpec) -> i64| {
         let all = specs
@@ -260,7 +264,8 @@ fn provision_nodes(nodes: &mut [NodeSetup], specs: &[ServiceSpec]) -> Vec<String
         .collect()
 }
 
-/// Describes the nodes, as in `3 managers and 2 workers, each with 4 CPUs and 8GiB; db=true on worker1`.
+/// Describes the nodes, as in
+/// `3 managers and 2 workers, each with 4 CPUs and 8GiB; db=true on worker1`.
 fn described(nodes: &[NodeSetup]) -> String {
     let counted = |role: NodeRole| match nodes.iter().filter(|it| it.role == role).count() {
         1 => format!("1 {role}"),

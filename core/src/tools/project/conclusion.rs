@@ -1,5 +1,5 @@
-//! [`conclude_reviewed`] turns the runs of a check into findings as the command-line program does, so that the
-//! libraries report the same findings.
+//! [`conclude_reviewed`] turns the runs of a check into findings as the command-line program does,
+//! so that the libraries report the same findings.
 
 use std::convert::Infallible;
 
@@ -10,7 +10,8 @@ use crate::tools::explore::conclusion::{PlayedSearch, ReportRequest, ReviewedInp
 use crate::tools::explore::document::Extent;
 use crate::tools::explore::sequences::GoOn;
 
-/// Returns the findings of a search. Remedies are tested if `remedies` is given, until it returns false.
+/// Returns the findings of a search. Remedies are tested if `remedies` is given, until it returns
+/// false.
 pub fn conclude_reviewed<S: PlayedSearch>(
     search: &S,
     results: &[S::Run],

@@ -1,5 +1,5 @@
-//! Groups stack files into stacks. It decides which file overrides which, which files of a folder are used, and what
-//! each stack is called.
+//! Groups stack files into stacks. It decides which file overrides which, which files of a folder
+//! are used, and what each stack is called.
 
 use super::StackProject;
 use crate::base::collections::{FlatSet, StableSort as _};
@@ -7,9 +7,11 @@ use crate::docker::compose::StackOutline;
 use crate::shell::{absolute, directory};
 use crate::tools::plan::{Deployment, valid_name};
 
-/// Generic file names, which do not name a stack. If a folder has several, the earliest in this list is preferred.
+/// Generic file names, which do not name a stack. If a folder has several, the earliest in this
+/// list is preferred.
 const PLAIN_NAMES: [&str; 4] = ["docker-stack", "stack", "compose", "docker-compose"];
-/// The index in [`PLAIN_NAMES`] at which the names of Docker Compose begin, in its order of preference.
+/// The index in [`PLAIN_NAMES`] at which the names of Docker Compose begin, in its order of
+/// preference.
 const FIRST_COMPOSE_NAME: usize = 2;
 /// The suffixes that mark a variant of a file as meant for a swarm, as in `compose.prod.yml`.
 const SWARM_WORDS: [&str; 4] = ["swarm", "stack", "prod", "production"];
@@ -19,7 +21,8 @@ const NAME_BYTES_MAX: usize = 63;
 /// A path, absolute or relative to the current directory, and the text of that file.
 pub type ProjectFile = (String, String);
 
-/// Returns true for a stack file and false for a scenario. None if the text has the keys of neither.
+/// Returns true for a stack file and false for a scenario. None if the text has the keys of
+/// neither.
 pub fn is_stack_file(text: &str) -> Option<bool> {
     StackOutline::is_stack_file(text)
 }
@@ -29,8 +32,8 @@ pub fn is_stack_candidate(path: &str, text: &str) -> bool {
     is_stack_file(text).unwrap_or_else(|| resembles_stack(path, text))
 }
 
-/// Whether a file that was not recognized may be a broken stack file: it has a usual name, or it mentions `image` and
-/// has a top-level `services` or `version`.
+/// Whether a file that was not recognized may be a broken stack file: it has a usual name, or it
+/// mentions `image` and has a top-level `services` or `version`.
 fn resembles_stack(path: &str, text: &str) -> bool {
     let has = |wanted: &str| {
         text.lines()
@@ -45,7 +48,8 @@ fn resembles_stack(path: &str, text: &str) -> bool {
 }
 
 impl StackProject {
-    /// Adds a stack, whose later files override earlier ones. Without `name`, the stack is named after its first file.
+    /// Adds a stack, whose later files override earlier ones. Without `name`, the stack is named
+    /// after its first file.
     pub fn add_stack(&mut self, name: Option<&str>, files: Vec<ProjectFile>) {
         let files: Vec<String> = files.into_iter().map(|it| self.keep(it)).collect();
         let stack = Deployment {
@@ -59,8 +63,8 @@ impl StackProject {
         }
     }
 
-    /// Names the project's only stack or, of several, the one that would be named after the checkout. If there is no
-    /// such stack, the error is the number of stacks.
+    /// Names the project's only stack or, of several, the one that would be named after the
+    /// checkout. If there is no such stack, the error is the number of stacks.
     pub fn call_only_stack(&mut self, name: &str) -> Result<(), usize> {
         let index = match self.stacks.len() {
             1 => 0,
@@ -70,13 +74,15 @@ impl StackProject {
         Ok(())
     }
 
-    /// Returns the name of the stack that is named after the current directory, or after one above it. Another checkout
-    /// of the same files can give that stack, and so its findings, another name.
+    /// Returns the name of the stack that is named after the current directory, or after one above
+    /// it. Another checkout of the same files can give that stack, and so its findings, another
+    /// name.
     pub fn name_from_checkout(&self) -> Option<&str> {
         Some(&self.stacks[self.stack_of_checkout()?].stack)
     }
 
-    /// Returns the index of that stack. None if files were named beside folders, because a name is then for those files.
+    /// Returns the index of that stack. None if files were named beside folders, because a name is
+    /// then for those files.
     fn stack_of_checkout(&self) -> Option<usize> {
         let here = format!("{}/", self.folder);
         let index = self.stacks.iter().position(|it| {
@@ -96,8 +102,9 @@ impl StackProject {
         path
     }
 
-    /// Adds files that are each a stack, or an override of another: `shop.prod.yml` overrides `shop.yml` beside it, and
-    /// a file that lacks images overrides the stack that has its services.
+    /// Adds files that are each a stack, or an override of another: `shop.prod.yml` overrides
+    /// `shop.yml` beside it, and a file that lacks images overrides the stack that has its
+    /// services.
     pub fn add_files(&mut self, files: Vec<ProjectFile>) {
         let files = files.into_iter().map(|(path, text)| {
             (
@@ -107,7 +114,8 @@ impl StackProject {
         });
         let mut files: Vec<(StackOutline, ProjectFile)> = files.collect();
         let paths: Vec<String> = files.iter().map(|it| it.1.0.clone()).collect();
-        // Move overrides behind their base files, since `*.yml` lists `shop.prod.yml` before `shop.yml`.
+        // Move overrides behind their base files, since `*.yml` lists `shop.prod.yml` before
+        // `shop.yml`.
         files.order_by_key(|(_, (path, _))| {
             paths
                 .iter()
@@ -136,7 +144,8 @@ impl StackProject {
         }
     }
 
-    /// Records that a possible stack file in a folder cannot be read. Every command on the project then fails.
+    /// Records that a possible stack file in a folder cannot be read. Every command on the project
+    /// then fails.
     pub fn add_unreadable(&mut self, path: &str, why: &str) {
         let path = self.relative(&absolute(&self.folder, path));
         self.unreadable.insert(format!(
@@ -144,19 +153,20 @@ impl StackProject {
         ));
     }
 
-    /// Records a link or a folder that was not searched for stack files. Reports list it among their assumptions.
+    /// Records a link or a folder that was not searched for stack files. Reports list it among
+    /// their assumptions.
     pub fn add_unsearched(&mut self, path: &str) {
         self.unsearched.push(absolute(&self.folder, path));
     }
 
-    /// Lets [`Self::add_folder`] also add the other versions of a stack, and those with a syntax error. That suits a
-    /// command which never deploys them together.
+    /// Lets [`Self::add_folder`] also add the other versions of a stack, and those with a syntax
+    /// error. That suits a command which never deploys them together.
     pub const fn take_all_versions(&mut self) {
         self.takes_versions = true;
     }
 
-    /// Adds the stack files among the YAML files of one folder. If a stack has several variants, the one that is named
-    /// for a swarm is preferred, such as `compose.prod.yml`.
+    /// Adds the stack files among the YAML files of one folder. If a stack has several variants,
+    /// the one that is named for a swarm is preferred, such as `compose.prod.yml`.
     pub fn add_folder(&mut self, mut files: Vec<ProjectFile>) {
         for file in &mut files {
             file.0 = absolute(&self.folder, &file.0);
@@ -164,11 +174,13 @@ impl StackProject {
         files.retain(|(path, text)| {
             let is_stack = is_stack_file(text);
             if is_stack.is_none() && resembles_stack(path, text) {
-                // Report a syntax error only if the file has a usual stack file name or mentions `services`. Another
-                // program's template may have a `version` too, and need not be valid YAML.
+                // Report a syntax error only if the file has a usual stack file name or mentions
+                // `services`. Another program's template may have a `version` too, and need not be
+                // valid YAML.
                 let is_meant = plain_rank(path).is_some() || text.contains("services");
                 match StackOutline::syntax_error(text).filter(|_| is_meant) {
-                    // As a stack, the file gets docker's error at its line, where a comment can accept it.
+                    // As a stack, the file gets docker's error at its line, where a comment can
+                    // accept it.
                     Some(_) if self.takes_versions => {
                         self.add_stack(None, vec![(path.clone(), text.clone())]);
                     }
@@ -192,8 +204,8 @@ impl StackProject {
                     vec![base.clone(), file.clone()]
                 }
                 Some(file) => vec![file.clone()],
-                // Skip a file with an unusual name and no images, because other programs' settings have a `services`
-                // key too.
+                // Skip a file with an unusual name and no images, because other programs' settings
+                // have a `services` key too.
                 None if plain_rank(&base.0).is_none()
                     && StackOutline::of(&base.1).lacks_all_images() =>
                 {
@@ -252,8 +264,9 @@ impl StackProject {
     }
 }
 
-/// Whether a file is a whole stack for a swarm, and not an override or a version for `docker compose`. It is if it has
-/// the keys of a swarm, or other services than the `chosen` version.
+/// Whether a file is a whole stack for a swarm, and not an override or a version for
+/// `docker compose`. It is if it has the keys of a swarm, or other services than the `chosen`
+/// version.
 fn stands_alone((_, text): &ProjectFile, chosen: &[ProjectFile]) -> bool {
     let outline = StackOutline::of(text);
     let shares = |other: &StackOutline| {
@@ -284,8 +297,8 @@ fn is_version_of(path: &str, base: &str) -> bool {
             .is_some_and(|it| it.starts_with('.'))
 }
 
-/// Returns the index of a file's name in [`PLAIN_NAMES`]. A suffix is allowed, as in `docker-compose.dev.yml` or
-/// `docker-compose-prod.yml`.
+/// Returns the index of a file's name in [`PLAIN_NAMES`]. A suffix is allowed, as in
+/// `docker-compose.dev.yml` or `docker-compose-prod.yml`.
 fn plain_rank(path: &str) -> Option<usize> {
     let is_suffix = |rest: &str| {
         rest.is_empty()
@@ -311,7 +324,8 @@ pub(super) fn is_named_for_compose(path: &str) -> bool {
 fn precedence(path: &str) -> impl Ord + use<> {
     let (rank, stem) = (plain_rank(path), stem(path));
     let has_suffix = !PLAIN_NAMES.contains(&stem);
-    // Compose prefers `.yaml` to `.yml`, except that it prefers `docker-compose.yml` to `docker-compose.yaml`.
+    // Compose prefers `.yaml` to `.yml`, except that it prefers `docker-compose.yml` to
+    // `docker-compose.yaml`.
     let is_last = file_name(path) == "docker-compose.yaml";
     (
         rank.map(|it| it.min(FIRST_COMPOSE_NAME)),
@@ -322,8 +336,8 @@ fn precedence(path: &str) -> impl Ord + use<> {
     )
 }
 
-/// Returns the part of a file name that its variants share, such as `shop` for `shop.prod.yml`. Empty for generic
-/// names.
+/// Returns the part of a file name that its variants share, such as `shop` for `shop.prod.yml`.
+/// Empty for generic names.
 fn family(path: &str) -> &str {
     match plain_rank(path) {
         Some(_) => "",

@@ -1,10 +1,11 @@
 //! A user's stack files as the input of `lint`, `plan`, `check`, `maintain`, `size` and `sweep`.
 //!
-//! `files` groups the files into stacks, `refusals` handles stacks that docker refuses, and `cluster` generates a
-//! swarm. `review` relates each finding to the files, `changes` repeats a command with a remedy, and `stack_edits`
-//! writes the remedy as YAML. `plans` plans several stacks. `conclusion` has [`conclude_reviewed`], which gives a
-//! library's search the same review. `page_report` has the report of a check for the playground. [`lint`] looks for
-//! mistakes in the files alone. `facts` reads what the owner has stated in `.swarmlab.yaml`.
+//! `files` groups the files into stacks, `refusals` handles stacks that docker refuses, and
+//! `cluster` generates a swarm. `review` relates each finding to the files, `changes` repeats a
+//! command with a remedy, and `stack_edits` writes the remedy as YAML. `plans` plans several
+//! stacks. `conclusion` has [`conclude_reviewed`], which gives a library's search the same review.
+//! `page_report` has the report of a check for the playground. [`lint`] looks for mistakes in the
+//! files alone. `facts` reads what the owner has stated in `.swarmlab.yaml`.
 
 mod changes;
 mod cluster;
@@ -43,8 +44,8 @@ use crate::tools::plan::{self, Deployment, PlanOptions, SettledCluster};
 /// The placeholder content of a secret or a config whose file is missing.
 const MISSING_FILE_PLACEHOLDER: &str = "stand-in-for-a-missing-file\n";
 
-/// Stacks with their files and the caller's variables. Add the files, call [`Self::read_further`], and then choose the
-/// cluster.
+/// Stacks with their files and the caller's variables. Add the files, call [`Self::read_further`],
+/// and then choose the cluster.
 #[derive(Clone, Debug, Default)]
 pub struct StackProject {
     /// The current directory, to which reports are relative.
@@ -72,7 +73,8 @@ pub struct StackProject {
     /// The links and folders in which no stack files were looked for.
     unsearched: Vec<String>,
     makes_up_variables: bool,
-    /// Whether each version of a stack in a folder is taken as a stack of its own, if it can be deployed alone.
+    /// Whether each version of a stack in a folder is taken as a stack of its own, if it can be
+    /// deployed alone.
     takes_versions: bool,
     made_up_variables: Vec<String>,
     /// The files that the stacks refer to but that do not exist.
@@ -106,7 +108,8 @@ impl StackProject {
         project
     }
 
-    /// Returns all stacks of the project, including those that are left out because docker refuses them.
+    /// Returns all stacks of the project, including those that are left out because docker refuses
+    /// them.
     pub fn all_stacks(&self) -> impl Iterator<Item = &Deployment> {
         self.stacks
             .iter()
@@ -118,7 +121,8 @@ impl StackProject {
         &self.client
     }
 
-    /// Adds the values in the project's files to those that reports mask. Generated placeholder values stay visible.
+    /// Adds the values in the project's files to those that reports mask. Generated placeholder
+    /// values stay visible.
     pub fn add_values_to(&self, values: &mut KnownValues) {
         for it in self.all_stacks() {
             values.add_stack(&self.client, &it.files, &it.stack);
@@ -137,8 +141,8 @@ impl StackProject {
         self.made_up.is_some()
     }
 
-    /// Returns a message for each stack that was found in a folder and left out, because docker refuses it or its file
-    /// cannot be read.
+    /// Returns a message for each stack that was found in a folder and left out, because docker
+    /// refuses it or its file cannot be read.
     pub fn refusals(&self) -> impl Iterator<Item = &str> {
         self.refused
             .iter()
@@ -162,8 +166,8 @@ impl StackProject {
             .collect()
     }
 
-    /// Adds the files that the stack files refer to, and names the stacks that have no name yet. `read` returns the
-    /// text of a file, if it exists.
+    /// Adds the files that the stack files refer to, and names the stacks that have no name yet.
+    /// `read` returns the text of a file, if it exists.
     pub fn read_further(
         &mut self,
         read: &dyn Fn(&str) -> Result<Option<String>, String>,
@@ -193,7 +197,8 @@ impl StackProject {
     pub fn place_on(&mut self, cluster: &mut ParsedScenario) {
         self.set_elsewhere
             .extend(cluster.environment.keys().cloned());
-        // Only secrets get placeholders. An empty env file would show as a change of the running services.
+        // Only secrets get placeholders. An empty env file would show as a change of the running
+        // services.
         self.add_placeholder_files(cluster, &[FileUse::Secret]);
         self.share_with(cluster);
         for stack in &mut self.stacks {
@@ -201,8 +206,8 @@ impl StackProject {
         }
     }
 
-    /// Like [`Self::place_on`], but for a cluster that the caller generates, as `size` does. Missing env files also get
-    /// placeholders, and so do unset variables if that is allowed.
+    /// Like [`Self::place_on`], but for a cluster that the caller generates, as `size` does.
+    /// Missing env files also get placeholders, and so do unset variables if that is allowed.
     pub fn place_on_new(&mut self, cluster: &mut ParsedScenario) {
         self.add_placeholder_files(cluster, &[FileUse::Secret, FileUse::Variables]);
         if self.makes_up_variables {
@@ -217,8 +222,8 @@ impl StackProject {
             .into_iter()
             .filter(|it| uses.contains(&it.1))
         {
-            // Prefer the cluster's copy of the file, because docker refuses to change the content of an existing
-            // secret.
+            // Prefer the cluster's copy of the file, because docker refuses to change the content
+            // of an existing secret.
             let known = cluster
                 .files
                 .get(&path)
@@ -241,8 +246,8 @@ impl StackProject {
         cluster.files.extend(self.files.clone());
     }
 
-    /// The cluster with the deployment of all stacks as its last step. `varied` are variables that the caller is going
-    /// to set in the scenario.
+    /// The cluster with the deployment of all stacks as its last step. `varied` are variables that
+    /// the caller is going to set in the scenario.
     pub fn deployed_on(
         &self,
         cluster: &ParsedScenario,
@@ -280,7 +285,8 @@ impl StackProject {
         at: SimTime,
     ) -> ParsedScenario {
         let mut scenario = plan::rehearsal_of(&self.stacks, cluster, options, at, &self.folder);
-        // `rehearsal_of` drops unused variables. Put back those set by the user's cluster scenario or the command line.
+        // `rehearsal_of` drops unused variables. Put back those set by the user's cluster scenario
+        // or the command line.
         let own = cluster
             .environment
             .iter()
@@ -291,8 +297,8 @@ impl StackProject {
         scenario
     }
 
-    /// Appends a `docker service ls` step at the time when the deployment has settled, or after three minutes. A step
-    /// that is added later without a time then finds the services running.
+    /// Appends a `docker service ls` step at the time when the deployment has settled, or after
+    /// three minutes. A step that is added later without a time then finds the services running.
     pub fn list_when_started(
         deployment: &mut ParsedScenario,
         options: &RunOptions,

@@ -1,4 +1,5 @@
-//! The report of `check` as data for the playground: each finding with its line, its run, and the files with its fix.
+//! The report of `check` as data for the playground: each finding with its line, its run, and the
+//! files with its fix.
 
 use std::cmp::Reverse;
 
@@ -64,7 +65,8 @@ pub struct FindingView {
     pub untested: Option<Message>,
     /// The run that shows the finding. Absent if the specs alone show it.
     pub run: Option<FindingRun>,
-    /// The text of each stack file that the tested fix changes, by name. Empty if the fix has to be typed by hand.
+    /// The text of each stack file that the tested fix changes, by name. Empty if the fix has to be
+    /// typed by hand.
     pub fixed_files: BTreeMap<String, String>,
 }
 
@@ -110,8 +112,9 @@ impl StackProject {
 }
 
 impl ReportView {
-    /// Returns the indexes of the findings in one row for each service or other subject. The worst harm comes first,
-    /// within a row and among the rows. What a run has shown is worse than a warning, unless no random run has had it.
+    /// Returns the indexes of the findings in one row for each service or other subject. The worst
+    /// harm comes first, within a row and among the rows. What a run has shown is worse than a
+    /// warning, unless no random run has had it.
     pub fn rows(&self) -> Vec<Vec<usize>> {
         let mut all: Vec<_> = self.findings.iter().enumerate().collect();
         all.order_by_key(|(_, view)| {
@@ -143,8 +146,8 @@ impl CheckedInput {
         }
     }
 
-    /// Deploys a stack to the cluster that `swarmlab check FILE` generates. The first file is a stack file. Further
-    /// stack files override it, and the other files are those that it names.
+    /// Deploys a stack to the cluster that `swarmlab check FILE` generates. The first file is a
+    /// stack file. Further stack files override it, and the other files are those that it names.
     pub fn of_stack(name: &str, files: &[ProjectFile]) -> Result<Self, StackMistake> {
         let mut project = StackProject::of_texts(name, files)?;
         project.allow_made_up_variables();
@@ -152,8 +155,8 @@ impl CheckedInput {
         let scenario = project
             .make_up(None)
             .and_then(|it| project.deployed_on(&it, &options, &[]))
-            // Parse the scenario from its YAML, because the playground runs that text and the search must start from
-            // the same.
+            // Parse the scenario from its YAML, because the playground runs that text and the
+            // search must start from the same.
             .and_then(|it| ParsedScenario::parse(&it.to_yaml()));
         let (scenario, _) = scenario.map_err(|it| it.to_string())?;
         if let Err(text) = project.review(&scenario, &options) {
@@ -178,8 +181,8 @@ impl CheckedInput {
         &self.scenario
     }
 
-    /// Returns `search` without zone failures if the cluster was generated, because nodes that share a generated label
-    /// do not fail together.
+    /// Returns `search` without zone failures if the cluster was generated, because nodes that
+    /// share a generated label do not fail together.
     pub fn narrowed(&self, mut search: Search) -> Search {
         search
             .kinds
@@ -187,7 +190,8 @@ impl CheckedInput {
         search
     }
 
-    /// Turns the results of a check into its findings, and into the report that the playground shows.
+    /// Turns the results of a check into its findings, and into the report that the playground
+    /// shows.
     pub fn report(
         &self,
         check: &Check,
@@ -203,7 +207,8 @@ impl CheckedInput {
             .finding_list()
             .into_iter()
             .map(|(finding, is_minor)| {
-                // An expectation that repeats a built-in requirement has neither its cause nor its remedies.
+                // An expectation that repeats a built-in requirement has neither its cause nor its
+                // remedies.
                 let is_repeated = |it: &&RatedFinding| {
                     finding.repeats.is_some()
                         && it.fails == finding.fails
@@ -239,7 +244,8 @@ impl CheckedInput {
     }
 }
 
-/// Returns a finding that only says that a requirement is violated, with the failure of the run that shows it.
+/// Returns a finding that only says that a requirement is violated, with the failure of the run
+/// that shows it.
 fn with_failure(finding: &RatedFinding, all: &Findings) -> Option<RatedFinding> {
     let index = all.violated_by(finding)?;
     let broken = &all.promises[index];

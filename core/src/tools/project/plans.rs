@@ -1,4 +1,5 @@
-//! Plans the stacks of a project in order, each on the cluster that results from deploying the earlier ones.
+//! Plans the stacks of a project in order, each on the cluster that results from deploying the
+//! earlier ones.
 
 use super::review::OF_CLUSTER;
 use super::{StackProject, StackReview};
@@ -32,8 +33,8 @@ impl StackProject {
         }
     }
 
-    /// Plans the stacks on a cluster that has the project's files. With [`RunOptions::until`], they are deployed at
-    /// that time.
+    /// Plans the stacks on a cluster that has the project's files. With [`RunOptions::until`], they
+    /// are deployed at that time.
     pub fn plan(
         &self,
         mut cluster: ParsedScenario,
@@ -110,7 +111,8 @@ impl StackProject {
 }
 
 impl<'p> ProjectPlans<'p> {
-    /// Returns the [`Verdict`] of each stack's plan, so that [`Verdict::gate`] can decide which findings fail it.
+    /// Returns the [`Verdict`] of each stack's plan, so that [`Verdict::gate`] can decide which
+    /// findings fail it.
     pub fn verdicts(&mut self) -> impl Iterator<Item = &mut Verdict> {
         self.plans.iter_mut().map(|it| &mut it.verdict)
     }
@@ -121,8 +123,8 @@ impl<'p> ProjectPlans<'p> {
             .rehearsal(&self.cluster, &self.options, self.start.moment().time)
     }
 
-    /// Merges the plans of all stacks. None if there is no stack. With `tests_changes`, remedies are tested for the
-    /// worst findings.
+    /// Merges the plans of all stacks. None if there is no stack. With `tests_changes`, remedies
+    /// are tested for the worst findings.
     pub fn joined(self, tests_changes: bool) -> Option<(DeploymentPlan, StackReview<'p>)> {
         let mut plan = self.plans.into_iter().reduce(DeploymentPlan::followed_by)?;
         if tests_changes && plan.refusal.is_none() {
@@ -132,7 +134,8 @@ impl<'p> ProjectPlans<'p> {
                 given,
                 self.start.swarm(),
                 &mut |change| {
-                    // Apply the spec edits only to the new deployment, not to the services that are already running.
+                    // Apply the spec edits only to the new deployment, not to the services that are
+                    // already running.
                     let mut cluster = given.clone();
                     cluster.nodes = self.review.changed(given, change)?.scenario.nodes;
                     let start = project

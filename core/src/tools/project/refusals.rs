@@ -1,5 +1,5 @@
-//! Handles stacks that docker refuses. An unset variable can get a placeholder, and one refused stack in a folder does
-//! not prevent a report on the others.
+//! Handles stacks that docker refuses. An unset variable can get a placeholder, and one refused
+//! stack in a folder does not prevent a report on the others.
 
 use super::StackProject;
 use super::files::is_named_for_compose;
@@ -32,8 +32,9 @@ impl StackProject {
         }
     }
 
-    /// Allows placeholders for unset variables on a generated cluster, if docker refuses a stack without them. This is
-    /// for commands that examine the running stack. A plan has to show the refusal instead.
+    /// Allows placeholders for unset variables on a generated cluster, if docker refuses a stack
+    /// without them. This is for commands that examine the running stack. A plan has to show the
+    /// refusal instead.
     pub const fn allow_made_up_variables(&mut self) {
         self.makes_up_variables = true;
     }
@@ -61,9 +62,9 @@ impl StackProject {
         }
     }
 
-    /// Skips stacks found in folders that are only meant for Compose, if another stack is left. Their files have
-    /// Compose's names and keys, and no swarm keys. Either docker refuses them, or they build images while another file
-    /// is not named for Compose.
+    /// Skips stacks found in folders that are only meant for Compose, if another stack is left.
+    /// Their files have Compose's names and keys, and no swarm keys. Either docker refuses them, or
+    /// they build images while another file is not named for Compose.
     pub(super) fn skip_files_for_compose(&mut self) {
         let has_swarm_file = self
             .stacks
@@ -97,12 +98,14 @@ impl StackProject {
         }
     }
 
-    /// Leaves out the stacks that were found in folders and that docker refuses, unless no stack would be left.
+    /// Leaves out the stacks that were found in folders and that docker refuses, unless no stack
+    /// would be left.
     pub(super) fn leave_out_refused(&mut self) {
         let refusal = |stack: &Deployment| {
             let is_optional = self.stacks.len() > 1 && self.found.contains(&stack.files[0]);
             let why = is_optional.then(|| self.refusal(stack, &self.client))??;
-            // An error about an unsupported template quotes the whole template, so keep only its last clause.
+            // An error about an unsupported template quotes the whole template, so keep only its
+            // last clause.
             let (because, error) = match why.rsplit_once(": ").filter(|_| is_unsupported(&why)) {
                 Some((_, what)) => ("a template in it is not simulated", what),
                 None => ("docker refuses it", why.as_str()),
@@ -153,8 +156,9 @@ impl StackProject {
     }
 }
 
-/// Returns a placeholder for an unset variable that is valid where the stack files use it. Where any word will do, that
-/// is `prefix` and the variable's name. Placeholders with different numbers are different ports.
+/// Returns a placeholder for an unset variable that is valid where the stack files use it. Where
+/// any word will do, that is `prefix` and the variable's name. Placeholders with different numbers
+/// are different ports.
 pub(super) fn stand_in(name: &str, prefix: &str, texts: &[StackText], number: usize) -> String {
     let word = prefix.to_owned()
         + &name

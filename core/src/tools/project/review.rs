@@ -1,5 +1,5 @@
-//! Relates the findings of any command to lines of the stack files. Marks the findings that any service on a single
-//! node would have as obvious, and those that the files ask for as intended.
+//! Relates the findings of any command to lines of the stack files. Marks the findings that any
+//! service on a single node would have as obvious, and those that the files ask for as intended.
 
 use super::StackProject;
 use super::cluster::large_machine;
@@ -26,8 +26,8 @@ use crate::tools::rehearse::{
 };
 use crate::tools::sizing::{self, Lose, ResizableCluster, Sizing};
 
-/// The kinds of findings that are about the cluster itself. They are dropped if the cluster was generated to fit the
-/// stacks.
+/// The kinds of findings that are about the cluster itself. They are dropped if the cluster was
+/// generated to fit the stacks.
 pub(super) const OF_CLUSTER: [FindingKind; 5] = [
     FindingKind::BusyManagers,
     FindingKind::NodeLoss,
@@ -83,8 +83,8 @@ impl StackProject {
         Ok((sizing, review))
     }
 
-    /// Runs a scenario from [`Self::deployed_on`] until it settles, and returns a review of the resulting swarm. Fails
-    /// if the scenario cannot run or docker refuses a stack.
+    /// Runs a scenario from [`Self::deployed_on`] until it settles, and returns a review of the
+    /// resulting swarm. Fails if the scenario cannot run or docker refuses a stack.
     pub fn review(
         &self,
         scenario: &ParsedScenario,
@@ -150,13 +150,13 @@ impl<'p> StackReview<'p> {
         }
     }
 
-    /// Adds the findings that the service specs alone show to the result of `check` or `maintain`, and relates all
-    /// findings to lines of the stack files.
+    /// Adds the findings that the service specs alone show to the result of `check` or `maintain`,
+    /// and relates all findings to lines of the stack files.
     pub fn judge(&self, verdict: &mut Verdict, scenario: &ParsedScenario) {
         verdict.add_findings(self.of_specs(scenario));
         self.mark(verdict);
-        // Without stack files or imported services, do not play down findings that follow from a single replica. Such a
-        // scenario was written to show that risk.
+        // Without stack files or imported services, do not play down findings that follow from a
+        // single replica. Such a scenario was written to show that risk.
         if self.project.stacks.is_empty() && scenario.existing.services.is_empty() {
             verdict
                 .reviews(&|_| true)
@@ -195,9 +195,9 @@ impl<'p> StackReview<'p> {
             .collect()
     }
 
-    /// Gives each finding its line in the stack files, and marks those that are obvious or intended. Drops findings
-    /// that only stem from a generated cluster or a limit of the simulator, and adds the project's assumptions and
-    /// refusals.
+    /// Gives each finding its line in the stack files, and marks those that are obvious or
+    /// intended. Drops findings that only stem from a generated cluster or a limit of the
+    /// simulator, and adds the project's assumptions and refusals.
     pub(super) fn mark(&self, verdict: &mut Verdict) {
         let project = self.project;
         verdict.findings.retain(|it| {
@@ -205,8 +205,8 @@ impl<'p> StackReview<'p> {
                 || !(project.is_sound && OF_CLUSTER.contains(&it.kind)
                     || it.kind == FindingKind::Exits && self.lacks_env_file(&it.subject.name))
         });
-        // Drop outages and missing replicas of services whose tasks only end because they cannot be simulated. The
-        // report already says that they are not simulated.
+        // Drop outages and missing replicas of services whose tasks only end because they cannot be
+        // simulated. The report already says that they are not simulated.
         let gaps = self.simulation.swarm().kernel.gaps.iter();
         let stopped: Vec<&str> = gaps
             .filter(|it| it.0 == GapKind::NotSimulated)
@@ -232,8 +232,8 @@ impl<'p> StackReview<'p> {
                 ..FindingReview::default()
             }));
             if let Some(service) = services.first() {
-                // With several replicas, advise a shared volume instead of pinning, because no single node has all
-                // their data.
+                // With several replicas, advise a shared volume instead of pinning, because no
+                // single node has all their data.
                 if finding.remedy == Some(message::keep_with_data()) && replicas(service) > Some(1)
                 {
                     finding.remedy = Some(message::share_volume());
@@ -246,12 +246,13 @@ impl<'p> StackReview<'p> {
                 {
                     finding.remedy = finding.kind.remedy().map(message::copy_data_first);
                 }
-                // For a possible one-off task, replace the usual advice of a forced update, which would run the task
-                // again.
+                // For a possible one-off task, replace the usual advice of a forced update, which
+                // would run the task again.
                 if finding.kind == FindingKind::RestartsUsedUp && may_be_one_off(service) {
                     finding.remedy = Some(message::restart_always());
                 }
-                // A label with an unset variable is not what will be deployed. Only `plan` asks about this very shell.
+                // A label with an unset variable is not what will be deployed. Only `plan` asks
+                // about this very shell.
                 if finding.kind == FindingKind::Route && !self.is_of_deployment {
                     finding.fails &= !self
                         .written_items(service, &["deploy", "labels"])
@@ -279,8 +280,8 @@ impl<'p> StackReview<'p> {
         verdict.fail(project.refusals().map(str::to_owned));
     }
 
-    /// Shows a relative path of a mount as it is written. Docker has resolved it against the folder of the simulated
-    /// client.
+    /// Shows a relative path of a mount as it is written. Docker has resolved it against the folder
+    /// of the simulated client.
     fn restore_relative_paths(&self, finding: &mut RatedFinding, service: &Service) {
         for item in self
             .written_items(service, &["volumes"])
@@ -327,7 +328,8 @@ impl<'p> StackReview<'p> {
         unset.any(|it| text.contains(&format!("${it}")) || text.contains(&format!("${{{it}")))
     }
 
-    /// Marks a finding as intended if the stack files ask for the behaviour, as with a one-off task.
+    /// Marks a finding as intended if the stack files ask for the behaviour, as with a one-off
+    /// task.
     fn mark_if_intended(&self, finding: &mut RatedFinding, service: &Service) {
         use FindingKind as Kind;
         let has_trouble = || {
@@ -364,7 +366,8 @@ impl<'p> StackReview<'p> {
         (review.is_intended, review.is_obvious) = (true, false);
     }
 
-    /// Returns the variable that a well-known image lacks, if the files take it from the shell that deploys.
+    /// Returns the variable that a well-known image lacks, if the files take it from the shell that
+    /// deploys.
     fn password_from_shell(&self, service: &Service) -> Option<&'static str> {
         let container = &service.spec.task.container;
         let image = WellKnownImage::of(container.origin())?;
@@ -394,8 +397,8 @@ impl<'p> StackReview<'p> {
             })
     }
 
-    /// Returns the services that a finding is about. For a route, these are the service behind the proxy and then the
-    /// proxy.
+    /// Returns the services that a finding is about. For a route, these are the service behind the
+    /// proxy and then the proxy.
     fn services_of(&self, finding: &RatedFinding) -> Vec<&Service> {
         let name = finding.subject.name.as_str();
         let names = match finding.subject.kind {
@@ -425,8 +428,8 @@ impl<'p> StackReview<'p> {
             || self.simulation.swarm().eligible_nodes(service).count() == 1
     }
 
-    /// Whether any service that runs on a single node would have this finding. Harm that a deployment does while all
-    /// nodes are up does not count.
+    /// Whether any service that runs on a single node would have this finding. Harm that a
+    /// deployment does while all nodes are up does not count.
     fn follows_from_one_node(&self, finding: &RatedFinding, service: &Service) -> bool {
         match finding.kind {
             FindingKind::OneTask | FindingKind::Loss => true,
@@ -437,9 +440,10 @@ impl<'p> StackReview<'p> {
                     || finding.severity == FindingSeverity::Low
             }
             FindingKind::Requests | FindingKind::RunsTwice => !self.is_of_deployment,
-            // Two writers are expected when a node comes back and starts the new task while the old one stops. A
-            // start-first update causes them too, but is reported separately (without a duration) only for services of
-            // stack files. So any other service must use stop-first for its two writers to count as expected.
+            // Two writers are expected when a node comes back and starts the new task while the old
+            // one stops. A start-first update causes them too, but is reported separately (without
+            // a duration) only for services of stack files. So any other service must use
+            // stop-first for its two writers to count as expected.
             FindingKind::TwoWriters => {
                 !self.is_of_deployment
                     && has_local_data(&service.spec.task)
@@ -451,7 +455,8 @@ impl<'p> StackReview<'p> {
         }
     }
 
-    /// Returns the file and line that match the path `keys` under a service most deeply. On a tie, the last file wins.
+    /// Returns the file and line that match the path `keys` under a service most deeply. On a tie,
+    /// the last file wins.
     pub(super) fn place(&self, service: &str, keys: &[&str]) -> Option<FileLocation> {
         let WrittenService { name, stack } = self.services.get(service)?;
         let lines = stack.files.iter().filter_map(|file| {
@@ -465,8 +470,8 @@ impl<'p> StackReview<'p> {
         })
     }
 
-    /// Returns the full report, with the worst findings first, and the short report, which only summarizes the less
-    /// important findings.
+    /// Returns the full report, with the worst findings first, and the short report, which only
+    /// summarizes the less important findings.
     pub fn reports(
         &self,
         mut document: Document,
@@ -496,7 +501,8 @@ impl<'p> StackReview<'p> {
             let all = self.project.stacks.len() + count;
             document.headline = format!("Without {count} of {all} stacks: {}", document.headline);
         }
-        // Point the report's test cases at the stack files, because the user has never seen the generated scenario.
+        // Point the report's test cases at the stack files, because the user has never seen the
+        // generated scenario.
         for case in document
             .cases
             .iter_mut()

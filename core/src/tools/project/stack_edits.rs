@@ -1,4 +1,5 @@
-//! Writes a change as the lines that one would type into a stack file, under the deepest key that the file has.
+//! Writes a change as the lines that one would type into a stack file, under the deepest key that
+//! the file has.
 
 use serde_json::{Map, Value, json};
 
@@ -10,8 +11,8 @@ use crate::shell::absolute;
 use crate::state::model::{MountType, SpecEdit, SpecRepair};
 
 impl StackProject {
-    /// Returns the text of each file with its edits typed in, by the name that the edits give it. None if one of them
-    /// has to be typed by hand.
+    /// Returns the text of each file with its edits typed in, by the name that the edits give it.
+    /// None if one of them has to be typed by hand.
     pub(super) fn edited_files(&self, edits: &[StackEdit]) -> Option<BTreeMap<String, String>> {
         let mut files = BTreeMap::new();
         for file in edits.iter().map(|it| &it.file).collect::<FlatSet<_>>() {
@@ -38,9 +39,9 @@ impl StackProject {
 }
 
 impl StackReview<'_> {
-    /// Returns the stack file edits for a change to a service. `shown` is `edit` with sensitive values masked. None if
-    /// the files lack the service or the item that has to be replaced, or if the edit would reach
-    /// the data of another stack.
+    /// Returns the stack file edits for a change to a service. `shown` is `edit` with sensitive
+    /// values masked. None if the files lack the service or the item that has to be replaced, or if
+    /// the edit would reach the data of another stack.
     pub(super) fn write_edit(
         &self,
         service: &str,
@@ -68,7 +69,8 @@ impl StackReview<'_> {
             path.push(key);
             leaf = value;
         }
-        // Edit the file that has most of the key path. On a tie, take the last, because it overrides the earlier ones.
+        // Edit the file that has most of the key path. On a tie, take the last, because it
+        // overrides the earlier ones.
         let files = written
             .stack
             .files
@@ -132,8 +134,8 @@ impl StackReview<'_> {
         Some(writer.edits)
     }
 
-    /// Returns edits that raise the `version` of a service's stack files, if it is too old for `keys`. Docker requires
-    /// the same version in all files of a stack.
+    /// Returns edits that raise the `version` of a service's stack files, if it is too old for
+    /// `keys`. Docker requires the same version in all files of a stack.
     pub(super) fn write_version(&self, service: &str, keys: &str) -> Vec<StackEdit> {
         let files = self
             .services
@@ -170,8 +172,8 @@ struct EditWriter<'o> {
 }
 
 impl EditWriter<'_> {
-    /// Writes keys into the mapping at a path. It descends into keys that the file has already, because a user who
-    /// pasted such a key would lose the values below it.
+    /// Writes keys into the mapping at a path. It descends into keys that the file has already,
+    /// because a user who pasted such a key would lose the values below it.
     fn merge(&mut self, path: &[&str], keys: &Value) {
         let mut own = Map::new();
         for (key, value) in keys.as_object().into_iter().flatten() {

@@ -1,4 +1,5 @@
-//! The simulated clients that commands such as `check` and `plan` point at published ports and proxy routes.
+//! The simulated clients that commands such as `check` and `plan` point at published ports and
+//! proxy routes.
 
 use crate::base::time::{MINUTE, SECOND, SimTime};
 use crate::base::units::{Duration, Rate};
@@ -9,7 +10,8 @@ use crate::swarm::{Entrance, ServiceStatus, Swarm};
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct ClientProfile {
     pub(crate) rate: Rate,
-    /// How often a request is sent again, and how long each try may take. None leaves both at their defaults.
+    /// How often a request is sent again, and how long each try may take. None leaves both at their
+    /// defaults.
     retries: Option<(u32, Duration)>,
 }
 
@@ -35,8 +37,8 @@ impl ClientProfile {
     }
 }
 
-/// Returns the published ports and routes that work, and a note for each broken one, which no client can test. With
-/// `is_fresh`, proxies are treated as if they had just reloaded their routes.
+/// Returns the published ports and routes that work, and a note for each broken one, which no
+/// client can test. With `is_fresh`, proxies are treated as if they had just reloaded their routes.
 pub(crate) fn open_entrances(swarm: &Swarm, is_fresh: bool) -> (Vec<Entrance>, Vec<String>) {
     let runs = |name: &str| {
         let service = swarm.kernel.store.service_by_name(name);

@@ -15,8 +15,8 @@ pub(crate) struct FailureDomain {
     pub(crate) key: String,
     /// The hostnames of the nodes.
     pub(crate) nodes: Vec<String>,
-    /// Whether the domain has several nodes, but not all. Otherwise its loss equals that of one node or of the whole
-    /// cluster.
+    /// Whether the domain has several nodes, but not all. Otherwise its loss equals that of one
+    /// node or of the whole cluster.
     pub(crate) is_part: bool,
 }
 
@@ -73,8 +73,8 @@ pub(crate) fn is_meant(node: &Node, subject: &str) -> bool {
     }
 }
 
-/// Returns whether a label key divides the nodes into zones. It does if it is named like a zone, if a service spreads
-/// its tasks over it, or if an expectation counts tasks by it.
+/// Returns whether a label key divides the nodes into zones. It does if it is named like a zone, if
+/// a service spreads its tasks over it, or if an expectation counts tasks by it.
 pub(crate) fn is_zone_key(swarm: &Swarm, scenario: &Scenario, key: &str) -> bool {
     let services = swarm.kernel.store.services();
     let spread = services.flat_map(|it| &it.spec.task.placement.preferences);
@@ -87,7 +87,8 @@ pub(crate) fn is_zone_key(swarm: &Swarm, scenario: &Scenario, key: &str) -> bool
     is_zone_name(key) || spread.chain(counted).any(is_used)
 }
 
-/// Returns the label keys that name zones and have several values, so that tasks can be spread over them.
+/// Returns the label keys that name zones and have several values, so that tasks can be spread over
+/// them.
 pub(crate) fn zone_keys(swarm: &Swarm, scenario: &Scenario) -> FlatSet<String> {
     let mut seen = FlatSet::new();
     let keys = FailureDomain::of(swarm).into_iter().map(|it| it.key);

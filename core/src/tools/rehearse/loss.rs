@@ -6,9 +6,11 @@ use crate::run::simulation::{HaltReason, RunLimit, Simulation};
 use crate::state::context::Context;
 use crate::state::model::{NodeRole, NodeState};
 
-/// How long the managers get to mark a lost node DOWN. They need three heartbeat periods, 15 s by default.
+/// How long the managers get to mark a lost node DOWN. They need three heartbeat periods, 15 s by
+/// default.
 const NOTICE_NS: u64 = HOUR;
-/// How long the scheduler gets to replace lost tasks, if the swarm never settles. It decides within a second.
+/// How long the scheduler gets to replace lost tasks, if the swarm never settles. It decides within
+/// a second.
 const REPLACE_NS: u64 = 3 * MINUTE;
 
 /// The result of simulating the failure of some nodes.
@@ -21,8 +23,8 @@ pub(crate) enum NodeLossOutcome {
     Unknown(String),
 }
 
-/// Cuts the power of the named nodes in a copy of the simulation, and waits for their tasks to be replaced. Simulates
-/// nothing if the managers would lose their quorum.
+/// Cuts the power of the named nodes in a copy of the simulation, and waits for their tasks to be
+/// replaced. Simulates nothing if the managers would lose their quorum.
 pub(crate) fn lose(simulation: &Simulation, nodes: &[&str]) -> NodeLossOutcome {
     let context = &simulation.swarm().kernel;
     let majority = Majority::without(context, nodes);

@@ -1,8 +1,9 @@
-//! What `check`, `lint`, `plan`, `maintain` and `size` have in common: one way to `settle` a cluster, to list
-//! its failure `domains`, to maintain a node as an `operator` does, to send `clients`, and to look at the `loss` of nodes.
+//! What `check`, `lint`, `plan`, `maintain` and `size` have in common: one way to `settle` a
+//! cluster, to list its failure `domains`, to maintain a node as an `operator` does, to send
+//! `clients`, and to look at the `loss` of nodes.
 //!
-//! The findings of these commands come from one observer, [`finding`](crate::run::report::finding), and from `specs`
-//! and `routes`.
+//! The findings of these commands come from one observer, [`finding`](crate::run::report::finding),
+//! and from `specs` and `routes`.
 
 mod clients;
 mod data;
@@ -46,7 +47,8 @@ use crate::run::simulation::Simulation;
 use crate::state::model::{Labels, RestartCondition};
 use crate::swarm::{ServiceStatus, Swarm};
 
-/// Returns the services that are in a restart loop or rerun periodically, and so keep the cluster from becoming idle.
+/// Returns the services that are in a restart loop or rerun periodically, and so keep the cluster
+/// from becoming idle.
 pub(crate) fn restarting_services(simulation: &Simulation) -> FlatSet<ServiceId> {
     let swarm = simulation.swarm();
     let services = swarm.kernel.store.services().filter(|it| {
@@ -63,8 +65,8 @@ pub(crate) fn belongs(labels: &Labels, stack: &str) -> bool {
         .is_some_and(|name| name == stack)
 }
 
-/// Returns a note for each job that is still running, in one stack or in all. Whether a job ever ends depends on its
-/// image.
+/// Returns a note for each job that is still running, in one stack or in all. Whether a job ever
+/// ends depends on its image.
 pub(crate) fn unfinished_jobs(swarm: &Swarm, stack: Option<&str>) -> Vec<String> {
     let unfinished = swarm.kernel.store.services().filter(|it| {
         it.spec.mode.is_job()

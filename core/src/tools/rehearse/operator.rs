@@ -18,19 +18,21 @@ pub(crate) const PATIENCE_NS: u64 = 15 * MINUTE;
 /// How often an operator polls a cluster that never becomes idle.
 const POLL_NS: u64 = SECOND;
 
-/// A simulation on which a simulated operator types commands and injects failures. Searches, lab sessions and
-/// `maintain` implement it.
+/// A simulation on which a simulated operator types commands and injects failures. Searches, lab
+/// sessions and `maintain` implement it.
 pub(crate) trait SwarmOperator {
     fn simulation(&self) -> &Simulation;
     /// Runs to a later moment.
     fn go_to(&mut self, at: SimTime);
-    /// Runs the simulation to the time `at`, and then performs `action`, such as a command or a crash.
+    /// Runs the simulation to the time `at`, and then performs `action`, such as a command or a
+    /// crash.
     fn act_at(&mut self, at: SimTime, action: Action);
-    /// Runs until `is_done` holds or nothing is left to do. Returns false if a limit stops the run first.
+    /// Runs until `is_done` holds or nothing is left to do. Returns false if a limit stops the run
+    /// first.
     fn wait(&mut self, limit: SimTime, is_done: &dyn Fn(&Simulation) -> bool) -> bool;
 
-    /// Called when the cluster has had time to settle between the two halves of an operation, such as draining a node
-    /// and making it active again.
+    /// Called when the cluster has had time to settle between the two halves of an operation, such
+    /// as draining a node and making it active again.
     fn rest(&mut self) {}
 
     /// Returns the earliest time at which the operator can act.
@@ -38,7 +40,8 @@ pub(crate) trait SwarmOperator {
         next_second(self.simulation())
     }
 
-    /// Types a line on the first manager that is up, at the time `at` or as soon as possible after it.
+    /// Types a line on the first manager that is up, at the time `at` or as soon as possible after
+    /// it.
     fn type_at(&mut self, at: SimTime, line: String) {
         let mut nodes = live_nodes(self.simulation().swarm());
         let manager = nodes.find(|it| it.role == NodeRole::Manager);
@@ -48,8 +51,8 @@ pub(crate) trait SwarmOperator {
     }
 }
 
-/// Returns the first whole second after the current moment. Raft ticks once a second, so operations that start on a
-/// whole second all find the managers in the same phase.
+/// Returns the first whole second after the current moment. Raft ticks once a second, so operations
+/// that start on a whole second all find the managers in the same phase.
 pub(crate) fn next_second(simulation: &Simulation) -> SimTime {
     SimTime(simulation.moment().time.as_nanos() / SECOND * SECOND) + SECOND
 }
@@ -63,8 +66,8 @@ pub(crate) struct ConvergenceRule {
 }
 
 impl ConvergenceRule {
-    /// Returns the waiting rule for a cluster that has had time to settle. If it is still busy, it is assumed never to
-    /// become idle.
+    /// Returns the waiting rule for a cluster that has had time to settle. If it is still busy, it
+    /// is assumed never to become idle.
     pub(crate) fn of(simulation: &Simulation) -> Self {
         if simulation.is_settled() {
             return Self::default();
@@ -78,8 +81,8 @@ impl ConvergenceRule {
         Self::ignoring_services(names)
     }
 
-    /// Returns the rule for a cluster that may be busy temporarily. The operator waits until it is idle, unless a
-    /// service is known to keep restarting.
+    /// Returns the rule for a cluster that may be busy temporarily. The operator waits until it is
+    /// idle, unless a service is known to keep restarting.
     pub(crate) fn for_busy_cluster(simulation: &Simulation) -> Self {
         let restarting_services = Self::of(simulation)
             .restarting_services
@@ -103,8 +106,8 @@ impl ConvergenceRule {
             .is_some_and(|it| it.contains(service))
     }
 
-    /// Waits until the cluster has settled and `also` holds. Returns false if that takes longer than [`PATIENCE_NS`] or
-    /// the run's budget allows.
+    /// Waits until the cluster has settled and `also` holds. Returns false if that takes longer
+    /// than [`PATIENCE_NS`] or the run's budget allows.
     pub(crate) fn settle(
         &self,
         operator: &mut dyn SwarmOperator,
@@ -135,8 +138,8 @@ impl ConvergenceRule {
             .any(|service| !self.is_restarting_service(service.name()))
     }
 
-    /// Returns whether drained nodes run nothing and every task that has a node runs, ignoring services that keep
-    /// restarting. The script that `maintain` writes waits for this too.
+    /// Returns whether drained nodes run nothing and every task that has a node runs, ignoring
+    /// services that keep restarting. The script that `maintain` writes waits for this too.
     pub(crate) fn has_its_tasks(&self, swarm: &Swarm) -> bool {
         let store = &swarm.kernel.store;
         let drained = live_nodes(swarm).filter(|it| it.spec.availability == Availability::Drain);
@@ -157,7 +160,8 @@ impl ConvergenceRule {
     }
 }
 
-/// The maintenance of a node, or of all nodes with a label: they are drained, perhaps rebooted, and restored.
+/// The maintenance of a node, or of all nodes with a label: they are drained, perhaps rebooted, and
+/// restored.
 pub(crate) struct NodeTurn {
     /// The ID and hostname of each node, and its availability before the drain.
     nodes: Vec<(NodeId, String, Availability)>,
@@ -166,7 +170,8 @@ pub(crate) struct NodeTurn {
 /// The result of rebooting the nodes of a [`NodeTurn`].
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Reboot {
-    /// Whether a rebooted manager asked for the unlock key. The simulated operator enters it at once.
+    /// Whether a rebooted manager asked for the unlock key. The simulated operator enters it at
+    /// once.
     pub(crate) was_locked: bool,
     pub(crate) is_back: bool,
 }
@@ -241,7 +246,8 @@ impl NodeTurn {
     }
 }
 
-/// Returns whether a node is ready. That needs a leader, because without one the stored node state is outdated.
+/// Returns whether a node is ready. That needs a leader, because without one the stored node state
+/// is outdated.
 fn is_ready(swarm: &Swarm, node: NodeId) -> bool {
     let stored = swarm.kernel.store.node(node);
     swarm.kernel.raft.leader().is_some()

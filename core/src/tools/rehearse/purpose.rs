@@ -1,4 +1,5 @@
-//! Guesses what a service is for: whether it gets requests, whether its task is meant to end, and whether it may run twice.
+//! Guesses what a service is for: whether it gets requests, whether its task is meant to end, and
+//! whether it may run twice.
 
 use super::replicas;
 use crate::docker::cli::stack::LABEL_NAMESPACE;
@@ -6,7 +7,8 @@ use crate::node::proxy_config::is_true;
 use crate::state::engine::{WellKnownImage, image_name};
 use crate::state::model::{RestartCondition, Service};
 
-/// Words in the names of stateful images, such as databases, whose containers each keep their own data.
+/// Words in the names of stateful images, such as databases, whose containers each keep their own
+/// data.
 const STATEFUL_IMAGES: &str = "cassandra clickhouse consul couchdb database db elasticsearch etcd ghost grafana influxdb jenkins \
     kafka mariadb memcached minio mongo mongodb mosquitto mssql mysql nats neo4j opensearch portainer postgis postgres postgresql \
     prometheus rabbitmq redis registry solr timescaledb valkey vault wordpress zookeeper";
@@ -28,7 +30,8 @@ const NAME_WORDS: [&str; 14] = [
     "setup",
 ];
 
-/// Words in the names of services and images that start work on a timer. A second task would start it twice.
+/// Words in the names of services and images that start work on a timer. A second task would start
+/// it twice.
 const TIMER_WORDS: [&str; 7] = [
     "beat",
     "celerybeat",
@@ -46,7 +49,8 @@ fn name_words(service: &Service) -> impl Iterator<Item = &str> {
     name.unwrap_or(service.name()).split(['_', '-', '.'])
 }
 
-/// Whether a service looks as if its task were meant to end. The simulator cannot run its program, so this is a guess.
+/// Whether a service looks as if its task were meant to end. The simulator cannot run its program,
+/// so this is a guess.
 pub(crate) fn is_one_off(service: &Service) -> bool {
     let (task, container) = (&service.spec.task, &service.spec.task.container);
     let is_named_so = name_words(service).any(|it| NAME_WORDS.contains(&it));
@@ -60,14 +64,16 @@ pub(crate) fn is_one_off(service: &Service) -> bool {
         }
 }
 
-/// Returns whether a service may be a one-off task that could do harm if run again. Unlike [`is_one_off`], this
-/// includes any service that has restarts turned off and does not look like a server.
+/// Returns whether a service may be a one-off task that could do harm if run again. Unlike
+/// [`is_one_off`], this includes any service that has restarts turned off and does not look like a
+/// server.
 pub(crate) fn may_be_one_off(service: &Service) -> bool {
     let condition = service.spec.task.restart.unwrap_or_default().condition;
     is_one_off(service) || condition == RestartCondition::None && !is_server(service)
 }
 
-/// Whether a service has the labels by which Traefik or Caddy sends requests to it. That proxy may be in another stack.
+/// Whether a service has the labels by which Traefik or Caddy sends requests to it. That proxy may
+/// be in another stack.
 pub(crate) fn is_routed(service: &Service) -> bool {
     let labels =
         || (service.spec.annotations.labels.iter()).chain(&service.spec.task.container.labels);
@@ -75,7 +81,8 @@ pub(crate) fn is_routed(service: &Service) -> bool {
         && !labels().any(|(key, value)| key == "traefik.enable" && !is_true(value))
 }
 
-/// Whether the name of a service's image says that each container keeps data of its own, as a database does.
+/// Whether the name of a service's image says that each container keeps data of its own, as a
+/// database does.
 pub(crate) fn is_stateful(service: &Service) -> bool {
     let mut words = image_name(service.spec.task.container.origin()).split(['-', '_']);
     words.any(|word| STATEFUL_IMAGES.split(' ').any(|it| it == word))
@@ -90,8 +97,8 @@ fn is_server(service: &Service) -> bool {
         || image.is_some_and(|it| it.port.is_some() && it.starts_server(container))
 }
 
-/// Returns whether one more task of a service is likely to be harmless. A second task of a single-replica database or
-/// scheduler is not, even without a volume.
+/// Returns whether one more task of a service is likely to be harmless. A second task of a
+/// single-replica database or scheduler is not, even without a volume.
 pub(crate) fn may_run_twice(service: &Service) -> bool {
     let container = &service.spec.task.container;
     let words = image_name(container.origin()).split(['-', '_']);

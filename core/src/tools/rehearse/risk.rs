@@ -11,7 +11,8 @@ use crate::state::message::{Message, finding};
 #[serde(rename_all = "kebab-case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum RiskKind {
-    /// A task starts without its data: it moves and its volume does not, or it mounts another volume.
+    /// A task starts without its data: it moves and its volume does not, or it mounts another
+    /// volume.
     DataLeftBehind,
     /// A service is removed, and no task uses its volume any more.
     DataPruned,
@@ -21,9 +22,11 @@ pub enum RiskKind {
     UpdateStuck,
     /// During an update, the old and the new task write to the same volume.
     TwoWriters,
-    /// A network exists already, and the stack file describes it differently: docker leaves it as it is.
+    /// A network exists already, and the stack file describes it differently: docker leaves it as
+    /// it is.
     NetworkKept,
-    /// A volume exists already, and the stack file describes it differently: docker leaves it as it is.
+    /// A volume exists already, and the stack file describes it differently: docker leaves it as it
+    /// is.
     VolumeKept,
     /// Published ports change while old tasks run, and engines before 29.7 lose the new tasks.
     PortChange,
@@ -93,8 +96,8 @@ impl RiskKind {
     }
 }
 
-/// A weakness of a service, network, node or the cluster that shows only when a node fails, a task moves or a service
-/// is updated.
+/// A weakness of a service, network, node or the cluster that shows only when a node fails, a task
+/// moves or a service is updated.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Risk {
@@ -139,8 +142,8 @@ impl Risk {
     pub(crate) fn finding(&self, name: &str) -> SwarmFinding {
         use RiskKind as Kind;
         let say = match self.kind {
-            // The messages of these kinds begin with a verb, so the name of the service, network or node is put
-            // directly in front.
+            // The messages of these kinds begin with a verb, so the name of the service, network or
+            // node is put directly in front.
             Kind::DataLeftBehind
             | Kind::DataPruned
             | Kind::NameTaken
@@ -172,8 +175,8 @@ impl Risk {
         }
     }
 
-    /// Returns whether two risks have the same kind, object and details. For the quorum and for managers that run
-    /// tasks, the details are only counts, and may differ.
+    /// Returns whether two risks have the same kind, object and details. For the quorum and for
+    /// managers that run tasks, the details are only counts, and may differ.
     pub(crate) fn is_same(&self, other: &Self) -> bool {
         let only_counts = matches!(self.kind, RiskKind::Quorum | RiskKind::BusyManagers);
         self.kind == other.kind

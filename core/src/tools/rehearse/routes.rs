@@ -19,7 +19,8 @@ pub(crate) struct UnservedRoute<'s> {
 }
 
 impl UnservedRoute<'_> {
-    /// Returns the finding about this route, which fails a command if the route is certain to be dead.
+    /// Returns the finding about this route, which fails a command if the route is certain to be
+    /// dead.
     pub(crate) fn finding(&self, swarm: &Swarm) -> Option<RatedFinding> {
         let mask = &swarm.kernel.mask;
         let message = finding::route_cut(&self.name, self.why.clone()?).masked(mask);
@@ -37,8 +38,9 @@ fn stack_of(service: &Service) -> Option<&str> {
         .map(String::as_str)
 }
 
-/// Returns whether the simulation has every service that can reach this one. That holds for an imported cluster, and
-/// for a service that is only on the private networks of `stack`, by default its own.
+/// Returns whether the simulation has every service that can reach this one. That holds for an
+/// imported cluster, and for a service that is only on the private networks of `stack`, by default
+/// its own.
 pub(crate) fn is_self_contained(swarm: &Swarm, service: &Service, stack: Option<&str>) -> bool {
     let (context, stack) = (
         &swarm.kernel,
@@ -55,8 +57,8 @@ pub(crate) fn is_self_contained(swarm: &Swarm, service: &Service, stack: Option<
         })
 }
 
-/// Returns why no Traefik serves a router, or `None` if one may. A router that only some tasks of a Traefik serve
-/// counts as not served, because a part of its requests fails.
+/// Returns why no Traefik serves a router, or `None` if one may. A router that only some tasks of a
+/// Traefik serve counts as not served, because a part of its requests fails.
 fn refusal(traefiks: &[ProxyView], service: &Service, router: &str) -> Option<Message> {
     let mut why = message::not_read(service.name());
     for tasks in traefiks.chunk_by(|a, b| a.service == b.service) {
@@ -80,15 +82,17 @@ pub(crate) fn running_traefiks(swarm: &Swarm) -> Vec<ProxyView> {
     all
 }
 
-/// Returns the routers in labels that none of `traefiks` takes. `stack` is the one that is being deployed, if any.
+/// Returns the routers in labels that none of `traefiks` takes. `stack` is the one that is being
+/// deployed, if any.
 pub(crate) fn unserved<'s>(
     swarm: &'s Swarm,
     traefiks: &[ProxyView],
     stack: Option<&str>,
 ) -> Vec<UnservedRoute<'s>> {
     let (store, mut found) = (&swarm.kernel.store, Vec::new());
-    // Do not blame the labels if another proxy may serve them: a Traefik without a running task, which is reported
-    // separately, or, without any running Traefik, a program that mounts Docker's socket.
+    // Do not blame the labels if another proxy may serve them: a Traefik without a running task,
+    // which is reported separately, or, without any running Traefik, a program that mounts Docker's
+    // socket.
     let has_other = store.services().any(|it| {
         let container = &it.spec.task.container;
         let has_socket = container
@@ -126,8 +130,8 @@ pub(crate) fn unserved<'s>(
     found
 }
 
-/// Returns all routes that fail while their services run: those that are [`unserved`], those to a service on another
-/// network than its Traefik, and those that nginx answers with an error.
+/// Returns all routes that fail while their services run: those that are [`unserved`], those to a
+/// service on another network than its Traefik, and those that nginx answers with an error.
 pub(crate) fn dead_routes<'s>(swarm: &'s Swarm, traefiks: &[ProxyView]) -> Vec<UnservedRoute<'s>> {
     let (store, mut found) = (&swarm.kernel.store, unserved(swarm, traefiks, None));
     for service in store.services() {
@@ -143,7 +147,8 @@ pub(crate) fn dead_routes<'s>(swarm: &'s Swarm, traefiks: &[ProxyView]) -> Vec<U
         let Some(((_, request), (proxy, _))) = first.filter(|_| reaches().all(|it| !it.1)) else {
             continue;
         };
-        // An external network may be one of the proxy's stack, under a name that could only be guessed.
+        // An external network may be one of the proxy's stack, under a name that could only be
+        // guessed.
         let knows_networks = store
             .service(proxy.service)
             .is_some_and(|it| stack_of(it) == stack_of(service))
@@ -170,7 +175,8 @@ pub(crate) fn dead_routes<'s>(swarm: &'s Swarm, traefiks: &[ProxyView]) -> Vec<U
     found
 }
 
-/// Returns a finding for each route that is dead while nothing fails. A search cannot test such a route.
+/// Returns a finding for each route that is dead while nothing fails. A search cannot test such a
+/// route.
 pub(crate) fn dead_route_findings(swarm: &Swarm) -> Vec<RatedFinding> {
     let routes = dead_routes(swarm, &running_traefiks(swarm));
     routes.iter().filter_map(|it| it.finding(swarm)).collect()

@@ -1,4 +1,5 @@
-//! Runs a scenario until its cluster is idle, as the starting point for commands such as `plan` and `size`.
+//! Runs a scenario until its cluster is idle, as the starting point for commands such as `plan` and
+//! `size`.
 
 use crate::base::diagnostic::Diagnostics;
 use crate::docker::call::only_reads;
@@ -17,8 +18,9 @@ pub struct SettledCluster {
 }
 
 impl SettledCluster {
-    /// Runs the steps of a scenario and waits until nothing is left to do. The scenario's own end is ignored. With
-    /// [`RunOptions::until`], the cluster is taken as it is at that moment, and later steps are left out.
+    /// Runs the steps of a scenario and waits until nothing is left to do. The scenario's own end
+    /// is ignored. With [`RunOptions::until`], the cluster is taken as it is at that moment, and
+    /// later steps are left out.
     pub fn of(scenario: &ParsedScenario, options: &RunOptions) -> Result<Self, Diagnostics> {
         let mut scenario = without_reads(scenario);
         scenario.expectations.clear();
@@ -42,10 +44,11 @@ impl SettledCluster {
     }
 }
 
-/// Returns the scenario without its read-only commands. They do not change the cluster, so they must not change a
-/// result either, by taking time or by keeping their node from being failed.
+/// Returns the scenario without its read-only commands. They do not change the cluster, so they
+/// must not change a result either, by taking time or by keeping their node from being failed.
 pub(crate) fn without_reads(scenario: &ParsedScenario) -> ParsedScenario {
-    // Keep the commands on nodes that get an `interrupt` step, which needs a running command to interrupt.
+    // Keep the commands on nodes that get an `interrupt` step, which needs a running command to
+    // interrupt.
     let interrupted = scenario.steps.iter().filter_map(|it| match &it.action {
         Action::Interrupt { node } => Some(node),
         _ => None,

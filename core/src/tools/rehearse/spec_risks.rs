@@ -16,7 +16,8 @@ use crate::state::model::{
 };
 use crate::swarm::local_data::{host_path, is_local_volume};
 
-/// Returns the weaknesses in a service's mounts, update settings, restart policy, host ports and health check.
+/// Returns the weaknesses in a service's mounts, update settings, restart policy, host ports and
+/// health check.
 pub(crate) fn spec_risks(context: &Context, service: &Service) -> Vec<Risk> {
     let (mut risks, possible) = (Vec::new(), possible_nodes(context, service));
     storage(&mut risks, service, possible.len() as u64);
@@ -36,7 +37,8 @@ pub(crate) fn depends_on(before: &Context, stack: &str, config: &StackConfig) ->
         let name = compose::scoped(stack, &service.name);
         let message = message::depends_on(&names);
         (!names.is_empty()).then(|| Risk {
-            // The swarm does not store `depends_on`, so the risk counts as new only if the service is new.
+            // The swarm does not store `depends_on`, so the risk counts as new only if the service
+            // is new.
             is_new: before.store.service_by_name(&name).is_none(),
             ..Risk::new(RiskKind::DependsOn, &name, "", message)
         })
@@ -72,8 +74,8 @@ pub(crate) fn replicas(service: &Service) -> Option<u64> {
     }
 }
 
-/// Adds the risks of local volumes and bind mounts. Volumes of global services are safe because their tasks do not
-/// move, and a volume with options may be on a file server.
+/// Adds the risks of local volumes and bind mounts. Volumes of global services are safe because
+/// their tasks do not move, and a volume with options may be on a file server.
 fn storage(risks: &mut Vec<Risk>, service: &Service, possible: u64) {
     let wanted = match service.spec.mode {
         ServiceMode::Replicated { replicas: wanted }
@@ -112,7 +114,8 @@ fn storage(risks: &mut Vec<Risk>, service: &Service, possible: u64) {
     }
 }
 
-/// Adds a risk if an update stops all replicas at once. A service with one replica gets a separate risk.
+/// Adds a risk if an update stops all replicas at once. A service with one replica gets a separate
+/// risk.
 fn update(risks: &mut Vec<Risk>, service: &Service) {
     let config = service.spec.update.unwrap_or_default();
     let Some(wanted) = replicas(service).filter(|&wanted| wanted > 1) else {
@@ -126,7 +129,8 @@ fn update(risks: &mut Vec<Risk>, service: &Service) {
     risks.push(Risk::new(RiskKind::Update, service.name(), "", message));
 }
 
-/// Adds the risks of `order: start-first`. The extra task needs room, and may write to the old task's volume.
+/// Adds the risks of `order: start-first`. The extra task needs room, and may write to the old
+/// task's volume.
 fn start_first(risks: &mut Vec<Risk>, context: &Context, service: &Service, possible: &[String]) {
     let config = service.spec.update.unwrap_or_default();
     let Some(wanted) = replicas(service).filter(|&wanted| wanted > 0) else {
@@ -138,7 +142,8 @@ fn start_first(risks: &mut Vec<Risk>, context: &Context, service: &Service, poss
     let (name, task) = (service.name(), &service.spec.task);
     let mounts = task.container.mounts.iter();
     let mut written = mounts.filter(|mount| {
-        // Skip Docker's socket, which holds no data, and anonymous volumes, which old and new task do not share.
+        // Skip Docker's socket, which holds no data, and anonymous volumes, which old and new task
+        // do not share.
         !mount.read_only
             && (mount.kind == MountType::Volume && !mount.source.is_empty()
                 || host_path(mount).is_some())

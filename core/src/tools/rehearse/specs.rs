@@ -1,4 +1,5 @@
-//! Finds the problems that the specs of services show by themselves, without simulating any failure.
+//! Finds the problems that the specs of services show by themselves, without simulating any
+//! failure.
 
 use super::data::{StorageReach, data_mount, database_mount, unsaved_data};
 use super::{is_routed, may_run_twice, replicas, spec_risks};
@@ -24,7 +25,8 @@ use crate::swarm::{Entrance, Swarm};
 /// If a task waits longer than this for its first health check, that is reported as a finding.
 const FIRST_CHECK_MAX_NS: u64 = MINUTE;
 
-/// Returns the findings that the specs of the selected services show. `scenario` is the scenario that `swarm` runs.
+/// Returns the findings that the specs of the selected services show. `scenario` is the scenario
+/// that `swarm` runs.
 pub(crate) fn spec_findings(
     swarm: &Swarm,
     scenario: &Scenario,
@@ -100,7 +102,8 @@ pub(crate) fn spec_findings(
         .collect()
 }
 
-/// Returns a finding for each service that loses published ports when docker merges the stack files.
+/// Returns a finding for each service that loses published ports when docker merges the stack
+/// files.
 pub(crate) fn dropped_ports(stack: &str, config: &StackConfig) -> Vec<RatedFinding> {
     let services = config.services.iter();
     let found = services
@@ -157,8 +160,9 @@ pub(crate) fn may_lack_manager(swarm: &Swarm, service: &Service) -> bool {
             .any(|it| it.role == NodeRole::Worker)
 }
 
-/// Finds a service with a health check and the restart condition `on-failure`. The engine stops an unhealthy container,
-/// whose task is complete if it exits with 0 (moby, `container/controller.go`), and is then not replaced.
+/// Finds a service with a health check and the restart condition `on-failure`. The engine stops an
+/// unhealthy container, whose task is complete if it exits with 0 (moby,
+/// `container/controller.go`), and is then not replaced.
 fn ends_if_unhealthy(service: &Service) -> Option<SwarmFinding> {
     let (name, task) = (service.name(), &service.spec.task);
     let test = task.container.healthcheck.as_ref()?.test.first()?;
@@ -174,7 +178,8 @@ fn ends_if_unhealthy(service: &Service) -> Option<SwarmFinding> {
     })
 }
 
-/// Finds a single replica that gets requests from outside, and is stopped before its replacement starts.
+/// Finds a single replica that gets requests from outside, and is stopped before its replacement
+/// starts.
 fn update_gap(service: &Service, entrances: &[Entrance]) -> Option<SwarmFinding> {
     let name = service.name();
     (replicas(service) == Some(1)
@@ -195,8 +200,9 @@ pub(crate) fn late_check_ns(spec: &ServiceSpec) -> Option<u64> {
     check.first_wait_ns().filter(|&it| it > FIRST_CHECK_MAX_NS)
 }
 
-/// Finds a reason why a container of the real image would not keep running. A mistake that follows from the image's tag
-/// fails the swarmlab command. A missing variable does not, because it may be unset only where swarmlab runs.
+/// Finds a reason why a container of the real image would not keep running. A mistake that follows
+/// from the image's tag fails the swarmlab command. A missing variable does not, because it may be
+/// unset only where swarmlab runs.
 fn exits(context: &Context, scenario: &Scenario, service: &Service) -> Option<RatedFinding> {
     let (name, container) = (service.name(), &service.spec.task.container);
     let image = WellKnownImage::of(container.origin())?;
@@ -214,7 +220,8 @@ fn exits(context: &Context, scenario: &Scenario, service: &Service) -> Option<Ra
         };
         return Some(RatedFinding::from(finding).failing(true));
     }
-    // An existing service with mounts probably has data, and the image needs the variable only to initialize it.
+    // An existing service with mounts probably has data, and the image needs the variable only to
+    // initialize it.
     let has_data = !container.mounts.is_empty()
         && scenario
             .existing
@@ -253,8 +260,8 @@ fn shared_data(
             mode == ServiceMode::Global && !is_on_node && swarm.eligible_nodes(service).count() > 1
         }
     };
-    // Compare with other services only if this image is a known database. An unknown image that mounts a database's
-    // data is probably its backup.
+    // Compare with other services only if this image is a known database. An unknown image that
+    // mounts a database's data is probably its backup.
     let others = databases
         .iter()
         .copied()
@@ -283,7 +290,8 @@ fn shared_data(
     Some(SwarmFinding::new(FindingKind::SharedData, name, message))
 }
 
-/// Finds the nodes whose tasks' memory limits exceed the node's memory, if a selected service contributes to that.
+/// Finds the nodes whose tasks' memory limits exceed the node's memory, if a selected service
+/// contributes to that.
 fn overcommitted(context: &Context, is_meant: &dyn Fn(&Service) -> bool) -> Vec<SwarmFinding> {
     let mut sums: FlatMap<_, (i64, bool)> = FlatMap::new();
     for service in context.store.services().filter(|it| !it.spec.mode.is_job()) {

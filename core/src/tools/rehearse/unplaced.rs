@@ -20,7 +20,8 @@ pub struct Unplaced {
     pub why: String,
     /// Whether the task was already pending before the deployment.
     pub waits_already: bool,
-    /// Whether the task may fit in the real cluster, because it is only blocked by tasks whose placement was guessed.
+    /// Whether the task may fit in the real cluster, because it is only blocked by tasks whose
+    /// placement was guessed.
     pub may_fit: bool,
     /// Changes that would each place the task.
     pub remedies: Vec<String>,
@@ -53,8 +54,9 @@ pub(crate) fn unplaced(swarm: &Swarm, stack: Option<&str>) -> Vec<Unplaced> {
     waiting.collect()
 }
 
-/// Returns the changes that would place a task without separating it from its data, and whether only other tasks block
-/// it. With `is_loss`, the changes have to help while a node is down, so bringing that node back is not offered.
+/// Returns the changes that would place a task without separating it from its data, and whether
+/// only other tasks block it. With `is_loss`, the changes have to help while a node is down, so
+/// bringing that node back is not offered.
 pub(crate) fn remedies(simulation: &Simulation, task: &str, is_loss: bool) -> (Vec<Message>, bool) {
     let context = &simulation.swarm().kernel;
     let Some(task) = simulation
@@ -83,7 +85,8 @@ pub(crate) fn remedies(simulation: &Simulation, task: &str, is_loss: bool) -> (V
     (messages, explanation.fits_without_others)
 }
 
-/// Returns the tasks that wait for a node, except the tasks in `before`, which were already waiting.
+/// Returns the tasks that wait for a node, except the tasks in `before`, which were already
+/// waiting.
 pub(crate) fn newly_unplaced(swarm: &Swarm, before: &[Unplaced]) -> Vec<Unplaced> {
     let mut waiting = unplaced(swarm, None);
     waiting.retain(|one| before.iter().all(|known| known.task != one.task));

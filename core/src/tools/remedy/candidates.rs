@@ -19,7 +19,8 @@ use crate::tools::rehearse::{
     database_mount, is_meant, late_check_ns, may_be_one_off, may_run_twice, replicas, zone_keys,
 };
 
-/// The most services, and the most kinds of new workers, for which changes are tried against one finding.
+/// The most services, and the most kinds of new workers, for which changes are tried against one
+/// finding.
 const SUBJECTS_MAX: usize = 3;
 
 /// The health check interval to try for a client. It is the default of HAProxy.
@@ -42,13 +43,14 @@ pub(crate) struct RemedyNeed<'n> {
     pub(crate) has_update: bool,
     /// Whether to also try a forced update of the service after each node maintenance and outage.
     pub(crate) may_repeat: bool,
-    /// The name of a client that should retry its requests. If it is set, no change to the swarm is tried.
+    /// The name of a client that should retry its requests. If it is set, no change to the swarm is
+    /// tried.
     pub(crate) client: Option<&'n str>,
 }
 
 impl<'n> RemedyNeed<'n> {
-    /// Describes a finding that needs a fix, without further context. The finding's recorded causes, if any, tell
-    /// whether a node or an update led to it.
+    /// Describes a finding that needs a fix, without further context. The finding's recorded
+    /// causes, if any, tell whether a node or an update led to it.
     pub(crate) fn of(finding: &'n RatedFinding) -> Self {
         Self {
             finding,
@@ -62,7 +64,8 @@ impl<'n> RemedyNeed<'n> {
         }
     }
 
-    /// Whether the finding is an expectation on the image of a service, or on the state of its update.
+    /// Whether the finding is an expectation on the image of a service, or on the state of its
+    /// update.
     fn is_about_version(&self) -> bool {
         let claim = self.claim.map(Claim::strict);
         matches!(claim, Some(Claim::Service(it)) if it.image.is_some() || it.update.is_some())
@@ -120,7 +123,8 @@ impl TrialCluster<'_> {
             if is_of_placement && need.may_repeat && !may_be_one_off(service) {
                 all.push(RemedyChange::ForcedUpdate(service.name().to_owned()));
             }
-            // Propose a new worker only for a service without mounts, because a new node would not have its data.
+            // Propose a new worker only for a service without mounts, because a new node would not
+            // have its data.
             if is_of_placement
                 && index == 0
                 && service.spec.task.container.mounts.is_empty()
@@ -129,7 +133,8 @@ impl TrialCluster<'_> {
                 all.extend(self.new_workers(service));
             }
         }
-        // Propose more managers if at least half of them fail, because no task is replaced without a quorum.
+        // Propose more managers if at least half of them fail, because no task is replaced without
+        // a quorum.
         let lost = managers
             .iter()
             .filter(|node| need.lost.iter().any(|it| is_meant(node, it)));
@@ -152,7 +157,8 @@ impl TrialCluster<'_> {
         })
     }
 
-    /// Returns the services that a finding is about, followed by the services that only contribute to it.
+    /// Returns the services that a finding is about, followed by the services that only contribute
+    /// to it.
     fn services_of(&self, need: &RemedyNeed<'_>) -> impl Iterator<Item = &Service> {
         let store = &self.swarm().kernel.store;
         let mut names = Vec::from_iter(need.finding.service());
@@ -209,8 +215,8 @@ impl TrialCluster<'_> {
             _ if need.needs_node_pin(service) => {
                 return Vec::from_iter(pin(service, self.before, swarm));
             }
-            // Propose nothing for a minor overlap of old and new tasks. The spec asks for it, and `stop-first` would
-            // only trade it for downtime.
+            // Propose nothing for a minor overlap of old and new tasks. The spec asks for it, and
+            // `stop-first` would only trade it for downtime.
             Kind::RunsTwice if need.finding.severity == FindingSeverity::Low => Vec::new(),
             Kind::RunsTwice if !need.has_update => Vec::new(),
             Kind::TwoWriters | Kind::RunsTwice | Kind::UpdateStuck => each(stop_first),
@@ -226,7 +232,8 @@ impl TrialCluster<'_> {
                 each(repairs::loosened(swarm, service)),
             ]
             .concat(),
-            // The placement and the number of tasks are not to blame for requests that fail while all tasks run.
+            // The placement and the number of tasks are not to blame for requests that fail while
+            // all tasks run.
             Kind::Requests if !need.has_failure && !need.has_update => {
                 each(repairs::health_check(swarm, service))
             }
@@ -236,15 +243,15 @@ impl TrialCluster<'_> {
             Kind::SameNode => each(self.spreads(service)),
             Kind::UpdateGap | Kind::UpdateStopsAll => self.smooth_updates(service),
             Kind::LateHealthCheck => each(early_check),
-            // Add the health check together with the restart condition `any`. With another condition, a task that fails
-            // the check might not be replaced.
+            // Add the health check together with the restart condition `any`. With another
+            // condition, a task that fails the check might not be replaced.
             Kind::NoHealthCheck => Vec::from_iter(
                 repairs::health_check(swarm, service)
                     .map(|check| [check].into_iter().chain(restart_always).collect()),
             ),
             Kind::Loss | Kind::NoNode => each(repairs::loosened(swarm, service)),
-            // Propose `failure_action: continue` only if a node or task failure stopped the update, or a task that is
-            // meant to end, and not the new version itself.
+            // Propose `failure_action: continue` only if a node or task failure stopped the update,
+            // or a task that is meant to end, and not the new version itself.
             Kind::RolledBack | Kind::UpdatePaused
                 if need.has_failure || swarm.runs_now_and_then(service) =>
             {
@@ -277,8 +284,8 @@ impl TrialCluster<'_> {
             .collect()
     }
 
-    /// Returns the changes that may keep a service available, depending on whether a failure or an update took its
-    /// tasks down. `of_update` has further edits to try in case of an update.
+    /// Returns the changes that may keep a service available, depending on whether a failure or an
+    /// update took its tasks down. `of_update` has further edits to try in case of an update.
     fn outage_remedies(
         &self,
         need: &RemedyNeed<'_>,
@@ -313,7 +320,8 @@ impl TrialCluster<'_> {
         if need.has_failure && need.has_update && need.is_about_version() {
             all.extend(each([SpecEdit::ContinueOnFailure]));
         }
-        // Services that an expectation counts together are often the members of a quorum, of which none may run twice.
+        // Services that an expectation counts together are often the members of a quorum, of which
+        // none may run twice.
         let store = &self.swarm().kernel.store;
         let is_member = replicas(service) == Some(1)
             && need
@@ -349,8 +357,8 @@ impl TrialCluster<'_> {
         edits
     }
 
-    /// Returns the values of `--replicas-max-per-node` to try for `count` replicas. A limit that leaves room for all
-    /// replicas while a node is down comes first.
+    /// Returns the values of `--replicas-max-per-node` to try for `count` replicas. A limit that
+    /// leaves room for all replicas while a node is down comes first.
     fn limits(&self, service: &Service, count: u64) -> Vec<u64> {
         let node_count = self.swarm().eligible_nodes(service).count().max(1) as u64;
         let mut limits = vec![
@@ -440,8 +448,8 @@ impl TrialCluster<'_> {
         all
     }
 
-    /// Proposes rolling back failed updates, if the scenario has an image that may fail. Only an update to another
-    /// image can fail where the current spec does not.
+    /// Proposes rolling back failed updates, if the scenario has an image that may fail. Only an
+    /// update to another image can fail where the current spec does not.
     fn rollback(&self, service: &Service) -> Option<SpecEdit> {
         let mut images = self.scenario.images.values();
         let may_be_bad = images
@@ -451,8 +459,8 @@ impl TrialCluster<'_> {
             .then_some(SpecEdit::RollBackOnFailure)
     }
 
-    /// Returns changes that each add a worker like one of the service's eligible nodes. It takes up to `SUBJECTS_MAX`
-    /// nodes that differ in labels or size.
+    /// Returns changes that each add a worker like one of the service's eligible nodes. It takes up
+    /// to `SUBJECTS_MAX` nodes that differ in labels or size.
     fn new_workers(&self, service: &Service) -> Vec<RemedyChange> {
         let mut models: Vec<&NodeSetup> = Vec::new();
         let nodes = self.swarm().eligible_nodes(service);

@@ -35,8 +35,8 @@ pub(crate) enum RemedyChange {
     Worker(String),
     /// Adds managers.
     Managers { added: usize, total: usize },
-    /// Makes a client retry failed requests. With `check_every`, the client also health-checks the nodes that it sends
-    /// to.
+    /// Makes a client retry failed requests. With `check_every`, the client also health-checks the
+    /// nodes that it sends to.
     Client {
         name: String,
         check_every: Option<Duration>,
@@ -53,7 +53,8 @@ impl RemedyChange {
         }
     }
 
-    /// Returns the edits that the change makes to a service spec, each with the name of the service.
+    /// Returns the edits that the change makes to a service spec, each with the name of the
+    /// service.
     pub(crate) fn spec_edits(&self) -> Vec<(String, SpecEdit)> {
         match self {
             Self::Spec(service, edits) => edits
@@ -72,7 +73,8 @@ impl RemedyChange {
         matches!(self, Self::Spec(_, edits) if edits.iter().any(SpecEdit::is_of_placement))
     }
 
-    /// Returns the values of `--set` that make the change. A forced update has none, because it has to be repeated.
+    /// Returns the values of `--set` that make the change. A forced update has none, because it has
+    /// to be repeated.
     pub(super) fn settings(&self) -> Vec<String> {
         let mut all = self.node_settings();
         for (service, edit) in self.spec_edits() {
@@ -82,8 +84,8 @@ impl RemedyChange {
         all
     }
 
-    /// Returns a copy of the scenario with the change applied through `--set`, so that the settings which a report
-    /// prints are what was tested. Returns `None` if a setting is rejected.
+    /// Returns a copy of the scenario with the change applied through `--set`, so that the settings
+    /// which a report prints are what was tested. Returns `None` if a setting is rejected.
     pub(crate) fn set_in(&self, scenario: &ParsedScenario) -> Option<ParsedScenario> {
         let mut new = scenario.clone();
         set_all(&mut new, &self.settings())?;
@@ -107,7 +109,8 @@ impl RemedyChange {
         }]
     }
 
-    /// Adds the machines or the label of the change to a cluster. None if the cluster cannot have them.
+    /// Adds the machines or the label of the change to a cluster. None if the cluster cannot have
+    /// them.
     pub(crate) fn change_nodes(&self, scenario: &mut ParsedScenario) -> Option<()> {
         set_all(scenario, &self.node_settings())
     }
@@ -137,8 +140,8 @@ impl RemedyChange {
             .services
             .iter()
             .find(|it| Some(it.what.name.as_str()) == self.service());
-        // If the change affects placement, drop the service's tasks that were imported from a real cluster, so that
-        // they are scheduled again. Tasks with local data stay where they are.
+        // If the change affects placement, drop the service's tasks that were imported from a real
+        // cluster, so that they are scheduled again. Tasks with local data stay where they are.
         if let Some(service) =
             imported.filter(|it| self.moves_tasks() && !has_local_data(&it.what.to_model().task))
             && let Some(tasks) = &mut new.existing.tasks
@@ -148,8 +151,8 @@ impl RemedyChange {
         Some(new)
     }
 
-    /// Adds the change to a scenario, as new machines or as a command at the time `at`. Returns `None` for a forced
-    /// update, which has to be repeated, and if the machines cannot be added.
+    /// Adds the change to a scenario, as new machines or as a command at the time `at`. Returns
+    /// `None` for a forced update, which has to be repeated, and if the machines cannot be added.
     pub(crate) fn make(&self, scenario: &mut ParsedScenario, at: SimTime) -> Option<()> {
         match self.command() {
             Some(line) => self.service().map(|_| scenario.add_command(at, None, line)),
@@ -157,8 +160,8 @@ impl RemedyChange {
         }
     }
 
-    /// Returns the command that labels the node of a pinned service. The command looks the node up, because the real
-    /// swarm may run the task on a different node than the simulation does.
+    /// Returns the command that labels the node of a pinned service. The command looks the node up,
+    /// because the real swarm may run the task on a different node than the simulation does.
     fn preparation(&self) -> Option<String> {
         let Self::Pin { service, label, .. } = self else {
             return None;
@@ -181,7 +184,8 @@ impl RemedyChange {
             .iter()
             .map(|(name, it)| it.forms(name).flags)
             .collect();
-        // Add `--force` to a placement change, because such a change does not move running tasks by itself.
+        // Add `--force` to a placement change, because such a change does not move running tasks by
+        // itself.
         let force = if self.moves_tasks() { " --force" } else { "" };
         let first = self.preparation().map(|it| it + " && ").unwrap_or_default();
         Some(format!(
@@ -191,7 +195,8 @@ impl RemedyChange {
         ))
     }
 
-    /// Returns the change with sensitive values masked. The result is for display, and must not be applied.
+    /// Returns the change with sensitive values masked. The result is for display, and must not be
+    /// applied.
     pub(super) fn masked(&self, swarm: &Swarm) -> Self {
         let mut masked = self.clone();
         if let Self::Spec(_, edits) = &mut masked {
@@ -289,8 +294,8 @@ fn is_single(swarm: &Swarm, service: &str) -> bool {
         .is_some_and(|it| replicas(it) == Some(1))
 }
 
-/// Returns a note that the services which share a local volume with `service` must run on its node too, or `None` if no
-/// service shares one.
+/// Returns a note that the services which share a local volume with `service` must run on its node
+/// too, or `None` if no service shares one.
 fn other_users(swarm: &Swarm, service: &str) -> Option<String> {
     let others = other_volume_users(swarm, swarm.kernel.store.service_by_name(service)?);
     (!others.is_empty()).then(|| {

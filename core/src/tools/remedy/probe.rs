@@ -1,5 +1,5 @@
-//! Updates a service and drains its nodes on a copy of the cluster. Both must still work with a remedy, whichever
-//! command proposed it.
+//! Updates a service and drains its nodes on a copy of the cluster. Both must still work with a
+//! remedy, whichever command proposed it.
 
 use crate::base::time::SimTime;
 use crate::run::report::finding::{FindingKind, SwarmFinding, SwarmObserver};
@@ -70,8 +70,8 @@ impl ServiceProbe {
     }
 }
 
-/// Types a command on a copy of the running cluster, and returns the outages that it causes. None if it fails, or leaves
-/// more tasks waiting for a node.
+/// Types a command on a copy of the running cluster, and returns the outages that it causes. None
+/// if it fails, or leaves more tasks waiting for a node.
 pub(super) fn outages_of(start: &Simulation, command: String) -> Option<Vec<SwarmFinding>> {
     let typed = after(start, command);
     let mut found = SwarmObserver::of(&typed).new_findings(start);

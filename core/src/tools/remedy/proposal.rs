@@ -1,4 +1,5 @@
-//! The changes that may remove a finding, for a command that tests them by editing the stack files themselves.
+//! The changes that may remove a finding, for a command that tests them by editing the stack files
+//! themselves.
 
 use super::probe::ServiceProbe;
 use super::{RemedyChange, RemedyNeed, RestartRisk, TrialCluster};
@@ -12,8 +13,8 @@ pub(crate) struct ProposedFix {
 }
 
 impl TrialCluster<'_> {
-    /// Returns the changes of stack files that may remove a finding, the smallest first. Leaves out those that would
-    /// write a hidden value into a file.
+    /// Returns the changes of stack files that may remove a finding, the smallest first. Leaves out
+    /// those that would write a hidden value into a file.
     pub(crate) fn proposals(&self, finding: &RatedFinding) -> Vec<ProposedFix> {
         self.candidates(&RemedyNeed::of(finding))
             .iter()

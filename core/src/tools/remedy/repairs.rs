@@ -17,13 +17,15 @@ use crate::tools::rehearse::{database_mount, replicas};
 
 /// The programs with which a health check asks for a page, and their flags for that.
 const FETCHERS: [(&str, &str); 2] = [("curl", "-f"), ("wget", "-q -O /dev/null")];
-/// The shortest `--restart-window` that a remedy proposes. A longer one is used if the restart attempts need more time.
+/// The shortest `--restart-window` that a remedy proposes. A longer one is used if the restart
+/// attempts need more time.
 const RESTART_WINDOW_NS: u64 = 30 * SECOND;
 /// What images call an architecture, and what nodes call it.
 const ARCHITECTURES: [(&str, &str); 3] =
     [("amd64", "x86_64"), ("arm64", "aarch64"), ("arm", "armv7l")];
 
-/// Returns an edit that sets a restart window long enough for `max_attempts` restarts. None if restarts are unlimited.
+/// Returns an edit that sets a restart window long enough for `max_attempts` restarts. None if
+/// restarts are unlimited.
 pub(super) fn restart_window(restart: &RestartPolicy) -> Option<SpecEdit> {
     let attempts_ns = restart
         .delay_ns
@@ -31,8 +33,8 @@ pub(super) fn restart_window(restart: &RestartPolicy) -> Option<SpecEdit> {
     (restart.max_attempts > 0).then(|| SpecEdit::RestartWindow(attempts_ns.max(RESTART_WINDOW_NS)))
 }
 
-/// Returns a health check for a service that has none, if it publishes the usual port of a well-known image, and the
-/// image has `pg_isready`, `nc` or `curl`.
+/// Returns a health check for a service that has none, if it publishes the usual port of a
+/// well-known image, and the image has `pg_isready`, `nc` or `curl`.
 pub(super) fn health_check(swarm: &Swarm, service: &Service) -> Option<SpecEdit> {
     let (task, container) = (&service.spec.task, &service.spec.task.container);
     if container.healthcheck.is_some()
@@ -40,7 +42,8 @@ pub(super) fn health_check(swarm: &Swarm, service: &Service) -> Option<SpecEdit>
     {
         return None;
     }
-    // An image without a version is taken for the newest, unless its options are those of Traefik 1, which has no shell.
+    // An image without a version is taken for the newest, unless its options are those of Traefik
+    // 1, which has no shell.
     if is_traefik_1(task) {
         return None;
     }
@@ -73,7 +76,8 @@ pub(super) fn of_image(service: &Service) -> Vec<SpecEdit> {
     let Some(image) = WellKnownImage::of(container.origin()) else {
         return Vec::new();
     };
-    // Propose the missing variable only if the service has no secrets. Otherwise a password belongs in a secret.
+    // Propose the missing variable only if the service has no secrets. Otherwise a password belongs
+    // in a secret.
     let variable = image
         .lacking(container)
         .filter(|_| container.runtime.secrets.is_empty())
@@ -102,7 +106,8 @@ pub(super) fn of_image(service: &Service) -> Vec<SpecEdit> {
         .collect()
 }
 
-/// Returns the edit that keeps a service on managers. It replaces a constraint on the role, which asks for workers.
+/// Returns the edit that keeps a service on managers. It replaces a constraint on the role, which
+/// asks for workers.
 pub(super) fn on_managers(service: &Service) -> SpecEdit {
     let is_of_role = |text: &String| {
         Constraint::parse(text).is_ok_and(|it| it.key().eq_ignore_ascii_case("node.role"))
@@ -121,7 +126,8 @@ pub(super) fn on_managers(service: &Service) -> SpecEdit {
     )
 }
 
-/// Returns a repair that mounts the previous volume again, if a deployment has put another source at the same path.
+/// Returns a repair that mounts the previous volume again, if a deployment has put another source
+/// at the same path.
 pub(super) fn former_volume(service: &Service, before: &Swarm) -> Option<SpecRepair> {
     let former = &before
         .kernel
@@ -141,7 +147,8 @@ pub(super) fn former_volume(service: &Service, before: &Swarm) -> Option<SpecRep
 
 /// Gives a database a volume of its own.
 pub(super) fn own_volume(service: &Service) -> Option<SpecRepair> {
-    // Skip volumes with a driver, whose options may point to the same storage under any volume name.
+    // Skip volumes with a driver, whose options may point to the same storage under any volume
+    // name.
     let shared = database_mount(service).filter(|it| it.volume_driver.is_empty())?;
     let source = format!(
         "{}-{}",
@@ -200,7 +207,8 @@ fn other_fetcher(container: &ContainerSpec) -> Option<SpecRepair> {
     )))
 }
 
-/// Returns the constraint that was probably meant, if the nodes report another spelling of its value.
+/// Returns the constraint that was probably meant, if the nodes report another spelling of its
+/// value.
 fn corrected(swarm: &Swarm, text: &str) -> Option<String> {
     let constraint = Constraint::parse(text)
         .ok()
@@ -253,8 +261,8 @@ pub(super) fn loosened(swarm: &Swarm, service: &Service) -> Vec<SpecEdit> {
             others,
         })
     };
-    // Keep the constraints of a service with mounts: on another node it would lack its data, or a manager's Docker
-    // socket.
+    // Keep the constraints of a service with mounts: on another node it would lack its data, or a
+    // manager's Docker socket.
     let dropped = constraints
         .iter()
         .filter(|_| task.container.mounts.is_empty())

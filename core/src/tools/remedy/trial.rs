@@ -1,5 +1,5 @@
-//! Tests remedies. For every command, "tested" means that the user's command was repeated with the change, and no
-//! longer reported the finding.
+//! Tests remedies. For every command, "tested" means that the user's command was repeated with the
+//! change, and no longer reported the finding.
 
 use super::probe::{self, ServiceProbe};
 use super::{RemedyChange, RemedyNeed};
@@ -30,8 +30,8 @@ pub(crate) trait RemedyInput: Sync {
         change.set_in(scenario)
     }
 
-    /// Adds the findings and annotations that the command would add to the result of a changed scenario. `settled` is
-    /// the cluster after all steps.
+    /// Adds the findings and annotations that the command would add to the result of a changed
+    /// scenario. `settled` is the cluster after all steps.
     fn complete(&self, _verdict: &mut Verdict, _scenario: &ParsedScenario, _settled: &Simulation) {}
 
     /// Returns the name of a service's stack, if it is only a guess from a file or a folder.
@@ -39,7 +39,8 @@ pub(crate) trait RemedyInput: Sync {
         None
     }
 
-    /// Returns the edits that make a change in the stack files. `shown` is the change with sensitive values masked.
+    /// Returns the edits that make a change in the stack files. `shown` is the change with
+    /// sensitive values masked.
     fn stack_edits(&self, _change: &RemedyChange, _shown: &RemedyChange) -> Vec<StackEdit> {
         Vec::new()
     }
@@ -69,8 +70,8 @@ pub(crate) struct Trials {
     pub(crate) untried: Vec<String>,
 }
 
-/// Repeats the user's command with a change. The callback must pass the changed, settled cluster to its second argument
-/// before it starts any long search.
+/// Repeats the user's command with a change. The callback must pass the changed, settled cluster to
+/// its second argument before it starts any long search.
 type RerunWithChange<'a> = &'a mut dyn FnMut(
     &RemedyChange,
     &mut dyn FnMut(&Simulation) -> Result<(), TrialFailure>,
@@ -82,7 +83,8 @@ pub(crate) struct TrialCluster<'c> {
     pub(crate) scenario: &'c ParsedScenario,
     /// The cluster after its steps and deployments.
     pub(crate) settled: &'c Simulation,
-    /// The swarm that shows where the volumes' data is. For a plan, this is the swarm before the deployment.
+    /// The swarm that shows where the volumes' data is. For a plan, this is the swarm before the
+    /// deployment.
     pub(crate) before: &'c Swarm,
     pub(crate) verdict: &'c Verdict,
 }
@@ -104,8 +106,8 @@ impl TrialCluster<'_> {
         advice
     }
 
-    /// Tests the possible fixes for a finding in turn, up to the first that works. Returns that fix, if any, and the
-    /// changes that were rejected or not tested to the end.
+    /// Tests the possible fixes for a finding in turn, up to the first that works. Returns that
+    /// fix, if any, and the changes that were rejected or not tested to the end.
     pub(crate) fn try_changes(&self, need: &RemedyNeed<'_>, ask: RerunWithChange<'_>) -> Trials {
         let mut trials = Trials::default();
         for change in self.candidates(need) {
@@ -120,8 +122,8 @@ impl TrialCluster<'_> {
                 Ok(())
             });
             let answer = answer.and_then(|mut after| {
-                // Reject the change if its test was aborted, because the test may have stopped before the finding could
-                // appear.
+                // Reject the change if its test was aborted, because the test may have stopped
+                // before the finding could appear.
                 if after.is_aborted() {
                     let why = "its test did not reach an answer";
                     return Err(TrialFailure::RejectedFor(why.to_owned()));
@@ -168,8 +170,8 @@ impl TrialCluster<'_> {
         trials
     }
 
-    /// Updates the changed service and drains its nodes. Returns the side effects of the change, or an error if they
-    /// rule it out.
+    /// Updates the changed service and drains its nodes. Returns the side effects of the change, or
+    /// an error if they rule it out.
     fn probe(
         &self,
         finding: &RatedFinding,
@@ -199,7 +201,8 @@ impl TrialCluster<'_> {
             TrialFailure::RejectedFor("the running cluster does not take it".to_owned())
         })?;
         let old = ServiceProbe::of(self.settled, service);
-        // Name the labelled node: other side effects mention it, and it may differ from the node in the finding.
+        // Name the labelled node: other side effects mention it, and it may differ from the node in
+        // the finding.
         let pinned = settled
             .swarm()
             .kernel
@@ -238,8 +241,8 @@ impl TrialCluster<'_> {
             .iter()
             .filter(|it| old.of_update.iter().all(|known| !known.is_like(it)));
         costs.extend(added.map(|it| format!("during an update, {it}")));
-        // Report a deeper drop in available tasks as a cost. It is only a finding if no task is left, but it can worsen
-        // an expectation that already fails.
+        // Report a deeper drop in available tasks as a cost. It is only a finding if no task is
+        // left, but it can worsen an expectation that already fails.
         if (1..old.fewest_available).contains(&new.fewest_available) {
             costs.push(format!(
                 "during an update, the available tasks of {service} drop to {} instead of {}",
@@ -249,8 +252,9 @@ impl TrialCluster<'_> {
         Ok(costs)
     }
 
-    /// Whether a change can lead to a finding. A change of one service also shifts the ties and timings of all others,
-    /// so its test can come upon findings that the first run or sample has only missed.
+    /// Whether a change can lead to a finding. A change of one service also shifts the ties and
+    /// timings of all others, so its test can come upon findings that the first run or sample has
+    /// only missed.
     fn may_cause(&self, change: &RemedyChange, finding: &RatedFinding) -> bool {
         let swarm = self.swarm();
         let store = &swarm.kernel.store;
@@ -285,8 +289,8 @@ impl TrialCluster<'_> {
         }
     }
 
-    /// Returns an explanation to append to a finding that a change adds. It starts with a period, and is empty for most
-    /// findings.
+    /// Returns an explanation to append to a finding that a change adds. It starts with a period,
+    /// and is empty for most findings.
     fn note_on(&self, added: &RatedFinding, change: &RemedyChange) -> &'static str {
         let may_be_old =
             (self.verdict.certainty).is_some_and(|it| it.kind == CertaintyKind::Sample);
@@ -300,8 +304,9 @@ impl TrialCluster<'_> {
         }
     }
 
-    /// Returns the findings that are new or more severe with a change. Fails if the original finding stays, or is only
-    /// traded for one that is as bad, so that following the advice cannot lead in a circle.
+    /// Returns the findings that are new or more severe with a change. Fails if the original
+    /// finding stays, or is only traded for one that is as bad, so that following the advice cannot
+    /// lead in a circle.
     fn added<'v>(
         &self,
         finding: &RatedFinding,
@@ -322,8 +327,9 @@ impl TrialCluster<'_> {
                 .iter()
                 .filter(move |it| it.severity >= least)
         };
-        // Also recognize an old finding by its kind and object, not only by its ID. The worst finding that violates a
-        // requirement gets the requirement's ID, so a change can move that ID to another finding.
+        // Also recognize an old finding by its kind and object, not only by its ID. The worst
+        // finding that violates a requirement gets the requirement's ID, so a change can move that
+        // ID to another finding.
         let is_known = |new: &RatedFinding| {
             as_severe(new).any(|it| {
                 (&it.id, it.kind) == (&new.id, new.kind)
@@ -334,7 +340,8 @@ impl TrialCluster<'_> {
         let service = change
             .service()
             .and_then(|it| self.swarm().kernel.store.service_by_name(it));
-        // A service's other problems only show once it runs, so they are not blamed on the change that starts it.
+        // A service's other problems only show once it runs, so they are not blamed on the change
+        // that starts it.
         let was_down = service.is_some_and(|it| self.lacks_tasks(it));
         let is_worse = |it: &&RatedFinding| match it.kind {
             _ if as_severe(it).any(|known| known.id == it.id) => false,
@@ -365,8 +372,8 @@ fn node_count(swarm: &Swarm) -> usize {
     swarm.kernel.store.nodes().count()
 }
 
-/// Whether two services are the same, or their tasks can get in each other's way: both reserve resources, or they share
-/// a host port, a volume or a path that one of them writes to.
+/// Whether two services are the same, or their tasks can get in each other's way: both reserve
+/// resources, or they share a host port, a volume or a path that one of them writes to.
 fn competes(one: &Service, other: &Service) -> bool {
     let host_ports = |service: &Service| -> Vec<u32> {
         let ports = service.spec.endpoint.iter().flat_map(|it| &it.ports);

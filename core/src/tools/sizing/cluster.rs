@@ -12,10 +12,11 @@ use crate::tools::remedy::RemedyChange;
 #[derive(Clone, Debug)]
 pub struct ResizableCluster {
     pub(crate) scenario: ParsedScenario,
-    /// For a new cluster, the stack files and their variables. The labels and external objects that they need are
-    /// assumed to exist. `None` for an existing cluster.
+    /// For a new cluster, the stack files and their variables. The labels and external objects that
+    /// they need are assumed to exist. `None` for an existing cluster.
     assumes: Option<HostShells>,
-    /// The caller's files and variables. They apply to the new stacks, not to the steps of the scenario.
+    /// The caller's files and variables. They apply to the new stacks, not to the steps of the
+    /// scenario.
     pub(super) caller: Option<HostShells>,
     /// The key of the label that divides a new cluster into three zones.
     zone: Option<String>,
@@ -26,7 +27,8 @@ pub struct ResizableCluster {
 const ZONES: [&str; 3] = ["a", "b", "c"];
 
 impl ResizableCluster {
-    /// Wraps an existing cluster. Workers are removed from the end, or added as copies of the existing ones.
+    /// Wraps an existing cluster. Workers are removed from the end, or added as copies of the
+    /// existing ones.
     pub fn of(scenario: ParsedScenario, options: &RunOptions) -> Self {
         Self {
             scenario,
@@ -37,9 +39,9 @@ impl ResizableCluster {
         }
     }
 
-    /// Treats the cluster as a new one, whose scenario has only the managers and one worker. The labels and external
-    /// objects that the stack files require are assumed to exist. With `zone`, that label divides the nodes into three
-    /// zones.
+    /// Treats the cluster as a new one, whose scenario has only the managers and one worker. The
+    /// labels and external objects that the stack files require are assumed to exist. With `zone`,
+    /// that label divides the nodes into three zones.
     #[must_use]
     pub fn assuming(self, client: HostShells, zone: Option<String>) -> Self {
         Self {
@@ -49,7 +51,8 @@ impl ResizableCluster {
         }
     }
 
-    /// Deploys the stacks with the variables of `caller`. The steps of the scenario keep their own values.
+    /// Deploys the stacks with the variables of `caller`. The steps of the scenario keep their own
+    /// values.
     #[must_use]
     pub fn deployed_by(self, caller: HostShells) -> Self {
         Self {
@@ -58,7 +61,8 @@ impl ResizableCluster {
         }
     }
 
-    /// Returns a copy of the cluster with a proposed fix applied, or `None` if its change of nodes is not possible.
+    /// Returns a copy of the cluster with a proposed fix applied, or `None` if its change of nodes
+    /// is not possible.
     pub(crate) fn changed(&self, change: &RemedyChange) -> Option<Self> {
         let mut changed = self.clone();
         changed.scenario.edits.extend(change.spec_edits());
@@ -74,8 +78,8 @@ impl ResizableCluster {
         own.cloned().unwrap_or_else(|| self.scenario.client())
     }
 
-    /// Moves the most dispensable workers to the end, where they are removed first. These are the nodes that are not in
-    /// `needed` and whose labels other nodes have too.
+    /// Moves the most dispensable workers to the end, where they are removed first. These are the
+    /// nodes that are not in `needed` and whose labels other nodes have too.
     pub(super) fn sort_workers(&mut self, needed: &FlatSet<String>) {
         let mut seen: FlatMap<Labels, usize> = FlatMap::default();
         let mut rank = |node: &NodeSetup| {
@@ -134,7 +138,8 @@ impl ResizableCluster {
             scenario.add_node(node, self.scenario.engine_version(&model.name));
         }
         if let Some(tasks) = &mut scenario.existing.tasks {
-            // Forget the imported tasks of removed workers, so that they are scheduled on other nodes.
+            // Forget the imported tasks of removed workers, so that they are scheduled on other
+            // nodes.
             tasks.retain(|task| names.contains(&task.node));
         }
         let mut assumed = Vec::new();
@@ -186,7 +191,8 @@ pub(super) struct ResizedCluster {
     pub(super) added: FlatSet<String>,
 }
 
-/// Returns the labels that only one of several workers has. They identify that node, so its copies do not get them.
+/// Returns the labels that only one of several workers has. They identify that node, so its copies
+/// do not get them.
 fn own_labels(workers: &[NodeSetup]) -> FlatSet<(&String, &String)> {
     let mut counts: FlatMap<(&String, &String), u32> = FlatMap::default();
     for label in workers.iter().flat_map(|node| &node.labels) {

@@ -1,8 +1,9 @@
 //! Finds the smallest cluster that runs stacks and survives a failure.
 //!
-//! Only the number of workers changes. A cluster of a given size is tried as a whole: the stacks are deployed to it,
-//! then each node or zone fails on a fork, unless its tasks have room to spare, and every task that fits on no node is
-//! an [`Obstacle`]. Tasks that constraints bind to single nodes fail at any size; they are listed apart.
+//! Only the number of workers changes. A cluster of a given size is tried as a whole: the stacks
+//! are deployed to it, then each node or zone fails on a fork, unless its tasks have room to spare,
+//! and every task that fits on no node is an [`Obstacle`]. Tasks that constraints bind to single
+//! nodes fail at any size; they are listed apart.
 //!
 //! Left out: the load of the processes. Only what services reserve counts.
 
@@ -105,7 +106,8 @@ impl std::fmt::Display for Error {
     }
 }
 
-/// The result of `swarmlab size`: the smallest cluster that runs the stacks and survives the chosen failure.
+/// The result of `swarmlab size`: the smallest cluster that runs the stacks and survives the chosen
+/// failure.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Sizing {
@@ -135,7 +137,8 @@ pub struct Sizing {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Obstacle {
-    /// The node or zone whose failure causes the obstacle; absent if the obstacle exists without a failure.
+    /// The node or zone whose failure causes the obstacle; absent if the obstacle exists without a
+    /// failure.
     pub lost: Option<String>,
     /// The task, or `quorum`.
     pub subject: String,
@@ -146,14 +149,14 @@ pub struct Obstacle {
 }
 
 impl Sizing {
-    /// Returns whether the sizing passes: some number of workers is enough, an existing cluster has that many, and no
-    /// other finding fails.
+    /// Returns whether the sizing passes: some number of workers is enough, an existing cluster has
+    /// that many, and no other finding fails.
     pub fn succeeds(&self) -> bool {
         self.verdict.passes
     }
 
-    /// Adds the findings of the sizing to its verdict. `unavoidable` has the findings that no number of workers
-    /// removes.
+    /// Adds the findings of the sizing to its verdict. `unavoidable` has the findings that no
+    /// number of workers removes.
     fn judged(mut self, unavoidable: Vec<RatedFinding>) -> Self {
         let small = match (self.workers, self.present_workers) {
             (None, _) => Some(finding::no_size(ADDED_MAX as u64)),
@@ -240,8 +243,9 @@ pub(crate) fn size_and_deploy(
     Ok((sizing.judged(findings), enough.simulation))
 }
 
-/// Returns the initial [`Verdict`] of a sizing, to which the caller adds the findings. The scenario's steps are
-/// evaluated on the `given` cluster, because a smaller one may lack the nodes that they name.
+/// Returns the initial [`Verdict`] of a sizing, to which the caller adds the findings. The
+/// scenario's steps are evaluated on the `given` cluster, because a smaller one may lack the nodes
+/// that they name.
 fn size_verdict(
     given: &ParsedScenario,
     found: &Simulation,

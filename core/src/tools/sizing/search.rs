@@ -1,8 +1,9 @@
 //! Searches for the smallest number of workers.
 //!
-//! Failing every node at every size would take quadratic time, so the search fails only a few nodes at each size, and
-//! the other nodes only at the size that it finds. If one of these failures leaves a task pending that more workers
-//! would place, the search continues, and tries that failure at each further size.
+//! Failing every node at every size would take quadratic time, so the search fails only a few nodes
+//! at each size, and the other nodes only at the size that it finds. If one of these failures
+//! leaves a task pending that more workers would place, the search continues, and tries that
+//! failure at each further size.
 
 use super::trial::{Bound, SizeTrial};
 use super::{ADDED_MAX, Error, Lose, ResizableCluster};
@@ -13,21 +14,23 @@ pub(super) struct SizeSearch<'s> {
     pub(super) stacks: &'s [Deployment],
     pub(super) lose: &'s Lose,
     pub(super) bound: &'s Bound,
-    /// The nodes or zones whose failure left a task without a node at an earlier size. They are tried first.
+    /// The nodes or zones whose failure left a task without a node at an earlier size. They are
+    /// tried first.
     pub(super) suspects: Vec<String>,
     /// The largest number of workers that was too small, with its trial.
     pub(super) too_few: Option<(usize, SizeTrial<'s>)>,
 }
 
 impl<'s> SizeSearch<'s> {
-    /// Returns the smallest number of workers that is enough, or the largest allowed number if none is, with its trial.
+    /// Returns the smallest number of workers that is enough, or the largest allowed number if none
+    /// is, with its trial.
     pub(super) fn smallest(&mut self) -> Result<(usize, SizeTrial<'s>), Error> {
         let present = self.cluster.present_workers();
         let most_allowed = present.unwrap_or(0) + ADDED_MAX;
         let mut most = present.unwrap_or(1).max(1);
         let mut enough = self.attempt(most)?;
-        // Try all node or zone failures at the cluster's present size, so that whether it is large enough is not
-        // inferred from a smaller cluster.
+        // Try all node or zone failures at the cluster's present size, so that whether it is large
+        // enough is not inferred from a smaller cluster.
         enough.finish()?;
         let proven = enough.holds().then(|| (most, enough.clone()));
         loop {

@@ -1,7 +1,9 @@
-//! Finds the node failures that need no simulation, because the tasks that would move have room to spare.
+//! Finds the node failures that need no simulation, because the tasks that would move have room to
+//! spare.
 //!
-//! A task that moves takes room on one node. So if `n` tasks move and each fits on `n` other nodes, the last one still
-//! finds a node, whatever the scheduler chooses. This spares a large cluster a fork for each of its nodes.
+//! A task that moves takes room on one node. So if `n` tasks move and each fits on `n` other nodes,
+//! the last one still finds a node, whatever the scheduler chooses. This spares a large cluster a
+//! fork for each of its nodes.
 
 use crate::base::ids::NodeId;
 use crate::manager::scheduler::filters::{FilterKind, Pipeline};
@@ -9,7 +11,8 @@ use crate::manager::scheduler::view::SchedulerView;
 use crate::run::simulation::Simulation;
 use crate::state::model::{NodeRole, Service, ServiceMode, Task, TaskState, UpdateState};
 
-/// An idle cluster in which a node failure only moves that node's tasks, so that free room can predict the result.
+/// An idle cluster in which a node failure only moves that node's tasks, so that free room can
+/// predict the result.
 pub(super) struct SpareRoom<'s> {
     simulation: &'s Simulation,
     view: &'s SchedulerView,
@@ -23,15 +26,16 @@ pub(super) struct TaskAtRisk<'s> {
 }
 
 impl<'s> SpareRoom<'s> {
-    /// Returns `None` if a failure could also replace tasks elsewhere, because the cluster is busy or containers depend
-    /// on each other.
+    /// Returns `None` if a failure could also replace tasks elsewhere, because the cluster is busy
+    /// or containers depend on each other.
     pub(super) fn of(simulation: &'s Simulation) -> Option<Self> {
         let view = simulation.swarm().leader.scheduler.as_ref()?.view();
         (simulation.is_settled() && !simulation.has_dependent_containers())
             .then_some(Self { simulation, view })
     }
 
-    /// Returns the tasks that may find no node when the `lost` nodes fail, or `None` if that has to be simulated.
+    /// Returns the tasks that may find no node when the `lost` nodes fail, or `None` if that has to
+    /// be simulated.
     pub(super) fn at_risk(&self, lost: &[NodeId]) -> Option<Vec<TaskAtRisk<'s>>> {
         let context = &self.simulation.swarm().kernel;
         let store = &context.store;
@@ -46,8 +50,8 @@ impl<'s> SpareRoom<'s> {
                     continue;
                 };
                 let pipeline = Pipeline::new(task);
-                // Simulate the failure if a task's replacement may differ from it, or if it uses a cluster volume,
-                // which can become unavailable on all nodes at once.
+                // Simulate the failure if a task's replacement may differ from it, or if it uses a
+                // cluster volume, which can become unavailable on all nodes at once.
                 if !has_identical_replacement(service, task)
                     || pipeline.is_enabled(FilterKind::Volumes)
                 {
@@ -88,7 +92,8 @@ impl<'s> SpareRoom<'s> {
 
 /// Returns whether the loss of a task leads to at most one new task, with the same spec and ports.
 fn has_identical_replacement(service: &Service, task: &Task) -> bool {
-    // During an update or a rollback, losing a task can replace others too, because the update may be waiting for it.
+    // During an update or a rollback, losing a task can replace others too, because the update may
+    // be waiting for it.
     let is_updating = service.update_status.as_ref().is_some_and(|status| {
         matches!(
             status.state,
@@ -170,7 +175,8 @@ mod tests {
         simulation
     }
 
-    /// Returns the services that may have a task without a node: first as `SpareRoom` predicts them, then as simulated.
+    /// Returns the services that may have a task without a node: first as `SpareRoom` predicts
+    /// them, then as simulated.
     fn told_and_seen(simulation: &Simulation, lost: &[&str]) -> Option<(Vec<String>, Vec<String>)> {
         let nodes = simulation.swarm().kernel.store.nodes();
         let ids: Vec<NodeId> = nodes

@@ -27,12 +27,12 @@ use std::sync::Arc;
 /// A report explains the pending tasks of at most this many services.
 const OBSTACLE_COUNT_MAX: usize = 5;
 
-/// How many node or zone failures are simulated at first for each size, besides the failures that showed another size
-/// to be too small.
+/// How many node or zone failures are simulated at first for each size, besides the failures that
+/// showed another size to be too small.
 const FIRST_LOSS_COUNT: usize = 4;
 
-/// The result of testing one number of workers. Pending tasks are explained only on demand, because that takes long and
-/// most sizes are not reported.
+/// The result of testing one number of workers. Pending tasks are explained only on demand, because
+/// that takes long and most sizes are not reported.
 #[derive(Clone)]
 pub(super) struct SizeTrial<'t> {
     pub(super) assumed: Vec<String>,
@@ -43,9 +43,11 @@ pub(super) struct SizeTrial<'t> {
     /// The tasks that have no node even without a failure, and that more nodes would not place.
     never_placed: Vec<Unplaced>,
     groups: Vec<FailureGroup>,
-    /// The indexes in `groups` whose failure is still to be simulated. The likeliest to leave a task pending is last.
+    /// The indexes in `groups` whose failure is still to be simulated. The likeliest to leave a
+    /// task pending is last.
     untried: Vec<usize>,
-    /// The index in `groups` of a node or zone whose failure leaves a task pending that more workers would place.
+    /// The index in `groups` of a node or zone whose failure leaves a task pending that more
+    /// workers would place.
     fatal: Option<usize>,
 }
 
@@ -54,13 +56,14 @@ pub(super) struct SizeTrial<'t> {
 struct FailureGroup {
     name: String,
     nodes: Vec<NodeId>,
-    /// Whether the loss of the group may cost the quorum, or leave a task of a [`Bound`] service without a node.
+    /// Whether the loss of the group may cost the quorum, or leave a task of a [`Bound`] service
+    /// without a node.
     may_be_unavoidable: bool,
 }
 
 impl<'t> SizeTrial<'t> {
-    /// Deploys the stacks to a cluster with this many workers, and fails a few nodes or zones. These include the
-    /// `suspects`, whose failure showed another size to be too small.
+    /// Deploys the stacks to a cluster with this many workers, and fails a few nodes or zones.
+    /// These include the `suspects`, whose failure showed another size to be too small.
     pub(super) fn play(
         cluster: &ResizableCluster,
         workers: usize,
@@ -70,8 +73,8 @@ impl<'t> SizeTrial<'t> {
         suspects: &[String],
     ) -> Result<Self, Error> {
         let (simulation, grown) = deployed(cluster, workers, stacks)?;
-        // If this size may lack the node that a service is pinned to, a pending task of that service means too few
-        // workers.
+        // If this size may lack the node that a service is pinned to, a pending task of that
+        // service means too few workers.
         let is_whole = workers >= cluster.present_workers().unwrap_or(bound.worker_count);
         let (never_placed, unplaced) = rehearse::unplaced(simulation.swarm(), None)
             .into_iter()
@@ -93,7 +96,8 @@ impl<'t> SizeTrial<'t> {
         Ok(trial)
     }
 
-    /// Returns whether this size is enough so far: no task that more workers would place has been left without a node.
+    /// Returns whether this size is enough so far: no task that more workers would place has been
+    /// left without a node.
     pub(super) fn holds(&self) -> bool {
         self.unplaced.is_empty() && self.fatal.is_none()
     }
@@ -103,14 +107,15 @@ impl<'t> SizeTrial<'t> {
         self.fatal.map(|index| self.groups[index].name.as_str())
     }
 
-    /// Simulates the node or zone failures that were not yet tried at this size, and stops at the first that shows the
-    /// size to be too small.
+    /// Simulates the node or zone failures that were not yet tried at this size, and stops at the
+    /// first that shows the size to be too small.
     pub(super) fn finish(&mut self) -> Result<(), Error> {
         self.lose_next(usize::MAX)
     }
 
-    /// Orders the failures to simulate: first the `suspects`, then the failures that move a task which fits on few
-    /// other nodes. Leaves out a failure if the free room shows that it cannot make this size too small.
+    /// Orders the failures to simulate: first the `suspects`, then the failures that move a task
+    /// which fits on few other nodes. Leaves out a failure if the free room shows that it cannot
+    /// make this size too small.
     fn choose_losses(&mut self, suspects: &[String]) {
         let room = SpareRoom::of(&self.simulation);
         let mut untried = Vec::new();
@@ -134,7 +139,8 @@ impl<'t> SizeTrial<'t> {
 
     fn lose_next(&mut self, count: usize) -> Result<(), Error> {
         for _ in 0..count {
-            // Stop at the first failure that leaves a task pending, since that shows that the cluster is too small.
+            // Stop at the first failure that leaves a task pending, since that shows that the
+            // cluster is too small.
             let Some(index) = self.holds().then(|| self.untried.pop()).flatten() else {
                 break;
             };
@@ -150,8 +156,8 @@ impl<'t> SizeTrial<'t> {
         Ok(())
     }
 
-    /// Simulates the failure of a node or zone. Returns the resulting cluster, or the manager counts if the quorum is
-    /// lost.
+    /// Simulates the failure of a node or zone. Returns the resulting cluster, or the manager
+    /// counts if the quorum is lost.
     fn lose(&self, group: &FailureGroup) -> Result<Result<Box<Simulation>, Majority>, Error> {
         let store = &self.simulation.swarm().kernel.store;
         let nodes = group.nodes.iter().filter_map(|&id| store.node(id));
@@ -166,14 +172,15 @@ impl<'t> SizeTrial<'t> {
         }
     }
 
-    /// Returns the tasks that a loss has left without a node, split into the tasks of [`Bound`] services and the
-    /// others.
+    /// Returns the tasks that a loss has left without a node, split into the tasks of [`Bound`]
+    /// services and the others.
     fn unplaced_in(&self, fork: &Simulation) -> (Vec<Unplaced>, Vec<Unplaced>) {
         let waiting = rehearse::newly_unplaced(fork.swarm(), &self.never_placed).into_iter();
         waiting.partition(|one| self.bound.has(one.service()))
     }
 
-    /// Returns why this size is too small: the first pending task of each service, up to `OBSTACLE_COUNT_MAX`.
+    /// Returns why this size is too small: the first pending task of each service, up to
+    /// `OBSTACLE_COUNT_MAX`.
     pub(super) fn obstacles(&self) -> Result<Vec<Obstacle>, Error> {
         if let Some(group) = self.fatal.map(|index| &self.groups[index])
             && let Ok(fork) = &self.lose(group)?
@@ -184,8 +191,8 @@ impl<'t> SizeTrial<'t> {
         Ok(first_of_services(&self.simulation, None, &self.unplaced))
     }
 
-    /// Returns the pending tasks, exhausted networks and lost quorums that more workers would not fix, each with its
-    /// finding.
+    /// Returns the pending tasks, exhausted networks and lost quorums that more workers would not
+    /// fix, each with its finding.
     pub(super) fn unavoidable(&self) -> Result<Vec<(Obstacle, RatedFinding)>, Error> {
         let simulation = &*self.simulation;
         let never_placed = (self.never_placed.iter()).map(|one| obstacle(simulation, None, one));
@@ -236,7 +243,8 @@ impl<'t> SizeTrial<'t> {
     }
 }
 
-/// Returns one obstacle per service, up to `OBSTACLE_COUNT_MAX`. The other tasks of a service wait for the same reason.
+/// Returns one obstacle per service, up to `OBSTACLE_COUNT_MAX`. The other tasks of a service wait
+/// for the same reason.
 fn first_of_services(
     simulation: &Simulation,
     lost: Option<&FailureGroup>,
@@ -248,7 +256,8 @@ fn first_of_services(
     first.map(|one| obstacle(simulation, lost, one)).collect()
 }
 
-/// Describes a task without a node as an [`Obstacle`], with the first change that would place it, if there is one.
+/// Describes a task without a node as an [`Obstacle`], with the first change that would place it,
+/// if there is one.
 fn obstacle(simulation: &Simulation, lost: Option<&FailureGroup>, task: &Unplaced) -> Obstacle {
     let (remedies, _) = rehearse::remedies(simulation, &task.task, lost.is_some());
     Obstacle {
@@ -259,8 +268,8 @@ fn obstacle(simulation: &Simulation, lost: Option<&FailureGroup>, task: &Unplace
     }
 }
 
-/// Pairs an obstacle with its finding. If a failure causes the obstacle, the finding says that it lasts while the nodes
-/// are down.
+/// Pairs an obstacle with its finding. If a failure causes the obstacle, the finding says that it
+/// lasts while the nodes are down.
 fn with_finding(simulation: &Simulation, obstacle: Obstacle) -> (Obstacle, RatedFinding) {
     let (swarm, name) = (
         simulation.swarm(),
@@ -296,8 +305,8 @@ fn with_finding(simulation: &Simulation, obstacle: Obstacle) -> (Obstacle, Rated
     )
 }
 
-/// Returns an obstacle for each service whose network has no free address. More workers do not help, because each takes
-/// an address too.
+/// Returns an obstacle for each service whose network has no free address. More workers do not
+/// help, because each takes an address too.
 fn without_address(simulation: &Simulation) -> Vec<Obstacle> {
     let swarm = simulation.swarm();
     let services = swarm.kernel.store.services();
@@ -342,7 +351,8 @@ pub(super) struct Bound {
 }
 
 impl Bound {
-    /// Finds the services that none of many added workers could run. Fails if no node has the zone label of `lose`.
+    /// Finds the services that none of many added workers could run. Fails if no node has the zone
+    /// label of `lose`.
     pub(super) fn find(
         cluster: &ResizableCluster,
         stacks: &[Deployment],
@@ -381,15 +391,15 @@ impl Bound {
     }
 }
 
-/// [`Bound::find`] tries at least twice this many workers, so that each label value that constraints require is on
-/// several nodes.
+/// [`Bound::find`] tries at least twice this many workers, so that each label value that
+/// constraints require is on several nodes.
 const WORKERS_TRIED: usize = 6;
 
 /// The value of [`Obstacle::subject`] for a lost quorum, in place of a task's name.
 pub(super) const QUORUM: &str = "quorum";
 
-/// Deploys the stacks to a cluster with this many workers, and returns it once it has settled. Fails if docker refuses
-/// a stack.
+/// Deploys the stacks to a cluster with this many workers, and returns it once it has settled.
+/// Fails if docker refuses a stack.
 fn deployed(
     cluster: &ResizableCluster,
     workers: usize,
@@ -418,7 +428,8 @@ fn deployed(
     };
     let cluster = SettledCluster::of(&scenario, &options).map_err(Error::Scenario)?;
     let mut simulation = cluster.simulation;
-    // Run the first health checks of imported containers now, or each simulated failure would repeat them.
+    // Run the first health checks of imported containers now, or each simulated failure would
+    // repeat them.
     if simulation.moment().time < from {
         simulation.run_until(from);
         simulation.run_to_end();
@@ -441,14 +452,16 @@ fn deployed(
     Ok((simulation, grown))
 }
 
-/// Returns the nodes or zones whose failure is to be simulated. A zone without a ready node is left out.
+/// Returns the nodes or zones whose failure is to be simulated. A zone without a ready node is left
+/// out.
 fn groups(simulation: &Simulation, lose: &Lose) -> Vec<FailureGroup> {
     let store = &simulation.swarm().kernel.store;
     let nodes = store.nodes().map(|node| &**node);
     let mut nodes: Vec<&Node> = nodes
         .filter(|node| node.status.state == NodeState::Ready)
         .collect();
-    // Put the nodes with the most tasks first, because their failure is the likeliest to leave a task pending.
+    // Put the nodes with the most tasks first, because their failure is the likeliest to leave a
+    // task pending.
     nodes.order_by_key(|node| std::cmp::Reverse(store.tasks_of_node(node.id).count()));
     let group = |(name, nodes)| FailureGroup {
         name,

@@ -13,8 +13,9 @@ const OCCURRENCE_COUNTS: [u32; 5] = [1, 2, 4, 16, 64];
 /// Longer lists only lose entries, since a copy of the list for each edit would take much memory.
 const EDITED_LENGTH_MAX: usize = 32;
 
-/// Generates ties, delays and races for [`Lab::choose`]. Each occurrence can go its own way, also in
-/// operations that the test applies later. The entries shrink to those that the test needs to fail.
+/// Generates ties, delays and races for [`Lab::choose`]. Each occurrence can go its own way, also
+/// in operations that the test applies later. The entries shrink to those that the test needs to
+/// fail.
 ///
 /// A lab that sets `seed` or `ties` gets none, and its own `choices` stay.
 pub fn choices(lab: &Lab) -> impl Strategy<Value = Vec<Choice>> + use<> {

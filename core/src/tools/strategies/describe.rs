@@ -27,7 +27,8 @@ fn platform(line: &mut String, platform: &Platform) {
     let _ = write!(line, " {}/{}", platform.os, platform.architecture);
 }
 
-/// Describes a node, as in `h1 worker ready active zone=a 2 cpu 512 MiB ssd=3 gpu=g1 linux/x86_64 Volume/nfs`.
+/// Describes a node, as in `h1 worker ready active zone=a 2 cpu 512 MiB ssd=3 gpu=g1 linux/x86_64
+/// Volume/nfs`.
 pub(super) fn node(node: &Node) -> String {
     let (state, availability) = (node.status.state, node.spec.availability);
     let mut line = format!("{} {} {state} {availability}", node.hostname(), node.role);

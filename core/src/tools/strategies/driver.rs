@@ -149,7 +149,8 @@ impl Driver {
         driver
     }
 
-    /// Creates a service's pending and preassigned tasks, and tells the scheduler of its recent task failures.
+    /// Creates a service's pending and preassigned tasks, and tells the scheduler of its recent
+    /// task failures.
     fn add_waiting(&mut self, service: ServiceId, group: &TaskGroup) {
         let now = self.swarm.now();
         for &(node, count) in &group.failures {
@@ -351,8 +352,8 @@ impl Driver {
         });
     }
 
-    /// If the agents are disabled, marks assigned tasks as running, and stops or deletes unwanted ones. Returns whether
-    /// the state of any task was set.
+    /// If the agents are disabled, marks assigned tasks as running, and stops or deletes unwanted
+    /// ones. Returns whether the state of any task was set.
     fn play_agents(&mut self) -> bool {
         if self.swarm.kernel.settings.components.agents {
             return false;

@@ -1,5 +1,5 @@
-//! Random clusters for the caller's own `Lab`. Small, uniform and nearly full ones are favored, because tested
-//! properties tend to fail there.
+//! Random clusters for the caller's own `Lab`. Small, uniform and nearly full ones are favored,
+//! because tested properties tend to fail there.
 
 use std::fmt;
 use std::ops::RangeInclusive;
@@ -22,10 +22,12 @@ const MEMORY_GIB: [u32; 3] = [4, 8, 16];
 /// The number of managers, and the zone and memory of each worker.
 type ClusterDraw = (u32, Vec<(&'static str, u32)>);
 
-/// Generates clusters with one or three drained managers, and a number of workers in the given range: `w1`, `w2` and so
-/// on. Each worker has 4 to 16 GiB, and the first three are in the zones `a`, `b` and `c` (the label `zone`).
+/// Generates clusters with one or three drained managers, and a number of workers in the given
+/// range: `w1`, `w2` and so on. Each worker has 4 to 16 GiB, and the first three are in the zones
+/// `a`, `b` and `c` (the label `zone`).
 ///
-/// At least a third of the clusters have the fewest workers, and in at least half all workers have the same memory.
+/// At least a third of the clusters have the fewest workers, and in at least half all workers have
+/// the same memory.
 pub fn clusters(workers: RangeInclusive<usize>) -> impl Strategy<Value = ClusterBuilder> {
     let (fewest, most) = (*workers.start(), *workers.end());
     let worker = (select(&ZONES[..]), select(&MEMORY_GIB[..]));
@@ -80,8 +82,8 @@ fn smaller_clusters((managers, workers): &ClusterDraw, fewest: usize) -> Vec<Clu
     all
 }
 
-/// A strategy that wraps `clusters`. In a third of the cases, it takes the fullest of several clusters that have room
-/// for the lab's tasks.
+/// A strategy that wraps `clusters`. In a third of the cases, it takes the fullest of several
+/// clusters that have room for the lab's tasks.
 pub(super) struct FullClusterBias<S, F> {
     pub(super) clusters: S,
     pub(super) lab_of: Arc<F>,
@@ -107,7 +109,8 @@ where
             return Ok(best);
         }
         let fullness = |tree: &S::Tree| (self.lab_of)(tree.current()).reserved_percent();
-        // Keep the first cluster if nothing is reserved, or if its lab has an error, which the test should report.
+        // Keep the first cluster if nothing is reserved, or if its lab has an error, which the test
+        // should report.
         let Ok(mut most @ (None | Some(1..))) = fullness(&best) else {
             return Ok(best);
         };

@@ -109,7 +109,8 @@ fn labels() -> impl Strategy<Value = Labels> {
     })
 }
 
-/// Generates a node's description, or sometimes `None`, as for a node whose agent has never connected.
+/// Generates a node's description, or sometimes `None`, as for a node whose agent has never
+/// connected.
 fn description() -> impl Strategy<Value = Option<NodeDescription>> {
     let parts = (
         prop::option::weighted(0.9, resources()),

@@ -10,16 +10,19 @@ use super::shrink::{CandidateSource, CandidateTree};
 use crate::tools::cases::{PlacementCase, PlacementCases, placements, placements_on};
 use crate::tools::lab::{ClusterBuilder, Lab, ServiceBuilder};
 
-/// A number is lowered to at most this many of the smallest values. Only seeds and slots can be larger.
+/// A number is lowered to at most this many of the smallest values. Only seeds and slots can be
+/// larger.
 const LOWER_VALUES_MAX: usize = 8;
 
 /// The numbers of a case, row by row.
 type CaseRows = Vec<Vec<usize>>;
 
-/// Generates clusters of any shape, with one or three managers and a number of workers in the given range.
+/// Generates clusters of any shape, with one or three managers and a number of workers in the given
+/// range.
 ///
-/// A node may have the labels `zone` (`a`, `b` or `c`) and `rack` (`r1` or `r2`), has 2 to 8 CPUs and 2 to 16 GiB, and
-/// may be paused or drained. Zones can be uneven or missing, and managers often take tasks.
+/// A node may have the labels `zone` (`a`, `b` or `c`) and `rack` (`r1` or `r2`), has 2 to 8 CPUs
+/// and 2 to 16 GiB, and may be paused or drained. Zones can be uneven or missing, and managers
+/// often take tasks.
 pub fn any_clusters(workers: RangeInclusive<usize>) -> impl Strategy<Value = ClusterBuilder> {
     let cases = placements().workers(workers).services(0..=0);
     cases.prop_map(|case| case.cluster)
@@ -44,7 +47,8 @@ impl Strategy for PlacementCases {
     }
 }
 
-/// Shrinks the numbers instead of the case, because comparing cases by their `Debug` form would play them.
+/// Shrinks the numbers instead of the case, because comparing cases by their `Debug` form would
+/// play them.
 struct CaseTree {
     rows: CandidateTree<CaseRows, RowShrinker>,
     cases: PlacementCases,
@@ -74,15 +78,16 @@ enum RowEdit {
     Clear { row: usize },
     /// Lowers one number.
     Lower { row: usize, column: usize },
-    /// Clears a row and lowers another number by one. A case with one node fewer often needs one replica fewer too.
+    /// Clears a row and lowers another number by one. A case with one node fewer often needs one
+    /// replica fewer too.
     ClearAndLower { row: usize },
-    /// Clears a row and raises a number in another of its kind by one, so that one service can take the place of two.
-    /// Shrinking still ends, because fewer rows are left.
+    /// Clears a row and raises a number in another of its kind by one, so that one service can take
+    /// the place of two. Shrinking still ends, because fewer rows are left.
     ClearAndRaise { row: usize },
 }
 
-/// Tries the edits in a circle, until a whole round has not made the case smaller. It goes on after a success instead of
-/// starting over, because proptest limits the number of runs.
+/// Tries the edits in a circle, until a whole round has not made the case smaller. It goes on after
+/// a success instead of starting over, because proptest limits the number of runs.
 #[derive(Default)]
 struct RowShrinker {
     edits: Vec<RowEdit>,

@@ -28,8 +28,8 @@ const MEMORY_MIN_BYTES: i64 = 256 << 20;
 const MANAGER: &str = "operator";
 
 impl Plan {
-    /// Runs the plan as docker commands in a simulated cluster, and returns the session after the last step. As in a
-    /// real cluster, commands that are refused have no effect.
+    /// Runs the plan as docker commands in a simulated cluster, and returns the session after the
+    /// last step. As in a real cluster, commands that are refused have no effect.
     ///
     /// The nodes of the plan are workers or additional managers; one more manager runs the commands
     /// and accepts no tasks. Managers do not fail, so all steps can be applied.
@@ -62,7 +62,8 @@ impl Plan {
         for step in &self.steps {
             player.apply(step);
         }
-        // Run the events that the last step triggers. A replay of the saved scenario runs them too, and must match.
+        // Run the events that the last step triggers. A replay of the saved scenario runs them too,
+        // and must match.
         player.session.advance(Duration::from_millis(1));
         player.session
     }
@@ -258,7 +259,8 @@ impl PlanPlayer {
         Some((service.name().to_owned(), service.spec.mode))
     }
 
-    /// Returns the node with an index, which wraps around. The manager that runs the commands is skipped.
+    /// Returns the node with an index, which wraps around. The manager that runs the commands is
+    /// skipped.
     fn node(&self, number: usize) -> Option<(String, NodeRole)> {
         let store = &self.session.simulation().swarm().kernel.store;
         let nodes = || store.nodes().filter(|node| node.hostname() != MANAGER);

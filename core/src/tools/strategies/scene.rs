@@ -25,7 +25,8 @@ pub struct Scene {
 pub struct TaskGroup {
     /// The service. Its replica count is ignored.
     pub spec: ServiceSpec,
-    /// Whether the tasks have a spec version. The scheduler places tasks without a version one by one.
+    /// Whether the tasks have a spec version. The scheduler places tasks without a version one by
+    /// one.
     pub has_version: bool,
     /// Tasks that already have a node.
     pub standing: Vec<StandingTask>,
@@ -48,7 +49,8 @@ pub struct StandingTask {
     pub desired_state: TaskState,
 }
 
-/// Generates a [`Scene`]: up to 12 random nodes, with the placed and waiting tasks of one to four services.
+/// Generates a [`Scene`]: up to 12 random nodes, with the placed and waiting tasks of one to four
+/// services.
 pub fn scene() -> impl Strategy<Value = Scene> {
     scene_with(cluster(0..=12), service())
 }

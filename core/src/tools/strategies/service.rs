@@ -43,17 +43,20 @@ const HOST_PORTS: [(PortProtocol, u32); 3] = [
     (PortProtocol::Tcp, 443),
 ];
 
-/// A random replicated service with few constraints, reservations or host ports. Its name is set when it is created.
+/// A random replicated service with few constraints, reservations or host ports. Its name is set
+/// when it is created.
 pub fn service() -> impl Strategy<Value = ServiceSpec> {
     with_odds(0.25)
 }
 
-/// A random replicated service with many constraints, reservations and host ports, which often cannot be placed.
+/// A random replicated service with many constraints, reservations and host ports, which often
+/// cannot be placed.
 pub fn demanding_service() -> impl Strategy<Value = ServiceSpec> {
     with_odds(0.7)
 }
 
-/// A random service of any mode with update and restart settings, and few constraints, reservations or host ports.
+/// A random service of any mode with update and restart settings, and few constraints, reservations
+/// or host ports.
 pub(super) fn any_mode() -> impl Strategy<Value = ServiceSpec> {
     let mode = prop_oneof![
         4 => (0..=6_u64).prop_map(|replicas| ServiceMode::Replicated { replicas }),
@@ -80,7 +83,8 @@ pub(super) fn any_mode() -> impl Strategy<Value = ServiceSpec> {
     (with_odds(0.08), settings).prop_map(|(spec, (mode, restart, config))| {
         let is_job = mode.is_job();
         let restart = RestartPolicy {
-            // Give a job `on-failure` instead of `any`, since a job's completed tasks are never restarted.
+            // Give a job `on-failure` instead of `any`, since a job's completed tasks are never
+            // restarted.
             condition: match restart.condition {
                 RestartCondition::Any if is_job => RestartCondition::OnFailure,
                 condition => condition,
@@ -122,8 +126,8 @@ pub(super) fn update_config() -> impl Strategy<Value = UpdateConfig> {
     )
 }
 
-/// Generates a replicated service that has each kind of placement rule and reservation with the probability `odds`.
-/// Host ports and plugins are half as likely.
+/// Generates a replicated service that has each kind of placement rule and reservation with the
+/// probability `odds`. Host ports and plugins are half as likely.
 fn with_odds(odds: f64) -> impl Strategy<Value = ServiceSpec> {
     let placement = (
         sometimes(odds, subsequence(&CONSTRAINTS[..], 1..=2)),

@@ -1,4 +1,5 @@
-//! Shrinks a failing value by taking the first simpler candidate that still fails, until no candidate does.
+//! Shrinks a failing value by taking the first simpler candidate that still fails, until no
+//! candidate does.
 
 use std::fmt;
 
@@ -9,8 +10,9 @@ use crate::base::collections::BTreeSet;
 
 /// Offers values that are simpler than one that fails.
 pub(super) trait CandidateSource<T> {
-    /// Returns the next candidates, the largest simplification first, or `None` if there are no more. `is_new` is false
-    /// if `best` is unchanged because all earlier candidates passed the test.
+    /// Returns the next candidates, the largest simplification first, or `None` if there are no
+    /// more. `is_new` is false if `best` is unchanged because all earlier candidates passed the
+    /// test.
     fn offer(&mut self, best: &T, is_new: bool) -> Option<Vec<T>>;
 }
 
@@ -20,8 +22,8 @@ impl<T, F: Fn(&T) -> Vec<T>> CandidateSource<T> for F {
     }
 }
 
-/// A proptest value tree that shrinks by trying the values of a [`CandidateSource`]. Values with the same `Debug` text
-/// are tried once, since each costs a simulation.
+/// A proptest value tree that shrinks by trying the values of a [`CandidateSource`]. Values with
+/// the same `Debug` text are tried once, since each costs a simulation.
 pub(super) struct CandidateTree<T, C> {
     best: T,
     is_new: bool,
@@ -73,8 +75,8 @@ impl<T: Clone + fmt::Debug, C: CandidateSource<T>> ValueTree for CandidateTree<T
     }
 
     fn complicate(&mut self) -> bool {
-        // Return true even if no candidate is left and the value goes back to `best`. False would end the shrinking of
-        // the test's other arguments.
+        // Return true even if no candidate is left and the value goes back to `best`. False would
+        // end the shrinking of the test's other arguments.
         let has_passed = self.trying.take().is_some();
         if has_passed {
             self.trying = self.next();
@@ -109,8 +111,8 @@ where
     }
 }
 
-/// Returns shorter copies of a list: the empty list, then the list without each half, each quarter and so on, down to
-/// single items.
+/// Returns shorter copies of a list: the empty list, then the list without each half, each quarter
+/// and so on, down to single items.
 pub(super) fn shorter<T: Clone>(items: &[T]) -> Vec<Vec<T>> {
     let (mut lists, mut length) = (Vec::new(), items.len());
     while length > 0 {

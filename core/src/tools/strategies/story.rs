@@ -1,4 +1,5 @@
-//! Generates test cases for the caller's own `Lab`: random operations, with random ties, delays and races.
+//! Generates test cases for the caller's own `Lab`: random operations, with random ties, delays and
+//! races.
 
 use std::fmt;
 use std::sync::Arc;
@@ -14,18 +15,20 @@ use super::machines::FullClusterBias;
 use super::shrink::{CandidateSource, CandidateTree, replaced, shorter};
 use crate::tools::lab::{Choice, ClusterBuilder, Error, Lab, OpenChance, Operation, Session};
 
-/// Generates up to `most` of the [operations of a lab](Lab::operations), for [`Lab::play`]. A lab with an error has
-/// none, and `play` returns that error. [`stories_on`] also generates ties, delays and races.
+/// Generates up to `most` of the [operations of a lab](Lab::operations), for [`Lab::play`]. A lab
+/// with an error has none, and `play` returns that error. [`stories_on`] also generates ties,
+/// delays and races.
 pub fn sequences(lab: &Lab, most: usize) -> impl Strategy<Value = Vec<Operation>> + use<> {
     let all = lab.operations().unwrap_or_default();
     vec(any::<Index>(), 0..=most).prop_map(move |picks| picked(&all, &picks))
 }
 
 /// Generates test cases. Each has a random cluster, the lab that `lab_of` builds for it, its
-/// [choices](super::choices), and up to `most` operations. The cluster, choices and operations all shrink.
+/// [choices](super::choices), and up to `most` operations. The cluster, choices and operations all
+/// shrink.
 ///
-/// If the lab reserves resources, a third of the cases use the fullest of several clusters that have room for its
-/// tasks.
+/// If the lab reserves resources, a third of the cases use the fullest of several clusters that
+/// have room for its tasks.
 pub fn stories(
     clusters: impl Strategy<Value = ClusterBuilder>,
     lab_of: impl Fn(ClusterBuilder) -> Lab,
@@ -98,8 +101,8 @@ impl LabStory {
         self.stage.story(operations, self.choices.clone())
     }
 
-    /// Returns this test case on the cluster of `stage`. `rename` gives the new name of each node or zone, or `None` to
-    /// drop it.
+    /// Returns this test case on the cluster of `stage`. `rename` gives the new name of each node
+    /// or zone, or `None` to drop it.
     fn moved(&self, stage: &Arc<StoryStage>, rename: &dyn Fn(&str) -> Option<String>) -> Self {
         let operations = self.operations.iter();
         let operations =
@@ -112,7 +115,8 @@ impl LabStory {
         stage.story(operations.collect(), choices)
     }
 
-    /// Returns this test case on the cluster of `stage`, with the names `one` and `other` exchanged.
+    /// Returns this test case on the cluster of `stage`, with the names `one` and `other`
+    /// exchanged.
     fn swapped(&self, stage: &Arc<StoryStage>, one: &str, other: &str) -> Self {
         self.moved(stage, &|name| {
             let pairs = [(one, other), (other, one), (name, name)];
@@ -140,8 +144,8 @@ impl LabStory {
         let same = self.moved(stage, &|name| Some(name.to_owned()));
         let (old, new) = (&self.stage.machines, &stage.machines);
         let mut stories = Vec::new();
-        // Machines are often numbered, so removing some shifts the names of the later ones. Try each position of the
-        // gap.
+        // Machines are often numbered, so removing some shifts the names of the later ones. Try
+        // each position of the gap.
         let gap = old.len().saturating_sub(new.len());
         for start in (0..=new.len()).rev().filter(|_| gap > 0) {
             let moved = self.moved(stage, &|name| match old.iter().position(|it| it == name) {
@@ -164,8 +168,8 @@ impl LabStory {
         stories
     }
 
-    /// Returns simpler test cases on this cluster: with fewer fixed ties and delays, fewer operations, or operations
-    /// that are earlier in the lab's list.
+    /// Returns simpler test cases on this cluster: with fewer fixed ties and delays, fewer
+    /// operations, or operations that are earlier in the lab's list.
     fn simpler(&self) -> Vec<Self> {
         let stage = &self.stage;
         let mut stories = self.with_each_list(chance::simpler(&self.choices, &stage.open));
@@ -178,8 +182,9 @@ impl LabStory {
             for earlier in stage.operations.iter().take_while(|it| *it != operation) {
                 if earlier.kind == operation.kind {
                     let swapped = self.swapped(stage, &operation.subject, &earlier.subject);
-                    // Also try the renamed test case with fewer operations. An operation that only moved a task to the
-                    // node which a later operation hits may be needless once the two names are exchanged.
+                    // Also try the renamed test case with fewer operations. An operation that only
+                    // moved a task to the node which a later operation hits may be needless once
+                    // the two names are exchanged.
                     stories.extend(swapped.with_fewer_operations());
                     stories.extend((ranks(&swapped) < ranks(self)).then_some(swapped));
                 }
@@ -281,9 +286,9 @@ where
     }
 }
 
-/// The part of a test case that is being shrunk. The cluster shrinks before the fixed ties and delays, because a test
-/// case does not depend on the names of its nodes as long as every order is fixed. What a seed draws does
-/// depend on them, so seeds are replaced before that.
+/// The part of a test case that is being shrunk. The cluster shrinks before the fixed ties and
+/// delays, because a test case does not depend on the names of its nodes as long as every order is
+/// fixed. What a seed draws does depend on them, so seeds are replaced before that.
 #[derive(Clone, Copy)]
 enum ShrinkPhase {
     Operations,

@@ -51,8 +51,8 @@ pub struct SweepRecord<'r> {
     seed: u64,
     /// The result.
     outcome: &'r Outcome,
-    /// The outcome in the form of an experiment's variant, with only the facts that show a problem. Versions before 0.3
-    /// did not write this key.
+    /// The outcome in the form of an experiment's variant, with only the facts that show a problem.
+    /// Versions before 0.3 did not write this key.
     variant: &'r VariantOutcome,
     /// What `--resume` reads back. Its form may change with any version.
     #[cfg_attr(feature = "schema", schemars(with = "Map<String, Value>"))]
@@ -82,7 +82,8 @@ impl SweepBatch {
         }
     }
 
-    /// Sets the [mask](ParsedScenario::set_mask) that hides sensitive values in the results of all runs.
+    /// Sets the [mask](ParsedScenario::set_mask) that hides sensitive values in the results of all
+    /// runs.
     #[must_use]
     pub fn masked_by(self, mask: ValueMask) -> Self {
         Self { mask, ..self }

@@ -1,4 +1,5 @@
-//! The results that a sweep keeps of each run, such as a service's downtime, for its table and for `--resume`.
+//! The results that a sweep keeps of each run, such as a service's downtime, for its table and for
+//! `--resume`.
 
 use std::sync::Arc;
 
@@ -99,7 +100,8 @@ impl From<FactRecord> for KeptFact {
     }
 }
 
-/// Lets runs share equal facts to save memory, because a table keeps the facts of up to millions of runs.
+/// Lets runs share equal facts to save memory, because a table keeps the facts of up to millions of
+/// runs.
 #[derive(Debug, Default)]
 pub(super) struct FactPool(FlatMap<(FactTopic, u64, String), Vec<KeptFact>>);
 
@@ -124,8 +126,8 @@ impl FactPool {
     }
 }
 
-/// Builds each run's table entries from its CSV columns. This is the fallback for runs without stored entries: those of
-/// versions before 0.4 and of `Run::play`.
+/// Builds each run's table entries from its CSV columns. This is the fallback for runs without
+/// stored entries: those of versions before 0.4 and of `Run::play`.
 pub(super) fn of_totals(runs: &[Summary]) -> Vec<Vec<KeptFact>> {
     let (measures, mut pool) = (Measure::all(runs), FactPool::default());
     let facts = runs.iter().map(|run| {

@@ -6,8 +6,8 @@ use crate::base::collections::BTreeSet;
 use crate::base::units::decimal_text;
 
 impl Sweep {
-    /// Returns the CSV header, and then a row for each run with its parameters, seed and measurements. Durations are in
-    /// seconds, and empty if the measured period has not ended.
+    /// Returns the CSV header, and then a row for each run with its parameters, seed and
+    /// measurements. Durations are in seconds, and empty if the measured period has not ended.
     pub fn csv_rows(&self, played: &[Summary]) -> impl Iterator<Item = Vec<String>> {
         let measures = Measure::all(played);
         let names = self.variations.iter().map(|one| one.name.clone());
@@ -74,8 +74,8 @@ pub(super) enum Metric {
     Latency,
     /// Commands that failed.
     Lines,
-    /// The number of stalls that never resolve, such as a task without an address. Unplaced tasks and updates do not
-    /// count.
+    /// The number of stalls that never resolve, such as a task without an address. Unplaced tasks
+    /// and updates do not count.
     Stuck,
     /// When the swarm settled.
     Rest,
@@ -114,8 +114,8 @@ impl Metric {
 }
 
 impl Measure {
-    /// Returns the CSV columns for these runs: those of services, then of clients, each in order of appearance, and
-    /// then those of the whole run.
+    /// Returns the CSV columns for these runs: those of services, then of clients, each in order of
+    /// appearance, and then those of the whole run.
     pub(super) fn all(runs: &[Summary]) -> Vec<Self> {
         let services = runs
             .iter()

@@ -1,7 +1,7 @@
 //! One scenario with many parameter values: how the result depends on them.
 //!
-//! A [`Sweep`] numbers the runs, and a [`SweepBatch`] simulates them. Their summaries become a table
-//! ([`Sweep::table`]) or records for other programs ([`Sweep::csv_rows`]).
+//! A [`Sweep`] numbers the runs, and a [`SweepBatch`] simulates them. Their summaries become a
+//! table ([`Sweep::table`]) or records for other programs ([`Sweep::csv_rows`]).
 
 mod batch;
 mod facts;
@@ -28,13 +28,14 @@ pub const RUN_COUNT_MAX: u64 = super::batch::RUN_COUNT_MAX as u64;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Sweep {
     variations: Vec<Variation>,
-    /// The number of seeds for each combination of values. If absent, each runs once with the scenario's own seed and
-    /// tie-breaking rule.
+    /// The number of seeds for each combination of values. If absent, each runs once with the
+    /// scenario's own seed and tie-breaking rule.
     seeds: Option<u32>,
 }
 
 impl Sweep {
-    /// Creates a sweep. Fails if a parameter is given twice, or if there would be no runs or too many.
+    /// Creates a sweep. Fails if a parameter is given twice, or if there would be no runs or too
+    /// many.
     pub fn new(variations: Vec<Variation>, seeds: Option<u32>) -> Result<Self, String> {
         for (index, variation) in variations.iter().enumerate() {
             let name = &variation.name;
@@ -75,8 +76,8 @@ impl Sweep {
         self.seeds.unwrap_or(1) as usize
     }
 
-    /// Returns each parameter with the index of the value that it has in run `number`. The last parameter varies
-    /// fastest.
+    /// Returns each parameter with the index of the value that it has in run `number`. The last
+    /// parameter varies fastest.
     fn choices(&self, number: usize) -> impl Iterator<Item = (&Variation, usize)> {
         let mut stride = self.run_count();
         self.variations.iter().map(move |one| {

@@ -56,8 +56,8 @@ fn summaries(played: &[Played]) -> Vec<Summary> {
 }
 
 impl Run {
-    /// Simulates the run. `text` is the scenario, `given` has the settings of all runs, and `files` has the files that
-    /// the scenario's commands read.
+    /// Simulates the run. `text` is the scenario, `given` has the settings of all runs, and `files`
+    /// has the files that the scenario's commands read.
     pub fn play(
         &self,
         text: &str,

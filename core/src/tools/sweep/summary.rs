@@ -1,5 +1,5 @@
-//! The summary of a run, from which a sweep's tables are made. Unlike the full `Outcome`, it is small and can be read
-//! back from a stored JSON line.
+//! The summary of a run, from which a sweep's tables are made. Unlike the full `Outcome`, it is
+//! small and can be read back from a stored JSON line.
 
 use serde::{Deserialize, Serialize};
 
@@ -17,8 +17,8 @@ use crate::tools::variants::VariantOutcome;
 pub struct Summary {
     /// The seed of the run.
     pub seed: u64,
-    /// The commands that would be wrong in any cluster, and the reason if the run was aborted. A run with such an entry
-    /// does not show what the scenario asked for.
+    /// The commands that would be wrong in any cluster, and the reason if the run was aborted. A
+    /// run with such an entry does not show what the scenario asked for.
     pub mistakes: Vec<Mistake>,
     /// The expectations that fail, with their lines.
     pub failed: Vec<(u32, String)>,
@@ -30,7 +30,8 @@ pub struct Summary {
     pub(super) failed_lines: u32,
     /// The totals of each service for the CSV, based on Docker's count of running tasks.
     pub(super) services: Vec<(String, ShortageTotals)>,
-    /// The results of the run that the sweep's table shows. Records from before version 0.4 have none.
+    /// The results of the run that the sweep's table shows. Records from before version 0.4 have
+    /// none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(super) facts: Vec<KeptFact>,
     pub(super) unplaced: Vec<(String, u64)>,
@@ -187,8 +188,8 @@ pub fn mistakes(runs: &[Summary]) -> Vec<(&Mistake, usize)> {
     counts
 }
 
-/// Describes the stalls that never resolve, such as a task without an address. Leaves out what other columns cover:
-/// tasks without a node, updates, and the commands that wait for them.
+/// Describes the stalls that never resolve, such as a task without an address. Leaves out what
+/// other columns cover: tasks without a node, updates, and the commands that wait for them.
 fn stuck(outcome: &Outcome) -> Vec<String> {
     let told = outcome.stalls.iter().filter_map(|stall| {
         let why = match stall.kind {

@@ -13,9 +13,9 @@ use crate::tools::variants::{OutcomeGap, OutcomeRow, VariantRuns, table, titled}
 const ANSWER_COUNT_MAX: usize = 3;
 
 impl Sweep {
-    /// Renders a table with a row for each variant: its parameters and the outcomes that depend on them. The outcomes
-    /// that are equal in all variants follow, and then the values for which all expectations hold. Columns that do not
-    /// fit into `width` characters continue below.
+    /// Renders a table with a row for each variant: its parameters and the outcomes that depend on
+    /// them. The outcomes that are equal in all variants follow, and then the values for which all
+    /// expectations hold. Columns that do not fit into `width` characters continue below.
     ///
     /// If `played` has only the first runs, the conclusions about the whole sweep are left out.
     pub fn table(&self, played: &[Summary], width: usize) -> String {

@@ -1,4 +1,5 @@
-//! A parameter with its values: `REPLICAS=2..6`, `cluster.workers=2,4`, `traffic.0.rate=10..100..10`.
+//! A parameter with its values: `REPLICAS=2..6`, `cluster.workers=2,4`,
+//! `traffic.0.rate=10..100..10`.
 //!
 //! Lists are those of hyperfine's `--parameter-list`, ranges those of a shell's braces: both ends
 //! count, and the step comes last. Numbers may have a unit (`10ms..50ms..10ms`).
@@ -58,7 +59,8 @@ impl FromStr for Variation {
 }
 
 impl Variation {
-    /// Keeps the values of this parameter from being masked in reports, where they name the variants.
+    /// Keeps the values of this parameter from being masked in reports, where they name the
+    /// variants.
     pub fn show_in(&self, known: &mut KnownValues) {
         known.show(self.name.trim_start_matches("environment."), &self.values);
     }
@@ -85,8 +87,8 @@ impl Variation {
         })
     }
 
-    /// Returns the values as JSON. They are strings unless all are numbers and stay distinct, unlike the tags 1.1 and
-    /// 1.10.
+    /// Returns the values as JSON. They are strings unless all are numbers and stay distinct,
+    /// unlike the tags 1.1 and 1.10.
     pub fn json_values(&self) -> Vec<Value> {
         let values = self.values.iter();
         let numbers = values
@@ -158,7 +160,8 @@ impl<'t> Quantity<'t> {
     }
 }
 
-/// The values of a range. `others` are its end and an optional step. `left` is how many values there may still be.
+/// The values of a range. `others` are its end and an optional step. `left` is how many values
+/// there may still be.
 fn range(text: &str, first: &str, others: &[&str], left: &mut u64) -> Result<Vec<String>, String> {
     let unreadable = || {
         format!(

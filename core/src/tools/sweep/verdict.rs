@@ -1,4 +1,5 @@
-//! The sentences that say for which parameter values all expectations hold, and which have a finding.
+//! The sentences that say for which parameter values all expectations hold, and which have a
+//! finding.
 
 use std::fmt::Write as _;
 
@@ -8,8 +9,8 @@ use crate::run::report::document::{DocumentPart, ListItem};
 use crate::run::report::finding::FindingKind;
 use crate::tools::variants::titled;
 
-/// States a finding as a sentence. It has no details, because a [`Summary`] keeps only the finding's kind, its severity
-/// and the name of what it is about.
+/// States a finding as a sentence. It has no details, because a [`Summary`] keeps only the
+/// finding's kind, its severity and the name of what it is about.
 fn stated(kind: FindingKind, subject: &str) -> String {
     let predicate = match kind {
         FindingKind::Quorum => return "the managers lose their quorum".to_owned(),
@@ -33,8 +34,9 @@ fn stated(kind: FindingKind, subject: &str) -> String {
 }
 
 impl Sweep {
-    /// Returns a line for each finding, the worst first, such as `web goes down (low to high) for REPLICAS 1`. The
-    /// variants are named only if all runs have finished.
+    /// Returns a line for each finding, the worst first, such as
+    /// `web goes down (low to high) for REPLICAS 1`. The variants are named only if all runs have
+    /// finished.
     pub(super) fn findings(&self, played: &[Summary]) -> Vec<String> {
         let mut found = FlatMap::new();
         for (number, run) in played.iter().enumerate() {
@@ -75,8 +77,8 @@ impl Sweep {
         lines.collect()
     }
 
-    /// Returns a conclusion such as `Both expectations hold for REPLICAS 2 to 4.` Returns `None` if there are no
-    /// expectations, or if the sweep has one variant and that fails.
+    /// Returns a conclusion such as `Both expectations hold for REPLICAS 2 to 4.` Returns `None` if
+    /// there are no expectations, or if the sweep has one variant and that fails.
     pub(super) fn verdict(&self, variants: &[&[Summary]]) -> Option<Vec<DocumentPart>> {
         let first = variants.first()?.first()?;
         let (all, hold) = match first.expectation_count {
@@ -99,7 +101,8 @@ impl Sweep {
         let (initial, rest) = all.split_at(1);
         let start = format!("{}{rest} {hold}{seeds}", initial.to_uppercase());
         let values = match described.as_slice() {
-            // A single variant that fails needs no conclusion, because its row already shows which expectations fail.
+            // A single variant that fails needs no conclusion, because its row already shows which
+            // expectations fail.
             [] if good.len() == 1 => return None,
             [] => {
                 return Some(vec![DocumentPart::Paragraph(format!(
@@ -148,7 +151,8 @@ fn described(variations: &[Variation], is_meant: &[bool]) -> Vec<String> {
     lines
 }
 
-/// The selected values of a parameter, with three or more in a row as a range: `REPLICAS 2 to 4 or 6`.
+/// The selected values of a parameter, with three or more in a row as a range:
+/// `REPLICAS 2 to 4 or 6`.
 fn listed(variation: &Variation, is_meant: &[bool]) -> String {
     let Variation { name, values } = variation;
     if values.len() > 1 && is_meant.iter().all(|&is_meant| is_meant) {

@@ -1,4 +1,5 @@
-//! An experiment as the playground shows it: the answers, which count all runs, and the single runs that it can play.
+//! An experiment as the playground shows it: the answers, which count all runs, and the single runs
+//! that it can play.
 
 use std::cmp::Reverse;
 
@@ -17,7 +18,8 @@ pub struct ExperimentBoard {
     pub result: ExperimentResult,
     /// The answers that the report begins with.
     pub answers: Vec<BoardAnswer>,
-    /// For each variant, its run with the scenario's own seed, followed by a run for each of its other outcomes.
+    /// For each variant, its run with the scenario's own seed, followed by a run for each of its
+    /// other outcomes.
     pub runs: Vec<Vec<BoardRun>>,
 }
 
@@ -45,7 +47,8 @@ pub struct BoardAnswer {
 pub struct BoardRun {
     /// The seed that replays the run. Absent for the run with the scenario's own seed.
     pub seed: Option<u64>,
-    /// The index of the run's outcome among those of its variant. Absent if no counted run is like it.
+    /// The index of the run's outcome among those of its variant. Absent if no counted run is like
+    /// it.
     pub outcome: Option<usize>,
     /// What the run has measured for the rows of the result.
     pub facts: Vec<BoardFact>,

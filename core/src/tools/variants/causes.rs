@@ -1,5 +1,5 @@
-//! Chooses the causes to show for a row of the table that compares variants. They explain the row's frequent bad
-//! outcomes, or else its most common outcomes.
+//! Chooses the causes to show for a row of the table that compares variants. They explain the row's
+//! frequent bad outcomes, or else its most common outcomes.
 
 use std::cmp::Reverse;
 
@@ -66,11 +66,11 @@ pub(super) fn of(row: &OutcomeRow, variants: &[VariantRuns<'_>]) -> Option<Messa
     {
         common.variants.clear();
     }
-    // Drop a cause that all variants share, because it explains no difference. Keep it in a row about a bad outcome or
-    // a placement.
+    // Drop a cause that all variants share, because it explains no difference. Keep it in a row
+    // about a bad outcome or a placement.
     all.retain(|it| has_bad_outcome || is_placement || !it.variants.is_empty());
-    // If the row is about requests or has no clear difference, show causes that differ only in their numbers once. The
-    // cells already have the numbers.
+    // If the row is about requests or has no clear difference, show causes that differ only in
+    // their numbers once. The cells already have the numbers.
     if row.gap < OutcomeGap::Clear || row.topic == FactTopic::Requests {
         let reason = |it: &VariantCause<'_>| {
             (
@@ -96,7 +96,8 @@ pub(super) fn of(row: &OutcomeRow, variants: &[VariantRuns<'_>]) -> Option<Messa
     joined(all.iter().map(VariantCause::message), message::causes)
 }
 
-/// Returns the names of variants as items of a list. If a name has a comma of its own, semicolons separate them.
+/// Returns the names of variants as items of a list. If a name has a comma of its own, semicolons
+/// separate them.
 pub(super) fn separated(names: &[String]) -> Vec<String> {
     if names.iter().any(|it| it.contains(", ")) {
         vec![names.join("; ")]

@@ -22,16 +22,18 @@ const FREQUENT_PART: usize = 10;
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct OutcomeCell {
-    /// The result of the run with the scenario's own seed, or `-` if that run has no result for this row.
+    /// The result of the run with the scenario's own seed, or `-` if that run has no result for
+    /// this row.
     pub value: Message,
     /// Whether `value` is a bad outcome.
     pub is_bad: bool,
-    /// How many runs with other seeds have the same kind of outcome as `value`, though perhaps of another duration.
+    /// How many runs with other seeds have the same kind of outcome as `value`, though perhaps of
+    /// another duration.
     pub same_runs: usize,
     /// How the runs with other seeds differ from `value`. Absent unless some differ clearly.
     pub chance: Option<Message>,
-    /// The outcomes of the runs with other seeds, the most common first. Without other seeds, the outcome of the only
-    /// run.
+    /// The outcomes of the runs with other seeds, the most common first. Without other seeds, the
+    /// outcome of the only run.
     pub outcomes: Vec<CellOutcome>,
 }
 
@@ -50,10 +52,11 @@ pub struct CellOutcome {
     pub least: u64,
     /// The largest duration or count (`amount`) among the runs with this outcome.
     pub most: u64,
-    /// The seed of a typical run with this outcome. Absent if the run with the scenario's own seed is typical.
+    /// The seed of a typical run with this outcome. Absent if the run with the scenario's own seed
+    /// is typical.
     pub seed: Option<u64>,
-    /// The seed of the worst run with this outcome, if its duration or count is more than 1.5 times that of the typical
-    /// run.
+    /// The seed of the worst run with this outcome, if its duration or count is more than 1.5 times
+    /// that of the typical run.
     pub worst_seed: Option<u64>,
     /// The cause of the outcome in the typical run, if it is known.
     pub cause: Option<Message>,
@@ -64,7 +67,8 @@ pub struct CellOutcome {
 }
 
 impl OutcomeCell {
-    /// Builds the cell for a sample of runs. `seed_of` returns the seed of the run with a given index.
+    /// Builds the cell for a sample of runs. `seed_of` returns the seed of the run with a given
+    /// index.
     pub(super) fn of(sample: &FactSample<'_>, seed_of: &dyn Fn(usize) -> Option<u64>) -> Self {
         let own = sample.own;
         let outcomes = sample.groups.iter().map(|group| {
@@ -109,8 +113,8 @@ impl OutcomeCell {
         }
     }
 
-    /// If the runs with the most common outcome put their tasks on different nodes or zones, adds the most common
-    /// placement, with its names, to that outcome's text.
+    /// If the runs with the most common outcome put their tasks on different nodes or zones, adds
+    /// the most common placement, with its names, to that outcome's text.
     pub(super) fn name_usual_nodes(&mut self, sample: &FactSample<'_>) {
         let (group, usual) = (&sample.groups[0], &mut self.outcomes[0].value);
         let mut counts = FlatMap::new();
@@ -152,7 +156,8 @@ fn value(fact: MaybeFact<'_>) -> Message {
     fact.map_or_else(|| compare::value("-"), |it| it.value.clone())
 }
 
-/// Describes how the runs with other seeds differ from the run with the scenario's own seed, if they clearly do.
+/// Describes how the runs with other seeds differ from the run with the scenario's own seed, if
+/// they clearly do.
 fn chance(sample: &FactSample<'_>, same_runs: usize) -> Option<Message> {
     let (own, runs) = (sample.own, sample.run_count() as u64);
     if let Some(other) = sample
@@ -175,8 +180,8 @@ fn group_value(group: &RunGroup<'_>) -> Message {
     }
 }
 
-/// Returns one description for `facts`, which are of one kind and sorted by amount: their common value, their shape, or
-/// the range of their durations or counts.
+/// Returns one description for `facts`, which are of one kind and sorted by amount: their common
+/// value, their shape, or the range of their durations or counts.
 pub(super) fn range(facts: &[&OutcomeFact]) -> Message {
     let least = facts[0];
     match (&least.shape, least.value.arg("sent")) {
@@ -208,8 +213,8 @@ pub(super) fn span_of(least: Message, most: Message) -> Message {
     }
 }
 
-/// Returns the message `value` with the range `span` in place of its single number or duration. Returns only `span` if
-/// the message has no such form.
+/// Returns the message `value` with the range `span` in place of its single number or duration.
+/// Returns only `span` if the message has no such form.
 fn with_span(value: &Message, span: Message) -> Message {
     let any = Duration(0);
     let forms = [

@@ -8,8 +8,8 @@ use crate::state::model::{Service, UpdateOrder};
 use crate::state::registry::image_of;
 use crate::swarm::{ServiceStatus, Swarm};
 
-/// Returns only the reason from the message of a finding about a service. The table row that quotes it already shows
-/// the service's name and task counts.
+/// Returns only the reason from the message of a finding about a service. The table row that quotes
+/// it already shows the service's name and task counts.
 pub(super) fn of_finding(finding: &RatedFinding) -> Message {
     reason_of(finding).unwrap_or_else(|| finding.message.clone())
 }

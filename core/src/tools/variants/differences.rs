@@ -59,8 +59,8 @@ impl VariantGroups {
         }
     }
 
-    /// Returns the facts that set the `own` runs apart from the `others`, with those of several services merged. It
-    /// skips the rows that are `stated` already.
+    /// Returns the facts that set the `own` runs apart from the `others`, with those of several
+    /// services merged. It skips the rows that are `stated` already.
     pub(super) fn differences<'f>(
         &self,
         rows: &[RowFacts<'f>],

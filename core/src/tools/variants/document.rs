@@ -1,4 +1,5 @@
-//! An experiment as a document: the story and the answers, then the evidence, and last the scenario's description.
+//! An experiment as a document: the story and the answers, then the evidence, and last the
+//! scenario's description.
 
 use std::cmp::Reverse;
 use std::fmt;
@@ -25,7 +26,8 @@ struct EvidenceLimits {
     is_whole: bool,
     strips: usize,
     causes: usize,
-    /// The rows of the table. The first row of each of up to twice as many services is shown in any case.
+    /// The rows of the table. The first row of each of up to twice as many services is shown in any
+    /// case.
     rows: usize,
 }
 
@@ -58,7 +60,8 @@ impl ExperimentResult {
         self.report(SHORT)
     }
 
-    /// Returns a document with only the answers, further rows that differ, and what failed or is not known.
+    /// Returns a document with only the answers, further rows that differ, and what failed or is
+    /// not known.
     pub fn brief_document(&self) -> Document {
         self.report(BRIEF)
     }
@@ -239,8 +242,8 @@ impl ExperimentResult {
         items.collect()
     }
 
-    /// Returns the rows for the table. A short one has a row for each of many services that is hit, and else only what
-    /// the answers leave out.
+    /// Returns the rows for the table. A short one has a row for each of many services that is hit,
+    /// and else only what the answers leave out.
     fn table_rows(&self, limits: EvidenceLimits) -> Vec<OutcomeRow> {
         let is_news = |it: &&OutcomeRow| it.gap >= OutcomeGap::Small || it.has_harm;
         let news = self.rows.iter().filter(is_news);
@@ -264,7 +267,8 @@ impl ExperimentResult {
         rows.into_iter().chain(others.take(room)).cloned().collect()
     }
 
-    /// Lays out `rows` with a column for each variant, or with a line for each variant if that takes fewer tables.
+    /// Lays out `rows` with a column for each variant, or with a line for each variant if that
+    /// takes fewer tables.
     fn tables(&self, rows: &[OutcomeRow], limits: EvidenceLimits) -> Vec<DocumentPart> {
         let names: Vec<String> = self.variants.iter().map(|it| it.label.clone()).collect();
         table::side_by_side(rows, &names, WIDTH, !limits.is_whole)
@@ -280,7 +284,8 @@ impl ExperimentResult {
         [self.tables(&rows, WHOLE), titled("Why", self.causes(WHOLE))].concat()
     }
 
-    /// Says how many runs the report counts, and how to see more. `hidden_count` assumptions are not listed.
+    /// Says how many runs the report counts, and how to see more. `hidden_count` assumptions are
+    /// not listed.
     fn method(&self, limits: EvidenceLimits, hidden_count: usize) -> String {
         let mut text = match self.runs {
             0 | 1 => "Each variant has one run, and a real swarm may decide otherwise.".to_owned(),
@@ -324,8 +329,8 @@ impl ExperimentResult {
         }
     }
 
-    /// Returns a test case with a warning for a row in which the variants differ, because a test report cannot show
-    /// tables.
+    /// Returns a test case with a warning for a row in which the variants differ, because a test
+    /// report cannot show tables.
     fn difference(&self, row: &OutcomeRow) -> TestCase {
         let cells = row.cells.iter().zip(&self.variants);
         let cells =
@@ -363,7 +368,8 @@ impl ShownAnswer {
 }
 
 impl VariantOutcome {
-    /// Returns the variant's label, with its full name if neither the label nor the question says what it changes.
+    /// Returns the variant's label, with its full name if neither the label nor the question says
+    /// what it changes.
     fn introduction(&self) -> String {
         if self.label.chars().count() == 1 && self.label != self.name {
             format!("{} ({})", self.label, self.name)

@@ -1,4 +1,5 @@
-//! The facts about the state in which a run ends, as Docker would list it, and about the changes on the way.
+//! The facts about the state in which a run ends, as Docker would list it, and about the changes on
+//! the way.
 //!
 //! These facts leave out IDs, ages and addresses, which only chance gives.
 
@@ -309,8 +310,8 @@ fn shown_image(swarm: &Swarm, image: &str) -> String {
     swarm.kernel.mask.text(familiar_image(image)).into_owned()
 }
 
-/// Whether the first spec of a service with its present tag had another digest, which `docker service ls` does not
-/// show.
+/// Whether the first spec of a service with its present tag had another digest, which
+/// `docker service ls` does not show.
 fn has_other_build(swarm: &Swarm, service: &Service) -> bool {
     let own = service.spec.task.container.reference();
     let mut earlier = swarm.causes.entries().filter_map(|(_, entry)| match entry {

@@ -1,4 +1,5 @@
-//! Chooses the runs that stand for the statements of an answer, and keeps their strips and causes for the report.
+//! Chooses the runs that stand for the statements of an answer, and keeps their strips and causes
+//! for the report.
 
 use std::cmp::Reverse;
 
@@ -47,9 +48,9 @@ pub(super) struct ShownCause {
 type CountedRun<'r> = (Option<u64>, &'r VariantOutcome);
 
 impl ShownAnswer {
-    /// Rates `answer` and chooses its evidence. `runs` has the runs that it counts, and `own` each variant's run with
-    /// the scenario's seed. The rating is only good if no run has a harm or a failed task, and nothing that could hide
-    /// one was left open.
+    /// Rates `answer` and chooses its evidence. `runs` has the runs that it counts, and `own` each
+    /// variant's run with the scenario's seed. The rating is only good if no run has a harm or a
+    /// failed task, and nothing that could hide one was left open.
     pub(super) fn of(
         answer: &GroupAnswer<'_>,
         rows: &[RowFacts<'_>],
@@ -119,8 +120,8 @@ fn with_placement_causes(run: &VariantOutcome) -> Option<ShownRun> {
     })
 }
 
-/// Returns the runs that stand for the statements. Each has a strip for what its statements are about; in a small
-/// swarm, the first has one for everything that happens.
+/// Returns the runs that stand for the statements. Each has a strip for what its statements are
+/// about; in a small swarm, the first has one for everything that happens.
 fn shown_runs(
     answer: &GroupAnswer<'_>,
     rows: &[RowFacts<'_>],
@@ -129,7 +130,8 @@ fn shown_runs(
     let mut chosen: Vec<(usize, ShownRun, FlatSet<&str>)> = Vec::new();
     let run_count = runs.len() / answer.variants.len();
     for (rank, statement) in answer.statements.iter().enumerate() {
-        // Prefer the worst of the runs that are shown already, so that few runs explain the whole answer.
+        // Prefer the worst of the runs that are shown already, so that few runs explain the whole
+        // answer.
         let own = &statement.group.runs;
         let facts_in = |(run, own_rows): &(usize, Vec<usize>)| -> Vec<&OutcomeFact> {
             let variant = answer.variants[run / run_count];
@@ -190,7 +192,8 @@ fn shown_runs(
     shown.collect()
 }
 
-/// Returns the cause of a fact as a sentence, with a detail for each thing that the swarm waited for.
+/// Returns the cause of a fact as a sentence, with a detail for each thing that the swarm waited
+/// for.
 fn cause(fact: &OutcomeFact) -> Option<ListItem> {
     // The sentences of these topics have the cause in them.
     let is_told = matches!(

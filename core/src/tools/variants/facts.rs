@@ -23,7 +23,8 @@ use crate::run::simulation::{ExpectationOutcome, Simulation};
 use crate::shell::{Call, Line, Outside, UNKNOWN};
 use crate::state::message::{Argument, Message, compare, experiment as message, finding};
 
-/// The topics on which runs are compared: what was measured, the most important first, and then the state.
+/// The topics on which runs are compared: what was measured, the most important first, and then the
+/// state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
@@ -61,9 +62,11 @@ pub enum FactTopic {
     Start,
     /// In how many zones a service runs at the end.
     Zones,
-    /// For how many nanoseconds a service had fewer available tasks than both its earlier peak and its desired number.
+    /// For how many nanoseconds a service had fewer available tasks than both its earlier peak and
+    /// its desired number.
     Shortage,
-    /// For how many nanoseconds no leader could act, in total. Unlike `Quorum`, it includes elections.
+    /// For how many nanoseconds no leader could act, in total. Unlike `Quorum`, it includes
+    /// elections.
     Leader,
     /// The image of a service at the end, and any other that its tasks still run.
     Image,
@@ -75,7 +78,8 @@ pub enum FactTopic {
     Removed,
     /// The replicas that `docker service ls` shows at the end, if they are not those of `Tasks`.
     ListedReplicas,
-    /// The tasks that `docker service ps` lists at the end. Only the rows of a result have this topic.
+    /// The tasks that `docker service ps` lists at the end. Only the rows of a result have this
+    /// topic.
     ListedTasks,
     /// The manager that leads at the end.
     LeadingNode,
@@ -89,8 +93,8 @@ pub enum FactTopic {
     Availability,
     /// The state at the end of a container that no task manages.
     Container,
-    /// How many lines a step that changes nothing has printed. Its value is that output. Only the rows of a result have
-    /// this topic.
+    /// How many lines a step that changes nothing has printed. Its value is that output. Only the
+    /// rows of a result have this topic.
     Output,
     /// How often a job has run.
     JobRuns,
@@ -152,10 +156,12 @@ pub struct OutcomeFact {
     /// `cause` in structured form, if it is a chain of events.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub chain: Option<Arc<CauseChain>>,
-    /// Distinguishes facts with the same topic and subject, such as two steps that run the same command.
+    /// Distinguishes facts with the same topic and subject, such as two steps that run the same
+    /// command.
     #[serde(skip)]
     pub(crate) place: u64,
-    /// How bad the fact is, if a user would call it a problem. A replica that is briefly missing is none.
+    /// How bad the fact is, if a user would call it a problem. A replica that is briefly missing is
+    /// none.
     #[serde(skip)]
     pub(crate) harm: Option<FactHarm>,
     /// What keeps a service from getting its tasks at the end, if it lacks them for good.
@@ -164,7 +170,8 @@ pub struct OutcomeFact {
     /// The value without the names that chance decides, such as `2+1` for a placement.
     #[serde(skip)]
     pub(crate) shape: Option<Message>,
-    /// Whether the value is the one that the scenario sets up, such as the replicas with which a service is created.
+    /// Whether the value is the one that the scenario sets up, such as the replicas with which a
+    /// service is created.
     #[serde(skip)]
     pub(crate) is_as_created: bool,
     /// Whether the fact is about a service whose program ends by itself with the exit code 0.
@@ -210,7 +217,8 @@ impl OutcomeFact {
         Self { harm, ..self }
     }
 
-    /// Sets the fact's cause to the summary of `chain`. Keeps the existing cause if `chain` is `None`.
+    /// Sets the fact's cause to the summary of `chain`. Keeps the existing cause if `chain` is
+    /// `None`.
     pub(super) fn because(self, chain: Option<Arc<CauseChain>>) -> Self {
         Self {
             cause: chain.as_ref().map(|it| it.summary()).or(self.cause),
@@ -241,7 +249,8 @@ impl OutcomeFact {
     }
 }
 
-/// Collects the results of a finished run by which variants are compared, such as the downtime of each service.
+/// Collects the results of a finished run by which variants are compared, such as the downtime of
+/// each service.
 pub(super) struct FactSource<'r> {
     scenario: &'r Scenario,
     pub(super) simulation: &'r Simulation,
@@ -257,8 +266,8 @@ pub(super) fn of(
     outcome: &Outcome,
 ) -> Vec<OutcomeFact> {
     let findings = outcome.verdict.findings.iter();
-    // Skip the findings about requests and expectations. Their facts are built from the run's traffic and expectation
-    // results, which also include the successes.
+    // Skip the findings about requests and expectations. Their facts are built from the run's
+    // traffic and expectation results, which also include the successes.
     let findings =
         findings.filter(|it| !matches!(it.kind, FindingKind::Requests | FindingKind::Expected));
     let mut source = FactSource {
@@ -331,7 +340,8 @@ impl<'r> FactSource<'r> {
         self.facts.push(fact);
     }
 
-    /// Adds the time without a leader. The fact is not marked as bad, because an election is how a swarm recovers.
+    /// Adds the time without a leader. The fact is not marked as bad, because an election is how a
+    /// swarm recovers.
     fn leader(&mut self, finder: &CauseFinder<'_>) {
         let (value, amount) = match self.simulation.swarm().causes.leaderless_ns() {
             None => return,
@@ -371,7 +381,8 @@ impl<'r> FactSource<'r> {
             let mut fact = OutcomeFact::new(FactTopic::Command, shown, title, message::works());
             fact.place = step.at.0;
             let harm = Some(FactHarm::passing(FindingSeverity::Medium));
-            // `failed` only has the commands that failed or succeeded against what their step expects.
+            // `failed` only has the commands that failed or succeeded against what their step
+            // expects.
             let surprise = failed.get(&(step.at, line));
             self.facts
                 .push(if surprise.map_or(step.fails, |it| it.failure.is_some()) {
@@ -465,8 +476,8 @@ impl<'r> FactSource<'r> {
     }
 }
 
-/// Whether a line has a command or a flag that docker does not know. A saved session keeps such lines, but they say
-/// nothing about the swarm.
+/// Whether a line has a command or a flag that docker does not know. A saved session keeps such
+/// lines, but they say nothing about the swarm.
 fn is_mistyped(scenario: &Scenario, line: &str) -> bool {
     let is_found = Cell::new(false);
     let note = |call: &Call| {

@@ -77,7 +77,8 @@ impl FactGroup<'_> {
 }
 
 impl OutcomeFact {
-    /// Returns a key by which worse facts are greater. Of equally bad ones, that with the first topic wins.
+    /// Returns a key by which worse facts are greater. Of equally bad ones, that with the first
+    /// topic wins.
     pub(super) fn severity_key(&self) -> (Option<(FindingSeverity, bool)>, Reverse<FactTopic>) {
         (
             self.harm.map(|it| (it.severity, it.is_lasting)),
@@ -94,13 +95,15 @@ impl OutcomeFact {
                 || (&self.subject, self.place) == (&other.subject, other.place))
     }
 
-    /// Whether the fact counts the tasks of a service in a restart loop. That count depends on when the run ends.
+    /// Whether the fact counts the tasks of a service in a restart loop. That count depends on when
+    /// the run ends.
     pub(super) fn is_loop(&self) -> bool {
         self.topic == FactTopic::Tasks && self.harm.is_some_and(|it| it.is_loop)
     }
 }
 
-/// Groups runs by their worst harm in `rows`, the worst group first. Runs without such a harm are in no group.
+/// Groups runs by their worst harm in `rows`, the worst group first. Runs without such a harm are
+/// in no group.
 pub(super) fn by_worst<'f>(
     grid: &FactGrid<'f>,
     rows: &[usize],

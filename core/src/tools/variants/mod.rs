@@ -1,14 +1,15 @@
 //! The outcomes of variants, side by side: of an experiment, a sweep, a comparison or `--what-if`.
 //!
-//! A [`VariantOutcome`] is one run as a list of `facts`, `service_facts`, its `end_state` and `readings`, each with its
-//! chain of causes or other `details`. `sample` groups the runs of a variant by one fact, and decides whether
-//! variants differ. `cell`, `rows` and `causes` put variants beside each other.
+//! A [`VariantOutcome`] is one run as a list of `facts`, `service_facts`, its `end_state` and
+//! `readings`, each with its chain of causes or other `details`. `sample` groups the runs of a
+//! variant by one fact, and decides whether variants differ. `cell`, `rows` and `causes` put
+//! variants beside each other.
 //!
-//! `harms` counts each run under the worst thing that goes wrong in it. `differences` groups the variants that do not
-//! differ. `answer` puts each `statement` and the `fate_lines` of a group under a `label`,
-//! `sentence` has the words for facts, and `evidence` picks the runs that show them.
-//! `document` writes the [`ExperimentResult`] with a `table` and a `strip`, which is a time chart. `board` has
-//! the same for the playground.
+//! `harms` counts each run under the worst thing that goes wrong in it. `differences` groups the
+//! variants that do not differ. `answer` puts each `statement` and the `fate_lines` of a group
+//! under a `label`, `sentence` has the words for facts, and `evidence` picks the runs that show
+//! them. `document` writes the [`ExperimentResult`] with a `table` and a `strip`, which is a time
+//! chart. `board` has the same for the playground.
 
 mod answer;
 mod board;
@@ -75,23 +76,26 @@ pub struct VariantOutcome {
     pub name: String,
     /// What the variant changes in the scenario.
     pub changes: Vec<String>,
-    /// The machines that this variant adds or removes compared with the first one: `+manager4 (zone=a)`, `-worker3`.
+    /// The machines that this variant adds or removes compared with the first one:
+    /// `+manager4 (zone=a)`, `-worker3`.
     pub machines: Vec<String>,
-    /// The worst frequent outcomes of the variant's runs, and how it differs from the other variants. Variants that do
-    /// not differ have the same answer, which counts the runs of all of them.
+    /// The worst frequent outcomes of the variant's runs, and how it differs from the other
+    /// variants. Variants that do not differ have the same answer, which counts the runs of all of
+    /// them.
     pub answer: Message,
     /// Whether `answer` describes a bad outcome.
     pub is_bad: bool,
-    /// The runs that count for the variant, grouped by the worst thing that goes wrong in each, the worst first. Only
-    /// the variants of an [`ExperimentResult`] have them.
+    /// The runs that count for the variant, grouped by the worst thing that goes wrong in each, the
+    /// worst first. Only the variants of an [`ExperimentResult`] have them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub outcomes: Vec<RunOutcome>,
     /// The results of the run that can be compared between variants, the most important first.
     pub facts: Vec<OutcomeFact>,
-    /// Why the variant fails, such as mistakes in commands, or unmet expectations that are required to hold.
+    /// Why the variant fails, such as mistakes in commands, or unmet expectations that are required
+    /// to hold.
     pub failed: Vec<String>,
-    /// What the run could not find out because of a limit, and the entries of the scenario's `choices` list that it did
-    /// not follow.
+    /// What the run could not find out because of a limit, and the entries of the scenario's
+    /// `choices` list that it did not follow.
     pub cut_short: Vec<String>,
     /// The assumptions of the run.
     pub assumed: Vec<Assumption>,
@@ -101,13 +105,15 @@ pub struct VariantOutcome {
     pub seed: u64,
     /// When services were down or under-replicated, the quorum was lost, and updates went on.
     pub periods: Vec<RunPeriod>,
-    /// The time up to which `periods` is known. It is [`SimTime::MAX`] if the swarm had settled when the run ended.
+    /// The time up to which `periods` is known. It is [`SimTime::MAX`] if the swarm had settled
+    /// when the run ended.
     #[serde(skip)]
     pub(crate) known_until: SimTime,
     /// The name by which the report calls the variant.
     #[serde(skip)]
     pub(crate) label: String,
-    /// Whether the experiment has added the variant, to show the scenario without the changes that were asked for.
+    /// Whether the experiment has added the variant, to show the scenario without the changes that
+    /// were asked for.
     #[serde(skip)]
     pub(crate) is_baseline: bool,
     /// Whether the variant has steps besides those that set its services up.
@@ -168,8 +174,9 @@ impl VariantOutcome {
         }
     }
 
-    /// Adds the facts about the state in which the run has ended. A sweep does without them, since it keeps the facts
-    /// of very many runs. Tasks are compared with those before the `events`, if there are any.
+    /// Adds the facts about the state in which the run has ended. A sweep does without them, since
+    /// it keeps the facts of very many runs. Tasks are compared with those before the `events`, if
+    /// there are any.
     pub(crate) fn with_end_state(
         mut self,
         scenario: &Scenario,
@@ -228,8 +235,8 @@ impl VariantOutcome {
         worst(&self.facts)
     }
 
-    /// Returns the result on `topic` for the service or client `subject`. For the quorum, and for the requests of all
-    /// clients together, `subject` is empty.
+    /// Returns the result on `topic` for the service or client `subject`. For the quorum, and for
+    /// the requests of all clients together, `subject` is empty.
     pub fn fact(&self, topic: FactTopic, subject: &str) -> Option<&OutcomeFact> {
         self.facts
             .iter()
@@ -251,18 +258,20 @@ pub struct ExperimentResult {
     pub question: Option<String>,
     /// The run of each variant with the scenario's own seed.
     pub variants: Vec<VariantOutcome>,
-    /// The rows of the table. The rows that differ come first, followed by those with bad outcomes and a few more.
+    /// The rows of the table. The rows that differ come first, followed by those with bad outcomes
+    /// and a few more.
     pub rows: Vec<OutcomeRow>,
     /// With how many further seeds each variant was run, to see what depends on chance.
     pub runs: usize,
-    /// The verdict, which passes if no variant has failed. Each of its lines begins with the name of a variant.
+    /// The verdict, which passes if no variant has failed. Each of its lines begins with the name
+    /// of a variant.
     pub verdict: Verdict,
     /// The changes that all variants have.
     pub shared_changes: Vec<String>,
     /// Notes on the variants' changes that had no effect, and on the variants that were left out.
     pub notes: Vec<String>,
-    /// The command line that started the experiment. If it is set, the document shows how to replay the runs that
-    /// it quotes.
+    /// The command line that started the experiment. If it is set, the document shows how to replay
+    /// the runs that it quotes.
     #[serde(skip)]
     pub command: Option<String>,
     /// The sentences on what all variants share.
@@ -276,8 +285,8 @@ pub struct ExperimentResult {
 }
 
 impl ExperimentResult {
-    /// Compares `count` variants. `outcomes` has one run of each variant with the scenario's own seed, followed by any
-    /// number of such rounds with other seeds.
+    /// Compares `count` variants. `outcomes` has one run of each variant with the scenario's own
+    /// seed, followed by any number of such rounds with other seeds.
     pub(crate) fn of(question: Option<String>, outcomes: &[VariantOutcome], count: usize) -> Self {
         let (own, sampled) = outcomes.split_at(count.min(outcomes.len()));
         let runs = sampled.len().checked_div(count).unwrap_or(0);
@@ -293,7 +302,8 @@ impl ExperimentResult {
         let mut variants = own.to_vec();
         for (index, variant) in variants.iter_mut().enumerate() {
             let seeds: Vec<_> = counted(index).map(|(seed, _)| seed).collect();
-            // These are long, and an output may have a secret. They are only reported as rows, where they differ.
+            // These are long, and an output may have a secret. They are only reported as rows,
+            // where they differ.
             variant
                 .facts
                 .retain(|it| !matches!(it.topic, FactTopic::ListedTasks | FactTopic::Output));
@@ -354,8 +364,8 @@ impl ExperimentResult {
     }
 }
 
-/// Returns the facts of each variant. `own` has each variant's run with the scenario's seed. `sampled` has a round of
-/// runs for each further seed, with one run of every variant.
+/// Returns the facts of each variant. `own` has each variant's run with the scenario's seed.
+/// `sampled` has a round of runs for each further seed, with one run of every variant.
 pub(crate) fn variant_runs<'r>(
     own: &'r [VariantOutcome],
     sampled: &'r [VariantOutcome],
@@ -373,8 +383,8 @@ pub(crate) fn variant_runs<'r>(
     variants.collect()
 }
 
-/// Returns the verdict of an experiment. The runs with other seeds in `sampled` do not decide whether it passes, but
-/// their additional failures are noted in `cut_short`.
+/// Returns the verdict of an experiment. The runs with other seeds in `sampled` do not decide
+/// whether it passes, but their additional failures are noted in `cut_short`.
 fn verdict(
     variants: &[VariantOutcome],
     sampled: &[VariantOutcome],
@@ -390,7 +400,8 @@ fn verdict(
             .filter(|it| !variant.failed.contains(it));
         verdict.cut_short.extend(unknown.map(named));
         let others = || sampled.iter().skip(index).step_by(variants.len());
-        // An expectation that fails with some seeds needs no note if the table already shows that the runs vary.
+        // An expectation that fails with some seeds needs no note if the table already shows that
+        // the runs vary.
         let has_odds = rows
             .iter()
             .any(|it| it.cells[index].same_runs < others().count());

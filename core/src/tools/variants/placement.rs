@@ -14,7 +14,8 @@ use crate::swarm::Swarm;
 
 /// A placement over more nodes or zones than this is written as task counts only, without names.
 const NAME_COUNT_MAX: usize = 4;
-/// If more nodes or zones than this have the same task count, it is written as `7×2` instead of `2+2+…`.
+/// If more nodes or zones than this have the same task count, it is written as `7×2` instead of
+/// `2+2+…`.
 const REPEAT_COUNT_MAX: usize = 6;
 /// At most this many placements of a run get a reason, since each takes a replay.
 const EXPLAINED_COUNT_MAX: usize = 4;
@@ -73,7 +74,8 @@ fn is_reported(swarm: &Swarm, task: &Task) -> bool {
     task.is_wanted() && task.status.state == TaskState::Running && swarm.is_alive(task)
 }
 
-/// Counts the tasks that answer although the managers do not have them as running, as after the loss of the quorum.
+/// Counts the tasks that answer although the managers do not have them as running, as after the
+/// loss of the quorum.
 pub(super) fn unreported_count(swarm: &Swarm, service: &Service) -> u64 {
     let tasks = swarm.kernel.store.tasks_of_service(service.id);
     tasks

@@ -1,4 +1,5 @@
-//! The output of read-only commands, such as `docker service ls`, without the values that differ from seed to seed.
+//! The output of read-only commands, such as `docker service ls`, without the values that differ
+//! from seed to seed.
 
 use std::cell::OnceCell;
 
@@ -108,7 +109,8 @@ pub(super) fn facts(swarm: &Swarm, ids: &RunIds<'_>) -> Vec<OutcomeFact> {
     facts
 }
 
-/// Returns a line of docker's with single spaces, without ages, and with `…` for each ID, time and overlay address.
+/// Returns a line of docker's with single spaces, without ages, and with `…` for each ID, time and
+/// overlay address.
 pub(super) fn without_volatile_values(line: &str, ids: &RunIds<'_>) -> String {
     const UNITS: [&str; 5] = ["second", "minute", "hour", "day", "week"];
     const AMOUNTS: [&str; 5] = ["about", "a", "an", "less", "than"];

@@ -1,4 +1,5 @@
-//! Builds the rows of the table that compares variants, and chooses the rows that are worth showing.
+//! Builds the rows of the table that compares variants, and chooses the rows that are worth
+//! showing.
 
 use std::cmp::Reverse;
 
@@ -11,14 +12,15 @@ use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::time::SECOND;
 use crate::state::message::{Message, experiment as message};
 
-/// A row about a service or client that neither differs nor has a bad outcome is only shown if its topic has at most
-/// this many rows.
+/// A row about a service or client that neither differs nor has a bad outcome is only shown if its
+/// topic has at most this many rows.
 const EQUAL_COUNT_MAX: usize = 3;
-/// Start-up times only get a row if they differ by more than this between variants. Smaller differences can come from
-/// merely adding a health check.
+/// Start-up times only get a row if they differ by more than this between variants. Smaller
+/// differences can come from merely adding a health check.
 const START_GAP_MIN_NS: u64 = 10 * SECOND;
 
-/// The topics that answers state even if nothing goes wrong in them, in the order of how much people ask about them.
+/// The topics that answers state even if nothing goes wrong in them, in the order of how much
+/// people ask about them.
 const PROMINENT: [FactTopic; 25] = {
     use FactTopic as It;
     [
@@ -61,11 +63,13 @@ const PROMINENT: [FactTopic; 25] = {
 pub struct OutcomeRow {
     /// What the row is about.
     pub topic: FactTopic,
-    /// The service, client, command or expectation that the row is about. Empty for the whole swarm.
+    /// The service, client, command or expectation that the row is about. Empty for the whole
+    /// swarm.
     pub subject: String,
     /// The topic and the subject in words.
     pub title: Message,
-    /// Whether the variants clearly differ in this row, either with the scenario's own seed or across the other seeds.
+    /// Whether the variants clearly differ in this row, either with the scenario's own seed or
+    /// across the other seeds.
     pub differs: bool,
     /// How much the `outcomes` of the row's cells differ.
     pub gap: OutcomeGap,
@@ -76,7 +80,8 @@ pub struct OutcomeRow {
     /// See [`OutcomeFact::place`].
     #[serde(skip)]
     pub(super) place: u64,
-    /// Whether every run has the value that its variant sets up, so that the row only repeats the variants' changes.
+    /// Whether every run has the value that its variant sets up, so that the row only repeats the
+    /// variants' changes.
     #[serde(skip)]
     pub(super) is_as_created: bool,
     /// Whether the row has a harm in some run.
@@ -100,13 +105,14 @@ pub(super) struct RowFacts<'f> {
 pub(crate) struct VariantRuns<'r> {
     pub(crate) name: &'r str,
     pub(crate) own: Vec<&'r OutcomeFact>,
-    /// The seed and the results of each run with another seed than the scenario's. If there are none, only `own` is
-    /// compared.
+    /// The seed and the results of each run with another seed than the scenario's. If there are
+    /// none, only `own` is compared.
     pub(crate) sampled: Vec<(u64, Vec<&'r OutcomeFact>)>,
 }
 
 impl<'f> RowFacts<'f> {
-    /// Returns a row for each result on which the variants can be compared. The rows that differ most come first.
+    /// Returns a row for each result on which the variants can be compared. The rows that differ
+    /// most come first.
     pub(super) fn all(variants: &[VariantRuns<'f>]) -> Vec<Self> {
         let (mut places, mut all) = (FlatMap::new(), Vec::new());
         for (column, variant) in variants.iter().enumerate() {
@@ -162,7 +168,8 @@ impl<'f> RowFacts<'f> {
         samples(&self.facts)
     }
 
-    /// Returns the facts of the runs that count for a variant: those with other seeds, or else its own.
+    /// Returns the facts of the runs that count for a variant: those with other seeds, or else its
+    /// own.
     pub(super) fn counted(&self, variant: usize) -> &[MaybeFact<'f>] {
         let all = &self.facts[variant];
         &all[usize::from(all.len() > 1)..]
@@ -188,8 +195,9 @@ fn samples<'f>(facts: &[Vec<MaybeFact<'f>>]) -> Vec<FactSample<'f>> {
         .collect()
 }
 
-/// Returns for each row whether it is worth showing, which it is not if it only restates a variant's change or another
-/// row. If any row differs, at least one with the largest difference is shown.
+/// Returns for each row whether it is worth showing, which it is not if it only restates a
+/// variant's change or another row. If any row differs, at least one with the largest difference is
+/// shown.
 fn are_shown(all: &[&OutcomeRow]) -> Vec<bool> {
     let by_subject: FlatMap<_, _> = all
         .iter()
@@ -212,7 +220,8 @@ fn are_shown(all: &[&OutcomeRow]) -> Vec<bool> {
 }
 
 impl OutcomeRow {
-    /// Returns the rows that compare the variants. Without `is_whole`, it leaves out those that are not worth showing.
+    /// Returns the rows that compare the variants. Without `is_whole`, it leaves out those that are
+    /// not worth showing.
     pub(crate) fn all(variants: &[VariantRuns<'_>], is_whole: bool) -> Vec<Self> {
         let rows = RowFacts::all(variants).into_iter();
         rows.filter(|it| is_whole || it.is_shown)
@@ -316,17 +325,18 @@ impl OutcomeRow {
         self.outcomes().all(|it| !it.is_absent)
     }
 
-    /// Whether the row shows a result. A step or an expectation that only some variants have is part of their
-    /// definition, and only counts as a result if it fails.
+    /// Whether the row shows a result. A step or an expectation that only some variants have is
+    /// part of their definition, and only counts as a result if it fails.
     fn is_outcome(&self) -> bool {
         match self.topic {
             FactTopic::Expectation if !self.is_in_all() => self.cells.iter().any(|it| it.is_bad),
             FactTopic::Output => self.is_in_all(),
-            // A command that fails in all variants, as the scenario says it will, has nothing to do with the question.
+            // A command that fails in all variants, as the scenario says it will, has nothing to do
+            // with the question.
             FactTopic::Command if self.is_as_created => false,
             FactTopic::Command | FactTopic::Expectation => self.has_bad_outcome(),
-            // Keep the row about the time without a leader only if a new leader was elected in some run. Otherwise it
-            // would only repeat the row about the quorum.
+            // Keep the row about the time without a leader only if a new leader was elected in some
+            // run. Otherwise it would only repeat the row about the quorum.
             FactTopic::Leader => self.outcomes().any(|it| it.most > 0),
             _ => true,
         }
@@ -343,7 +353,8 @@ impl OutcomeRow {
             FactTopic::Removed | FactTopic::ListedReplicas | FactTopic::Container => {
                 self.gap >= OutcomeGap::Small
             }
-            // Any other row that some variants lack only repeats that they lack the service, the step or a leader.
+            // Any other row that some variants lack only repeats that they lack the service, the
+            // step or a leader.
             topic if topic.is_from_listed_state() => {
                 self.gap >= OutcomeGap::Small
                     && !self.is_as_created
@@ -354,8 +365,8 @@ impl OutcomeRow {
                 .iter()
                 .flat_map(OutcomeCell::frequent_bad_outcomes)
                 .any(|it| it.most > 0),
-            // Hide the row by zone if the service runs nowhere in some runs, and in at most one zone in the others. It
-            // would add nothing to the row by node.
+            // Hide the row by zone if the service runs nowhere in some runs, and in at most one
+            // zone in the others. It would add nothing to the row by node.
             FactTopic::Zones
                 if self.outcomes().all(|it| it.most <= 1)
                     && self.outcomes().any(|it| it.most == 0) =>
@@ -392,8 +403,8 @@ impl OutcomeRow {
                         .is_some_and(|it| !is_clear(it) && it.is_informative(all, false))
                     && !other(FactTopic::Tasks).is_some_and(Self::has_bad_outcome)
             }
-            // If some variants lack the service, show its data or outage row only for a bad outcome. The row of task
-            // counts already shows that the service is missing.
+            // If some variants lack the service, show its data or outage row only for a bad
+            // outcome. The row of task counts already shows that the service is missing.
             FactTopic::Data | FactTopic::Outage if !self.is_in_all() => self.has_bad_outcome(),
             _ => {
                 self.has_bad_outcome()

@@ -1,5 +1,5 @@
-//! Groups the runs of a variant by one result, such as a service's downtime, and decides whether two variants differ in
-//! that result.
+//! Groups the runs of a variant by one result, such as a service's downtime, and decides whether
+//! two variants differ in that result.
 
 use std::cmp::Reverse;
 
@@ -10,8 +10,9 @@ use crate::base::collections::StableSort as _;
 use crate::base::time::SECOND;
 use crate::state::message::Argument;
 
-/// A difference is small if it is at most the smaller amount divided by this. The tolerance is needed because response
-/// times are only accurate to a sixteenth, and chance decides which task gets a request.
+/// A difference is small if it is at most the smaller amount divided by this. The tolerance is
+/// needed because response times are only accurate to a sixteenth, and chance decides which task
+/// gets a request.
 const TOLERANCE_PART: u64 = 8;
 const TOLERANCE_MIN: u64 = 2;
 /// A difference between durations above this limit never counts as small.
@@ -19,8 +20,8 @@ const TOLERANCE_MAX_NS: u64 = 10 * SECOND;
 
 /// A less common outcome needs this many runs before its median is reliable enough to compare.
 const MEDIAN_RUN_COUNT_MIN: usize = 10;
-/// An outcome that only one of two variants has counts as a real difference if at least this many runs have it. Chance
-/// alone would put that many into the same variant about once in 32 times.
+/// An outcome that only one of two variants has counts as a real difference if at least this many
+/// runs have it. Chance alone would put that many into the same variant about once in 32 times.
 const ONE_SIDED_COUNT_MIN: u128 = 6;
 
 /// How much the variants differ in a row.
@@ -35,20 +36,23 @@ pub enum OutcomeGap {
     Chance,
     /// Times or numbers of requests differ by at most an eighth, and by at most 10 s.
     Small,
-    /// The variants differ in what happens, in how often it happens, or by more than a small amount.
+    /// The variants differ in what happens, in how often it happens, or by more than a small
+    /// amount.
     Clear,
 }
 
 /// One result of a run, such as a service's downtime, or `None` if the run has no such result.
 pub(super) type MaybeFact<'f> = Option<&'f OutcomeFact>;
 
-/// The runs with the same kind of outcome, as pairs of run index and result, sorted by duration or count.
+/// The runs with the same kind of outcome, as pairs of run index and result, sorted by duration or
+/// count.
 pub(super) struct RunGroup<'f>(pub(super) Vec<(usize, MaybeFact<'f>)>);
 
 pub(super) struct FactSample<'f> {
     /// The fact in the run with the scenario's own seed.
     pub(super) own: MaybeFact<'f>,
-    /// The runs grouped by outcome, the most common first. Without other seeds, `own` forms the only group.
+    /// The runs grouped by outcome, the most common first. Without other seeds, `own` forms the
+    /// only group.
     pub(super) groups: Vec<RunGroup<'f>>,
     pub(super) has_seeds: bool,
 }
@@ -66,8 +70,8 @@ impl<'f> RunGroup<'f> {
         self.0.iter().filter_map(|(_, fact)| *fact)
     }
 
-    /// Whether `fact` has this group's kind of outcome, and a duration or count within the group's range. The `margin`
-    /// lowest and highest runs are left out of that range.
+    /// Whether `fact` has this group's kind of outcome, and a duration or count within the group's
+    /// range. The `margin` lowest and highest runs are left out of that range.
     fn spans(&self, fact: MaybeFact<'_>, margin: usize) -> bool {
         let [least, most] = [margin, self.0.len() - 1 - margin].map(|it| self.0[it].1);
         let has_value = |run: MaybeFact<'_>| run.map(|it| &it.value) == fact.map(|it| &it.value);
@@ -77,7 +81,8 @@ impl<'f> RunGroup<'f> {
                 || (amount(least)..=amount(most)).contains(&amount(fact)))
     }
 
-    /// Whether `fact` has this group's kind of outcome, and a duration or count between the group's lowest and highest.
+    /// Whether `fact` has this group's kind of outcome, and a duration or count between the group's
+    /// lowest and highest.
     pub(super) fn covers(&self, fact: MaybeFact<'_>) -> bool {
         self.spans(fact, 0)
     }
@@ -133,9 +138,9 @@ impl<'f> FactSample<'f> {
             .count()
     }
 
-    /// Whether the runs that `is_meant` selects are significantly more frequent in one of the two samples. They are if
-    /// only one sample has them, in enough or all of its runs, or if their shares differ by more than three standard
-    /// errors.
+    /// Whether the runs that `is_meant` selects are significantly more frequent in one of the two
+    /// samples. They are if only one sample has them, in enough or all of its runs, or if their
+    /// shares differ by more than three standard errors.
     fn differs_in_frequency(&self, other: &Self, is_meant: &dyn Fn(MaybeFact<'_>) -> bool) -> bool {
         let [own, own_all, others, others_all] = [
             self.count(is_meant),
@@ -178,8 +183,8 @@ impl<'f> FactSample<'f> {
         {
             return OutcomeGap::Clear;
         }
-        // Compare the medians of this variant's most common outcome, and of each other outcome that is frequent in both
-        // variants.
+        // Compare the medians of this variant's most common outcome, and of each other outcome that
+        // is frequent in both variants.
         let frequent = self
             .groups
             .iter()
@@ -205,8 +210,8 @@ impl<'f> FactSample<'f> {
     }
 }
 
-/// Returns the greatest difference between variants. A sweep has too many variants to compare all pairs, so each is
-/// compared only with the best and the worst.
+/// Returns the greatest difference between variants. A sweep has too many variants to compare all
+/// pairs, so each is compared only with the best and the worst.
 pub(super) fn greatest_gap(samples: &[FactSample<'_>]) -> OutcomeGap {
     let rank = |it: &&FactSample<'_>| (it.count(&is_bad), harm(it.usual()));
     let ends = samples
@@ -218,8 +223,8 @@ pub(super) fn greatest_gap(samples: &[FactSample<'_>]) -> OutcomeGap {
     gaps.max().unwrap_or(OutcomeGap::None)
 }
 
-/// Returns how much one result, such as a service's downtime, differs between two runs: not at all, a little or
-/// clearly.
+/// Returns how much one result, such as a service's downtime, differs between two runs: not at all,
+/// a little or clearly.
 pub(super) fn gap(a: MaybeFact<'_>, b: MaybeFact<'_>) -> OutcomeGap {
     let (least, most) = (amount(a).min(amount(b)), amount(a).max(amount(b)));
     let is_from_listed_state = a.is_some_and(|it| it.topic.is_from_listed_state());
@@ -246,8 +251,8 @@ pub(super) fn is_bad(fact: MaybeFact<'_>) -> bool {
     fact.is_some_and(|it| it.is_bad)
 }
 
-/// Returns the number or duration that the value of a fact states. Returns 0 if it states none, as for a service that
-/// stays down.
+/// Returns the number or duration that the value of a fact states. Returns 0 if it states none, as
+/// for a service that stays down.
 pub(super) fn amount(fact: MaybeFact<'_>) -> u64 {
     let states_it = |fact: &&OutcomeFact| {
         fact.value
@@ -287,7 +292,8 @@ fn is_exact(fact: &OutcomeFact) -> bool {
             )
 }
 
-/// Whether two facts describe the same kind of outcome. Durations, request counts and node names may differ.
+/// Whether two facts describe the same kind of outcome. Durations, request counts and node names
+/// may differ.
 pub(super) fn is_same_outcome_kind(a: MaybeFact<'_>, b: MaybeFact<'_>) -> bool {
     match (a, b) {
         (Some(a), Some(b)) => {

@@ -8,8 +8,8 @@ use crate::state::message::{
     AnyOf, Argument, CommandLine, Message, NAME_COUNT_MAX, answer, compare, experiment as message,
 };
 
-/// Returns the sentence for `facts`, which are of one kind and not empty. `is_of_each` says whether it is true of all
-/// their subjects at once, and not only of one or another.
+/// Returns the sentence for `facts`, which are of one kind and not empty. `is_of_each` says whether
+/// it is true of all their subjects at once, and not only of one or another.
 pub(super) fn of(facts: &[&OutcomeFact], is_of_each: bool) -> Message {
     use FactTopic as Topic;
     let mut facts = facts.to_vec();
@@ -118,7 +118,8 @@ pub(super) fn count_in(fact: &OutcomeFact, name: &str) -> Option<u64> {
     }
 }
 
-/// Returns the distinct `names` as the subject of a sentence, and the number that decides between singular and plural.
+/// Returns the distinct `names` as the subject of a sentence, and the number that decides between
+/// singular and plural.
 pub(super) fn named<'n>(names: impl Iterator<Item = &'n str>, is_of_each: bool) -> (Message, u64) {
     let names: FlatSet<&str> = names.collect();
     let names: Vec<&str> = names.into_iter().collect();

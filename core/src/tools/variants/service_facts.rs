@@ -16,8 +16,8 @@ use crate::state::model::{Service, TaskState};
 use crate::swarm::{ServiceStatus, Swarm};
 
 impl<'r> FactSource<'r> {
-    /// Adds the comparable results of each service, such as its outages and task counts. A removed service only gets an
-    /// entry that says so.
+    /// Adds the comparable results of each service, such as its outages and task counts. A removed
+    /// service only gets an entry that says so.
     pub(super) fn services(&mut self, outcome: &'r Outcome, finder: &CauseFinder<'_>) {
         let simulation = self.simulation;
         let uptime: FlatMap<_, _> = outcome
@@ -75,7 +75,8 @@ impl<'r> FactSource<'r> {
         }));
     }
 
-    /// Adds the outages of a service. Returns whether it ends without any task, which this fact then stands for.
+    /// Adds the outages of a service. Returns whether it ends without any task, which this fact
+    /// then stands for.
     fn outages(&mut self, uptime: &'r ServiceUptime, unavailable_ns: u64) -> bool {
         let (name, down_ns) = (uptime.service.as_str(), uptime.down_ns);
         let fact = OutcomeFact::new(
@@ -92,7 +93,8 @@ impl<'r> FactSource<'r> {
         let is_final = self.simulation.is_settled()
             || has(FindingKind::Short)
             || has(FindingKind::RestartsUsedUp)
-            // In a restart loop, a single outage means that no restart made a task available, so it counts as final.
+            // In a restart loop, a single outage means that no restart made a task available, so it
+            // counts as final.
             || has(FindingKind::Loop) && uptime.outages.len() == 1;
         let start = || {
             self.chains
@@ -161,7 +163,8 @@ impl<'r> FactSource<'r> {
         is_lost
     }
 
-    /// Adds how long a service took to start, and the fewest available tasks that it had afterwards.
+    /// Adds how long a service took to start, and the fewest available tasks that it had
+    /// afterwards.
     fn replicas(&mut self, uptime: &ServiceUptime) {
         let (name, Some(startup_ns)) = (&uptime.service, uptime.startup_ns) else {
             return;
@@ -294,8 +297,8 @@ impl<'r> FactSource<'r> {
             if found.kind == FindingKind::UpdateStuck
                 && fact.chain.as_ref().is_some_and(|it| it.blames_node)
             {
-                // The recorded causes only say what happened to the node. Append the finding's reason why the update
-                // does not recover.
+                // The recorded causes only say what happened to the node. Append the finding's
+                // reason why the update does not recover.
                 fact.cause = fact.cause.map(|it| message::causes(it, detail));
             }
             return self.facts.push(fact);
@@ -316,8 +319,8 @@ impl<'r> FactSource<'r> {
                 cause: cause(),
                 ..fact
             },
-            // Add nothing if there was no update, or if it took no time, like an imported one that ended before the
-            // run.
+            // Add nothing if there was no update, or if it took no time, like an imported one that
+            // ended before the run.
             _ => return,
         };
         self.facts.push(fact);
@@ -400,8 +403,9 @@ fn exits_with_zero(swarm: &Swarm, service: &Service, is_looping: bool) -> bool {
         .is_some_and(|it| it.status.state == Complete)
 }
 
-/// Returns how long no task was available under one service name, counted from the first available task. `services` are
-/// those that had the name. Unlike their outages, this includes time after `docker service rm` or with 0 replicas.
+/// Returns how long no task was available under one service name, counted from the first available
+/// task. `services` are those that had the name. Unlike their outages, this includes time after
+/// `docker service rm` or with 0 replicas.
 fn unavailable_ns(services: &[&ServiceUptime], now: SimTime) -> u64 {
     let (mut covered, mut total_ns) = (None::<SimTime>, 0);
     for series in services.iter().map(|it| &it.series) {

@@ -1,4 +1,5 @@
-//! Collects the outages, missing replicas, quorum losses and updates of a run, and draws them as a time chart in text.
+//! Collects the outages, missing replicas, quorum losses and updates of a run, and draws them as a
+//! time chart in text.
 
 use serde::Serialize;
 
@@ -12,7 +13,8 @@ use crate::swarm::Swarm;
 const LENGTH: u64 = 50;
 /// The distance between two labels of the time chart's axis, in characters.
 const TICK_LENGTH: u64 = 10;
-/// The time chart ends after this many periods of one kind in a lane, so that those of a restart loop stay apart.
+/// The time chart ends after this many periods of one kind in a lane, so that those of a restart
+/// loop stay apart.
 const PERIOD_COUNT_MAX: usize = 6;
 /// The symbol and the meaning of each kind of period. Later ones are drawn over earlier ones.
 const SYMBOLS: [(FactTopic, char, &str); 4] = [
@@ -22,12 +24,14 @@ const SYMBOLS: [(FactTopic, char, &str); 4] = [
     (FactTopic::Quorum, 'x', "no quorum"),
 ];
 
-/// A period of a run in which a service was down, under-replicated or updating, or the quorum was lost.
+/// A period of a run in which a service was down, under-replicated or updating, or the quorum was
+/// lost.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct RunPeriod {
-    /// What happened: `outage`, `shortage`, `quorum` for a lost quorum, or `update` for the last update of a service.
+    /// What happened: `outage`, `shortage`, `quorum` for a lost quorum, or `update` for the last
+    /// update of a service.
     pub topic: FactTopic,
     /// The service; empty for the quorum.
     pub subject: String,
@@ -157,7 +161,8 @@ impl StripLane {
     }
 }
 
-/// Draws lanes, each with the name of its run, on a shared time axis that covers the time in which something happens.
+/// Draws lanes, each with the name of its run, on a shared time axis that covers the time in which
+/// something happens.
 pub(super) fn lines(lanes: &[(&str, &StripLane)]) -> Vec<String> {
     let periods = || {
         let kinds = lanes
@@ -172,7 +177,8 @@ pub(super) fn lines(lanes: &[(&str, &StripLane)]) -> Vec<String> {
     else {
         return Vec::new();
     };
-    // The axis extends past the last change, so that ongoing periods look different from those that ended.
+    // The axis extends past the last change, so that ongoing periods look different from those that
+    // ended.
     let start_for = |step_ns: u64| {
         SimTime(first.0.saturating_sub(1) / (step_ns * TICK_LENGTH) * step_ns * TICK_LENGTH)
     };

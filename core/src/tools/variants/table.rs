@@ -14,8 +14,8 @@ const HEADING_WIDTH: usize = 40;
 type CellLines = Vec<String>;
 
 impl OutcomeCell {
-    /// Returns a line for each outcome, with its share of the runs unless all runs have it. Beyond [`LINE_COUNT_MAX`]
-    /// outcomes, the rarest share one line.
+    /// Returns a line for each outcome, with its share of the runs unless all runs have it. Beyond
+    /// [`LINE_COUNT_MAX`] outcomes, the rarest share one line.
     pub(crate) fn lines(&self) -> Vec<String> {
         if let [only] = &self.outcomes[..] {
             return vec![only.value.to_string()];
@@ -78,8 +78,8 @@ fn wrapped(text: &str, width: usize) -> CellLines {
     lines.iter().map(|it| it.trim_end().to_owned()).collect()
 }
 
-/// Splits `grid` into tables that fit `width`, each repeating the first `fixed` columns. Cells are wrapped at half the
-/// usual width if that takes fewer tables.
+/// Splits `grid` into tables that fit `width`, each repeating the first `fixed` columns. Cells are
+/// wrapped at half the usual width if that takes fewer tables.
 fn fitted(grid: &[Vec<CellLines>], fixed: usize, width: usize) -> Vec<DocumentPart> {
     let with_cells_of = |cell_width| {
         let cell = |lines: &CellLines| {
@@ -119,8 +119,8 @@ fn title(row: &OutcomeRow) -> CellLines {
     lines
 }
 
-/// Returns tables with a column for each variant, or with a line for each variant if that takes fewer tables. With
-/// `is_brief`, each cell has one outcome.
+/// Returns tables with a column for each variant, or with a line for each variant if that takes
+/// fewer tables. With `is_brief`, each cell has one outcome.
 pub(super) fn side_by_side(
     rows: &[OutcomeRow],
     names: &[String],
@@ -146,8 +146,8 @@ pub(super) fn side_by_side(
     }
 }
 
-/// Returns tables with a line for each variant. `labels[0]` has the headings of the leading columns, and each later
-/// entry has one variant's cells in those columns.
+/// Returns tables with a line for each variant. `labels[0]` has the headings of the leading
+/// columns, and each later entry has one variant's cells in those columns.
 pub(crate) fn by_line(
     rows: &[OutcomeRow],
     labels: Vec<Vec<String>>,
@@ -169,8 +169,8 @@ pub(crate) fn by_line(
     fitted(&lines.collect::<Vec<_>>(), fixed, width)
 }
 
-/// Splits `grid` into tables. Each repeats the first `fixed` columns, and has as many others as fit `width`, but at
-/// least one.
+/// Splits `grid` into tables. Each repeats the first `fixed` columns, and has as many others as fit
+/// `width`, but at least one.
 fn split(grid: &[Vec<CellLines>], fixed: usize, width: usize) -> Vec<DocumentPart> {
     let count = grid.first().map_or(0, Vec::len);
     let width_of = |column: usize| {

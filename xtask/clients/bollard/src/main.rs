@@ -1,5 +1,5 @@
-//! The usual work of bollard, against the manager in `DOCKER_HOST`. Its types are generated from the
-//! specification, so each call also checks the types of the response.
+//! The usual work of bollard, against the manager in `DOCKER_HOST`. Its types are generated from
+//! the specification, so each call also checks the types of the response.
 
 use std::time::Duration;
 

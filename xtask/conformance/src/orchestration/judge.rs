@@ -37,7 +37,8 @@ pub(super) fn judge(vector: &Vector) -> Verdict {
         }
         first.get_or_insert(differences);
     }
-    // Real runs that differ from each other had a race, which need not have ended as it mostly does.
+    // Real runs that differ from each other had a race, which need not have ended as it mostly
+    // does.
     let is_drawn = |seed| {
         let seen = update(vector, Some(seed));
         (vector.expect.iter()).any(|it| compare(vector, it, &seen).is_empty())

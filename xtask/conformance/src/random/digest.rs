@@ -43,7 +43,8 @@ pub(super) fn masked(text: &str) -> String {
     out + rest
 }
 
-/// The state, apart from who was asked and from the containers. `lists` are the answers to [`ROUTES`].
+/// The state, apart from who was asked and from the containers. `lists` are the answers to
+/// [`ROUTES`].
 pub(super) fn state(lists: &[Vec<Value>; 6], listed: &str) -> SwarmState {
     let [nodes, services, tasks, networks, secrets, configs] = lists;
     let networks_by_id = networks

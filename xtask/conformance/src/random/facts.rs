@@ -33,7 +33,8 @@ pub(super) struct Mismatch {
 }
 
 impl Facts {
-    /// `looped` are the services that are or have been in a restart loop: how many tasks it has left is chance.
+    /// `looped` are the services that are or have been in a restart loop: how many tasks it has
+    /// left is chance.
     pub(super) fn of(
         step: &RandomStep,
         printed: &Printed,
@@ -199,7 +200,8 @@ impl Facts {
         }
     }
 
-    /// Where a restart loop stands just now is chance, so only its size and the ways in which its tasks end count.
+    /// Where a restart loop stands just now is chance, so only its size and the ways in which its
+    /// tasks end count.
     fn add_loop(
         &mut self,
         name: &str,

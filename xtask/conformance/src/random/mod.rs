@@ -1,8 +1,8 @@
 //! Randomly generated runs of a real swarm: commands and faults, with the state after each.
 //!
-//! `recording` has the format. `model` plays a step, `digest` reads the model's state as the recorder read the real
-//! one, and `facts` says what is compared. `search` looks for choices that lead to the real result, and counts how
-//! often free draws do.
+//! `recording` has the format. `model` plays a step, `digest` reads the model's state as the
+//! recorder read the real one, and `facts` says what is compared. `search` looks for choices that
+//! lead to the real result, and counts how often free draws do.
 
 mod digest;
 mod facts;

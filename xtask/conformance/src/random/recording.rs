@@ -16,7 +16,8 @@ pub struct RandomRun {
     pub nodes: Vec<serde_json::Map<String, Value>>,
     /// The names of the networks, secrets and configs at the start.
     pub objects: BTreeMap<String, Vec<String>>,
-    /// After how many seconds the process of each image exits, and with which code. None if it runs until SIGTERM.
+    /// After how many seconds the process of each image exits, and with which code. None if it runs
+    /// until SIGTERM.
     pub images: BTreeMap<String, Option<(u64, u8)>>,
     /// The durations on its machines, as in a scenario.
     pub timing: Value,

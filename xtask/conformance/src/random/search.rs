@@ -1,4 +1,5 @@
-//! Looks for choices with which the model gives the real result of each step, from the state before it.
+//! Looks for choices with which the model gives the real result of each step, from the state before
+//! it.
 
 use std::collections::BTreeSet;
 
@@ -15,7 +16,8 @@ const HITS_MAX: u64 = 4;
 const DRAWS_MAX: u64 = 40;
 /// A step is played at most this often.
 const ATTEMPTS_MAX: u64 = 150;
-/// A run that differs is begun again up to this often: an earlier step may have agreed in the wrong way.
+/// A run that differs is begun again up to this often: an earlier step may have agreed in the wrong
+/// way.
 const PASSES_MAX: u64 = 4;
 
 /// The result for a run.
@@ -27,7 +29,8 @@ pub struct Score {
     pub differences: Vec<Difference>,
 }
 
-/// How often the model gave the real result of a step by itself, apart from the names of the nodes that ties chose.
+/// How often the model gave the real result of a step by itself, apart from the names of the nodes
+/// that ties chose.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Odds {
     /// The number of draws that did.
@@ -95,7 +98,8 @@ impl StepSearch<'_> {
         model
             .simulation
             .choose(wishes.into(), Some(self.seed + number));
-        // When the step comes in the cycle of a restart loop is chance too. The golden ratio spreads the pauses over 6 s.
+        // When the step comes in the cycle of a restart loop is chance too. The golden ratio
+        // spreads the pauses over 6 s.
         let pause_ns = SECOND / 2 + number * 618 % 1_000 * 6 * MILLISECOND;
         let printed = model.play(self.step, pause_ns);
         let facts = Facts::of(
@@ -232,8 +236,8 @@ pub fn score(run: &RandomRun) -> Score {
     best
 }
 
-/// The orders in which updates that began with the first of these steps went through the slots. An update that is stuck
-/// shows that only steps later.
+/// The orders in which updates that began with the first of these steps went through the slots. An
+/// update that is stuck shows that only steps later.
 fn slot_orders(steps: &[RandomStep]) -> Vec<Choice> {
     let services = steps.first().into_iter().flat_map(|it| &it.state.services);
     let orders = services.map(|(name, service)| {

@@ -94,7 +94,8 @@ pub(super) fn compare(
     findings.explained.append(&mut found.explained);
 }
 
-/// The service at which a deployment failed for lack of a network. The client tries them in any order.
+/// The service at which a deployment failed for lack of a network. The client tries them in any
+/// order.
 fn first_refused(errors: &str) -> Option<&str> {
     let (_, rest) = errors.split_once("failed to create service ")?;
     Some(rest.split_once(": Error response from daemon: network ")?.0)
@@ -109,8 +110,8 @@ pub(super) fn mask(recording: &Recording, text: &str) -> String {
     })
 }
 
-/// Whether each slot of a task list is as the model shows it at one of several times. Slots that change at
-/// the same moment in the model change one after the other in a real swarm.
+/// Whether each slot of a task list is as the model shows it at one of several times. Slots that
+/// change at the same moment in the model change one after the other in a real swarm.
 fn has_each_slot(expected: &str, lists: &[String]) -> bool {
     let expected = slots(expected);
     let lists: Vec<_> = lists

@@ -10,8 +10,8 @@ const TIMEOUT_S: f64 = 10.0;
 /// How often the recorded scripts look for the file that ends them.
 const POLL_S: f64 = 0.2;
 
-/// The verb of a command such as `docker stop $(docker ps -q --filter ...name=web)`, if it is about the
-/// container of this task.
+/// The verb of a command such as `docker stop $(docker ps -q --filter ...name=web)`, if it is about
+/// the container of this task.
 fn verb<'s>(step: &'s Step, task: &RecordedTask) -> Option<&'s str> {
     let Step::Command { t, on, line, .. } = step else {
         return None;
@@ -47,8 +47,8 @@ pub(super) fn signalled_at(recording: &Recording, step: &Step) -> Option<f64> {
     })
 }
 
-/// When `docker exec` made the process of a task exit, and the code that the next `docker ps -a` shows.
-/// The store lacks both if the node was cut off.
+/// When `docker exec` made the process of a task exit, and the code that the next `docker ps -a`
+/// shows. The store lacks both if the node was cut off.
 pub(super) fn exit(recording: &Recording, task: &RecordedTask) -> Option<(f64, i32)> {
     let mut steps = recording.steps.iter();
     let exec = steps.find(|step| verb(step, task) == Some("exec"))?;

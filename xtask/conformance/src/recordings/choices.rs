@@ -120,8 +120,8 @@ fn is_seen_new(recording: &Recording, task: &RecordedTask) -> bool {
     })
 }
 
-/// How long the managers spent on writes from the end of a task until its successor was assigned. Writes
-/// take no time in the model, which adds up if each task follows the last without a delay.
+/// How long the managers spent on writes from the end of a task until its successor was assigned.
+/// Writes take no time in the model, which adds up if each task follows the last without a delay.
 fn writes_ns(recording: &Recording, task: &RecordedTask) -> Option<u64> {
     let created = task
         .changes
@@ -141,8 +141,8 @@ fn writes_ns(recording: &Recording, task: &RecordedTask) -> Option<u64> {
     nanoseconds((assigned.t - cause.t - SCHEDULING_S).min(WRITES_MAX_S))
 }
 
-/// Whether a change is the first of its node under a new leader. That leader had set the node to UNKNOWN, even if
-/// the recorder could not watch it then.
+/// Whether a change is the first of its node under a new leader. That leader had set the node to
+/// UNKNOWN, even if the recorder could not watch it then.
 fn is_first_of_a_leader(recording: &Recording, change: &NodeChange) -> bool {
     let mut leaders = recording.leaders.iter().map(|it| led_from(recording, it));
     leaders.rfind(|t| *t <= change.t).is_some_and(|led_from| {

@@ -1,8 +1,9 @@
 //! The recorder's own queries, where they hung.
 //!
-//! The recorder lists the nodes at each manager, again and again. That changes nothing while it gets answers.
-//! But an engine goes on with a query that the recorder has given up, and some commands wait for that. So
-//! these queries are a part of what was done to the swarm, and are typed in the model too.
+//! The recorder lists the nodes at each manager, again and again. That changes nothing while it
+//! gets answers. But an engine goes on with a query that the recorder has given up, and some
+//! commands wait for that. So these queries are a part of what was done to the swarm, and are typed
+//! in the model too.
 
 use std::collections::VecDeque;
 
@@ -37,8 +38,9 @@ impl<'r> Queries<'r> {
     }
 }
 
-/// When the queries of a silence began that the recorder gave up. Only the end of the first is noted. That one
-/// began with the fault before it, which tells how long the recorder waits for each.
+/// When the queries of a silence began that the recorder gave up. Only the end of the first is
+/// noted. That one began with the fault before it, which tells how long the recorder waits for
+/// each.
 fn times(recording: &Recording, silence: &Silence) -> impl Iterator<Item = f64> {
     let mut steps = recording.steps.iter();
     let fault = steps.rfind(|it| matches!(it, Step::Fault { .. }) && it.t() < silence.noticed);

@@ -39,7 +39,8 @@ pub fn mask(text: &str) -> String {
     lines.collect::<Vec<_>>().join("\n")
 }
 
-/// Masks the beginning of a task's id, where the client cut an error off in the name of its container.
+/// Masks the beginning of a task's id, where the client cut an error off in the name of its
+/// container.
 fn mask_cut_id(line: &str) -> String {
     let masked = line
         .split_once("No such container: ")
@@ -186,7 +187,8 @@ fn with_ports_of_any_client(text: &str) -> String {
     text.split("  ").map(cell).collect::<Vec<_>>().join("  ")
 }
 
-/// Gives "not found" errors of all engine and client versions the same form, and drops a field that old ones lack.
+/// Gives "not found" errors of all engine and client versions the same form, and drops a field that
+/// old ones lack.
 fn of_any_engine(text: &str) -> String {
     let text = text.replace(r#","NoNewPrivileges":false"#, "");
     let lines = text.lines().map(|line| {

@@ -1,4 +1,5 @@
-//! Translates the errors of Engine 20.10 to those of 28.2.2, so that everything else has to be equal.
+//! Translates the errors of Engine 20.10 to those of 28.2.2, so that everything else has to be
+//! equal.
 
 use super::{Findings, Recording, Step};
 use crate::Difference;

@@ -207,7 +207,8 @@ pub struct ContainerStop {
     pub containers: Vec<String>,
     /// The signal as it was typed; empty for the stop signal of the container.
     pub signal: String,
-    /// The timeout until the process is killed; by default that of the container. Negative: no timeout.
+    /// The timeout until the process is killed; by default that of the container. Negative: no
+    /// timeout.
     pub timeout_s: Option<i64>,
 }
 

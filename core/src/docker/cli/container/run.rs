@@ -10,7 +10,8 @@ use crate::state::api::{
     HostConfig, INERT_SETTINGS, LogConfig, Nothing, PortBinding, port_key,
 };
 
-/// Flags that are refused. `docs/reference/ignored.md` lists those that are accepted without effect.
+/// Flags that are refused. `docs/reference/ignored.md` lists those that are accepted without
+/// effect.
 const NOT_SIMULATED: &[&str] = &["label-file", "use-api-socket"];
 
 /// When the image is pulled.
@@ -106,7 +107,8 @@ pub fn with_help(command: &str, error: CommandOutput) -> CommandOutput {
     error
 }
 
-/// Whether an error of the runtime says that the program does not exist. Docker, too, goes by the text.
+/// Whether an error of the runtime says that the program does not exist. Docker, too, goes by the
+/// text.
 pub(crate) fn is_missing_program(error: &str) -> bool {
     error.contains("error during container init: exec: ")
 }

@@ -1,5 +1,5 @@
-//! `docker network create` (docker/cli `cli/command/network/create.go`), and the validation that the engine
-//! does before it asks a manager (moby `api/types/network/ipam.go`).
+//! `docker network create` (docker/cli `cli/command/network/create.go`), and the validation that
+//! the engine does before it asks a manager (moby `api/types/network/ipam.go`).
 //!
 //! Left out, and refused: IPv6, config-only networks, reserved addresses, plugins.
 

@@ -25,8 +25,8 @@ pub(super) fn ellipsis(text: &str, width: usize) -> String {
     text.chars().take(width - 1).chain(['…']).collect()
 }
 
-/// The familiar name of an image: without the default registry, and without the digest if there is a
-/// tag (`reference.FamiliarString`).
+/// The familiar name of an image: without the default registry, and without the digest if there is
+/// a tag (`reference.FamiliarString`).
 pub fn familiar_image(image: &str) -> &str {
     let image = image.strip_prefix("docker.io/").unwrap_or(image);
     let image = image.strip_prefix("library/").unwrap_or(image);

@@ -1,7 +1,7 @@
 //! `docker info` (docker/cli `cli/command/system/info.go`).
 //!
-//! Left out: sections without a counterpart in a simulation (image storage, registries, runtimes, kernel
-//! security).
+//! Left out: sections without a counterpart in a simulation (image storage, registries, runtimes,
+//! kernel security).
 
 use std::fmt::Write;
 

@@ -1,7 +1,8 @@
 //! The lines of `docker service logs` and `docker logs`, with their prefixes.
 //!
-//! Upstream: docker/cli `cli/command/service/logs.go`, moby `daemon/server/httputils` `write_log_stream.go`.
-//! Left out: labels and variables that a log driver can add, so `--details` shows only ids.
+//! Upstream: docker/cli `cli/command/service/logs.go`, moby `daemon/server/httputils`
+//! `write_log_stream.go`. Left out: labels and variables that a log driver can add, so `--details`
+//! shows only ids.
 
 use std::fmt::Write;
 

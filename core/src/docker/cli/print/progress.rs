@@ -1,8 +1,9 @@
 //! The progress output of commands that wait for a service to converge.
 //!
-//! Upstream: docker/cli `cli/command/service/progress/progress.go`, moby `pkg/jsonmessage`. A message has an
-//! id. On a terminal it replaces the line with the same id; elsewhere it is printed as a new line, unless it
-//! has a progress bar. The caller decides which messages to print and when.
+//! Upstream: docker/cli `cli/command/service/progress/progress.go`, moby `pkg/jsonmessage`. A
+//! message has an id. On a terminal it replaces the line with the same id; elsewhere it is printed
+//! as a new line, unless it has a progress bar. The caller decides which messages to print and
+//! when.
 
 use crate::state::model::TaskState;
 
@@ -108,8 +109,8 @@ impl ProgressMessage {
         Self::new("job progress", "waiting for tasks")
     }
 
-    /// The number of active tasks of a job, out of the desired ones. Both are padded to the width of
-    /// `at_once`, the maximum number of concurrent tasks.
+    /// The number of active tasks of a job, out of the desired ones. Both are padded to the width
+    /// of `at_once`, the maximum number of concurrent tasks.
     pub fn job_active(active: u64, desired: u64, at_once: u64) -> Self {
         let width = at_once.to_string().len();
         Self::new(

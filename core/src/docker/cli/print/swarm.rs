@@ -41,8 +41,9 @@ pub fn swarm_initialized(node_id: &str, join: &str, unlock_key: Option<&str>) ->
     )
 }
 
-/// The warning before a manager leaves (moby `daemon/cluster/swarm.go` Leave). `managers` has the numbers
-/// of reachable managers, including this one, and of unreachable ones; `None` if they are unknown.
+/// The warning before a manager leaves (moby `daemon/cluster/swarm.go` Leave). `managers` has the
+/// numbers of reachable managers, including this one, and of unreachable ones; `None` if they are
+/// unknown.
 pub fn leave_warning(managers: Option<(u64, u64)>) -> String {
     let mut text = "You are attempting to leave the swarm on a node that is participating as a \
                     manager. "

@@ -1,4 +1,5 @@
-//! Flags of `docker service create` or `update` as a change to a spec that is being created. No counterpart upstream.
+//! Flags of `docker service create` or `update` as a change to a spec that is being created. No
+//! counterpart upstream.
 
 use std::sync::Arc;
 
@@ -96,7 +97,8 @@ impl ServiceFlags {
         if self.replaces_health_check {
             task.container.healthcheck = None;
         }
-        // Unlike `create`, `update` ignores `--health-start-interval`, sorts the mounts, and repeats items of lists.
+        // Unlike `create`, `update` ignores `--health-start-interval`, sorts the mounts, and
+        // repeats items of lists.
         spec::health(matches, &mut task.container.healthcheck)?;
         if !matches.changed_family("mount") {
             task.container.mounts.clone_from(&old.task.container.mounts);

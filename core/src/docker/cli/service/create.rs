@@ -13,8 +13,8 @@ use crate::state::model::{
 
 /// A service to create.
 ///
-/// The spec has the names of networks, secrets and configs as typed; the lookup happens when the command
-/// runs.
+/// The spec has the names of networks, secrets and configs as typed; the lookup happens when the
+/// command runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::struct_excessive_bools, reason = "independent switches")]
 pub struct ServiceCreate {
@@ -22,8 +22,8 @@ pub struct ServiceCreate {
     pub spec: ServiceSpec,
     /// The optional parts of it that the client sends.
     pub form: SpecForm,
-    /// Files with further variables. Variables of the spec override them; one without a value takes the
-    /// value from the client's environment.
+    /// Files with further variables. Variables of the spec override them; one without a value takes
+    /// the value from the client's environment.
     pub env_files: Vec<String>,
     /// Do not wait until the service has converged.
     pub detach: bool,
@@ -206,7 +206,8 @@ pub(super) fn references(matches: &Matches, name: &str) -> Vec<FileReference> {
         .collect()
 }
 
-/// Variables in the order of the command line; a later one replaces an earlier one with the same name.
+/// Variables in the order of the command line; a later one replaces an earlier one with the same
+/// name.
 fn environment(variables: &[String]) -> Vec<String> {
     let mut kept: Vec<String> = Vec::new();
     for variable in variables {

@@ -1,6 +1,7 @@
 //! The parsed commands of `docker service`.
 //!
-//! Upstream: docker/cli `cli/command/service`. `spec` has the flags that `create` and `update` share.
+//! Upstream: docker/cli `cli/command/service`. `spec` has the flags that `create` and `update`
+//! share.
 
 mod change;
 mod create;

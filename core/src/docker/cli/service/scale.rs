@@ -8,8 +8,8 @@ use crate::state::model::{ServiceMode, ServiceSpec};
 /// Services to scale.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ServiceScale {
-    /// Each service as typed, with its new number of replicas, or the error in that number. The others are
-    /// scaled nevertheless, and the errors are printed at the end.
+    /// Each service as typed, with its new number of replicas, or the error in that number. The
+    /// others are scaled nevertheless, and the errors are printed at the end.
     pub services: Vec<(String, Result<u64, String>)>,
     /// Do not wait until the services have converged.
     pub detach: bool,
@@ -45,8 +45,8 @@ fn invalid_specifier(specifier: &str) -> CommandOutput {
     ))
 }
 
-/// The spec with another number of replicas or completions. The client prints the error after the name
-/// of the service.
+/// The spec with another number of replicas or completions. The client prints the error after the
+/// name of the service.
 pub fn scaled(current: &ServiceSpec, count: u64) -> Result<ServiceSpec, String> {
     let mut spec = current.clone();
     match &mut spec.mode {

@@ -1,8 +1,8 @@
 //! The flags with one value that `docker service create` and `update` share.
 //!
-//! Upstream: docker/cli `cli/command/service/{opts,update}.go`; for values that only the engine rejects,
-//! moby `daemon/cluster/convert`. A flag that is not given leaves its field unchanged, so `create` applies
-//! the flags to an empty spec.
+//! Upstream: docker/cli `cli/command/service/{opts,update}.go`; for values that only the engine
+//! rejects, moby `daemon/cluster/convert`. A flag that is not given leaves its field unchanged, so
+//! `create` applies the flags to an empty spec.
 
 use std::sync::Arc;
 
@@ -187,8 +187,8 @@ pub(in crate::docker::cli) fn health(
     Ok(())
 }
 
-/// Adds and drops capabilities. A capability that is both added and dropped is added. Adding one that the
-/// spec drops only removes it from the dropped ones, and the other way round.
+/// Adds and drops capabilities. A capability that is both added and dropped is added. Adding one
+/// that the spec drops only removes it from the dropped ones, and the other way round.
 fn capabilities(matches: &Matches, container: &mut ContainerSpec) {
     const ALL: &str = "ALL";
     const RESET: &str = "RESET";

@@ -1,7 +1,8 @@
-//! `docker service update`: applies flags to an existing spec (docker/cli `cli/command/service/update.go`).
+//! `docker service update`: applies flags to an existing spec (docker/cli
+//! `cli/command/service/update.go`).
 //!
-//! `--X-add` and `--X-rm` change lists. Most lists are sorted after a change, so that repeating the change
-//! gives the same spec.
+//! `--X-add` and `--X-rm` change lists. Most lists are sorted after a change, so that repeating the
+//! change gives the same spec.
 
 use std::sync::Arc;
 
@@ -57,8 +58,8 @@ impl ServiceUpdate {
         }
     }
 
-    /// The error for `--rollback` with flags that conflict with it. The client reports it only after it has
-    /// found the service.
+    /// The error for `--rollback` with flags that conflict with it. The client reports it only
+    /// after it has found the service.
     pub fn rollback_conflict(&self) -> Option<CommandOutput> {
         let alone = ["rollback", "detach", "quiet"];
         let conflict = self.rollback && self.flags.names().any(|name| !alone.contains(&name));
@@ -316,7 +317,8 @@ fn placement(flags: &Matches, task: &mut TaskSpec) {
         .extend(preferences("placement-pref-add"));
 }
 
-/// Compares networks by name. The caller has resolved names and IDs before, so that both sides use the same.
+/// Compares networks by name. The caller has resolved names and IDs before, so that both sides use
+/// the same.
 fn networks(
     flags: &Matches,
     typed: &FlatMap<String, String>,

@@ -1,5 +1,5 @@
-//! Amounts of CPU: any rational number of cores that is a whole number of nano-CPUs (`cli/opts/opts.go`
-//! ParseCPUs).
+//! Amounts of CPU: any rational number of cores that is a whole number of nano-CPUs
+//! (`cli/opts/opts.go` ParseCPUs).
 
 use super::rational::Rational;
 

@@ -1,4 +1,5 @@
-//! Validation of list values: labels, variables, hosts, addresses, domains (`cli/opts/{opts,env,hosts}.go`).
+//! Validation of list values: labels, variables, hosts, addresses, domains
+//! (`cli/opts/{opts,env,hosts}.go`).
 
 use std::net::IpAddr;
 
@@ -11,8 +12,8 @@ pub(super) fn label(text: &str) -> Result<String, String> {
     Ok(text.to_owned())
 }
 
-/// An environment variable. A name without a value is kept: the terminal adds the value from the client's
-/// environment. If there is none, the name removes the variable from the container.
+/// An environment variable. A name without a value is kept: the terminal adds the value from the
+/// client's environment. If there is none, the name removes the variable from the container.
 pub(super) fn env(text: &str) -> Result<String, String> {
     if text.is_empty() || text.starts_with('=') {
         return Err(format!("invalid environment variable: {text}"));

@@ -1,7 +1,7 @@
 //! Parsers for the values of flags, with docker's error messages.
 //!
-//! Upstream: docker/cli `opts/*.go`, `cli/command/service/opts.go`, docker/go-units, docker/go-connections.
-//! Each kind of value has its own file.
+//! Upstream: docker/cli `opts/*.go`, `cli/command/service/opts.go`, docker/go-units,
+//! docker/go-connections. Each kind of value has its own file.
 
 mod bytes;
 mod command_line;

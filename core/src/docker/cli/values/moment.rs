@@ -5,8 +5,8 @@
 use super::number::unsigned;
 use crate::base::time::{DAY, EPOCH_UNIX_SECONDS, HOUR, MINUTE, SECOND, SimTime, parse_duration};
 
-/// Parses a time. Durations count back from `now`. Times before the start of the simulation become its
-/// start.
+/// Parses a time. Durations count back from `now`. Times before the start of the simulation become
+/// its start.
 pub fn parse_moment(text: &str, now: SimTime) -> Result<SimTime, String> {
     let is_ahead = text.starts_with('-');
     let age = text.strip_prefix(['-', '+']).unwrap_or(text);

@@ -1,14 +1,14 @@
 //! Mounts: `type=volume,source=data,target=/data` (`cli/opts/mount.go`).
 //!
-//! Left out: recursive binds, modes of tmpfs, subpaths of images. `consistency` is validated and has no
-//! effect.
+//! Left out: recursive binds, modes of tmpfs, subpaths of images. `consistency` is validated and
+//! has no effect.
 
 use super::csv;
 use super::number::{parse_bool, unsigned};
 use crate::state::model::{Mount, MountType};
 
-/// A mount, or the engine's error for an unknown mount type. The client does not validate the type, so this
-/// is no parse error.
+/// A mount, or the engine's error for an unknown mount type. The client does not validate the type,
+/// so this is no parse error.
 pub type MountValue = Result<Mount, String>;
 
 /// Parses a mount.

@@ -1,5 +1,5 @@
-//! Flag values in, parsed values or errors out. These tests cover what accepted values mean; the tests of
-//! whole command lines compare the errors with those of the real client.
+//! Flag values in, parsed values or errors out. These tests cover what accepted values mean; the
+//! tests of whole command lines compare the errors with those of the real client.
 
 use expect_test::{Expect, expect};
 

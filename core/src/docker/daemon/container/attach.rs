@@ -216,7 +216,8 @@ pub(in crate::docker) fn send_input(
 /// What a command does with its attachment.
 #[derive(Clone, Debug)]
 pub(super) enum AttachPurpose {
-    /// Prints the chosen streams, standard output and standard error, and exits as the process does.
+    /// Prints the chosen streams, standard output and standard error, and exits as the process
+    /// does.
     Attach { streams: [bool; 2], sig_proxy: bool },
     /// Prints the output as logs.
     Logs(Box<ContainerLogs>),
@@ -353,7 +354,8 @@ pub(super) fn logs(
     for line in attachment.history(swarm, options)? {
         printed.push(line.is_error, &log_text(&line, options));
     }
-    // An `--until` in the past leaves nothing to follow. One in the future does not end the command.
+    // An `--until` in the past leaves nothing to follow. One in the future does not end the
+    // command.
     let now = swarm.kernel.now;
     if !options.follow || since("until", &options.until, now)?.is_some_and(|until| until < now) {
         return Ok(printed.into());

@@ -1,6 +1,7 @@
 //! Creating, renaming and updating containers.
 //!
-//! Upstream: moby `daemon/{create,container,names,rename,update}.go`, `api/types/container/hostconfig.go`.
+//! Upstream: moby `daemon/{create,container,names,rename,update}.go`,
+//! `api/types/container/hostconfig.go`.
 
 use std::sync::Arc;
 

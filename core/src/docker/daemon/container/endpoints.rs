@@ -1,8 +1,9 @@
 //! Standalone containers in networks: `--network`, `docker network connect` and `disconnect`.
 //!
-//! Upstream: moby `daemon/container_operations.go`, `daemon/cluster/networks.go` (AttachNetwork). Upstream, a
-//! manager allocates the address in an overlay network through an attachment task. Here no task is created:
-//! the container takes the highest free address, away from those that the allocator hands out.
+//! Upstream: moby `daemon/container_operations.go`, `daemon/cluster/networks.go` (AttachNetwork).
+//! Upstream, a manager allocates the address in an overlay network through an attachment task. Here
+//! no task is created: the container takes the highest free address, away from those that the
+//! allocator hands out.
 
 use std::net::Ipv4Addr;
 use std::sync::Arc;
@@ -29,7 +30,8 @@ fn name_of(context: &Context, at: NodeId, text: &str) -> String {
     known.unwrap_or_else(|_| text.to_owned())
 }
 
-/// Lists every network of a new container under its name. A missing one is noticed only at the start.
+/// Lists every network of a new container under its name. A missing one is noticed only at the
+/// start.
 pub(super) fn normalize(
     swarm: &Swarm,
     at: NodeId,
@@ -183,7 +185,8 @@ fn attachable(swarm: &Swarm, it: &Standalone, name: &str) -> Result<Arc<Network>
     let why = if !swarm.reaches_leader(node.id) {
         "context deadline exceeded".to_owned()
     } else if network.spec.attachable {
-        // The attachment is a task, which the scheduler confirms only on an active node (`taskFitNode`).
+        // The attachment is a task, which the scheduler confirms only on an active node
+        // (`taskFitNode`).
         if node.spec.availability != Availability::Active {
             return Err(Refusal::new(
                 GrpcCode::Unknown,

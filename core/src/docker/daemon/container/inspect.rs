@@ -1,7 +1,8 @@
 //! `docker inspect` for objects of any type.
 //!
-//! Upstream: docker/cli `cli/command/system/inspect.go`, moby `daemon/inspect.go`. A container has only the
-//! fields that the simulation models. Left out: objects without a variant in [`ObjectType`].
+//! Upstream: docker/cli `cli/command/system/inspect.go`, moby `daemon/inspect.go`. A container has
+//! only the fields that the simulation models. Left out: objects without a variant in
+//! [`ObjectType`].
 
 use super::ps::{health, state};
 use super::{find, id_of, labels_of, name_of, ports};

@@ -1,8 +1,9 @@
 //! Starting, stopping, pausing and removing containers of both kinds.
 //!
-//! Upstream: moby `daemon/{start,stop,kill,restart,pause,unpause,delete}.go`. The agent of a task observes how
-//! its container ends: a killed process fails the task; one that exits with 0 completes it. If a command starts
-//! that container again, the task stays ended and is replaced, and the container runs on as a standalone one.
+//! Upstream: moby `daemon/{start,stop,kill,restart,pause,unpause,delete}.go`. The agent of a task
+//! observes how its container ends: a killed process fails the task; one that exits with 0
+//! completes it. If a command starts that container again, the task stays ended and is replaced,
+//! and the container runs on as a standalone one.
 
 use std::sync::Arc;
 
@@ -45,7 +46,8 @@ fn after(text: &str, mut refusal: Refusal) -> Refusal {
     refusal
 }
 
-/// Whether the engine counts a container as running; that includes one that is starting or restarting.
+/// Whether the engine counts a container as running; that includes one that is starting or
+/// restarting.
 pub(in crate::docker::daemon) fn is_active(of: &ContainerOf<'_>, now: SimTime) -> bool {
     of.standalone
         .map_or(of.container.runs_at(now), |it| it.phase != Phase::Idle)
@@ -144,8 +146,8 @@ fn plan(swarm: &Swarm, it: &Standalone) -> Result<(Vec<Planned>, Vec<BoundPort>)
     Ok((planned, ports.unwrap_or_default()))
 }
 
-/// Starts the process of a standalone container. Returns when it runs: after the time that a start takes,
-/// unless the caller gives another.
+/// Starts the process of a standalone container. Returns when it runs: after the time that a start
+/// takes, unless the caller gives another.
 pub(super) fn launch(
     swarm: &mut Swarm,
     id: TaskId,
@@ -197,7 +199,8 @@ pub(super) fn release(context: &mut Context, it: &mut Standalone) {
     context.ports.hold(&it.host, it.task.id, Vec::new());
 }
 
-/// Sends a signal, and SIGKILL after the grace period if there is one. Returns when the process exits.
+/// Sends a signal, and SIGKILL after the grace period if there is one. Returns when the process
+/// exits.
 pub(super) fn signal(
     swarm: &mut Swarm,
     at: NodeId,

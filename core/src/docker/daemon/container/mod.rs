@@ -1,8 +1,8 @@
 //! Docker commands for the containers of an engine: those of tasks, and standalone ones.
 //!
-//! Upstream: docker/cli `cli/command/container`, moby `daemon/container.go`. The commands and the Engine API
-//! share the functions in `create`, `lifecycle`, `endpoints` and `attach`. `supervisor` does what an engine does
-//! by itself.
+//! Upstream: docker/cli `cli/command/container`, moby `daemon/container.go`. The commands and the
+//! Engine API share the functions in `create`, `lifecycle`, `endpoints` and `attach`. `supervisor`
+//! does what an engine does by itself.
 
 pub(in crate::docker) mod attach;
 pub(in crate::docker) mod create;
@@ -196,8 +196,8 @@ pub(in crate::docker) fn find<'s>(
 /// An action on the container with a name.
 type Act<'a> = &'a mut dyn FnMut(&str) -> Result<Completion, Refusal>;
 
-/// Acts on several containers and returns when the last is done. Prints their names or their errors, and after
-/// `summary` the names of those that failed.
+/// Acts on several containers and returns when the last is done. Prints their names or their
+/// errors, and after `summary` the names of those that failed.
 fn for_each(now: SimTime, names: &[String], summary: Option<&str>, act: Act<'_>) -> Execution {
     let (mut outcome, mut last, mut failed) =
         (CommandOutput::default(), Completion::Already, Vec::new());

@@ -30,8 +30,8 @@ pub(super) fn ps(swarm: &Swarm, at: NodeId, command: &ContainerPs) -> CommandOut
     }
 }
 
-/// The containers that match the filters, newest first. With `all`, `last` or a filter such as `status`, this
-/// includes containers that are not running.
+/// The containers that match the filters, newest first. With `all`, `last` or a filter such as
+/// `status`, this includes containers that are not running.
 pub(in crate::docker) fn listed<'s>(
     swarm: &'s Swarm,
     at: NodeId,
@@ -219,8 +219,8 @@ fn refuse(swarm: &Swarm, at: NodeId, filters: &[ListFilter]) -> Option<Refusal> 
     refusals.into_iter().next()
 }
 
-/// Whether a container matches the filters. Values of one key are alternatives, except for labels; different
-/// keys must all match.
+/// Whether a container matches the filters. Values of one key are alternatives, except for labels;
+/// different keys must all match.
 fn passes(swarm: &Swarm, at: NodeId, of: &ContainerOf<'_>, filters: &[ListFilter]) -> bool {
     let now = swarm.kernel.now;
     let any = |key: &str, holds: &dyn Fn(&str) -> bool| {
@@ -296,8 +296,8 @@ fn has_label(labels: &Labels, wanted: &str) -> bool {
     }
 }
 
-/// Whether a container name contains a text. `^` and `$` anchor it, with or without the leading slash of the
-/// name.
+/// Whether a container name contains a text. `^` and `$` anchor it, with or without the leading
+/// slash of the name.
 fn has_name(name: &str, wanted: &str) -> bool {
     let (wanted, at_end) = match wanted.strip_suffix('$') {
         Some(wanted) => (wanted, true),

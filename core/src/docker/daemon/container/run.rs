@@ -75,7 +75,8 @@ fn print_id(swarm: &Swarm, id: TaskId, at: SimTime) -> Execution {
     Execution::Waits(CommandOutput::default(), vec![Wait::pause(Some(at), id)])
 }
 
-/// Pulls the image if necessary and creates the container. Returns it, and when its image is complete.
+/// Pulls the image if necessary and creates the container. Returns it, and when its image is
+/// complete.
 fn make(
     swarm: &mut Swarm,
     at: NodeId,

@@ -1,7 +1,9 @@
-//! What engines do by themselves: they run the commands and health checks of containers. For standalone ones
-//! they also clean up, apply restart policies, and follow the power of their machines.
+//! What engines do by themselves: they run the commands and health checks of containers. For
+//! standalone ones they also clean up, apply restart policies, and follow the power of their
+//! machines.
 //!
-//! Upstream: moby `daemon/monitor.go`, `daemon/daemon.go` (restore, Shutdown). Not modelled: `live-restore`.
+//! Upstream: moby `daemon/monitor.go`, `daemon/daemon.go` (restore, Shutdown). Not modelled:
+//! `live-restore`.
 
 use std::sync::Arc;
 
@@ -36,7 +38,8 @@ pub struct Supervisor {
     edit_count: u64,
     /// The machines with containers: their node and the state of their engine at the last look.
     machines: FlatMap<String, (NodeId, EngineState)>,
-    /// The machines outside of a swarm whose engines shut down, and start again once their containers have stopped.
+    /// The machines outside of a swarm whose engines shut down, and start again once their
+    /// containers have stopped.
     restarting: FlatSet<String>,
     /// The machines outside of a swarm whose engines stay off.
     stopped: FlatSet<String>,
@@ -63,7 +66,8 @@ impl Supervisor {
             || !swarm.kernel.container_news.tasks.is_empty()
     }
 
-    /// Whether a command or a health check depends on other containers, by the network or by shared files.
+    /// Whether a command or a health check depends on other containers, by the network or by shared
+    /// files.
     pub(crate) fn has_dependents(&self) -> bool {
         !(self.on_network.is_empty() && self.on_files.is_empty() && self.polled.is_empty())
     }

@@ -1,7 +1,8 @@
 //! The commands for the images of an engine.
 //!
-//! Upstream: docker/cli `cli/command/image`; moby `daemon/images/{image,image_list,image_inspect,image_tag}.go`.
-//! `registry` pulls, pushes and logs in, `remove` removes and prunes, `pin` resolves the images of services.
+//! Upstream: docker/cli `cli/command/image`; moby
+//! `daemon/images/{image,image_list,image_inspect,image_tag}.go`. `registry` pulls, pushes and logs
+//! in, `remove` removes and prunes, `pin` resolves the images of services.
 
 pub(crate) mod pin;
 mod registry;
@@ -340,8 +341,8 @@ fn give_name(context: &mut Context, image: &mut LocalImage, name: String) {
     image.names.insert(name);
 }
 
-/// `docker build`: a new image on this machine alone. No Dockerfile is read, so its containers do what the scenario
-/// says about its first name.
+/// `docker build`: a new image on this machine alone. No Dockerfile is read, so its containers do
+/// what the scenario says about its first name.
 fn build(
     context: &mut Context,
     host: &str,

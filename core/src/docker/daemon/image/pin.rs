@@ -1,7 +1,8 @@
 //! Pins the image of a service to a digest, and passes a login on to its nodes.
 //!
-//! Upstream: docker/cli `cli/command/service/{create,update}.go`, `cli/command/stack/swarm/deploy_composefile.go`;
-//! moby `client/service_create.go`, `daemon/cluster/services.go`.
+//! Upstream: docker/cli `cli/command/service/{create,update}.go`,
+//! `cli/command/stack/swarm/deploy_composefile.go`; moby `client/service_create.go`,
+//! `daemon/cluster/services.go`.
 
 use std::sync::Arc;
 
@@ -23,8 +24,8 @@ pub(crate) struct Lookup {
 }
 
 impl Lookup {
-    /// The lookup of a typed command. Without `--with-registry-auth`, even the query for the digest is
-    /// anonymous.
+    /// The lookup of a typed command. Without `--with-registry-auth`, even the query for the digest
+    /// is anonymous.
     pub(crate) fn of_client(
         context: &Context,
         spec: &ServiceSpec,
@@ -39,7 +40,8 @@ impl Lookup {
     }
 }
 
-/// Returns the platforms of an image, if an import has shown them. Another tag is taken to be built for the same ones.
+/// Returns the platforms of an image, if an import has shown them. Another tag is taken to be built
+/// for the same ones.
 pub(in crate::docker) fn known_platforms<'c>(
     context: &'c Context,
     reference: &str,

@@ -1,7 +1,8 @@
 //! Pull, push, login and logout.
 //!
-//! Upstream: moby `distribution/{pull,pull_v2,push,push_v2,errors}.go`; docker/cli `cli/command/registry`.
-//! Registries accept any credentials, and need them only for images that the scenario calls `private`.
+//! Upstream: moby `distribution/{pull,pull_v2,push,push_v2,errors}.go`; docker/cli
+//! `cli/command/registry`. Registries accept any credentials, and need them only for images that
+//! the scenario calls `private`.
 
 use super::{layer_id, parse_name, short};
 use crate::base::time::SimTime;
@@ -80,8 +81,8 @@ pub(super) fn text(progress: &[Progress]) -> String {
     progress.iter().map(line).collect()
 }
 
-/// Pulls an image, by default with the login of the machine's client. Returns what the client prints, and
-/// when the image is complete.
+/// Pulls an image, by default with the login of the machine's client. Returns what the client
+/// prints, and when the image is complete.
 pub(crate) fn pull(
     context: &mut Context,
     host: &str,

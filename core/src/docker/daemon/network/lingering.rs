@@ -1,8 +1,8 @@
 //! Networks that the swarm has removed and a node still has.
 //!
-//! Upstream: moby `api/server/router/network/network_routes.go` (the list merges the engine's networks
-//! with the swarm's), `daemon/cluster/executor/container/controller.go` (a network is removed after a
-//! container has stopped).
+//! Upstream: moby `api/server/router/network/network_routes.go` (the list merges the engine's
+//! networks with the swarm's), `daemon/cluster/executor/container/controller.go` (a network is
+//! removed after a container has stopped).
 
 use std::sync::Arc;
 

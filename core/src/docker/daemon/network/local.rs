@@ -1,6 +1,7 @@
 //! The networks of one engine: the predefined ones, and bridge networks that users create.
 //!
-//! Upstream: moby `daemon/network.go`, `libnetwork/ipamutils/utils.go`, `libnetwork/ipams/defaultipam`.
+//! Upstream: moby `daemon/network.go`, `libnetwork/ipamutils/utils.go`,
+//! `libnetwork/ipams/defaultipam`.
 
 use std::net::Ipv4Addr;
 
@@ -158,7 +159,8 @@ pub(super) fn endpoints(
     .collect_tree()
 }
 
-/// The name of a local network that is not predefined, on the machine at which the current command runs.
+/// The name of a local network that is not predefined, on the machine at which the current command
+/// runs.
 pub(in crate::docker::daemon) fn name_of(context: &Context, text: &str) -> Option<String> {
     if text == GATEWAY {
         return Some(text.to_owned());

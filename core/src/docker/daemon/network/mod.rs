@@ -1,8 +1,8 @@
 //! `docker network`.
 //!
 //! Upstream: moby `daemon/server/router/network/network_routes.go`, `daemon/network.go`,
-//! `daemon/network/filter.go`, `daemon/cluster/networks.go`. A manager lists all networks of the swarm, a
-//! worker those that its tasks use; each engine has its `local` networks in addition.
+//! `daemon/network/filter.go`, `daemon/cluster/networks.go`. A manager lists all networks of the
+//! swarm, a worker those that its tasks use; each engine has its `local` networks in addition.
 
 pub(super) mod local;
 
@@ -223,8 +223,8 @@ fn wrong_filter(filters: &[ListFilter]) -> Option<Refusal> {
     )))
 }
 
-/// Whether a network matches the filters. Values of one key are alternatives, except for labels; different
-/// keys must all match.
+/// Whether a network matches the filters. Values of one key are alternatives, except for labels;
+/// different keys must all match.
 fn passes(network: &Shown, filters: &[ListFilter]) -> bool {
     let any = |key: &str, holds: &dyn Fn(&str) -> bool| {
         let mut values = filters.iter().filter(|filter| filter.key == key).peekable();
@@ -316,7 +316,8 @@ fn rm_one(context: &mut Context, at: NodeId, name: &str, force: bool) -> Command
     }
 }
 
-/// Removes a network. Only the client asks before it removes the ingress network, the engine does not.
+/// Removes a network. Only the client asks before it removes the ingress network, the engine does
+/// not.
 pub(in crate::docker) fn remove(
     context: &mut Context,
     at: NodeId,
@@ -347,8 +348,8 @@ fn remove_known(context: &mut Context, at: NodeId, found: &KnownNetwork) -> Resu
     Ok(control::remove_network(context, network.id)?)
 }
 
-/// Replaces network names by ids. The client does so before it sends a spec, and the engine does so for the
-/// names that are left.
+/// Replaces network names by ids. The client does so before it sends a spec, and the engine does so
+/// for the names that are left.
 pub(crate) fn resolve(
     context: &Context,
     networks: &mut [NetworkAttachmentConfig],
@@ -521,7 +522,8 @@ fn peers(context: &Context, network: &Network) -> Vec<Peer> {
         .collect()
 }
 
-/// The swarm's twin of `host` or `bridge`. A manager shows it for its ID, or for its name in the scope `swarm`.
+/// The swarm's twin of `host` or `bridge`. A manager shows it for its ID, or for its name in the
+/// scope `swarm`.
 pub(in crate::docker) fn twin(
     context: &Context,
     at: NodeId,

@@ -1,8 +1,8 @@
 //! Runs commands in containers, in simulated time, with their files and their network.
 //!
-//! A [`Runner`] drives one process and stops at whatever the simulation does not know (`unknown`). `script`
-//! uses it for the command of a task or a standalone container, `monitor` for health checks. Both sleep
-//! without events while nothing that they have read changes (`wake`).
+//! A [`Runner`] drives one process and stops at whatever the simulation does not know (`unknown`).
+//! `script` uses it for the command of a task or a standalone container, `monitor` for health
+//! checks. Both sleep without events while nothing that they have read changes (`wake`).
 
 mod credentials;
 mod monitor;
@@ -63,8 +63,8 @@ enum RunnerStep {
     Meets(Unknown),
 }
 
-/// Runs the shell of a process in a container up to its next pause, call or snag. `returned` is the result
-/// of its last call.
+/// Runs the shell of a process in a container up to its next pause, call or snag. `returned` is the
+/// result of its last call.
 pub(crate) fn advance_in(
     swarm: &mut Swarm,
     site: ContainerSite,
@@ -115,7 +115,8 @@ impl Runner {
 
     fn run(&mut self, swarm: &mut Swarm, site: ContainerSite) -> RunnerStep {
         let now = swarm.kernel.now;
-        // The files with the count of edits for which they are valid. Putting them together is most of a probe.
+        // The files with the count of edits for which they are valid. Putting them together is most
+        // of a probe.
         let mut known: Option<(u64, Files)> = None;
         loop {
             if let Some(step) = self.poll(swarm, site) {

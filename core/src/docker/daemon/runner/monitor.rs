@@ -11,7 +11,8 @@ use crate::state::context::GapKind;
 use crate::state::model::HealthConfig;
 use crate::swarm::Swarm;
 
-/// When a container that ran before the simulation began is first probed: once all nodes know its name.
+/// When a container that ran before the simulation began is first probed: once all nodes know its
+/// name.
 const ADOPTED_NS: u64 = SECOND;
 
 /// The health check of a running container.
@@ -23,13 +24,15 @@ pub(in crate::docker::daemon) struct HealthMonitor {
     probe: Option<Box<Probe>>,
     next_at: SimTime,
     failing_streak: u64,
-    /// If the last probe has confirmed the status: what it has read, and the time from one probe to the next.
+    /// If the last probe has confirmed the status: what it has read, and the time from one probe to
+    /// the next.
     steady: Option<(ReadSet, u64)>,
     /// When the container's process is warm, as far as was known at the last probe.
     warm_at: Option<SimTime>,
     /// Whether the next probe is known to pass in reality.
     is_adopted: bool,
-    /// Whether a probe has passed with the files that are simulated, so that those decide from then on.
+    /// Whether a probe has passed with the files that are simulated, so that those decide from then
+    /// on.
     has_own_files: bool,
 }
 

@@ -12,7 +12,8 @@ use crate::swarm::Swarm;
 
 /// After this many pauses in `while true`, a run no longer waits for the script to leave the loop.
 const PAUSES_MAX: u32 = 300;
-/// A process with so much unread input gets no more until the input ends: each addition copies all of it.
+/// A process with so much unread input gets no more until the input ends: each addition copies all
+/// of it.
 const PIPE_BYTES: usize = 1 << 20;
 /// The engine splits longer lines of a log.
 const LINE_BYTES_MAX: usize = 16 << 10;

@@ -30,7 +30,8 @@ pub(super) enum Unknown {
     Feature(String),
     /// A script that the shell cannot run, as its message.
     Syntax(String),
-    /// A file or variable that the image may have. `is_needed` unless the script has only asked for it.
+    /// A file or variable that the image may have. `is_needed` unless the script has only asked for
+    /// it.
     Content { name: String, is_needed: bool },
     /// A host on the internet. `is_endless` for a `ping` without a count.
     Internet { host: String, is_endless: bool },
@@ -74,7 +75,8 @@ impl Unknown {
             match mount.map(|it| it.kind) {
                 Some(MountType::Bind) => true,
                 _ if container_files(swarm, site.id).exists(path) => false,
-                // A new volume gets the files that the image has there, and its programs may write anywhere.
+                // A new volume gets the files that the image has there, and its programs may write
+                // anywhere.
                 Some(MountType::Volume | MountType::Tmpfs) => {
                     !is_base || mount.is_some_and(|it| has_unknown_writer(swarm, it))
                 }
@@ -184,8 +186,8 @@ fn has_unknown_writer(swarm: &Swarm, mount: &Mount) -> bool {
         })
 }
 
-/// Whether a file or a variable is likely enough to exist that nothing may fail for lack of it. A well-known image with
-/// its usual command is known to write only to its own directories.
+/// Whether a file or a variable is likely enough to exist that nothing may fail for lack of it. A
+/// well-known image with its usual command is known to write only to its own directories.
 pub(super) fn is_out_of_sight(swarm: &Swarm, site: ContainerSite, path: &str) -> bool {
     site.get(swarm).is_some_and(|of| {
         let container = &of.spec.container;
@@ -203,8 +205,8 @@ pub(super) fn is_out_of_sight(swarm: &Swarm, site: ContainerSite, path: &str) ->
     })
 }
 
-/// Whether a health check fails for lack of a program. Otherwise every container has every simulated program, and it is
-/// noted where that may not be so.
+/// Whether a health check fails for lack of a program. Otherwise every container has every
+/// simulated program, and it is noted where that may not be so.
 pub(super) fn lacks_program(
     swarm: &mut Swarm,
     site: ContainerSite,

@@ -1,8 +1,9 @@
 //! When something in a container has to run again.
 //!
-//! A loop or a probe that has come to the same result as before gives that result until something changes
-//! that it has read. Files are compared. The network counts as changed for a while after each event that can
-//! concern it, because gossip and warm-ups take effect later and without events.
+//! A loop or a probe that has come to the same result as before gives that result until something
+//! changes that it has read. Files are compared. The network counts as changed for a while after
+//! each event that can concern it, because gossip and warm-ups take effect later and without
+//! events.
 
 use super::{ContainerSite, SnapshotEvidence};
 use crate::base::time::{SECOND, SimTime};
@@ -120,7 +121,8 @@ impl ReadSet {
         }
     }
 
-    /// Looks for changes. The round that was due at `next_at` moves by whole periods while there are none.
+    /// Looks for changes. The round that was due at `next_at` moves by whole periods while there
+    /// are none.
     pub(super) fn check(
         &mut self,
         swarm: &Swarm,

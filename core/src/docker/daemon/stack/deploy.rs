@@ -1,8 +1,8 @@
 //! `docker stack deploy`.
 //!
-//! Upstream: docker/cli `cli/command/stack/swarm/{deploy,deploy_composefile}.go`. If a step fails, the
-//! earlier ones remain. Where the client iterates over a Go map, this is sorted by name, except for the
-//! `order` of the services.
+//! Upstream: docker/cli `cli/command/stack/swarm/{deploy,deploy_composefile}.go`. If a step fails,
+//! the earlier ones remain. Where the client iterates over a Go map, this is sorted by name, except
+//! for the `order` of the services.
 
 use std::mem::discriminant;
 use std::sync::Arc;
@@ -103,9 +103,9 @@ impl StackDeployer<'_> {
         self.printed.stdout.push('\n');
     }
 
-    /// Sends a request to the manager. A real manager has handled the earlier requests by then, so its allocator has
-    /// freed the ports that they gave up. Only a refusal can depend on that, so the manager catches up only then, and
-    /// other deployments keep their IDs and addresses.
+    /// Sends a request to the manager. A real manager has handled the earlier requests by then, so
+    /// its allocator has freed the ports that they gave up. Only a refusal can depend on that, so
+    /// the manager catches up only then, and other deployments keep their IDs and addresses.
     fn request<T, E>(
         &mut self,
         service: &str,
@@ -255,7 +255,8 @@ impl StackDeployer<'_> {
         })
     }
 
-    /// Creates secrets or configs. Existing ones are updated, which the manager refuses if the data differs.
+    /// Creates secrets or configs. Existing ones are updated, which the manager refuses if the data
+    /// differs.
     fn data<T: DataObject>(&mut self, files: &[StackFile]) -> Result<(), CommandOutput> {
         let word = T::WORD;
         let mut objects = Vec::new();
@@ -408,7 +409,8 @@ impl StackDeployer<'_> {
         Ok(done)
     }
 
-    /// Returns how to get past a service that stands in the way of `spec`. `known` is the service that it updates.
+    /// Returns how to get past a service that stands in the way of `spec`. `known` is the service
+    /// that it updates.
     fn way_out(
         &self,
         error: &ControlError,

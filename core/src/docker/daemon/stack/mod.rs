@@ -1,7 +1,7 @@
 //! `docker stack`: lists and removal. `deploy` deploys.
 //!
-//! Upstream: docker/cli `cli/command/stack/swarm`. A stack is not an object: it consists of all objects with
-//! the label of its name.
+//! Upstream: docker/cli `cli/command/stack/swarm`. A stack is not an object: it consists of all
+//! objects with the label of its name.
 
 mod deploy;
 mod order;
@@ -74,7 +74,8 @@ pub(super) fn run(swarm: &mut Swarm, at: NodeId, command: &StackCommand) -> Exec
     }
 }
 
-/// The error for an invalid stack file: docker's text, followed by a hint with the position and the fix.
+/// The error for an invalid stack file: docker's text, followed by a hint with the position and the
+/// fix.
 fn refused(error: &ComposeError) -> CommandOutput {
     let why = Classified {
         error: error.message.clone(),
@@ -142,8 +143,8 @@ fn ps(context: &Context, at: NodeId, command: &StackPs) -> CommandOutput {
     print::task_ls(rows, &command.options).map_or_else(|refusal| refusal, CommandOutput::printed)
 }
 
-/// `docker stack rm`. Networks are removed last, after the manager has told the tasks to stop. Without
-/// `detach`, the next stack is removed only after the wait for the tasks of this one.
+/// `docker stack rm`. Networks are removed last, after the manager has told the tasks to stop.
+/// Without `detach`, the next stack is removed only after the wait for the tasks of this one.
 pub(super) fn rm(context: &mut Context, at: NodeId, stacks: &[String], detach: bool) -> Execution {
     let mut printed = CommandOutput::default();
     let (mut networks, mut awaited) = (Vec::new(), Vec::new());
@@ -234,8 +235,8 @@ fn said(
     outcome
 }
 
-/// The last part of `docker stack rm`. For each stack: its name, the names of its networks, and whether
-/// removing something else has failed.
+/// The last part of `docker stack rm`. For each stack: its name, the names of its networks, and
+/// whether removing something else has failed.
 pub(super) fn remove_networks(
     context: &mut Context,
     at: NodeId,

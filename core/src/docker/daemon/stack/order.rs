@@ -1,6 +1,7 @@
 //! The order in which `docker stack deploy` creates and updates services.
 //!
-//! Upstream: docker/cli `cli/compose/loader/{loader,merge}.go`, `cli/command/stack/swarm/deploy_composefile.go`.
+//! Upstream: docker/cli `cli/compose/loader/{loader,merge}.go`,
+//! `cli/command/stack/swarm/deploy_composefile.go`.
 
 use crate::base::collections::StableSort as _;
 use crate::base::go_map::GoMap;
@@ -8,7 +9,8 @@ use crate::docker::compose::{ConvertedService, StackConfig};
 use crate::state::chance::{ChoiceKind, ChoiceSubject};
 use crate::state::context::Context;
 
-/// The client iterates over a map of the services to convert their keys, to interpolate, to load and to deploy them.
+/// The client iterates over a map of the services to convert their keys, to interpolate, to load
+/// and to deploy them.
 const MAP_COUNT: usize = 4;
 
 /// Orders the services of a stack, which are given in the order of `config`.

@@ -71,8 +71,8 @@ pub(super) fn run(swarm: &mut Swarm, at: NodeId, command: &VolumeCommand) -> Com
     }
 }
 
-/// The local volumes of a node that match the filters, and on a manager all cluster volumes: the filters do
-/// not apply to them.
+/// The local volumes of a node that match the filters, and on a manager all cluster volumes: the
+/// filters do not apply to them.
 pub(in crate::docker) fn listed(
     swarm: &Swarm,
     at: NodeId,

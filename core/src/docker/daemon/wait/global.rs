@@ -1,8 +1,8 @@
 //! The progress of a global service.
 //!
-//! Upstream: docker/cli `cli/command/service/progress/progress.go`, `globalProgressUpdater`. The client does
-//! not know on which nodes the service may run: it waits for one task on each node that has an up-to-date
-//! task.
+//! Upstream: docker/cli `cli/command/service/progress/progress.go`, `globalProgressUpdater`. The
+//! client does not know on which nodes the service may run: it waits for one task on each node that
+//! has an up-to-date task.
 
 use super::{
     BAR_COUNT_MAX, is_known, is_node_up, lowest, runs, service_key, service_row, up_to_date_tasks,

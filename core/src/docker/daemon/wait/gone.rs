@@ -1,9 +1,10 @@
 //! `docker stack rm --detach=false`: waits for the tasks of a stack to end.
 //!
-//! Upstream: docker/cli `cli/command/stack/swarm/remove.go` waitOnTasks. The client polls without a pause. It
-//! counts ended tasks, the same ones again in every poll, and returns once the count reaches the number of
-//! tasks. With thousands of polls per second, that is as soon as the first task has ended, whatever the
-//! others do. (If all tasks disappear between two polls, it polls forever; that is left out.)
+//! Upstream: docker/cli `cli/command/stack/swarm/remove.go` waitOnTasks. The client polls without a
+//! pause. It counts ended tasks, the same ones again in every poll, and returns once the count
+//! reaches the number of tasks. With thousands of polls per second, that is as soon as the first
+//! task has ended, whatever the others do. (If all tasks disappear between two polls, it polls
+//! forever; that is left out.)
 
 use super::super::{Execution, go_on, stack};
 use super::Wait;

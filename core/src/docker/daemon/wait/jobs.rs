@@ -1,8 +1,8 @@
 //! The progress of a job.
 //!
 //! Upstream: docker/cli `cli/command/service/progress/progress.go`, the two updaters of jobs. For a
-//! replicated job, only tasks of the iteration that was seen first count. A job is not monitored after it is
-//! complete.
+//! replicated job, only tasks of the iteration that was seen first count. A job is not monitored
+//! after it is complete.
 
 use super::{BAR_COUNT_MAX, is_known, lowest, up_to_date_tasks};
 use crate::base::collections::{BTreeSet, CollectTree as _};

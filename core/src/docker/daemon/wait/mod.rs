@@ -1,10 +1,10 @@
-//! A terminal that waits: for a service to converge, as the client does without `--detach`, or for more
-//! output.
+//! A terminal that waits: for a service to converge, as the client does without `--detach`, or for
+//! more output.
 //!
-//! Upstream: docker/cli `cli/command/service/progress/progress.go`. The client polls every 200 ms. Here it
-//! polls at the same moments, but only when something has changed or a timeout has passed, so a terminal
-//! that waits forever costs nothing. `replicated`, `global` and `jobs` have the progress of each kind of
-//! service.
+//! Upstream: docker/cli `cli/command/service/progress/progress.go`. The client polls every 200 ms.
+//! Here it polls at the same moments, but only when something has changed or a timeout has passed,
+//! so a terminal that waits forever costs nothing. `replicated`, `global` and `jobs` have the
+//! progress of each kind of service.
 
 mod global;
 mod gone;
@@ -281,7 +281,8 @@ impl Wait {
         }
     }
 
-    /// Whether it waits for a condition. Others end at a known time, or run until they are interrupted.
+    /// Whether it waits for a condition. Others end at a known time, or run until they are
+    /// interrupted.
     pub fn hopes(&self) -> bool {
         matches!(
             self.0,
@@ -513,8 +514,8 @@ impl Convergence {
     }
 }
 
-/// The tasks that match the current spec of the service (`manager/controlapi/task.go`, the filter that the
-/// client uses).
+/// The tasks that match the current spec of the service (`manager/controlapi/task.go`, the filter
+/// that the client uses).
 fn up_to_date_tasks<'k>(
     context: &'k Context,
     service: &'k Service,
@@ -562,7 +563,8 @@ fn runs(task: &Task) -> bool {
     task.status.state == TaskState::Running && task.desired_state <= TaskState::Running
 }
 
-/// The progress row of a task of a long-running service. `None` once the task is being stopped or has ended.
+/// The progress row of a task of a long-running service. `None` once the task is being stopped or
+/// has ended.
 fn service_row(label: &str, task: &Task) -> Option<ProgressMessage> {
     if !task.status.err.is_empty() {
         return Some(ProgressMessage::error_row(label, &task.status.err));

@@ -1,7 +1,7 @@
 //! The progress of a replicated service.
 //!
-//! Upstream: docker/cli `cli/command/service/progress/progress.go`, `replicatedProgressUpdater`. It numbers
-//! new slots in the random order of a Go map; here they are sorted.
+//! Upstream: docker/cli `cli/command/service/progress/progress.go`, `replicatedProgressUpdater`. It
+//! numbers new slots in the random order of a Go map; here they are sorted.
 
 use super::{
     BAR_COUNT_MAX, is_known, is_node_up, lowest, runs, service_key, service_row, up_to_date_tasks,

@@ -1,4 +1,5 @@
-//! The progress of a root certificate rotation (docker/cli `cli/command/swarm/progress/root_rotation.go`).
+//! The progress of a root certificate rotation (docker/cli
+//! `cli/command/swarm/progress/root_rotation.go`).
 
 use crate::docker::cli::print::{ProgressMessage, Screen};
 use crate::docker::wait_step::WaitStep;

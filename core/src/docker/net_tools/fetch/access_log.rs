@@ -1,6 +1,7 @@
 //! The line that nginx logs for a request, in the format `main` of its official image.
 //!
-//! Left out: the error log, health checks, the clients of `traffic`, and servers that configure their own log.
+//! Left out: the error log, health checks, the clients of `traffic`, and servers that configure
+//! their own log.
 
 use std::net::Ipv4Addr;
 

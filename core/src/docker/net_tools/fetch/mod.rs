@@ -1,9 +1,10 @@
-//! HTTP clients in containers: how long a request takes and how it ends. `curl` and `wget` print the result.
+//! HTTP clients in containers: how long a request takes and how it ends. `curl` and `wget` print
+//! the result.
 //!
-//! Upstream: linux `net/ipv4/tcp_timer.c`, `net/ipv4/arp.c`. There are three ways to get no response. If no
-//! process listens, the connection is refused at once. If no host has the address, ARP fails after three
-//! attempts. If packets are lost, the kernel retransmits until the client or the kernel times out. A request
-//! takes as long as the image of the server declares, else no time.
+//! Upstream: linux `net/ipv4/tcp_timer.c`, `net/ipv4/arp.c`. There are three ways to get no
+//! response. If no process listens, the connection is refused at once. If no host has the address,
+//! ARP fails after three attempts. If packets are lost, the kernel retransmits until the client or
+//! the kernel times out. A request takes as long as the image of the server declares, else no time.
 //!
 //! Left out: the network latency, which is small compared with the printed precision.
 

@@ -1,4 +1,5 @@
-//! The calls that a proxy, or a service with dependencies, makes to answer the request of a program.
+//! The calls that a proxy, or a service with dependencies, makes to answer the request of a
+//! program.
 
 use std::net::Ipv4Addr;
 use std::sync::Arc;
@@ -35,7 +36,8 @@ pub(super) struct FetchCalls {
 }
 
 impl FetchCalls {
-    /// Whether the configuration of the server says something about the answer that is not understood.
+    /// Whether the configuration of the server says something about the answer that is not
+    /// understood.
     pub(super) fn is_unknown(&self) -> bool {
         self.handling.as_deref() == Some(&Handling::Unknown)
     }
@@ -61,7 +63,8 @@ impl Fetch {
         }
     }
 
-    /// Finds out how the task that the connection has reached handles the request. False if it does not listen.
+    /// Finds out how the task that the connection has reached handles the request. False if it does
+    /// not listen.
     pub(super) fn ask_handling(&mut self, swarm: &Swarm, task: TaskId) -> bool {
         let port = swarm.mesh.contacts.server_port;
         let handle = |task| {
@@ -90,7 +93,8 @@ impl Fetch {
         ))
     }
 
-    /// Goes on with the calls. Returns the answer, unless it is the task's own, or else the time of the next poll.
+    /// Goes on with the calls. Returns the answer, unless it is the task's own, or else the time of
+    /// the next poll.
     pub(super) fn make_calls(
         &mut self,
         swarm: &mut Swarm,
@@ -138,7 +142,8 @@ impl Fetch {
                 Ok(Fetched::Page(page)) if is_passed_on || page.status == LOOP_STATUS => {
                     return Ok(Some(page));
                 }
-                // What a service that is merely called answers is not known, so only its own failures count.
+                // What a service that is merely called answers is not known, so only its own
+                // failures count.
                 Ok(Fetched::Page(page)) if page.status < 500 => self.calls.done += 1,
                 Ok(Fetched::Silent | Fetched::NoConnection | Fetched::Late(_)) => {
                     return Ok(Some(error(504)));

@@ -1,7 +1,7 @@
 //! `wget` in a container: its options, and what it prints.
 //!
-//! Upstream: busybox 1.35 `networking/wget.c`, which was run against servers that answer, refuse and close
-//! the connection. The error texts are those of musl, as in images based on Alpine.
+//! Upstream: busybox 1.35 `networking/wget.c`, which was run against servers that answer, refuse
+//! and close the connection. The error texts are those of musl, as in images based on Alpine.
 //!
 //! Left out: all but the common options for checking a service.
 
@@ -80,7 +80,8 @@ pub(in crate::docker) fn start(
 }
 
 impl Wget {
-    /// Continues as far as possible at the current time. Returns the outcome or the time of the next poll.
+    /// Continues as far as possible at the current time. Returns the outcome or the time of the
+    /// next poll.
     pub(super) fn poll(&mut self, swarm: &mut Swarm) -> Result<CommandOutput, SimTime> {
         let fetched = self.fetch.poll(swarm);
         let address = self.fetch.addresses.front().map(|(address, _)| *address);

@@ -8,8 +8,8 @@
 //! Upstream behaviour that may look like a bug here: a job ignores nodes that are lost, drained or
 //! added until it is reconciled for another reason. A failed task that its restart policy gives up
 //! is forgotten, so the next reconciliation creates a new one in its slot; with several failing
-//! slots that never ends. Slots are numbered from 0. A manager that loses the leadership does not stop this
-//! orchestrator, so it has two when it leads again, and both create the missing tasks.
+//! slots that never ends. Slots are numbered from 0. A manager that loses the leadership does not
+//! stop this orchestrator, so it has two when it leads again, and both create the missing tasks.
 
 pub mod global;
 pub mod replicated;
@@ -141,7 +141,8 @@ impl JobsOrchestrator {
     }
 }
 
-/// How often the missing tasks of a job are created: once by each orchestrator that has not seen them yet.
+/// How often the missing tasks of a job are created: once by each orchestrator that has not seen
+/// them yet.
 fn copy_count(context: &mut Context, service: &Service, stale_count: u32) -> usize {
     let of = ChoiceSubject::Service(Some(service.id));
     // The version of the store tells one race from the next.

@@ -9,8 +9,8 @@
 //! that is polled at the end of every transaction and after every timer. When a task ends, the
 //! restart supervisor replaces it first, with the current spec; then the failure is counted; then
 //! workers take more slots. Both orders are races upstream: see `failure-order` and `next-slot` in
-//! [`crate::chance`]. Tasks that fail at the same moment are all counted before their workers ask for
-//! slots, so a failure that `max_failure_ratio` tolerates takes part in that race, too.
+//! [`crate::chance`]. Tasks that fail at the same moment are all counted before their workers ask
+//! for slots, so a failure that `max_failure_ratio` tolerates takes part in that race, too.
 //!
 //! Not modelled: changed registry credentials, which update a service without replacing tasks.
 

@@ -46,8 +46,9 @@ pub(super) struct Updater {
     uncounted: Vec<TaskId>,
     /// Tasks whose failure stops the update, and their workers if these take a slot before it does.
     fatal: Vec<(TaskId, Option<usize>)>,
-    /// Tasks whose failure was tolerated at this moment, and their workers. These are not back for another slot before
-    /// the updater has read the other failures of the moment (the `select` of `slotsLoop`).
+    /// Tasks whose failure was tolerated at this moment, and their workers. These are not back for
+    /// another slot before the updater has read the other failures of the moment (the `select` of
+    /// `slotsLoop`).
     tolerated: Vec<(TaskId, usize)>,
     /// The end of the monitoring period, once all workers are done.
     monitor_timer: Option<Timer>,
@@ -291,8 +292,8 @@ impl Updater {
         is_freed.then_some(index)
     }
 
-    /// Whether such a worker gets its slot although the update is about to stop. `is_first` says that the first failure
-    /// of this moment both frees the worker and stops the update.
+    /// Whether such a worker gets its slot although the update is about to stop. `is_first` says
+    /// that the first failure of this moment both frees the worker and stops the update.
     fn wins_slot(&self, context: &mut Context, failed: &Task, is_first: bool) -> bool {
         if let Some(followed) = &context.followed {
             let taken = self.fatal.iter().filter(|(_, it)| it.is_some()).count();
@@ -516,8 +517,8 @@ impl Updater {
         }
     }
 
-    /// Starts the delay after a slot. It also applies after the last one. Without a delay, the worker of a tolerated
-    /// failure still waits for the other events of this moment.
+    /// Starts the delay after a slot. It also applies after the last one. Without a delay, the
+    /// worker of a tolerated failure still waits for the other events of this moment.
     fn rest(&self, context: &mut Context, index: usize) -> Worker {
         if self.config.delay_ns == 0 && self.tolerated.iter().all(|&(_, it)| it != index) {
             return Worker::Idle;

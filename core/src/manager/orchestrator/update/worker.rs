@@ -73,8 +73,8 @@ fn task_to_keep<'s>(context: &Context, service: &Service, slot: &'s Slot) -> Opt
     kept
 }
 
-/// Takes the slots whose new task an imported update was waiting for, each with its worker. A new leader would not
-/// wait for them, but the real leader has not changed.
+/// Takes the slots whose new task an imported update was waiting for, each with its worker. A new
+/// leader would not wait for them, but the real leader has not changed.
 pub(super) fn resume(context: &Context, service: &Service, slots: &mut Vec<Slot>) -> Vec<Worker> {
     let state = service.update_status.as_ref().map(|it| it.state);
     let mut workers = Vec::new();

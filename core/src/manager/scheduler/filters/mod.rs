@@ -7,8 +7,8 @@
 //! upstream, a node that passes resets all counters.
 //!
 //! There is one implementation of each check: with [`Silent`] evidence it only returns whether the
-//! node passes, with [`Mismatches`] it also collects the failed comparisons. So an explanation cannot
-//! disagree with the decision.
+//! node passes, with [`Mismatches`] it also collects the failed comparisons. So an explanation
+//! cannot disagree with the decision.
 
 pub(crate) mod constraint;
 pub(crate) mod host_port;

@@ -4,8 +4,8 @@ use std::fmt::Write as _;
 
 use super::{Document, Rating};
 
-/// Returns an annotation for the headline, then one for each test case that fails or warns. The headline comes first
-/// because GitHub shows only the first ten annotations of a kind.
+/// Returns an annotation for the headline, then one for each test case that fails or warns. The
+/// headline comes first because GitHub shows only the first ten annotations of a kind.
 pub fn annotations(document: &Document) -> String {
     let command = |rating| match rating {
         Rating::Good => "notice",

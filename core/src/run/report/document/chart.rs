@@ -49,7 +49,8 @@ impl Chart {
         }
     }
 
-    /// A chart of the running tasks, as Docker counts them, of the services that lack some for a while.
+    /// A chart of the running tasks, as Docker counts them, of the services that lack some for a
+    /// while.
     pub fn of(services: &[Availability], from: SimTime, until: SimTime) -> Self {
         let services = services.iter().filter(|service| service.lowest.is_some());
         let lines = services.map(|service| ChartRow {
@@ -63,7 +64,8 @@ impl Chart {
         }
     }
 
-    /// Returns a row of characters for each service, and a time axis. The rows have 10 to 60 columns, to fit `width`.
+    /// Returns a row of characters for each service, and a time axis. The rows have 10 to 60
+    /// columns, to fit `width`.
     pub(super) fn text(&self, width: usize) -> String {
         let names = self.lines.iter().map(|line| line.name.chars().count());
         let name_width = names.max().unwrap_or(0);
@@ -166,7 +168,8 @@ impl Chart {
 }
 
 impl ChartRow {
-    /// Returns the index in [`LEVELS`] for the smallest share of running tasks between `from` and `until`.
+    /// Returns the index in [`LEVELS`] for the smallest share of running tasks between `from` and
+    /// `until`.
     fn lowest(&self, from: SimTime, until: SimTime) -> usize {
         let next = self.points.partition_point(|point| point.at_ns <= from);
         let before = next.saturating_sub(1);

@@ -4,9 +4,11 @@ use std::fmt::Write as _;
 
 use super::{Document, DocumentPart, ListItem, Rating, Table, code_of};
 
-/// The size limit for the Markdown. GitHub refuses comments over 65,536 characters, and the caller may add a line.
+/// The size limit for the Markdown. GitHub refuses comments over 65,536 characters, and the caller
+/// may add a line.
 const BYTES_MAX: usize = 65_000;
-/// The limits on the number of items, details and rows. They are tried in order until the text fits.
+/// The limits on the number of items, details and rows. They are tried in order until the text
+/// fits.
 const COUNTS_TRIED: [usize; 6] = [200, 80, 30, 10, 3, 1];
 /// The maximum length of each text in a shortened document.
 const LINE_BYTES_MAX: usize = 400;
@@ -23,7 +25,8 @@ pub fn markdown(document: &Document) -> String {
     text
 }
 
-/// Returns a copy of the document with at most `count_max` entries of each list, and with long texts cut off.
+/// Returns a copy of the document with at most `count_max` entries of each list, and with long
+/// texts cut off.
 fn shortened(document: &Document, count_max: usize) -> Document {
     let clip = |text: &mut String| {
         if text.len() > LINE_BYTES_MAX {
@@ -53,7 +56,8 @@ fn shortened(document: &Document, count_max: usize) -> Document {
                 table.rows.iter_mut().flatten().for_each(clip);
             }
             DocumentPart::Chart(chart) => chart.lines.truncate(count_max),
-            // Leave a long script out entirely instead of cutting it, because a partial script is not safe to run.
+            // Leave a long script out entirely instead of cutting it, because a partial script is
+            // not safe to run.
             DocumentPart::Commands(lines)
                 if lines.iter().map(String::len).sum::<usize>() > BYTES_MAX / 2 =>
             {
@@ -182,9 +186,11 @@ fn escaped(text: &str) -> String {
                 escaped.push('\\');
                 escaped.push(letter);
             }
-            // Escape an underscore only at the start of a word. Inside one, as in many service names, it is not markup.
+            // Escape an underscore only at the start of a word. Inside one, as in many service
+            // names, it is not markup.
             '_' if !last.is_alphanumeric() => escaped.push_str("\\_"),
-            // Escape these characters at the start of a line, where they could begin a list or underline a heading.
+            // Escape these characters at the start of a line, where they could begin a list or
+            // underline a heading.
             '-' | '+' | '=' if escaped.is_empty() => {
                 escaped.push('\\');
                 escaped.push(letter);

@@ -1,8 +1,9 @@
 //! A report as headings, tables, charts and commands, independent of the format.
 //!
-//! `plan`, `run`, `check`, `maintain` and `size` each make a [`Document`] of their result; the modules here write it as
-//! text, Markdown, HTML or GitHub annotations. The cases of a document are the things that were checked: test reports
-//! and annotations list them. `compare` lays out its first difference itself.
+//! `plan`, `run`, `check`, `maintain` and `size` each make a [`Document`] of their result; the
+//! modules here write it as text, Markdown, HTML or GitHub annotations. The cases of a document are
+//! the things that were checked: test reports and annotations list them. `compare` lays out its
+//! first difference itself.
 
 mod annotations;
 mod chart;
@@ -88,7 +89,8 @@ pub struct ListItem {
     pub verdict: Option<Rating>,
     /// The item's text.
     pub text: String,
-    /// The lines below the item. A detail that begins with a tab is code, whose lines are shown as they are.
+    /// The lines below the item. A detail that begins with a tab is code, whose lines are shown as
+    /// they are.
     pub details: Vec<String>,
 }
 
@@ -204,7 +206,8 @@ impl Document {
         document
     }
 
-    /// Returns the parts for text formats: all except pictures and the headings directly above them.
+    /// Returns the parts for text formats: all except pictures and the headings directly above
+    /// them.
     fn written_parts(&self) -> impl Iterator<Item = &DocumentPart> {
         let parts = self.parts.iter().enumerate();
         parts.filter_map(|(index, part)| match (part, self.parts.get(index + 1)) {

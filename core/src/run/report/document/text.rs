@@ -11,7 +11,8 @@ const DETAIL: &str = "      ";
 /// The labels of details are padded to this width.
 const LABEL_WIDTH: usize = 9;
 
-/// Writes a document for a terminal that is `width` characters wide. The headline, if there is one, comes last.
+/// Writes a document for a terminal that is `width` characters wide. The headline, if there is one,
+/// comes last.
 pub fn text(document: &Document, width: usize) -> String {
     let mut text = String::new();
     wrap(&mut text, &document.title, "", "", width);

@@ -15,7 +15,8 @@ use crate::shell::quoted;
 pub struct Advice {
     /// The change in words.
     pub what: String,
-    /// The command that makes the change, including any preparation. Absent if the change adds nodes.
+    /// The command that makes the change, including any preparation. Absent if the change adds
+    /// nodes.
     pub command: Option<String>,
     /// The change as it is written under the service in a stack file.
     pub stack_line: Option<String>,
@@ -26,16 +27,20 @@ pub struct Advice {
     /// The command that labels a node, to be run before the changed stack file is deployed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub preparation: Option<String>,
-    /// The edits that make the change in the stack files. Empty if swarmlab was not given stack files.
+    /// The edits that make the change in the stack files. Empty if swarmlab was not given stack
+    /// files.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub edits: Vec<StackEdit>,
-    /// The values of `--set` with which the change was tested, if swarmlab was given a scenario or an import.
+    /// The values of `--set` with which the change was tested, if swarmlab was given a scenario or
+    /// an import.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub settings: Vec<String>,
-    /// The IDs of the findings that the change introduces or makes more severe. `costs` describes them.
+    /// The IDs of the findings that the change introduces or makes more severe. `costs` describes
+    /// them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub adds: Vec<String>,
-    /// Whether the search that tested the change covered all placements and timings, or only a sample.
+    /// Whether the search that tested the change covered all placements and timings, or only a
+    /// sample.
     #[serde(skip)]
     pub(crate) certainty: Option<Certainty>,
     /// The name of the stack in the commands, if it is only a guess.
@@ -54,11 +59,13 @@ pub struct StackEdit {
     pub path: Vec<String>,
     /// The line number of the last key of `path`.
     pub line: u32,
-    /// The lines as block YAML. A key replaces the key of that name, and an item is added to the list.
+    /// The lines as block YAML. A key replaces the key of that name, and an item is added to the
+    /// list.
     pub yaml: String,
     /// Whether the value at `path` is a list.
     pub is_list: bool,
-    /// Whether the value at `path` is in brackets. `yaml` is then in flow style, and belongs between the brackets.
+    /// Whether the value at `path` is in brackets. `yaml` is then in flow style, and belongs
+    /// between the brackets.
     pub is_flow: bool,
     /// The position of an item that has to be removed from the list, from 1.
     pub removed_item: Option<usize>,
@@ -106,7 +113,8 @@ impl Advice {
         [on_node.to_owned(), on_name]
     }
 
-    /// Returns the report lines for this fix: the change, what to type, its costs and its assumption.
+    /// Returns the report lines for this fix: the change, what to type, its costs and its
+    /// assumption.
     pub(crate) fn lines(&self) -> Vec<String> {
         let scope = self
             .certainty
@@ -155,7 +163,8 @@ pub fn untested(advice: impl Display) -> String {
     format!("→ Not tested: {advice}.")
 }
 
-/// Returns the report lines for the fix that was found. Without a fix, they list the rejected and untried changes.
+/// Returns the report lines for the fix that was found. Without a fix, they list the rejected and
+/// untried changes.
 pub(crate) fn trial_lines(
     found: Option<&Advice>,
     rejected: &[String],

@@ -29,7 +29,8 @@ impl EffectKind {
     }
 }
 
-/// Returns the chains of causes for the problems of a run so far, in order of time. A run without a trace has none.
+/// Returns the chains of causes for the problems of a run so far, in order of time. A run without a
+/// trace has none.
 pub fn of(simulation: &Simulation) -> Vec<CauseChain> {
     since(simulation, SimTime::ZERO)
 }
@@ -42,7 +43,8 @@ pub(crate) fn since(simulation: &Simulation, moment: SimTime) -> Vec<CauseChain>
         .chains(&uptime::of(simulation), &symptoms(&findings))
 }
 
-/// Returns what the findings say about each service, as far as a [`CauseFinder`] cannot see it by itself.
+/// Returns what the findings say about each service, as far as a [`CauseFinder`] cannot see it by
+/// itself.
 fn symptoms(findings: &[RatedFinding]) -> Vec<(&str, ServiceSymptom)> {
     let all = findings.iter().filter_map(|finding| {
         let symptom = match finding.kind {
@@ -57,7 +59,8 @@ fn symptoms(findings: &[RatedFinding]) -> Vec<(&str, ServiceSymptom)> {
     all.collect()
 }
 
-/// The explanations of a run's outages and other problems, indexed by the service or command that each is about.
+/// The explanations of a run's outages and other problems, indexed by the service or command that
+/// each is about.
 pub(crate) struct ChainIndex<'v>(FlatMap<&'v str, Vec<&'v Arc<CauseChain>>>);
 
 impl<'v> ChainIndex<'v> {
@@ -71,8 +74,8 @@ impl<'v> ChainIndex<'v> {
 
     /// Returns the chain that explains a finding of the same run.
     pub(crate) fn of_finding(&self, finding: &RatedFinding) -> Option<Arc<CauseChain>> {
-        // Times cannot be matched exactly for lost data. A moved task's finding is dated just before its chain of
-        // causes, and a wiped disk's finding after it.
+        // Times cannot be matched exactly for lost data. A moved task's finding is dated just
+        // before its chain of causes, and a wiped disk's finding after it.
         let is_later =
             |it: &CauseChain| it.effect == EffectKind::Data && it.from_ns >= finding.from;
         let has_moved = self.longest(&finding.subject.name, &is_later).is_some();
@@ -89,8 +92,8 @@ impl<'v> ChainIndex<'v> {
         })
     }
 
-    /// Returns the longest-lasting chain of causes about `subject` that `is_meant` accepts. Of equal ones, the first
-    /// wins.
+    /// Returns the longest-lasting chain of causes about `subject` that `is_meant` accepts. Of
+    /// equal ones, the first wins.
     pub(crate) fn longest(
         &self,
         subject: &str,
@@ -115,7 +118,8 @@ pub(crate) fn explain_findings(run: &Simulation, findings: &mut [RatedFinding]) 
 }
 
 impl Verdict {
-    /// Adds the availability of services since a moment, and the causes of what has gone wrong since then.
+    /// Adds the availability of services since a moment, and the causes of what has gone wrong
+    /// since then.
     pub(crate) fn note_causes(
         &mut self,
         swarm: &Swarm,

@@ -1,8 +1,9 @@
 //! Findings: what is wrong with a swarm, in the same terms for every command.
 //!
-//! [`FindingKind`] is the table of all that can be wrong. [`of`] returns the findings of any run, and uses `service_problems`
-//! for the current state of each service. A [`RatedFinding`] is a finding in a verdict, with the ID that its command
-//! gives it. The findings that a spec shows without a run come from `tools::rehearse::specs`.
+//! [`FindingKind`] is the table of all that can be wrong. [`of`] returns the findings of any run,
+//! and uses `service_problems` for the current state of each service. A [`RatedFinding`] is a
+//! finding in a verdict, with the ID that its command gives it. The findings that a spec shows
+//! without a run come from `tools::rehearse::specs`.
 
 mod advice;
 pub mod causes;
@@ -62,7 +63,8 @@ pub struct SwarmFinding {
     pub remedy: Option<Message>,
     /// The uninterrupted duration, if the finding is a period such as an outage. Otherwise 0.
     pub lasting_ns: u64,
-    /// Whether a search has found this only after a healthy node had reached a new leader too late, and was marked down.
+    /// Whether a search has found this only after a healthy node had reached a new leader too late,
+    /// and was marked down.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) needs_slow_node: bool,
     /// When the outage or other event began.
@@ -109,7 +111,8 @@ impl SwarmFinding {
         Self { severity, ..self }
     }
 
-    /// Returns whether both findings have the same kind and subject, such as two outages of one service.
+    /// Returns whether both findings have the same kind and subject, such as two outages of one
+    /// service.
     pub(crate) fn is_like(&self, other: &Self) -> bool {
         self.kind == other.kind && self.subject == other.subject
     }
@@ -146,8 +149,8 @@ pub struct Acceptance {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct RatedFinding {
-    /// The ID, made of the command, its word for the kind of finding, and the subject: `check/served/shop_db`. It
-    /// contains no time, count or line number.
+    /// The ID, made of the command, its word for the kind of finding, and the subject:
+    /// `check/served/shop_db`. It contains no time, count or line number.
     pub id: String,
     /// The finding's kind, which is the same for every command.
     pub kind: FindingKind,
@@ -165,7 +168,8 @@ pub struct RatedFinding {
     pub fails: bool,
     /// The reason from the file of accepted findings, if the finding is accepted.
     pub accepted: Option<String>,
-    /// The owner, ticket and expiry date of the entry that accepts the finding, or that did until it expired.
+    /// The owner, ticket and expiry date of the entry that accepts the finding, or that did until
+    /// it expired.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub acceptance: Option<Arc<Acceptance>>,
     /// The chain of causes, if the finding comes from a single run and its cause is known.
@@ -186,18 +190,19 @@ pub struct RatedFinding {
     /// When the outage or other event began.
     #[serde(skip)]
     pub(crate) from: SimTime,
-    /// The kind and subject of the finding that this one duplicates, if it is for an expectation that repeats a
-    /// built-in requirement. Reports show the two as one finding.
+    /// The kind and subject of the finding that this one duplicates, if it is for an expectation
+    /// that repeats a built-in requirement. Reports show the two as one finding.
     #[serde(skip)]
     pub(crate) repeats: Option<(FindingKind, FindingSubject)>,
     /// Where the finding's subject is defined.
     #[serde(skip)]
     pub(crate) place: Option<FileLocation>,
-    /// The word for the kind in the ID, and the severity, that the finding had in version 0.2. They keep that version's
-    /// files of accepted findings working.
+    /// The word for the kind in the ID, and the severity, that the finding had in version 0.2. They
+    /// keep that version's files of accepted findings working.
     #[serde(skip)]
     pub(super) former: Option<(&'static str, FindingSeverity)>,
-    /// If the finding reports that a search violated a requirement, that requirement's name in IDs, such as `served`.
+    /// If the finding reports that a search violated a requirement, that requirement's name in IDs,
+    /// such as `served`.
     #[serde(skip)]
     pub(crate) requirement_word: Option<&'static str>,
     /// Why the requests of a client have failed in a search, with one line for each cause.
@@ -206,7 +211,8 @@ pub struct RatedFinding {
 }
 
 impl From<SwarmFinding> for RatedFinding {
-    /// Creates a finding that fails only with `--fail-on`. The verdict later prefixes the ID with the command.
+    /// Creates a finding that fails only with `--fail-on`. The verdict later prefixes the ID with
+    /// the command.
     fn from(finding: SwarmFinding) -> Self {
         Self {
             id: format!("{}/{}", finding.kind.as_str(), finding.subject.name),
@@ -242,8 +248,8 @@ impl RatedFinding {
         self.with_id(word, &subject)
     }
 
-    /// Marks this finding as a violated requirement, which fails the search. `word` is the requirement's name, such as
-    /// `served`, and replaces the kind in the ID.
+    /// Marks this finding as a violated requirement, which fails the search. `word` is the
+    /// requirement's name, such as `served`, and replaces the kind in the ID.
     pub(crate) fn of_requirement(self, word: &'static str) -> Self {
         Self {
             requirement_word: Some(word),
@@ -272,8 +278,9 @@ impl RatedFinding {
         Self { place, ..self }
     }
 
-    /// Returns the remedy that follows from the recorded cause. An engine bug has its own. The remedy for outages guards
-    /// against losing one node, so an outage with another known cause, such as an update or a slow worker, has none.
+    /// Returns the remedy that follows from the recorded cause. An engine bug has its own. The
+    /// remedy for outages guards against losing one node, so an outage with another known cause,
+    /// such as an update or a slow worker, has none.
     pub fn fitting_remedy(&self) -> Option<&Message> {
         match self.cause.as_deref() {
             Some(chain) if chain.remedy.is_some() => chain.remedy.as_ref(),
@@ -291,8 +298,9 @@ impl RatedFinding {
         )
     }
 
-    /// Returns the advice that is left once changes were tested. A fix takes its place. If all changes were rejected,
-    /// the advice was one of them, unless it is about the user's program or about what to do after the harm.
+    /// Returns the advice that is left once changes were tested. A fix takes its place. If all
+    /// changes were rejected, the advice was one of them, unless it is about the user's program or
+    /// about what to do after the harm.
     pub(crate) fn remedy_after_trials(
         &self,
         found: Option<&Advice>,
@@ -330,7 +338,8 @@ impl RatedFinding {
             .map_or_else(Vec::new, |it| it.steps.clone())
     }
 
-    /// Returns the lines that follow the finding in a report: what caused it, and what the swarm waited for meanwhile.
+    /// Returns the lines that follow the finding in a report: what caused it, and what the swarm
+    /// waited for meanwhile.
     pub fn cause_lines(&self) -> Vec<String> {
         let Some(chain) = &self.cause else {
             return self.request_causes.clone();
@@ -357,7 +366,8 @@ impl RatedFinding {
         self.review.as_ref().is_some_and(|it| it.is_obvious)
     }
 
-    /// Whether the finding is probably intended, needs a slow node, or occurred in none of the random runs.
+    /// Whether the finding is probably intended, needs a slow node, or occurred in none of the
+    /// random runs.
     pub(crate) fn is_minor(&self) -> bool {
         self.needs_slow_node
             || self
@@ -371,7 +381,8 @@ impl RatedFinding {
         self.review.as_ref().is_some_and(|it| it.is_old)
     }
 
-    /// Returns the kind and subject under which reports show this finding. Duplicate findings return the same pair.
+    /// Returns the kind and subject under which reports show this finding. Duplicate findings
+    /// return the same pair.
     pub(crate) fn weakness(&self) -> (FindingKind, &FindingSubject) {
         match &self.repeats {
             Some((kind, subject)) => (*kind, subject),

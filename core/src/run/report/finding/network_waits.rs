@@ -2,7 +2,8 @@
 //!
 //! Nearly every swarm with two overlay networks can lose that race, and only a newer engine helps.
 //! So the downtime that it adds is a remark of its own, and other findings are rated without it.
-//! The run is not played again without the race: the share is estimated from the times of the waits.
+//! The run is not played again without the race: the share is estimated from the times of the
+//! waits.
 
 use std::ops::Range;
 

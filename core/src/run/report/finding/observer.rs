@@ -1,4 +1,5 @@
-//! Derives the findings of a run from its state alone, without the trace. All commands share this observer.
+//! Derives the findings of a run from its state alone, without the trace. All commands share this
+//! observer.
 
 use super::{AddedDowntime, FindingKind, FindingSeverity, ServiceProblem, SwarmFinding};
 use crate::base::collections::StableSort as _;
@@ -12,13 +13,14 @@ use crate::state::model::{Service, UpdateOrder};
 use crate::swarm::local_data::has_local_data;
 use crate::swarm::{Degradation, DegradedPeriod, ServiceHistory, Swarm};
 
-/// Returns all that has gone wrong in a run so far, and all that is wrong now and will not end by itself. There is one
-/// finding for each kind and subject, the worst first.
+/// Returns all that has gone wrong in a run so far, and all that is wrong now and will not end by
+/// itself. There is one finding for each kind and subject, the worst first.
 pub fn of(simulation: &Simulation) -> Vec<SwarmFinding> {
     SwarmObserver::of(simulation).findings()
 }
 
-/// Like [`of`], but returns only what has gone wrong or become worse since `before`, an earlier state of the run.
+/// Like [`of`], but returns only what has gone wrong or become worse since `before`, an earlier
+/// state of the run.
 pub fn since(before: &Simulation, simulation: &Simulation) -> Vec<SwarmFinding> {
     SwarmObserver::of(simulation).new_findings(before)
 }
@@ -28,7 +30,8 @@ pub fn since(before: &Simulation, simulation: &Simulation) -> Vec<SwarmFinding> 
 pub(crate) struct SwarmObserver<'s> {
     pub(super) simulation: &'s Simulation,
     pub(super) since: SimTime,
-    /// Whether the swarm has had enough time to converge, so that missing tasks no longer count as starting.
+    /// Whether the swarm has had enough time to converge, so that missing tasks no longer count as
+    /// starting.
     pub(super) has_waited: bool,
 }
 
@@ -46,7 +49,8 @@ impl<'s> SwarmObserver<'s> {
         Self { since, ..self }
     }
 
-    /// With `has_waited`, treats missing tasks as a problem instead of as still starting, even if the swarm is busy.
+    /// With `has_waited`, treats missing tasks as a problem instead of as still starting, even if
+    /// the swarm is busy.
     pub(crate) const fn after_waiting(self, has_waited: bool) -> Self {
         Self {
             has_waited: self.has_waited || has_waited,
@@ -74,7 +78,8 @@ impl<'s> SwarmObserver<'s> {
         worst_first(all)
     }
 
-    /// Returns the findings that are new or more severe since `before`, an earlier state of the run.
+    /// Returns the findings that are new or more severe since `before`, an earlier state of the
+    /// run.
     pub(crate) fn new_findings(self, before: &Simulation) -> Vec<SwarmFinding> {
         let since = before.moment().time;
         let known = SwarmObserver::of(before)
@@ -89,8 +94,8 @@ impl<'s> SwarmObserver<'s> {
         found
     }
 
-    /// Returns the findings in the history of the run: outages, quorum losses, duplicate tasks and data left behind.
-    /// `troubles` are the current problems of the services.
+    /// Returns the findings in the history of the run: outages, quorum losses, duplicate tasks and
+    /// data left behind. `troubles` are the current problems of the services.
     pub(crate) fn events(&self, troubles: &[ServiceProblem]) -> Vec<SwarmFinding> {
         let swarm = self.simulation.swarm();
         let periods = swarm.degraded_periods();
@@ -111,8 +116,8 @@ impl<'s> SwarmObserver<'s> {
         all.extend(services.flat_map(|(id, history)| self.outages(id, history, troubles, &added)));
         let incidents = &swarm.kernel.incidents;
         let mut left: Vec<_> = incidents.left_data(self.since).collect();
-        // Sort by time, so that only a service's first move is reported. Later tasks find the volumes that it left
-        // behind.
+        // Sort by time, so that only a service's first move is reported. Later tasks find the
+        // volumes that it left behind.
         left.order_by_key(|it| incidents.time_of(it));
         all.extend(left.into_iter().map(|it| {
             let mut finding =
@@ -126,8 +131,9 @@ impl<'s> SwarmObserver<'s> {
         worst_first(all)
     }
 
-    /// Returns a finding for each outage of a service, or one if its tasks run but have never been available. Returns
-    /// none for a service in a restart loop, or for one whose tasks are meant to run only now and then.
+    /// Returns a finding for each outage of a service, or one if its tasks run but have never been
+    /// available. Returns none for a service in a restart loop, or for one whose tasks are meant to
+    /// run only now and then.
     fn outages(
         &self,
         id: ServiceId,
@@ -141,8 +147,8 @@ impl<'s> SwarmObserver<'s> {
             .iter()
             .filter(|it| service.is_some() && it.service == name);
         let shortage = own.find(|it| it.kind.is_shortage()).map(|it| it.kind);
-        // Report no outage for a restart loop, which is its own finding, or for a periodic task, whose downtime is
-        // intended.
+        // Report no outage for a restart loop, which is its own finding, or for a periodic task,
+        // whose downtime is intended.
         if shortage == Some(FindingKind::Loop)
             || service.is_some_and(|it| swarm.runs_now_and_then(it))
         {
@@ -151,7 +157,8 @@ impl<'s> SwarmObserver<'s> {
         let finding = |message| {
             SwarmFinding::new(FindingKind::Outage, name, message).rated(FindingSeverity::High)
         };
-        // Detect tasks that run but accept no connections. They get no remedy, because more replicas would not help.
+        // Detect tasks that run but accept no connections. They get no remedy, because more
+        // replicas would not help.
         let is_deaf = self.has_waited
             && shortage.is_none()
             && history.available_since().is_none()
@@ -183,7 +190,8 @@ impl<'s> SwarmObserver<'s> {
                 }
             }
 
-            // The duration of a permanent outage only depends on when the run ended, so the message omits it.
+            // The duration of a permanent outage only depends on when the run ended, so the message
+            // omits it.
             let one = if is_permanent {
                 finding(outage.with_place(message::still_down(name)))
             } else {
@@ -293,7 +301,8 @@ fn hostname(swarm: &Swarm, node: NodeId) -> String {
     node.map_or("?", |node| node.hostname()).to_owned()
 }
 
-/// Returns advice against an outage of a service, or `None` if its placement leaves nothing to suggest.
+/// Returns advice against an outage of a service, or `None` if its placement leaves nothing to
+/// suggest.
 pub(crate) fn outage_remedy(swarm: &Swarm, service: &Service) -> Option<Message> {
     let tasks = swarm.kernel.store.tasks_of_service(service.id);
     let nodes: Vec<_> = tasks
@@ -305,7 +314,8 @@ pub(crate) fn outage_remedy(swarm: &Swarm, service: &Service) -> Option<Message>
     } else if has_local_data(&service.spec.task) {
         Some(check::share_data())
     } else if let [node, _, ..] = nodes[..] {
-        // Suggest allowing more nodes only if the tasks share a real node, not if they are all pending.
+        // Suggest allowing more nodes only if the tasks share a real node, not if they are all
+        // pending.
         node.map(|_| check::allow_more_nodes())
     } else {
         Some(check::spread_replicas())

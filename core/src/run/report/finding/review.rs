@@ -1,12 +1,13 @@
-//! Relates a finding to the stack files: where it is, whether it is unexpected, and which change removes it.
+//! Relates a finding to the stack files: where it is, whether it is unexpected, and which change
+//! removes it.
 
 use serde::Serialize;
 
 use super::Advice;
 use crate::run::report::certainty::Odds;
 
-/// Details that help to act on a finding: its place in the stack files, whether it is obvious, intended or old, how
-/// often it occurs, and the fixes that were tested.
+/// Details that help to act on a finding: its place in the stack files, whether it is obvious,
+/// intended or old, how often it occurs, and the fixes that were tested.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
@@ -19,11 +20,13 @@ pub(crate) struct FindingReview {
     pub(crate) line: Option<u32>,
     /// Whether the finding follows from having one replica or one node.
     pub(crate) is_obvious: bool,
-    /// Whether the stack file most likely intends this behaviour, as when a migration task is never restarted.
+    /// Whether the stack file most likely intends this behaviour, as when a migration task is never
+    /// restarted.
     pub(crate) is_intended: bool,
     /// Whether the finding existed before the deployment.
     pub(crate) is_old: bool,
-    /// Whether the service has one replica, and nothing in its spec rules out a second one on another node.
+    /// Whether the service has one replica, and nothing in its spec rules out a second one on
+    /// another node.
     #[serde(skip)]
     pub(crate) may_scale: bool,
     /// How often the finding occurred in random runs, if it depends on ties and timing.
@@ -32,7 +35,8 @@ pub(crate) struct FindingReview {
     pub(crate) change: Option<Advice>,
     /// The changes that were tested and do not remove the finding.
     pub(crate) rejected: Vec<String>,
-    /// Report lines with the operations that lead to the finding and how often they do, if its own text lacks them.
+    /// Report lines with the operations that lead to the finding and how often they do, if its own
+    /// text lacks them.
     #[serde(skip)]
     pub(crate) steps: Vec<String>,
 }

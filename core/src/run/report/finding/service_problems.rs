@@ -29,8 +29,8 @@ pub(crate) struct ServiceProblem {
 }
 
 impl ServiceProblem {
-    /// Describes a trouble by the reasons in `first`, followed by those of the stalls whose kinds are in `causes`. The
-    /// caller fills in the numbers of tasks.
+    /// Describes a trouble by the reasons in `first`, followed by those of the stalls whose kinds
+    /// are in `causes`. The caller fills in the numbers of tasks.
     fn of_stalls(
         kind: FindingKind,
         service: &Service,
@@ -73,8 +73,8 @@ impl ServiceProblem {
 }
 
 impl SwarmObserver<'_> {
-    /// Returns what is wrong with a service: missing tasks, a failed or stuck update, and, if no tasks are missing,
-    /// surprising Swarm behaviour such as counting the tasks of a lost node.
+    /// Returns what is wrong with a service: missing tasks, a failed or stuck update, and, if no
+    /// tasks are missing, surprising Swarm behaviour such as counting the tasks of a lost node.
     pub(crate) fn troubles(&self, service: &Service) -> Vec<ServiceProblem> {
         let swarm = self.simulation.swarm();
         if is_untouched(swarm, service)
@@ -118,7 +118,8 @@ impl SwarmObserver<'_> {
             };
             let reasons = [what].into_iter().chain(error());
             let mut one = trouble(FindingKind::Loop, SHORTAGE, reasons.collect());
-            // Do not count tasks in a restart loop as running, even if one happens to run right now.
+            // Do not count tasks in a restart loop as running, even if one happens to run right
+            // now.
             let lost: usize = loops.iter().map(|it| it.tasks.len()).sum();
             one.running = one.running.min(one.wanted.saturating_sub(lost as u64));
             one.remedy = one.remedy.or_else(|| Some(endless.remedy.clone()));
@@ -161,8 +162,8 @@ impl SwarmObserver<'_> {
         found
     }
 
-    /// Returns the failed update of a service whose tasks run only now and then. [`Self::troubles`] reports nothing about
-    /// such a service, but the command that deploys it fails.
+    /// Returns the failed update of a service whose tasks run only now and then. [`Self::troubles`]
+    /// reports nothing about such a service, but the command that deploys it fails.
     pub(crate) fn failed_one_off_update(&self, service: &Service) -> Option<ServiceProblem> {
         use UpdateState::{Completed, Updating};
         let swarm = self.simulation.swarm();
@@ -180,7 +181,8 @@ impl SwarmObserver<'_> {
         })
     }
 
-    /// Returns the update of a service that is stuck, paused or rolled back, without the numbers of tasks.
+    /// Returns the update of a service that is stuck, paused or rolled back, without the numbers of
+    /// tasks.
     fn update_problem(&self, service: &Service, stalls: &[Stall]) -> Option<ServiceProblem> {
         let swarm = self.simulation.swarm();
         let has = |kind| stalls.iter().any(|it| it.kind == kind);
@@ -211,7 +213,8 @@ impl SwarmObserver<'_> {
         }
     }
 
-    /// Returns the delay before the first health check, if a task of the service is still waiting for that check.
+    /// Returns the delay before the first health check, if a task of the service is still waiting
+    /// for that check.
     fn health_wait_ns(&self, service: &Service) -> Option<u64> {
         let context = &self.simulation.swarm().kernel;
         context.store.tasks_of_service(service.id).find_map(|task| {
@@ -223,8 +226,8 @@ impl SwarmObserver<'_> {
         })
     }
 
-    /// Returns the error of the service's most recently failed task, with any known mistake in its image or proxy
-    /// config.
+    /// Returns the error of the service's most recently failed task, with any known mistake in its
+    /// image or proxy config.
     fn last_error(&self, service: &Service) -> Option<Message> {
         let context = &self.simulation.swarm().kernel;
         let tasks = context.store.tasks_of_service(service.id);
@@ -254,9 +257,9 @@ const SHORTAGE: &[StallKind] = &[
 /// The kinds of obstacles that explain why an update does not finish.
 const UPDATE: &[StallKind] = &[StallKind::Update, StallKind::Stopped];
 
-/// Whether a replicated service was never updated and has exactly its desired tasks, all of them healthy. It is false
-/// for zero replicas, and for a restart limit that its window makes unreachable. This is a fast path: in a large swarm,
-/// a failure leaves most services untouched.
+/// Whether a replicated service was never updated and has exactly its desired tasks, all of them
+/// healthy. It is false for zero replicas, and for a restart limit that its window makes
+/// unreachable. This is a fast path: in a large swarm, a failure leaves most services untouched.
 fn is_untouched(swarm: &Swarm, service: &Service) -> bool {
     let mut tasks = swarm.kernel.store.tasks_of_service(service.id);
     let count = tasks.try_fold(0, |count, task| {

@@ -1,8 +1,8 @@
 //! Replaces the timeline lines of long restart loops by a summary.
 //!
-//! A slot is in a loop once its tasks have ended in the same way several times. Its lines are then held
-//! back until any other line follows. If they are many, a summary replaces all but the last ones, which
-//! show where the loop stands.
+//! A slot is in a loop once its tasks have ended in the same way several times. Its lines are then
+//! held back until any other line follows. If they are many, a summary replaces all but the last
+//! ones, which show where the loop stands.
 
 use super::{EntryKind, TimelineEntry};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _, VecDeque};
@@ -16,7 +16,8 @@ use crate::state::store::Delta;
 
 /// A slot is in a restart loop once its tasks have ended with the same error more often than this.
 const ROUNDS_SHOWN: u64 = 3;
-/// Up to this many consecutive lines of restart loops are shown in full. More are replaced by a summary.
+/// Up to this many consecutive lines of restart loops are shown in full. More are replaced by a
+/// summary.
 const UNFOLDED_MAX: usize = 100;
 /// The number of last lines of a restart loop that are still shown after its summary.
 const TAIL_LENGTH: usize = 8;
@@ -33,18 +34,22 @@ pub(super) enum Repeat {
 /// A line that is held back, with the tasks that it is about.
 type Held = (TimelineEntry, Repeat, Vec<String>);
 
-/// The restart loops of a run, and their timeline lines, which are held back in case a summary replaces them.
+/// The restart loops of a run, and their timeline lines, which are held back in case a summary
+/// replaces them.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Fold {
-    /// For each slot, how often its tasks have ended with each error, and whether the slot is in a restart loop.
+    /// For each slot, how often its tasks have ended with each error, and whether the slot is in a
+    /// restart loop.
     slots: FlatMap<(ServiceId, SlotKey), (FlatMap<String, u64>, bool)>,
     held: VecDeque<Held>,
-    /// The number of lines that the summary of restart loops replaces, with the times of the first and the last.
+    /// The number of lines that the summary of restart loops replaces, with the times of the first
+    /// and the last.
     dropped: Option<(u64, SimTime, SimTime)>,
     counts: Vec<FoldedCount>,
 }
 
-/// How often an event, such as the failure of a task, occurred in the lines that the summary replaces.
+/// How often an event, such as the failure of a task, occurred in the lines that the summary
+/// replaces.
 #[derive(Clone, Debug)]
 struct FoldedCount {
     what: Message,
@@ -54,7 +59,8 @@ struct FoldedCount {
 }
 
 impl Fold {
-    /// Records a change of a task. Returns its role in a restart loop, or `None` if the slot is not in a loop.
+    /// Records a change of a task. Returns its role in a restart loop, or `None` if the slot is not
+    /// in a loop.
     pub(super) fn see(&mut self, delta: &Delta<Task>) -> Option<Repeat> {
         let task = delta.object();
         let (slot, state) = ((task.service_id?, task.slot_key()), task.status.state);
@@ -78,7 +84,8 @@ impl Fold {
         })
     }
 
-    /// Forgets the restart loops of a service that has changed, so that its next restarts are shown again.
+    /// Forgets the restart loops of a service that has changed, so that its next restarts are shown
+    /// again.
     pub(super) fn reset(&mut self, service: ServiceId) {
         self.slots.retain(|(own, _), _| *own != service);
     }
@@ -88,8 +95,8 @@ impl Fold {
         !self.held.is_empty()
     }
 
-    /// Holds back a line of a restart loop. Once there are too many, all but the last few are dropped and only counted
-    /// for the summary.
+    /// Holds back a line of a restart loop. Once there are too many, all but the last few are
+    /// dropped and only counted for the summary.
     pub(super) fn hold(&mut self, held: Held) {
         self.held.push_back(held);
         if self.dropped.is_none() && self.held.len() <= UNFOLDED_MAX {
@@ -152,7 +159,8 @@ impl Fold {
     }
 }
 
-/// Replaces the IDs of tasks, containers and endpoints in an error by `<id>`, because they differ with each restart.
+/// Replaces the IDs of tasks, containers and endpoints in an error by `<id>`, because they differ
+/// with each restart.
 fn without_ids(error: &str) -> String {
     let words = error.split(|letter: char| !letter.is_ascii_alphanumeric());
     let ids = words.filter(|word| word.len() >= ID_LENGTH);

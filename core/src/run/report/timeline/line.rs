@@ -18,10 +18,11 @@ pub struct TimelineEntry {
     pub kind: EntryKind,
     /// The event as text. The output of a command can have several lines.
     pub text: String,
-    /// The number of the terminal that the line belongs to, if the line is a command, its output or its exit code.
+    /// The number of the terminal that the line belongs to, if the line is a command, its output or
+    /// its exit code.
     pub terminal: Option<u32>,
-    /// `text` in structured form, for translations. Absent if the text comes from a user, from docker or from the
-    /// scenario.
+    /// `text` in structured form, for translations. Absent if the text comes from a user, from
+    /// docker or from the scenario.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub message: Option<Message>,
 }

@@ -29,7 +29,8 @@ use crate::state::store::{Change, Delta, Store};
 use fold::{Fold, Repeat};
 use names::ObjectNames;
 
-/// A command with more than this many lines between its first and its last is shortened to those two.
+/// A command with more than this many lines between its first and its last is shortened to those
+/// two.
 const TYPED_LINE_COUNT_MAX: usize = 8;
 
 /// The lines of a run. The texts of steps and expectations come from `scenario`.
@@ -114,7 +115,8 @@ pub(crate) fn together(pieces: impl IntoIterator<Item = Piece>) -> Vec<TimelineE
         }
     }
     lines.extend(shared.take().map(|mut pending| {
-        // Remove duplicate names. Two tasks of a slot have the same name, and can have the same event.
+        // Remove duplicate names. Two tasks of a slot have the same name, and can have the same
+        // event.
         pending.names.order_by(|a, b| natural(a, b));
         pending.names.dedup();
         pending.into_line()
@@ -126,7 +128,8 @@ pub(crate) fn together(pieces: impl IntoIterator<Item = Piece>) -> Vec<TimelineE
 #[derive(Clone, Debug, Default)]
 struct PendingEvents {
     all: Vec<Pending>,
-    /// The index of each event in `all`. A linear search would be too slow when 10,000 nodes have an event at once.
+    /// The index of each event in `all`. A linear search would be too slow when 10,000 nodes have
+    /// an event at once.
     places: BTreeMap<String, usize>,
 }
 
@@ -205,7 +208,8 @@ pub struct TimelineBuilder<'s> {
     now: SimTime,
     /// The state for summarizing long restart loops, or `None` if they are shown in full.
     fold: Option<Fold>,
-    /// The swarm that the last record belongs to, or `None` for the main swarm, which reports are about.
+    /// The swarm that the last record belongs to, or `None` for the main swarm, which reports are
+    /// about.
     swarm: Option<u32>,
 }
 
@@ -227,7 +231,8 @@ impl<'s> TimelineBuilder<'s> {
         }
     }
 
-    /// Creates a builder that continues a timeline at record number `first`, and summarizes long restart loops.
+    /// Creates a builder that continues a timeline at record number `first`, and summarizes long
+    /// restart loops.
     pub(crate) fn resuming(
         records: &[Record],
         first: usize,
@@ -265,7 +270,8 @@ impl<'s> TimelineBuilder<'s> {
         self.lines.drain(..)
     }
 
-    /// Adds the next record and returns its events without merging them with those of other records.
+    /// Adds the next record and returns its events without merging them with those of other
+    /// records.
     pub(crate) fn add_unmerged(&mut self, record: &Record) -> Vec<Piece> {
         self.names.see(record);
         self.add_record(record);
@@ -275,7 +281,8 @@ impl<'s> TimelineBuilder<'s> {
             .collect()
     }
 
-    /// Ends the timeline after the last record, and returns the lines that have not been returned yet.
+    /// Ends the timeline after the last record, and returns the lines that have not been returned
+    /// yet.
     pub fn finish(mut self) -> Vec<TimelineEntry> {
         for (client, period) in std::mem::take(&mut self.failing) {
             self.add_failure_period(client, &period, self.now);
@@ -312,7 +319,8 @@ impl<'s> TimelineBuilder<'s> {
         }
     }
 
-    /// Adds the lines of the events that wait to be merged, and the held-back lines of restart loops.
+    /// Adds the lines of the events that wait to be merged, and the held-back lines of restart
+    /// loops.
     fn flush(&mut self) {
         self.flush_pending();
         if let Some(fold) = self.fold.as_mut().filter(|fold| fold.is_holding()) {
@@ -320,7 +328,8 @@ impl<'s> TimelineBuilder<'s> {
         }
     }
 
-    /// Adds the lines of the events that wait to be merged. Lines of a restart loop are held back instead.
+    /// Adds the lines of the events that wait to be merged. Lines of a restart loop are held back
+    /// instead.
     fn flush_pending(&mut self) {
         for mut pending in self.pending.take() {
             let message = in_swarm(self.swarm, pending.message());
@@ -336,7 +345,8 @@ impl<'s> TimelineBuilder<'s> {
         }
     }
 
-    /// Returns the lines of `records`, which continue from where the timeline was [resumed](Self::resuming).
+    /// Returns the lines of `records`, which continue from where the timeline was
+    /// [resumed](Self::resuming).
     pub(crate) fn lines_of<'r>(
         mut self,
         records: impl Iterator<Item = &'r Record>,
@@ -360,8 +370,8 @@ impl<'s> TimelineBuilder<'s> {
             self.flush_pending();
             self.swarm = swarm;
         }
-        // Add the notes of the scenario's steps that have begun. A change of the store at the exact time of a step does
-        // not show that the step has begun, because the change may come first.
+        // Add the notes of the scenario's steps that have begun. A change of the store at the exact
+        // time of a step does not show that the step has begun, because the change may come first.
         let is_change = matches!(record.what, RecordKind::Change(_));
         while let Some(step) = scenario.steps.get(self.steps_noted)
             && (step.at < at || step.at == at && !is_change)
@@ -427,8 +437,8 @@ impl<'s> TimelineBuilder<'s> {
         }
     }
 
-    /// Adds a line for a Raft event. A manager without a leader campaigns again and again, so only its first campaign
-    /// since the last elected leader is reported.
+    /// Adds a line for a Raft event. A manager without a leader campaigns again and again, so only
+    /// its first campaign since the last elected leader is reported.
     fn add_raft(&mut self, at: SimTime, node: NodeId, term: u64, step: RaftStep) {
         let name = self.names.node(node).to_owned();
         let (kind, message) = match step {
@@ -443,8 +453,8 @@ impl<'s> TimelineBuilder<'s> {
         self.push_message(at, kind, message);
     }
 
-    /// Tracks one second of a client's requests. A period of failing requests gets one line when it is over, not one
-    /// every second.
+    /// Tracks one second of a client's requests. A period of failing requests gets one line when it
+    /// is over, not one every second.
     fn add_traffic(&mut self, at: SimTime, interval: &Interval) {
         let (client, from_ns) = (interval.client, interval.from_ns.as_nanos());
         let has_failed = interval.counts.failed() > 0;
@@ -488,7 +498,8 @@ impl<'s> TimelineBuilder<'s> {
                 let mode = describe_mode(service.spec.mode);
                 Some(event::service_created(name, mode))
             }
-            // Report a changed job status as an update of the job, because any update runs a job again.
+            // Report a changed job status as an update of the job, because any update runs a job
+            // again.
             Delta::Updated { old, new } if old.job_status != new.job_status => {
                 Some(event::job_updated(name))
             }
@@ -658,13 +669,15 @@ impl<'s> TimelineBuilder<'s> {
             TaskState::Complete | TaskState::Shutdown => {
                 Some((EntryKind::Change, event::state(state)))
             }
-            // States such as `preparing` and `starting` get no line, because they are details of the agent's work.
+            // States such as `preparing` and `starting` get no line, because they are details of
+            // the agent's work.
             _ => None,
         }
     }
 }
 
-/// Adds the number of the swarm to a message. `swarm` is `None` for the main swarm, which is not named.
+/// Adds the number of the swarm to a message. `swarm` is `None` for the main swarm, which is not
+/// named.
 fn in_swarm(swarm: Option<u32>, message: Message) -> Message {
     match swarm {
         Some(swarm) => event::in_swarm(swarm.into(), message),

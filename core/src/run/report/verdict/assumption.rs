@@ -6,11 +6,12 @@ use super::Verdict;
 use crate::base::collections::FlatSet;
 use crate::state::context::GapKind;
 
-/// The text of an assumption names at most this many services, images and the like. Unset variables and skipped files
-/// are all named.
+/// The text of an assumption names at most this many services, images and the like. Unset variables
+/// and skipped files are all named.
 const SUBJECTS_SHOWN: usize = 4;
 
-/// Declares [`AssumptionKind`]. A row has the ID, what is assumed, and how the user can avoid the assumption.
+/// Declares [`AssumptionKind`]. A row has the ID, what is assumed, and how the user can avoid the
+/// assumption.
 macro_rules! assumptions {
     ($($name:ident $id:literal, $what:literal, $remedy:literal;)*) => {
         /// A kind of thing that the simulation takes for granted.
@@ -205,8 +206,8 @@ impl AssumptionKind {
         Self::ROWS[self as usize][2]
     }
 
-    /// Returns the assumption that a run makes for something that it cannot simulate. Returns `None` if that kind of
-    /// thing fails the command instead.
+    /// Returns the assumption that a run makes for something that it cannot simulate. Returns
+    /// `None` if that kind of thing fails the command instead.
     pub(super) const fn of_gap(gap: GapKind) -> Option<Self> {
         Some(match gap {
             GapKind::NotSimulated | GapKind::Engine | GapKind::Limit => return None,
@@ -241,8 +242,8 @@ pub struct Assumption {
 
 impl std::fmt::Display for Assumption {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        // Never cut off a list of unset variables or skipped files. The user has to set each variable, and to know of
-        // each file.
+        // Never cut off a list of unset variables or skipped files. The user has to set each
+        // variable, and to know of each file.
         let is_of_files = self.is(AssumptionKind::OtherFiles)
             || self.is(AssumptionKind::ComposeFiles)
             || self.is(AssumptionKind::Unstated)
@@ -292,8 +293,8 @@ impl Assumption {
 }
 
 impl Verdict {
-    /// Records that the assumption `kind` applies to `subjects`, such as services or images. Does nothing if `subjects`
-    /// is empty.
+    /// Records that the assumption `kind` applies to `subjects`, such as services or images. Does
+    /// nothing if `subjects` is empty.
     pub(crate) fn assume(
         &mut self,
         kind: AssumptionKind,

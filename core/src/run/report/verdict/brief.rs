@@ -1,5 +1,5 @@
-//! The short report. It explains the worst findings with their causes and remedies, gives other notable ones a line
-//! each, and ends with a line that counts what only `--all` shows.
+//! The short report. It explains the worst findings with their causes and remedies, gives other
+//! notable ones a line each, and ends with a line that counts what only `--all` shows.
 
 use super::ranking::WORST_COUNT;
 use super::{Assumption, AssumptionKind, Certainty, CertaintyKind, Verdict};
@@ -9,17 +9,18 @@ use crate::run::report::document::{Document, DocumentPart, ListItem, Rating, cod
 use crate::run::report::finding::{FindingKind, FindingSeverity, RatedFinding, untested};
 use crate::state::message::listed;
 
-/// The line limit of a short report, wrapped at `WIDTH`. To fit it, the report explains fewer findings, but at least
-/// one. Lines of code to copy do not count.
+/// The line limit of a short report, wrapped at `WIDTH`. To fit it, the report explains fewer
+/// findings, but at least one. Lines of code to copy do not count.
 const LINE_COUNT_MAX: usize = 40;
 const WIDTH: usize = 100;
-/// The lines reserved for the CLI, which appends a command that accepts the failing findings as trade-offs.
+/// The lines reserved for the CLI, which appends a command that accepts the failing findings as
+/// trade-offs.
 const OFFER_LINE_COUNT: usize = 3;
 /// The most names of variables or services in a line.
 const NAME_COUNT_MAX: usize = 12;
 
-/// The assumptions that even the short report spells out, because they mean that the simulated input may not be what
-/// the user thinks.
+/// The assumptions that even the short report spells out, because they mean that the simulated
+/// input may not be what the user thinks.
 const NEVER_FOLDED: &[AssumptionKind] = &[
     AssumptionKind::NeverPlaced,
     AssumptionKind::ImageVersion,
@@ -41,14 +42,15 @@ const NEVER_FOLDED: &[AssumptionKind] = &[
 ];
 
 impl Verdict {
-    /// Inserts the worst findings at the start of a document that has been through [`Self::append_to`].
+    /// Inserts the worst findings at the start of a document that has been through
+    /// [`Self::append_to`].
     pub(crate) fn with_worst_first(&self, mut document: Document) -> Document {
         let (items, _) = self.items(WORST_COUNT, true);
         self.conclude(&mut document, &items);
         self.drop_repetitions(&mut document);
         document.parts.splice(..0, self.opening(items));
-        // If the command passes, turn failing test cases into warnings. That includes those of a requirement whose
-        // violation is intended.
+        // If the command passes, turn failing test cases into warnings. That includes those of a
+        // requirement whose violation is intended.
         for case in document.cases.iter_mut().filter(|_| self.passes) {
             case.verdict = case.verdict.min(Rating::Warning);
         }
@@ -92,8 +94,8 @@ impl Verdict {
         }
     }
 
-    /// Returns the short form of a document that has been through [`Self::append_to`]. `own` returns the
-    /// command-specific parts to keep, in a more compact form if its argument is true.
+    /// Returns the short form of a document that has been through [`Self::append_to`]. `own`
+    /// returns the command-specific parts to keep, in a more compact form if its argument is true.
     pub(crate) fn folded(
         &self,
         mut document: Document,
@@ -135,8 +137,9 @@ impl Verdict {
         document
     }
 
-    /// Sets the headline and the rating of the document. If a search has findings, its headline counts the failures and
-    /// warnings in `items`. Otherwise the headline is kept, and a serious finding is appended if there is one.
+    /// Sets the headline and the rating of the document. If a search has findings, its headline
+    /// counts the failures and warnings in `items`. Otherwise the headline is kept, and a serious
+    /// finding is appended if there is one.
     fn conclude(&self, document: &mut Document, items: &[ListItem]) {
         let count = |rating| items.iter().filter(|it| it.verdict == Some(rating)).count();
         let (failing, warnings) = (count(Rating::Bad), count(Rating::Warning));
@@ -183,7 +186,8 @@ impl Verdict {
         }
     }
 
-    /// Returns a finding that is so serious that a headline with `rating` would be misleading without it.
+    /// Returns a finding that is so serious that a headline with `rating` would be misleading
+    /// without it.
     fn headline_finding(&self, rating: Rating) -> Option<&RatedFinding> {
         use FindingKind as Kind;
         self.ranked()
@@ -211,8 +215,9 @@ impl Verdict {
             .collect()
     }
 
-    /// Returns list items for the errors and findings, and the number of minor findings left out. Of the notable
-    /// findings, the first `explained_count` are explained, or all of them if `shows_all`.
+    /// Returns list items for the errors and findings, and the number of minor findings left out.
+    /// Of the notable findings, the first `explained_count` are explained, or all of them if
+    /// `shows_all`.
     fn items(&self, explained_count: usize, shows_all: bool) -> (Vec<ListItem>, usize) {
         let mut items = self.error_items();
         let (mut hidden_count, mut fixes, mut remarks) = (0, FlatSet::new(), Vec::new());
@@ -261,8 +266,9 @@ impl Verdict {
         (items, hidden_count)
     }
 
-    /// Returns the lines that help to maintain the file of accepted findings: the ID and severity of each finding that
-    /// fails, or whose entry has an owner, ticket or expiry date. Returns none unless [`Self::gate`] was called.
+    /// Returns the lines that help to maintain the file of accepted findings: the ID and severity
+    /// of each finding that fails, or whose entry has an owner, ticket or expiry date. Returns none
+    /// unless [`Self::gate`] was called.
     fn entry_lines(&self, findings: &[&RatedFinding]) -> Vec<String> {
         let failing = findings
             .iter()
@@ -279,8 +285,8 @@ impl Verdict {
         failing.map(line).collect()
     }
 
-    /// Returns one list item that sums up the single points of failure. `fails` selects either the services that fail
-    /// the verdict or the services that only get a warning.
+    /// Returns one list item that sums up the single points of failure. `fails` selects either the
+    /// services that fail the verdict or the services that only get a warning.
     fn single_points_of_failure(&self, fails: bool) -> Option<ListItem> {
         let obvious = || {
             self.findings
@@ -372,11 +378,12 @@ impl Verdict {
             .map(|it| format!("Assumed: {}", with_all_names(it)))
     }
 
-    /// Returns the closing notes of the short report: open questions, unusual assumptions, and a line that counts what
-    /// only `--all` shows.
+    /// Returns the closing notes of the short report: open questions, unusual assumptions, and a
+    /// line that counts what only `--all` shows.
     fn notes(&self, hidden_count: usize) -> Vec<ListItem> {
         let mut lines = Vec::from_iter(self.snapshot.map(|it| format!("{it}.")));
-        // Skip the note that only a sample of placements and timings was tested, because the headline says so.
+        // Skip the note that only a sample of placements and timings was tested, because the
+        // headline says so.
         let sample = self.certainty.and_then(Certainty::unknown);
         let mut unknown = self
             .cut_short
@@ -437,7 +444,8 @@ impl RatedFinding {
         self.is_notable() || self.place.is_some()
     }
 
-    /// Returns the text of the finding, prefixed with `file:line: ` if its position in a stack file is known.
+    /// Returns the text of the finding, prefixed with `file:line: ` if its position in a stack file
+    /// is known.
     pub(crate) fn placed_text(&self) -> String {
         let place = self
             .review
@@ -470,8 +478,8 @@ pub(crate) fn named(names: &[impl AsRef<str>]) -> String {
     }
 }
 
-/// Formats an assumption. Unset variables are listed, up to [`NAME_COUNT_MAX`], together with the remedy, because the
-/// user has to set each of them.
+/// Formats an assumption. Unset variables are listed, up to [`NAME_COUNT_MAX`], together with the
+/// remedy, because the user has to set each of them.
 fn with_all_names(one: &Assumption) -> String {
     if !one.is_of_variables() {
         return one.to_string();
@@ -487,8 +495,8 @@ fn with_all_names(one: &Assumption) -> String {
     format!("{}: {}{more} → {}", one.what, names.join(", "), one.remedy)
 }
 
-/// Returns the list item for a group of similar findings. The item describes the first finding, and names or counts the
-/// others.
+/// Returns the list item for a group of similar findings. The item describes the first finding, and
+/// names or counts the others.
 fn item_of(group: &[&RatedFinding], is_explained: bool, is_fix_shown: bool) -> ListItem {
     let (one, review) = (
         group[0],
@@ -524,8 +532,9 @@ fn item_of(group: &[&RatedFinding], is_explained: bool, is_fix_shown: bool) -> L
         );
     }
     let mut lines = review.steps;
-    // The finding's text already names the failure or change that caused it. So list its causes only if they add what
-    // the swarm waited for, or later events that no step of the scenario caused.
+    // The finding's text already names the failure or change that caused it. So list its causes
+    // only if they add what the swarm waited for, or later events that no step of the scenario
+    // caused.
     let says_more = |chain: &CauseChain| {
         !chain.parts.is_empty() || chain.triggers.iter().skip(1).any(|it| it.steps.is_empty())
     };

@@ -1,4 +1,5 @@
-//! Decides which findings fail a command, given the accepted findings and `--fail-on`, and shows that in the report.
+//! Decides which findings fail a command, given the accepted findings and `--fail-on`, and shows
+//! that in the report.
 
 use std::sync::Arc;
 
@@ -11,8 +12,9 @@ use crate::run::report::finding::{
 };
 
 impl Verdict {
-    /// Sets the findings, and updates whether the verdict passes. `question` is the prefix for their IDs, such as
-    /// `check` or `plan/shop`. Of several findings with the same ID, only the worst is kept.
+    /// Sets the findings, and updates whether the verdict passes. `question` is the prefix for
+    /// their IDs, such as `check` or `plan/shop`. Of several findings with the same ID, only the
+    /// worst is kept.
     pub(crate) fn find(
         &mut self,
         question: &str,
@@ -60,9 +62,9 @@ impl Verdict {
         self.count_findings();
     }
 
-    /// Lets accepted findings pass. With `fail_on`, the other findings fail if they have at least that severity, unless
-    /// their kind is only a remark. Without it, they are unchanged. Errors that kept the command from reaching a result
-    /// always fail it.
+    /// Lets accepted findings pass. With `fail_on`, the other findings fail if they have at least
+    /// that severity, unless their kind is only a remark. Without it, they are unchanged. Errors
+    /// that kept the command from reaching a result always fail it.
     pub fn gate(&mut self, accepted: &AcceptedFindings, fail_on: Option<FindingSeverity>) {
         for finding in &mut self.findings {
             let (reason, acceptance) = accepted.find_acceptance(&self.question, finding);
@@ -78,7 +80,8 @@ impl Verdict {
         self.count_findings();
     }
 
-    /// Marks a finding about failed requests as accepted if the outage of the same service is accepted.
+    /// Marks a finding about failed requests as accepted if the outage of the same service is
+    /// accepted.
     fn accept_dropped_requests(&mut self) {
         let outages = self.findings.iter().filter(|it| {
             it.kind == FindingKind::Outage && it.lasting_ns > 0 && it.accepted.is_some()
@@ -115,8 +118,8 @@ impl Verdict {
         findings.any(|it| it.accepted.is_none() && it.severity > FindingSeverity::Low)
     }
 
-    /// Returns the "Also found" section, with the findings that the rest of the document does not report. It is empty
-    /// if there are none, or if [`Self::gate`] was called.
+    /// Returns the "Also found" section, with the findings that the rest of the document does not
+    /// report. It is empty if there are none, or if [`Self::gate`] was called.
     pub(crate) fn other_findings(
         &self,
         is_reported: impl Fn(&RatedFinding) -> bool,
@@ -141,8 +144,9 @@ impl Verdict {
         vec![heading, DocumentPart::List(items)]
     }
 
-    /// Lists all findings at the start of the document, and replaces its failing and warning test cases by the
-    /// findings. Also counts the findings in the headline, and resets the document's rating.
+    /// Lists all findings at the start of the document, and replaces its failing and warning test
+    /// cases by the findings. Also counts the findings in the headline, and resets the document's
+    /// rating.
     pub(super) fn show_gate(&self, document: &mut Document) {
         let rating = RatedFinding::rating;
         let lines = |it: &RatedFinding| {
@@ -159,7 +163,8 @@ impl Verdict {
         let mut findings: Vec<&RatedFinding> = self.findings.iter().collect();
         findings.order_by_key(|it| (std::cmp::Reverse(rating(it)), it.repeats.is_some()));
         let stale = "this run has no such finding. Remove the entry if it is fixed";
-        // List findings of the same kind about the same thing, such as a service, only once, even if their IDs differ.
+        // List findings of the same kind about the same thing, such as a service, only once, even
+        // if their IDs differ.
         let mut seen = FlatSet::new();
         let mut distinct = findings.clone();
         distinct.retain(|it| seen.insert(it.weakness()));

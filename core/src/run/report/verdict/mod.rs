@@ -1,8 +1,10 @@
-//! The result that every command and API shares: whether it passes, with its findings, limits and assumptions.
+//! The result that every command and API shares: whether it passes, with its findings, limits and
+//! assumptions.
 //!
-//! `of_run` reads a verdict from a simulation, and `assumption` has what it takes for granted. `gate` decides which
-//! findings fail it. `sections` adds it to a full report, and `brief` writes the short one in the order of `ranking`.
-//! `never_placed` finds the passes that have tested nothing.
+//! `of_run` reads a verdict from a simulation, and `assumption` has what it takes for granted.
+//! `gate` decides which findings fail it. `sections` adds it to a full report, and `brief` writes
+//! the short one in the order of `ranking`. `never_placed` finds the passes that have tested
+//! nothing.
 
 mod assumption;
 pub(crate) mod brief;
@@ -39,7 +41,8 @@ pub struct Verdict {
     pub failed: Vec<String>,
     /// The requested features that the simulator does not support. Any entry fails the verdict.
     pub not_simulated: Vec<String>,
-    /// The questions that remain open, for example because the run hit a limit or the search was only a sample.
+    /// The questions that remain open, for example because the run hit a limit or the search was
+    /// only a sample.
     pub cut_short: Vec<String>,
     /// What the simulation has taken for granted, one entry for each kind.
     pub assumed: Vec<Assumption>,
@@ -52,14 +55,15 @@ pub struct Verdict {
     /// The causes of the outages and other effects of a single run, in order of time.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub causes: Vec<Arc<CauseChain>>,
-    /// How completely a search has covered the possible placements and timings. Only `check` sets this.
+    /// How completely a search has covered the possible placements and timings. Only `check` sets
+    /// this.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub certainty: Option<Certainty>,
     /// The race conditions whose outcome decided the result.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub races: Vec<DecidingRace>,
-    /// The entries of the scenario's `choices` list, which dictates ties and timing, that the run could not follow.
-    /// They fail a strict run.
+    /// The entries of the scenario's `choices` list, which dictates ties and timing, that the run
+    /// could not follow. They fail a strict run.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unfollowed: Vec<String>,
     /// The known bugs of engines that concern an imported cluster. Only `check` lists them.
@@ -80,7 +84,8 @@ pub struct Verdict {
     /// Failures that are not findings, and so cannot be accepted.
     #[serde(skip)]
     pub(super) errors: Vec<String>,
-    /// Whether the command reached no result, for example because it hit a limit or was interrupted.
+    /// Whether the command reached no result, for example because it hit a limit or was
+    /// interrupted.
     #[serde(skip)]
     pub(super) is_aborted: bool,
     /// The prefix of all finding IDs, such as `check/` or `plan/shop/`.
@@ -98,8 +103,8 @@ pub struct Verdict {
 pub struct SnapshotDate {
     /// Seconds since 1970.
     pub unix_s: u64,
-    /// Whether `unix_s` is exact. If not, the import had no `docker info`, and `unix_s` is the time of the last change
-    /// in the snapshot.
+    /// Whether `unix_s` is exact. If not, the import had no `docker info`, and `unix_s` is the time
+    /// of the last change in the snapshot.
     pub is_exact: bool,
 }
 
@@ -137,7 +142,8 @@ impl Verdict {
         }
     }
 
-    /// Returns a copy with the limits and assumptions but no failures, for a command that evaluates failures itself.
+    /// Returns a copy with the limits and assumptions but no failures, for a command that evaluates
+    /// failures itself.
     pub(crate) fn without_failures(&self) -> Self {
         Self {
             passes: !self.is_aborted,
@@ -147,8 +153,8 @@ impl Verdict {
             findings: Vec::new(),
             uptime: Vec::new(),
             causes: Vec::new(),
-            // Drop the entries of the scenario's `choices` that this run did not follow. They may be meant for the runs
-            // with injected failures.
+            // Drop the entries of the scenario's `choices` that this run did not follow. They may
+            // be meant for the runs with injected failures.
             unfollowed: Vec::new(),
             ..self.clone()
         }
@@ -183,18 +189,21 @@ impl Verdict {
         }
     }
 
-    /// Fails the command because it reached no result, for example after hitting a limit. `why` goes into `cut_short`.
+    /// Fails the command because it reached no result, for example after hitting a limit. `why`
+    /// goes into `cut_short`.
     pub(crate) fn abort(&mut self, why: String) {
         self.cut_short.push(why);
         (self.is_aborted, self.passes) = (true, false);
     }
 
-    /// Whether the command reached no result, for example because it hit a limit or was interrupted.
+    /// Whether the command reached no result, for example because it hit a limit or was
+    /// interrupted.
     pub(crate) const fn is_aborted(&self) -> bool {
         self.is_aborted
     }
 
-    /// Whether a command failed while the scenario's cluster was being set up for `plan`, `maintain` or `size`.
+    /// Whether a command failed while the scenario's cluster was being set up for `plan`,
+    /// `maintain` or `size`.
     pub(crate) const fn has_failed_setup(&self) -> bool {
         !self.setup.is_empty()
     }
@@ -204,7 +213,8 @@ impl Verdict {
         self.errors.len() + self.not_simulated.len() + usize::from(self.is_aborted)
     }
 
-    /// Merges in the result of a later deployment to the same cluster. The merged result passes only if both do.
+    /// Merges in the result of a later deployment to the same cluster. The merged result passes
+    /// only if both do.
     pub(crate) fn join(&mut self, later: Self) {
         for (own, mut more) in [
             (&mut self.failed, later.failed),
@@ -227,7 +237,8 @@ impl Verdict {
         self.is_aborted |= later.is_aborted;
     }
 
-    /// Applies `edit` to the texts that may quote the user's files, for example to mask the values of variables.
+    /// Applies `edit` to the texts that may quote the user's files, for example to mask the values
+    /// of variables.
     pub(crate) fn edit_texts(&mut self, edit: &dyn Fn(&mut String)) {
         let subjects = self.assumed.iter_mut().map(|it| &mut it.subjects);
         let lists = [
@@ -258,8 +269,8 @@ impl Verdict {
         }
     }
 
-    /// Records how thorough a search was. If it was a sample and `is_any_sampled` is set, also notes what was not
-    /// tested. Call this last, once it is known whether the search was aborted.
+    /// Records how thorough a search was. If it was a sample and `is_any_sampled` is set, also
+    /// notes what was not tested. Call this last, once it is known whether the search was aborted.
     pub(crate) fn set_certainty(&mut self, certainty: Certainty, is_any_sampled: bool) {
         let certainty = certainty.unless(self.is_aborted);
         self.cut_short.extend(

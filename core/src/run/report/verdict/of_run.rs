@@ -13,7 +13,8 @@ use crate::state::observed::INFO;
 use crate::state::registry::{assumed_version, doubts, image_of, uses_well_known};
 
 impl Verdict {
-    /// Returns the verdict on a simulation, with its limits and assumptions. Each problem in `failures` fails it.
+    /// Returns the verdict on a simulation, with its limits and assumptions. Each problem in
+    /// `failures` fails it.
     pub(crate) fn of<'p>(
         simulation: &Simulation,
         failures: impl IntoIterator<Item = &'p Problem>,
@@ -130,9 +131,10 @@ impl Verdict {
         );
     }
 
-    /// Returns the verdict on a simulated operation, such as a deployment, that led from `cluster` to `end`. The
-    /// verdict fails if any command failed during the set-up, because the result would be about a different cluster.
-    /// `expectations` come from the scenario, and are listed as not checked.
+    /// Returns the verdict on a simulated operation, such as a deployment, that led from `cluster`
+    /// to `end`. The verdict fails if any command failed during the set-up, because the result
+    /// would be about a different cluster. `expectations` come from the scenario, and are listed as
+    /// not checked.
     pub(crate) fn of_rehearsal(
         cluster: &Simulation,
         end: &Simulation,

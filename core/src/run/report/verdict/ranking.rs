@@ -9,12 +9,14 @@ use crate::run::report::finding::{
 };
 use crate::state::message::Message;
 
-/// At most this many groups of similar findings are explained in a short report, and get tested remedies.
+/// At most this many groups of similar findings are explained in a short report, and get tested
+/// remedies.
 pub(crate) const WORST_COUNT: usize = 3;
 
 impl RatedFinding {
-    /// Whether this finding is important enough to lead a short report. A failing one always is. Others are not if they
-    /// are general remarks, probably intended, very rare, or of low severity and older than the deployment.
+    /// Whether this finding is important enough to lead a short report. A failing one always is.
+    /// Others are not if they are general remarks, probably intended, very rare, or of low severity
+    /// and older than the deployment.
     pub(crate) fn is_notable(&self) -> bool {
         let is_general = self.kind.is_remark() && self.place.is_none()
             || matches!(
@@ -27,7 +29,8 @@ impl RatedFinding {
                 && (!self.is_old() || self.severity > FindingSeverity::Low)
     }
 
-    /// Whether `other` is about the same thing, such as a service, and makes this finding redundant.
+    /// Whether `other` is about the same thing, such as a service, and makes this finding
+    /// redundant.
     fn is_implied_by(&self, other: &Self) -> bool {
         use FindingKind as Kind;
         self.subject == other.subject
@@ -45,8 +48,8 @@ impl RatedFinding {
 }
 
 impl Verdict {
-    /// Returns groups of similar findings, the most important first. Leaves out accepted and redundant ones, and those
-    /// due to having one replica or one node.
+    /// Returns groups of similar findings, the most important first. Leaves out accepted and
+    /// redundant ones, and those due to having one replica or one node.
     pub(crate) fn ranked(&self) -> Vec<Vec<&RatedFinding>> {
         let mut all: Vec<&RatedFinding> = self.findings.iter().collect();
         all.order_by(|a, b| a.subject.cmp(&b.subject));
@@ -75,8 +78,8 @@ impl Verdict {
         all.retain(|&it| seen.insert(it.weakness()));
         let mut groups: Vec<Vec<&RatedFinding>> = Vec::new();
         for one in all {
-            // Findings about under-replicated services are only grouped if they share a remedy. Those about
-            // expectations or about tasks that exit are never grouped.
+            // Findings about under-replicated services are only grouped if they share a remedy.
+            // Those about expectations or about tasks that exit are never grouped.
             let remedy =
                 |it: &RatedFinding| it.remedy.as_ref().map(Message::code).map(str::to_owned);
             let is_alike = |it: &RatedFinding| {
@@ -98,8 +101,8 @@ impl Verdict {
         self.findings.iter().any(|it| it.review.is_some())
     }
 
-    /// Returns the findings that a report begins with: the worst of each of the first [`WORST_COUNT`] groups of similar
-    /// findings, if it is important enough to be explained.
+    /// Returns the findings that a report begins with: the worst of each of the first
+    /// [`WORST_COUNT`] groups of similar findings, if it is important enough to be explained.
     pub(crate) fn worst_findings(&self) -> Vec<&RatedFinding> {
         self.ranked()
             .iter()
@@ -109,7 +112,8 @@ impl Verdict {
             .collect()
     }
 
-    /// Returns the findings for which remedies are tested: the worst ones, except those that are probably intended.
+    /// Returns the findings for which remedies are tested: the worst ones, except those that are
+    /// probably intended.
     pub(crate) fn findings_to_remedy(&self) -> Vec<RatedFinding> {
         self.worst_findings()
             .into_iter()
@@ -118,9 +122,9 @@ impl Verdict {
             .collect()
     }
 
-    /// Whether the verdict fails only for what the user may well choose to live with: single points of failure, and
-    /// outages of less than a minute, failed requests or duplicate tasks that have no tested fix, are probably
-    /// intended, or occurred in no random run.
+    /// Whether the verdict fails only for what the user may well choose to live with: single points
+    /// of failure, and outages of less than a minute, failed requests or duplicate tasks that have
+    /// no tested fix, are probably intended, or occurred in no random run.
     pub fn fails_only_for_trade_offs(&self) -> bool {
         let is_trade_off = |it: &RatedFinding| {
             it.is_obvious()
@@ -137,8 +141,8 @@ impl Verdict {
             && self.findings.iter().filter(|it| it.fails).all(is_trade_off)
     }
 
-    /// Records the tested fix and the rejected changes on the findings that `is_meant` selects. Skips findings that
-    /// already have a fix, or have no [`FindingReview`].
+    /// Records the tested fix and the rejected changes on the findings that `is_meant` selects.
+    /// Skips findings that already have a fix, or have no [`FindingReview`].
     pub(crate) fn note_trial(
         &mut self,
         is_meant: &dyn Fn(&RatedFinding) -> bool,

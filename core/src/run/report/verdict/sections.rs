@@ -45,8 +45,8 @@ impl Verdict {
         document.cases.extend(notes_case("Assumed", &notes));
     }
 
-    /// Adds the verdict's limits, races, engine bugs and assumptions to a document, and updates its rating. The
-    /// document is expected to list the problems of the run already.
+    /// Adds the verdict's limits, races, engine bugs and assumptions to a document, and updates its
+    /// rating. The document is expected to list the problems of the run already.
     pub(crate) fn append_to(&self, mut document: Document) -> Document {
         if self.is_gated {
             self.show_gate(&mut document);
@@ -95,7 +95,8 @@ impl Verdict {
         if !self.passes || !self.cut_short.is_empty() {
             document.verdict = document.verdict.max(limit);
         }
-        // A test report shows only the test cases, so a failing verdict needs at least one failing case.
+        // A test report shows only the test cases, so a failing verdict needs at least one failing
+        // case.
         if !self.passes && document.cases.iter().all(|it| it.verdict != Rating::Bad) {
             document.cases.push(case(
                 "Verdict",
@@ -106,8 +107,8 @@ impl Verdict {
         document
     }
 
-    /// Like [`Self::append_to`], for `plan`, `maintain` and `size`. Their documents list no problems, so this also adds
-    /// the commands that failed during the set-up or are not simulated.
+    /// Like [`Self::append_to`], for `plan`, `maintain` and `size`. Their documents list no
+    /// problems, so this also adds the commands that failed during the set-up or are not simulated.
     pub(crate) fn append_to_rehearsal(&self, mut document: Document) -> Document {
         let others: Vec<String> = self
             .not_simulated
@@ -147,8 +148,8 @@ fn add_section(document: &mut Document, heading: &str, rating: Rating, lines: &[
     }
 }
 
-/// Adds a section of notes, each with what the user can do about it, and a test case with a warning. Does nothing if
-/// `notes` is empty.
+/// Adds a section of notes, each with what the user can do about it, and a test case with a
+/// warning. Does nothing if `notes` is empty.
 fn add_notes(document: &mut Document, heading: &str, notes: &[(String, &String)]) {
     if notes.is_empty() {
         return;

@@ -51,7 +51,8 @@ pub struct NodeTenant {
     pub service: String,
     /// The names of the tasks that should run.
     pub tasks: Vec<String>,
-    /// The tasks that were told to stop. They hold their resources until the node reports their end.
+    /// The tasks that were told to stop. They hold their resources until the node reports their
+    /// end.
     pub stopping_tasks: Vec<String>,
     /// The reserved CPU, in billionths of a core.
     pub cpu_reserved_nano: i64,

@@ -34,10 +34,12 @@ pub struct Why {
     pub explanation: Option<Explanation>,
     /// The history of the task.
     pub life: Option<Life>,
-    /// What is stuck in the task's service until an operator acts, except for tasks that fit on no node.
+    /// What is stuck in the task's service until an operator acts, except for tasks that fit on no
+    /// node.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub stalls: Vec<Stall>,
-    /// The race conditions whose other outcome would have changed what happened to the task's service.
+    /// The race conditions whose other outcome would have changed what happened to the task's
+    /// service.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub races: Vec<DecidingRace>,
 }
@@ -228,7 +230,8 @@ fn missing_global_task(simulation: &Simulation, name: &str) -> Option<String> {
     ))
 }
 
-/// Returns a [`CauseChain`] for each outage or other problem of a task's service. Returns none for an unknown task.
+/// Returns a [`CauseChain`] for each outage or other problem of a task's service. Returns none for
+/// an unknown task.
 pub fn causes_of(simulation: &Simulation, task: &str) -> Vec<CauseChain> {
     let store = &simulation.swarm().kernel.store;
     let service = simulation

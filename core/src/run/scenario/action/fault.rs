@@ -1,4 +1,5 @@
-//! The actions that `swarmlab check` injects as faults. The table of actions declares [`FaultKind`].
+//! The actions that `swarmlab check` injects as faults. The table of actions declares
+//! [`FaultKind`].
 
 use serde::{Serialize, Serializer};
 
@@ -17,7 +18,8 @@ pub enum FaultTarget {
 }
 
 impl FaultKind {
-    /// The kinds that a check tries unless it is told others. They determine the numbers of its cases.
+    /// The kinds that a check tries unless it is told others. They determine the numbers of its
+    /// cases.
     pub const DEFAULT: &[Self] = &[
         Self::Power,
         Self::Zone,

@@ -38,8 +38,8 @@ pub(super) struct ClusterFile {
     /// Machines of any role, single or as groups of equal ones.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) nodes: Vec<NodeFile>,
-    /// The order in which the nodes joined, which gives `ties: realistic` its favourite. By default it is `unknown` for
-    /// an imported cluster, and `as-listed` for any other.
+    /// The order in which the nodes joined, which gives `ties: realistic` its favourite. By default
+    /// it is `unknown` for an imported cluster, and `as-listed` for any other.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) join_order: Option<JoinOrder>,
     /// How many old tasks are kept per slot (docker's default is 5).
@@ -82,7 +82,8 @@ pub(super) struct ClusterFile {
     /// scheduler.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) tasks: Option<TasksFile>,
-    /// The rest of the state of an imported cluster: node IDs, updates, earlier specs, tasks that fail.
+    /// The rest of the state of an imported cluster: node IDs, updates, earlier specs, tasks that
+    /// fail.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) snapshot: Option<super::ImportedState>,
 }
@@ -157,8 +158,8 @@ pub(super) struct NodeFile {
     /// missing on the others; a path that no machine lists exists everywhere.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) paths: Vec<String>,
-    /// Ports that containers outside of the swarm hold. The scheduler does not know them; a task that
-    /// publishes one in host mode fails.
+    /// Ports that containers outside of the swarm hold. The scheduler does not know them; a task
+    /// that publishes one in host mode fails.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) ports_taken: Vec<u32>,
     /// Whether it is part of the swarm from the start (the default). Otherwise a step can make it

@@ -11,9 +11,11 @@ use crate::state::model::{Availability, NodeRole};
 
 /// An event without a time comes so long after the last step.
 pub(super) const PAUSE_NS: u64 = 10 * SECOND;
-/// `@update` is so long after its command: the first task is being replaced, however quick the image is.
+/// `@update` is so long after its command: the first task is being replaced, however quick the
+/// image is.
 const INTO_UPDATE_NS: u64 = SECOND;
-/// An event near the end prolongs the run and its clients, so that they see a loss noticed and repaired.
+/// An event near the end prolongs the run and its clients, so that they see a loss noticed and
+/// repaired.
 const RUN_EXTENSION_NS: u64 = MINUTE;
 /// A reboot without an end takes this long.
 const REBOOT_NS: u64 = MINUTE;

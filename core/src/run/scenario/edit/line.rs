@@ -131,7 +131,8 @@ fn part(pipeline: &Line) -> Result<LinePart, EditError> {
     Ok(LinePart::Edit(kind))
 }
 
-/// Returns the event for `@NODE systemctl stop docker` or `start`, which the shell also makes of it.
+/// Returns the event for `@NODE systemctl stop docker` or `start`, which the shell also makes of
+/// it.
 fn engine_event(address: &str, words: &[String]) -> Option<Action> {
     let node = address.strip_prefix('@')?.to_owned();
     let words = match words {

@@ -1,9 +1,10 @@
-//! Changes to a scenario in the user's words: `managers=5`, `web.update-order=start-first`, `down=zone=a@30s`.
+//! Changes to a scenario in the user's words: `managers=5`, `web.update-order=start-first`,
+//! `down=zone=a@30s`.
 //!
-//! `--set`, `--vary` and variants take them. This file reads them, and `service` those of a service. `story` makes them:
-//! `events` adds steps, `machines` changes the cluster, and `path` any key for a variant. `names` finds the services,
-//! tasks and nodes that they name, and `nodes` checks the latter. `line` reads a line of the shell,
-//! and `words` tells a change.
+//! `--set`, `--vary` and variants take them. This file reads them, and `service` those of a
+//! service. `story` makes them: `events` adds steps, `machines` changes the cluster, and `path` any
+//! key for a variant. `names` finds the services, tasks and nodes that they name, and `nodes`
+//! checks the latter. `line` reads a line of the shell, and `words` tells a change.
 
 mod events;
 mod line;
@@ -366,7 +367,8 @@ fn operand_words(verb: &Verb, value: &str) -> Vec<String> {
     }
 }
 
-/// Splits `web.replicas`. None if the name is rather the path of a key, perhaps with a mistyped section.
+/// Splits `web.replicas`. None if the name is rather the path of a key, perhaps with a mistyped
+/// section.
 fn service_and_key(path: &str) -> Option<(&str, &str)> {
     let ((first, _), (service, key)) = (path.split_once('.')?, path.rsplit_once('.')?);
     let is_service = if SECTIONS.contains(&first) {

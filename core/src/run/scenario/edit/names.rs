@@ -1,5 +1,5 @@
-//! The names in a change: the full name of a stack's service for its short one, and the names that only a run can
-//! check.
+//! The names in a change: the full name of a stack's service for its short one, and the names that
+//! only a run can check.
 
 use std::cell::RefCell;
 
@@ -64,8 +64,8 @@ impl DeclaredServices {
         }
     }
 
-    /// Returns the service of a stack that `name` is short for. Returns `None` if there is none, or if a service has
-    /// that very name.
+    /// Returns the service of a stack that `name` is short for. Returns `None` if there is none, or
+    /// if a service has that very name.
     fn full_name(&self, name: &str) -> Result<Option<&str>, EditError> {
         if self.names.iter().any(|it| it == name) {
             return Ok(None);
@@ -84,8 +84,9 @@ impl DeclaredServices {
 }
 
 impl EditKind {
-    /// Returns the texts that begin with the name of the service that the change is about. The names that a service
-    /// `calls` are not among them, because the networks of a stack resolve short names themselves.
+    /// Returns the texts that begin with the name of the service that the change is about. The
+    /// names that a service `calls` are not among them, because the networks of a stack resolve
+    /// short names themselves.
     fn service_texts(&mut self) -> Vec<&mut String> {
         match self {
             Self::Update(text)
@@ -101,8 +102,8 @@ impl EditKind {
 }
 
 impl ParsedScenario {
-    /// Replaces the short name of a stack's service in a change, so that its steps and overrides mean the same in a
-    /// saved file. Reports still quote the change as it was written.
+    /// Replaces the short name of a stack's service in a change, so that its steps and overrides
+    /// mean the same in a saved file. Reports still quote the change as it was written.
     pub(in crate::run::scenario) fn with_full_name(
         &self,
         mut edit: ScenarioEdit,
@@ -188,7 +189,8 @@ impl ParsedScenario {
             }
             EditKind::Run(line) => {
                 names = names_in(line);
-                // Whether a machine of the scenario is in the swarm at that moment is a result of the run.
+                // Whether a machine of the scenario is in the swarm at that moment is a result of
+                // the run.
                 names.retain(|&(kind, name)| {
                     kind != AwaitedKind::NodeOrId || self.nodes.iter().all(|it| it.name != name)
                 });
@@ -220,8 +222,8 @@ impl ParsedScenario {
     }
 }
 
-/// Returns the services and nodes that the docker commands of a line need. A name that the line does not spell out is
-/// left out, because it depends on a variable or on the output of a command.
+/// Returns the services and nodes that the docker commands of a line need. A name that the line
+/// does not spell out is left out, because it depends on a variable or on the output of a command.
 fn names_in(line: &str) -> Vec<(AwaitedKind, &str)> {
     let names = RefCell::new(Vec::new());
     let note = |call: &Call| {

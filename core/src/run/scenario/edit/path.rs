@@ -6,7 +6,8 @@ use super::EditError;
 use crate::run::scenario::{ParsedScenario, ScenarioText, Setting};
 
 impl ParsedScenario {
-    /// Changes the saved form of the scenario, so that the path means the same after the playground has saved the file.
+    /// Changes the saved form of the scenario, so that the path means the same after the playground
+    /// has saved the file.
     pub(super) fn set_path(&mut self, setting: &Setting) -> Result<(), EditError> {
         let mut saved = serde_yaml::to_value(self.without_variants()).unwrap_or_default();
         let name = node_path(&mut saved, &setting.name).unwrap_or_else(|| setting.name.clone());
@@ -53,8 +54,8 @@ impl ParsedScenario {
     }
 }
 
-/// The saved form lists all machines under `cluster.nodes`, and merges `w1` and `w2` into a group `w`. Returns the path
-/// for that form, and splits a group if the path names one of its machines.
+/// The saved form lists all machines under `cluster.nodes`, and merges `w1` and `w2` into a group
+/// `w`. Returns the path for that form, and splits a group if the path names one of its machines.
 fn node_path(saved: &mut Value, path: &str) -> Option<String> {
     let (list, rest) = path.strip_prefix("cluster.")?.split_once('.')?;
     let (name, key) = rest

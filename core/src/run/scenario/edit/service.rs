@@ -1,4 +1,5 @@
-//! `SERVICE.FLAG=VALUE`: a flag of `docker service` as a change, and the key `overrides`, which keeps it in a file.
+//! `SERVICE.FLAG=VALUE`: a flag of `docker service` as a change, and the key `overrides`, which
+//! keeps it in a file.
 
 use std::sync::Arc;
 

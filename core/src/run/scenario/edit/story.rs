@@ -111,7 +111,8 @@ impl ParsedScenario {
         Ok(())
     }
 
-    /// Only a run knows the services of commands, so this refuses a name only if none of them can create one.
+    /// Only a run knows the services of commands, so this refuses a name only if none of them can
+    /// create one.
     pub(super) fn find_service(&self, name: &str) -> Result<(), EditError> {
         let known = self
             .existing

@@ -24,7 +24,8 @@ pub enum NodeGrouping<'k> {
 }
 
 impl<'k> NodeGrouping<'k> {
-    /// Reads the value of `per`. Any other text than Docker's attributes is the key of a node label.
+    /// Reads the value of `per`. Any other text than Docker's attributes is the key of a node
+    /// label.
     pub fn parse(per: &'k str) -> Self {
         match per {
             "node" | "node.hostname" => Self::Hostname,

@@ -170,7 +170,8 @@ pub struct ServiceClaim {
     pub node: Option<String>,
     /// Tasks in state RUNNING.
     pub running: Option<Count>,
-    /// Tasks that could answer a client, whatever the managers know. An upper bound counts all running, healthy containers.
+    /// Tasks that could answer a client, whatever the managers know. An upper bound counts all
+    /// running, healthy containers.
     pub serving: Option<Count>,
     /// Tasks that should run.
     pub desired: Option<Count>,

@@ -10,15 +10,18 @@ use crate::state::store::Store;
 /// A pattern or a label that matches more services than this singles out none of them.
 const MAIN_SERVICE_COUNT_MAX: usize = 6;
 
-/// A claim about how the serving tasks of a service are spread over nodes, or over the values of a label.
+/// A claim about how the serving tasks of a service are spread over nodes, or over the values of a
+/// label.
 ///
-/// Scenario files and [`Property`](crate::lab::Property) also make such claims about several services or nodes.
+/// Scenario files and [`Property`](crate::lab::Property) also make such claims about several
+/// services or nodes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct PlacementClaim {
     /// The service's name. It is empty if the claim is not about one service.
     pub service: String,
-    /// The label whose values group the nodes, or `node.id` or `node.role`. Without one, each node is a group.
+    /// The label whose values group the nodes, or `node.id` or `node.role`. Without one, each node
+    /// is a group.
     pub label: Option<String>,
     /// The tasks in each group that has one or could take one.
     pub serving: Option<Count>,
@@ -136,7 +139,8 @@ impl PlacementClaim {
 
     /// Whether the claim can distinguish two machines that differ only in their names.
     pub(crate) fn distinguishes(&self, one: &NodeSetup, other: &NodeSetup) -> bool {
-        // A node that a task has left looks like any other, but only there may the task run again. A label shows that.
+        // A node that a task has left looks like any other, but only there may the task run again.
+        // A label shows that.
         let has_label = match self.grouping() {
             NodeGrouping::NodeLabel(key) => one.labels.contains_key(key),
             NodeGrouping::EngineLabel(key) => one.engine_labels.contains_key(key),
@@ -148,7 +152,8 @@ impl PlacementClaim {
                 .any(|it| it.matches_name(&one.name) != it.matches_name(&other.name))
     }
 
-    /// Whether a task that is stopping can change the result for a task that starts on the same node.
+    /// Whether a task that is stopping can change the result for a task that starts on the same
+    /// node.
     pub(crate) const fn counts_stopping_tasks(&self) -> bool {
         self.each_node.is_some()
             || self.max_skew.is_some()

@@ -11,7 +11,8 @@ use crate::base::collections::{FlatMap, StableSort as _};
 use crate::shell::matches_pattern;
 use crate::state::model::{Node, NodeRole, Service};
 
-/// Selects every service or node that one of its terms matches. It has at least one term, which may be empty.
+/// Selects every service or node that one of its terms matches. It has at least one term, which may
+/// be empty.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Selector(Vec<String>);
 
@@ -67,7 +68,8 @@ impl<'s> SelectorTerm<'s> {
     }
 }
 
-/// The terms of a selector, arranged so that a long list takes hardly longer to match than a short one.
+/// The terms of a selector, arranged so that a long list takes hardly longer to match than a short
+/// one.
 #[derive(Clone, Debug)]
 pub(crate) struct SelectorIndex {
     /// By the key of the label, or under `None` for names. Each list is in the order of `start`.

@@ -60,7 +60,8 @@ fn evaluate_serving<'t>(
     wanted: Count,
     report: &mut ClaimReport,
 ) {
-    // A search requires one serving task of every service, and asks at each change of any of its tasks.
+    // A search requires one serving task of every service, and asks at each change of any of its
+    // tasks.
     let enough = wanted.enough().filter(|_| !report.has_values());
     let mut count = ServingCount::default();
     for task in tasks {
@@ -126,7 +127,8 @@ fn compare(stage: &Stage, claim: &Claim, report: &mut ClaimReport) {
                 return report.missing(|| message::no_node(&claim.on));
             };
             let text = format!("{}{}", outcome.stdout, outcome.stderr);
-            // What a command lacks says nothing if it could not run, unless the claim is about its error.
+            // What a command lacks says nothing if it could not run, unless the claim is about its
+            // error.
             let mut named = claim
                 .contains
                 .iter()
@@ -316,8 +318,8 @@ pub(in crate::run::simulation) fn newest_task<'s>(
     tasks.max_by_key(|task| task.id)
 }
 
-/// Collects whether all parts of a claim hold and, if requested, the observed values, such as `running 2,
-/// pending 1`.
+/// Collects whether all parts of a claim hold and, if requested, the observed values, such as
+/// `running 2, pending 1`.
 pub(super) struct ClaimReport {
     pub(super) holds: bool,
     seen: Option<Vec<Message>>,

@@ -1,5 +1,5 @@
-//! Finds the services, nodes and tasks that have changed, so that a watched claim about placement only counts those
-//! again.
+//! Finds the services, nodes and tasks that have changed, so that a watched claim about placement
+//! only counts those again.
 
 use std::sync::Arc;
 
@@ -15,16 +15,19 @@ use crate::state::model::{ServiceMode, Task};
 use crate::state::store::Store;
 use crate::swarm::Swarm;
 
-/// From this many tasks on, following the changes of one service is cheaper than counting its tasks at each of them.
+/// From this many tasks on, following the changes of one service is cheaper than counting its tasks
+/// at each of them.
 const FOLLOWED_TASK_COUNT_MIN: u64 = 200;
 
 /// The counts for the watched claims, with what it takes to notice every change that concerns them.
 #[derive(Clone, Debug, Default)]
 pub(super) struct PlacementFollower {
-    /// By the index of the expectation. They are shared, so that a fork only copies those that it changes.
+    /// By the index of the expectation. They are shared, so that a fork only copies those that it
+    /// changes.
     tallies: FlatMap<usize, Arc<PlacementTally>>,
     is_started: bool,
-    /// What any task's availability depends on, as of the last call. None if nothing is known about the swarm.
+    /// What any task's availability depends on, as of the last call. None if nothing is known about
+    /// the swarm.
     pub(super) reach: Option<(u64, bool)>,
     /// When containers next change by themselves.
     due: CopyOnWrite<BTreeSet<(SimTime, TaskId)>>,
@@ -35,7 +38,8 @@ pub(super) struct PlacementFollower {
 }
 
 impl PlacementFollower {
-    /// Brings the first places of slots and all counts up to date. Returns the services whose containers were touched.
+    /// Brings the first places of slots and all counts up to date. Returns the services whose
+    /// containers were touched.
     pub(super) fn follow(stage: &mut Stage) -> Vec<ServiceId> {
         let own = &mut stage.expectations.follower;
         if !own.is_started && stage.homes.is_empty() {
@@ -129,7 +133,8 @@ impl PlacementFollower {
     /// Notes when a task has to be counted again without any event.
     fn await_change(&mut self, swarm: &Swarm, task: &Task) {
         let now = swarm.kernel.now;
-        // The history of availability leaves out jobs, so nothing announces the end of their warm-up.
+        // The history of availability leaves out jobs, so nothing announces the end of their
+        // warm-up.
         let next = if task.job_iteration.is_some() && swarm.is_healthy(task) {
             Some(now + 1)
         } else {

@@ -14,7 +14,8 @@ use crate::swarm::Swarm;
 
 type ServiceSlot = (ServiceId, SlotKey);
 
-/// A claim that has `stays`, with the first place of each slot that it selects, such as `w1` or `zone=a`.
+/// A claim that has `stays`, with the first place of each slot that it selects, such as `w1` or
+/// `zone=a`.
 #[derive(Clone, Debug)]
 struct ClaimInitialPlacement {
     claim: Arc<PlacementClaim>,
@@ -54,8 +55,8 @@ impl InitialPlacements {
         self.0.iter().position(|it| *it.claim == *claim)
     }
 
-    /// Looks at the slots of what has changed, or else at all. The tasks of a slot that gets or loses its first place
-    /// then count as changed too.
+    /// Looks at the slots of what has changed, or else at all. The tasks of a slot that gets or
+    /// loses its first place then count as changed too.
     pub(super) fn note(&mut self, swarm: &Swarm, mut changed: Option<&mut ChangedObjects>) {
         if self.is_empty() {
             return;
@@ -86,7 +87,8 @@ impl InitialPlacements {
         }
     }
 
-    /// Returns where the first task of a task's slot ran, and where this one runs, if that is elsewhere.
+    /// Returns where the first task of a task's slot ran, and where this one runs, if that is
+    /// elsewhere.
     pub(super) fn moved(&self, swarm: &Swarm, index: usize, task: &Task) -> Option<(&str, String)> {
         // A removed task may still be stopping when a new replica gets the number of its slot.
         let homes = (self.0.get(index)).filter(|_| task.desired_state != TaskState::Remove)?;
@@ -97,7 +99,8 @@ impl InitialPlacements {
 }
 
 impl ClaimInitialPlacement {
-    /// Adds a slot that has begun to run, or forgets one that scaling down has removed. Returns whether it did either.
+    /// Adds a slot that has begun to run, or forgets one that scaling down has removed. Returns
+    /// whether it did either.
     fn note(&mut self, swarm: &Swarm, key @ (service, slot): ServiceSlot) -> bool {
         let store = &swarm.kernel.store;
         let tasks = || store.tasks_of_slot(service, slot);
@@ -119,7 +122,8 @@ impl ClaimInitialPlacement {
     }
 }
 
-/// Returns where the container of a task runs, healthy or not. A node without the label is a place of its own.
+/// Returns where the container of a task runs, healthy or not. A node without the label is a place
+/// of its own.
 fn running_place(swarm: &Swarm, claim: &PlacementClaim, task: &Task) -> Option<String> {
     let node = swarm.kernel.store.node(task.node_id?)?;
     let runs = swarm

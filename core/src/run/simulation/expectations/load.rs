@@ -53,7 +53,8 @@ pub(super) fn look(
     let takes_tasks = node.spec.availability == Availability::Active
         && node.status.state == NodeState::Ready
         && swarm.has_power(node.id);
-    // A pattern or a label also matches drained managers and lost nodes, which are not expected to have tasks.
+    // A pattern or a label also matches drained managers and lost nodes, which are not expected to
+    // have tasks.
     let wanted = limits.tasks.map(|count| match count {
         _ if takes_tasks || tally.selected_nodes.index.has_name(node.hostname()) => count,
         Count::Exactly(most) => Count::Between {

@@ -38,8 +38,8 @@ use crate::swarm::Swarm;
 pub(crate) enum ToleranceDoubt {
     /// The managers held an election meanwhile, which split votes can prolong.
     Election,
-    /// Almost all of the tolerance was used. The managers store the reports of agents in batches, so the moment of a
-    /// failure can add up to one interval of those.
+    /// Almost all of the tolerance was used. The managers store the reports of agents in batches,
+    /// so the moment of a failure can add up to one interval of those.
     Margin,
 }
 
@@ -82,21 +82,23 @@ pub(super) struct Expectations {
     judgements: CopyOnWrite<Vec<Judgement>>,
     /// Times at which expectations are evaluated, with their index; the next one is last.
     due: Vec<(SimTime, usize)>,
-    /// The store version for which watched expectations were last evaluated, and whether a leader could act then. One that
-    /// steps down writes nothing.
+    /// The store version for which watched expectations were last evaluated, and whether a leader
+    /// could act then. One that steps down writes nothing.
     seen: Option<(Version, bool)>,
     /// For `always` expectations that currently do not hold: since when, by index.
     failing: FlatMap<usize, SimTime>,
-    /// The same for those that are still within their tolerance, with the term of the leader that could act then.
+    /// The same for those that are still within their tolerance, with the term of the leader that
+    /// could act then.
     lapses: FlatMap<usize, (SimTime, Option<u64>)>,
-    /// The indexes of the expectations whose tolerance was enough in this run, but may not be in one that is much alike.
+    /// The indexes of the expectations whose tolerance was enough in this run, but may not be in
+    /// one that is much alike.
     pub(super) doubts: FlatSet<(usize, ToleranceDoubt)>,
     watched: WatchedExpectations,
     follower: PlacementFollower,
 }
 
-/// The `always` and `eventually` expectations by what can change their result, so that a change only
-/// costs an evaluation of those that it concerns.
+/// The `always` and `eventually` expectations by what can change their result, so that a change
+/// only costs an evaluation of those that it concerns.
 #[derive(Clone, Debug, Default)]
 struct WatchedExpectations {
     /// To be evaluated at the next change, in any order and possibly repeated.
@@ -144,7 +146,8 @@ impl WatchedExpectations {
         self.suspects.clear();
     }
 
-    /// Finds the services that have changed in any way. The others need no evaluation, whatever has happened.
+    /// Finds the services that have changed in any way. The others need no evaluation, whatever has
+    /// happened.
     fn find_changed_services(&mut self, store: &Store) {
         self.touched.extend(std::mem::take(&mut self.suspects));
         if self.compared.replace(store.version()) == Some(store.version()) {
@@ -223,7 +226,8 @@ impl WatchedExpectations {
     }
 }
 
-/// Debug builds compare the followed counts with fresh ones while the swarm has at most this many tasks.
+/// Debug builds compare the followed counts with fresh ones while the swarm has at most this many
+/// tasks.
 const CHECKED_TASK_COUNT_MAX: usize = 64;
 
 /// Stands for services that do not exist.
@@ -366,7 +370,8 @@ impl Expectations {
         }
     }
 
-    /// Whether the claim of a watched expectation holds. Also notes when it has to be evaluated again.
+    /// Whether the claim of a watched expectation holds. Also notes when it has to be evaluated
+    /// again.
     fn holds_watched(&mut self, stage: &Stage, index: usize) -> bool {
         let (expectation, kernel) = (&self.list[index], &stage.swarm.kernel);
         let claim = &expectation.claim;
@@ -388,7 +393,8 @@ impl Expectations {
             (When::Always { .. }, _) => !is_met,
             _ => is_met,
         };
-        // The history of availability catches up only after the last event of a moment, so count afresh before deciding.
+        // The history of availability catches up only after the last event of a moment, so count
+        // afresh before deciding.
         if is_decisive {
             holds(stage, claim)
         } else {
@@ -423,7 +429,8 @@ impl Expectations {
         self.invalidate_all();
     }
 
-    /// The same after the store may have been exchanged for that of another swarm, whose stamps say nothing.
+    /// The same after the store may have been exchanged for that of another swarm, whose stamps say
+    /// nothing.
     pub(super) fn invalidate_store(&mut self) {
         (self.seen, self.follower.reach) = (None, None);
         self.watched.open_all();

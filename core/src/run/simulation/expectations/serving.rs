@@ -1,7 +1,8 @@
 //! Which tasks `serving` counts.
 //!
-//! A lower bound promises answers, so it counts only available tasks, and so does an exact number. An upper bound
-//! guards against a second writer, which does harm even if no client reaches it, so it counts every healthy container.
+//! A lower bound promises answers, so it counts only available tasks, and so does an exact number.
+//! An upper bound guards against a second writer, which does harm even if no client reaches it, so
+//! it counts every healthy container.
 
 use crate::run::scenario::{Count, Scenario};
 use crate::state::model::Task;
@@ -11,7 +12,8 @@ use crate::swarm::Swarm;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::run::simulation) enum ServingRule {
     Available,
-    /// It needs nothing more. Lessons count this way, so that work which was handed in keeps its mark.
+    /// It needs nothing more. Lessons count this way, so that work which was handed in keeps its
+    /// mark.
     Healthy,
 }
 

@@ -17,8 +17,8 @@ pub(super) enum TaskFact {
     NeedsCompany,
     /// The task is healthy, and must not share its group with the service of `apart_from`.
     NeedsDistance,
-    /// The task is healthy, and belongs to the service of `together_with`. This and the next fact count on any node,
-    /// and the others only on the selected ones.
+    /// The task is healthy, and belongs to the service of `together_with`. This and the next fact
+    /// count on any node, and the others only on the selected ones.
     Companion,
     /// The task is healthy, and belongs to the service of `apart_from`.
     Rival,

@@ -1,7 +1,8 @@
-//! Counts the tasks for a claim about placement, and keeps the counts up to date at the cost of what has changed.
+//! Counts the tasks for a claim about placement, and keeps the counts up to date at the cost of
+//! what has changed.
 //!
-//! Tasks add up to nodes, nodes to groups, and groups to a summary. To change one of them, its part is taken out of the
-//! next sum and then put back.
+//! Tasks add up to nodes, nodes to groups, and groups to a summary. To change one of them, its part
+//! is taken out of the next sum and then put back.
 
 use std::sync::Arc;
 
@@ -58,8 +59,9 @@ pub(super) struct NodeTally {
 pub(super) struct GroupTally {
     pub(super) sums: TaskSums,
     eligible_count: u64,
-    /// For a claim about each node: the selected nodes with this hostname, and whether each is within the limits. A
-    /// machine that left and rejoined has several nodes, and the newest one counts.
+    /// For a claim about each node: the selected nodes with this hostname, and whether each is
+    /// within the limits. A machine that left and rejoined has several nodes, and the newest one
+    /// counts.
     pub(super) members: FlatMap<NodeId, bool>,
 }
 
@@ -298,7 +300,8 @@ impl PlacementTally {
             share.set(TaskFact::Available, serving.available > 0);
             let moved = (self.home_index).and_then(|it| stage.homes.moved(&stage.swarm, it, task));
             share.set(TaskFact::Moved, moved.is_some());
-            // A selector such as `*` matches the other service too, which is not compared with itself.
+            // A selector such as `*` matches the other service too, which is not compared with
+            // itself.
             let [company, distance] =
                 is_other.map(|it| is_healthy && !(it && claim.services.is_some()));
             share.set(

@@ -1,5 +1,5 @@
-//! Makes the swarm pay into the meter of a run: for events, records, objects, docker commands and requests.
-//! Scripts pay for themselves.
+//! Makes the swarm pay into the meter of a run: for events, records, objects, docker commands and
+//! requests. Scripts pay for themselves.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -16,7 +16,8 @@ use crate::state::message::Message;
 
 /// What a record takes, with the version of the object that it holds on to.
 const RECORD_BYTES: u64 = 256;
-/// What a record of a page may take: its next command can recall all shed records, and print them as a timeline.
+/// What a record of a page may take: its next command can recall all shed records, and print them
+/// as a timeline.
 const PAGE_RECORD_BYTES: u64 = 1 << 10;
 /// Parsing a docker command and printing its result.
 const CALL_STEPS: u64 = 20;
@@ -39,7 +40,8 @@ pub(in crate::run::simulation) struct BudgetUsage {
     stopped_at: Option<SimTime>,
 }
 
-/// The work of commands that have run on copies of the stage, in bytes. Expectations only borrow the stage.
+/// The work of commands that have run on copies of the stage, in bytes. Expectations only borrow
+/// the stage.
 #[derive(Debug, Default)]
 struct QueryWork(AtomicU64);
 
@@ -103,7 +105,8 @@ impl Stage {
         context.meter.spend(expense);
     }
 
-    /// Charges the budget at the end of an event or an input, and records it if the budget has run out.
+    /// Charges the budget at the end of an event or an input, and records it if the budget has run
+    /// out.
     pub(super) fn charge_event(&mut self) {
         self.pay(1);
         if self.account.stopped_at.is_none()
@@ -114,7 +117,8 @@ impl Stage {
         }
     }
 
-    /// Charges the budget for a docker command or a request before it runs. The error is why it cannot.
+    /// Charges the budget for a docker command or a request before it runs. The error is why it
+    /// cannot.
     pub(super) fn charge_call(&mut self, call: &ParsedCall) -> Result<(), &'static str> {
         let (weight, context) = (self.swarm.weight(), &mut self.swarm.kernel);
         let mut expense = Expense::steps(CALL_STEPS + weight / OBJECTS_PER_STEP);
@@ -151,8 +155,8 @@ impl Stage {
         (self.account.clients, self.account.requests_until) = (clients.into(), context.now);
     }
 
-    /// Plays the requests of the clients up to a moment, if the budget allows it. They are paid for first: one
-    /// second can have any number of them.
+    /// Plays the requests of the clients up to a moment, if the budget allows it. They are paid for
+    /// first: one second can have any number of them.
     pub(super) fn play_traffic(&mut self, to: SimTime) -> bool {
         let (from, meter) = (self.account.requests_until, &mut self.swarm.kernel.meter);
         self.account.requests_until = from.max(to);

@@ -1,4 +1,5 @@
-//! Finds the engine that a docker command is for, configures one that starts, and stops or starts one outside of a swarm.
+//! Finds the engine that a docker command is for, configures one that starts, and stops or starts
+//! one outside of a swarm.
 
 use super::Stage;
 use crate::docker::cli::{CommandOutput, EngineChoice};
@@ -50,7 +51,8 @@ impl Stage {
         CommandOutput::default()
     }
 
-    /// Lets an engine that starts read its configuration. Returns what it leaves out, or why it stays off.
+    /// Lets an engine that starts read its configuration. Returns what it leaves out, or why it
+    /// stays off.
     pub(super) fn configure_engine(
         &mut self,
         machine: Machine,
@@ -78,8 +80,8 @@ impl Stage {
         }))
     }
 
-    /// The machine that `--host`, `--context` or their variables name. Every machine has a context with its
-    /// name, and takes connections on any port.
+    /// The machine that `--host`, `--context` or their variables name. Every machine has a context
+    /// with its name, and takes connections on any port.
     pub(in crate::run::simulation) fn engine_for(
         &self,
         client: Machine,

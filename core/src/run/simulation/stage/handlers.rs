@@ -1,9 +1,10 @@
 //! `--force-new-cluster` waits for the calls that its engine is handling.
 //!
-//! Upstream: moby `daemon/cluster/swarm.go` Init and `daemon/cluster/cluster.go` lockedManagerAction. Each
-//! call to the managers shares a lock for as long as it takes, even if its client has gone. The manager is
-//! stopped only after that lock could be had alone, and calls that come meanwhile queue up behind. Without a
-//! quorum, which is when the command is needed, the wait can take the whole timeout of a call.
+//! Upstream: moby `daemon/cluster/swarm.go` Init and `daemon/cluster/cluster.go`
+//! lockedManagerAction. Each call to the managers shares a lock for as long as it takes, even if
+//! its client has gone. The manager is stopped only after that lock could be had alone, and calls
+//! that come meanwhile queue up behind. Without a quorum, which is when the command is needed, the
+//! wait can take the whole timeout of a call.
 //!
 //! Not modelled: `docker swarm leave`, which needs the same lock.
 

@@ -1,5 +1,5 @@
-//! Notices a missing file that a line names beyond the limits of the dry run, which finds the files on the user's
-//! disk. "No such file" alone would be wrong: the file may be there.
+//! Notices a missing file that a line names beyond the limits of the dry run, which finds the files
+//! on the user's disk. "No such file" alone would be wrong: the file may be there.
 
 use std::sync::Arc;
 
@@ -22,8 +22,8 @@ pub(super) struct LateFiles {
 }
 
 impl LateFiles {
-    /// Takes the files that the shell has looked for, each with its directory. `is_complete` if it has come to a
-    /// call or a pause.
+    /// Takes the files that the shell has looked for, each with its directory. `is_complete` if it
+    /// has come to a call or a pause.
     pub(super) fn observe_step(
         &mut self,
         sought: Vec<(Arc<str>, String)>,

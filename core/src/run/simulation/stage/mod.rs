@@ -367,7 +367,8 @@ impl Stage {
     pub(super) fn outcome_of(&mut self, process: u32, execution: Execution) -> CommandOutput {
         match execution {
             Execution::Answered(answer, printed) => {
-                // curl exits with 0 on HTTP 501, so the step would pass although its request is not simulated.
+                // curl exits with 0 on HTTP 501, so the step would pass although its request is not
+                // simulated.
                 if printed.failure == Failure::NotSimulated && self.lines.is_step(process) {
                     self.lines.note_program_failure(process, printed.clone());
                 }
@@ -478,7 +479,8 @@ impl Stage {
         self.expectations.invalidate_services(services.into_iter());
     }
 
-    /// Processes the next event. At equal times, requests come first, then events, then expectations.
+    /// Processes the next event. At equal times, requests come first, then events, then
+    /// expectations.
     fn process_next(&mut self) -> bool {
         let traffic_at = self.swarm.traffic.next_at();
         if self.swarm.traffic.has_clients()

@@ -19,7 +19,8 @@ impl Stage {
         });
     }
 
-    /// Notes that a command fails because the engine of its node, or else the leader, does not answer.
+    /// Notes that a command fails because the engine of its node, or else the leader, does not
+    /// answer.
     pub(super) fn note_refusal(&mut self, process: u32, node: Option<NodeId>, lacks_leader: bool) {
         if let Some(((step, command), node)) = self.lines.origin(process).zip(node) {
             let command = command.trim().to_owned().into();

@@ -5,8 +5,8 @@
 //! a leader it checks again every second, but refuses at once if there has been none for more than
 //! ten ticks. A leader without a quorum answers reads, while writes wait for the quorum.
 //!
-//! A call that is forwarded to a leader without power, or across a partition, gets neither an answer nor
-//! a reset. It hangs until the timeout, even if another leader is elected meanwhile.
+//! A call that is forwarded to a leader without power, or across a partition, gets neither an
+//! answer nor a reset. It hangs until the timeout, even if another leader is elected meanwhile.
 //!
 //! On a slow link, the latency to the leader and back is added. Not modelled: clients that send
 //! several requests for one command.
@@ -385,7 +385,8 @@ impl Stage {
         self.finish_line(process, &pending, &route);
     }
 
-    /// Drops a call whose client is gone. A write that has reached the leader may still be committed.
+    /// Drops a call whose client is gone. A write that has reached the leader may still be
+    /// committed.
     pub(super) fn abandon_call(&mut self, process: u32) {
         let Some(pending) = self.pending_lines.remove(&process) else {
             return;

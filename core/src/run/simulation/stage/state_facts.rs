@@ -14,7 +14,8 @@ impl HasStateFacts for Stage {
             lost_lines,
             abandoned,
             unattended,
-            // A process that waits does so for the network or for a file, and the search asks about files.
+            // A process that waits does so for the network or for a file, and the search asks about
+            // files.
             supervisor: _,
             // At rest, all steps are done. The store shows which machines have joined.
             steps: _,

@@ -1,8 +1,9 @@
 //! `/var/lib/docker/swarm` as files that commands can copy, remove and put back.
 //!
-//! Upstream: moby `daemon/cluster/{cluster,utils}.go`. An engine reads the directory when it starts, and without
-//! `docker-state.json` or the certificate it is in no swarm. The files have the real names, and as content the number
-//! of a [`NodeBackup`]. Each of those holds on to a store, so a machine has the files only once it refers to them.
+//! Upstream: moby `daemon/cluster/{cluster,utils}.go`. An engine reads the directory when it
+//! starts, and without `docker-state.json` or the certificate it is in no swarm. The files have the
+//! real names, and as content the number of a [`NodeBackup`]. Each of those holds on to a store, so
+//! a machine has the files only once it refers to them.
 
 use std::sync::Arc;
 

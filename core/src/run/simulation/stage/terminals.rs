@@ -55,8 +55,8 @@ pub(in crate::run::simulation) struct DeferredResult {
 pub(in crate::run::simulation) enum JoinEnd {
     /// It gives up.
     GivesUp(Machine),
-    /// The machine becomes a node through a manager, with a role, an availability and a port. If that fails, the call
-    /// returns the error instead.
+    /// The machine becomes a node through a manager, with a role, an availability and a port. If
+    /// that fails, the call returns the error instead.
     Joins(
         Machine,
         NodeId,
@@ -127,7 +127,8 @@ impl Terminal {
 }
 
 impl Stage {
-    /// None if a command waits for something in the swarm, or if its output does not reach the terminal.
+    /// None if a command waits for something in the swarm, or if its output does not reach the
+    /// terminal.
     pub(in crate::run::simulation) fn live_output(&self, process: u32) -> Option<LiveOutput> {
         match self.terminals.get(&process)?.waits.front()? {
             wait if wait.is_next_round() => Some(LiveOutput::Screens),
@@ -275,8 +276,8 @@ impl Stage {
         self.interrupt_line(process, &terminal.into_shown());
     }
 
-    /// The program of a command stops waiting. What the engine has begun for it goes on. Returns its
-    /// terminal, unless it still waited for the engine or a manager to take its call.
+    /// The program of a command stops waiting. What the engine has begun for it goes on. Returns
+    /// its terminal, unless it still waited for the engine or a manager to take its call.
     pub(in crate::run::simulation) fn hang_up(&mut self, process: u32) -> Option<Terminal> {
         self.abandon_call(process);
         let mut terminal = self.terminals.remove(&process)?;
@@ -308,8 +309,8 @@ impl Stage {
         }
     }
 
-    /// Schedules the next poll of waiting programs if something that concerns them has changed: one of
-    /// these services, or something that concerns all.
+    /// Schedules the next poll of waiting programs if something that concerns them has changed: one
+    /// of these services, or something that concerns all.
     pub(super) fn wake_terminals(&mut self, services: FlatSet<ServiceId>, concerns_all: bool) {
         if self.terminals.is_empty() {
             if !self.watchers.is_empty() {

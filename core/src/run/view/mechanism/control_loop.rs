@@ -1,4 +1,5 @@
-//! What the leader wants and what it hears: a slot for each replica, and the heartbeat of each node.
+//! What the leader wants and what it hears: a slot for each replica, and the heartbeat of each
+//! node.
 
 use serde::Serialize;
 
@@ -17,9 +18,11 @@ use crate::swarm::cause_log::leader_of;
 pub struct ControlLoop {
     /// The number of the leader's node, if there is a leader with a quorum.
     pub leader: Option<u32>,
-    /// The slots of each service, except for jobs. Empty if the swarm has or wants more than 1,000 tasks.
+    /// The slots of each service, except for jobs. Empty if the swarm has or wants more than 1,000
+    /// tasks.
     pub services: Vec<ServiceSlots>,
-    /// The mean time between two heartbeats of a node. The model does not fix the moments of single heartbeats.
+    /// The mean time between two heartbeats of a node. The model does not fix the moments of single
+    /// heartbeats.
     pub heartbeat_period_ns: u64,
     /// The heartbeat of each node. Empty if the swarm has more than 20.
     pub heartbeats: Vec<NodeHeartbeat>,

@@ -42,8 +42,8 @@ pub struct VolumeSight {
     pub name: String,
     /// Whether a running container has mounted the volume.
     pub is_used: bool,
-    /// Whether the volume's data stays on this node unused, while a container on another node uses a volume of the same
-    /// name.
+    /// Whether the volume's data stays on this node unused, while a container on another node uses
+    /// a volume of the same name.
     pub is_left_behind: bool,
 }
 

@@ -1,8 +1,8 @@
 //! What the parts of a swarm are doing at a moment, for the playground to draw over its picture.
 //!
-//! `update` has rolling updates, `quorum` the managers, `request` the path of the last request, and `hosts` what else
-//! is on the nodes. `situation` has what the narrator says about the present, and `control_loop` the leader's slots and
-//! the heartbeats.
+//! `update` has rolling updates, `quorum` the managers, `request` the path of the last request, and
+//! `hosts` what else is on the nodes. `situation` has what the narrator says about the present, and
+//! `control_loop` the leader's slots and the heartbeats.
 
 mod control_loop;
 mod hosts;
@@ -29,14 +29,14 @@ use crate::state::model::{PortProtocol, Task, TaskState};
 use crate::state::registry::image_of;
 use crate::swarm::Swarm;
 
-/// Above this number of tasks, details such as networks and volumes are left out, because the playground's picture has
-/// no room for them.
+/// Above this number of tasks, details such as networks and volumes are left out, because the
+/// playground's picture has no room for them.
 const TASK_COUNT_MAX: usize = 1_000;
-/// Above this number of nodes, details such as networks and volumes are left out of the playground's picture. It is
-/// also the most timers that are listed.
+/// Above this number of nodes, details such as networks and volumes are left out of the
+/// playground's picture. It is also the most timers that are listed.
 const NODE_COUNT_MAX: usize = 20;
-/// Above this number of tasks, rolling updates are not shown, because counting their slots would take most of the time
-/// that the playground has for one frame.
+/// Above this number of tasks, rolling updates are not shown, because counting their slots would
+/// take most of the time that the playground has for one frame.
 const UPDATE_TASK_COUNT_MAX: usize = 3_000;
 
 /// What goes on in a swarm at a moment.
@@ -44,13 +44,15 @@ const UPDATE_TASK_COUNT_MAX: usize = 3_000;
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct Mechanism {
-    /// The updates and rollbacks that are running or paused. Empty in a swarm of thousands of tasks.
+    /// The updates and rollbacks that are running or paused. Empty in a swarm of thousands of
+    /// tasks.
     pub updates: Vec<UpdateSight>,
     /// The managers. Absent without a swarm.
     pub quorum: Option<QuorumSight>,
     /// The last request of a program such as `curl`.
     pub request: Option<RequestSight>,
-    /// The numbers of the tasks that run but accept no connections. Empty in a large swarm (see `lacks_details`).
+    /// The numbers of the tasks that run but accept no connections. Empty in a large swarm (see
+    /// `lacks_details`).
     pub refusing: Vec<u32>,
     /// The overlay networks of the swarm, without the ingress network.
     pub networks: Vec<NetworkSight>,
@@ -58,12 +60,13 @@ pub struct Mechanism {
     pub volumes: Vec<VolumeSight>,
     /// The containers that no task manages.
     pub standalones: Vec<StandaloneSight>,
-    /// Whether `refusing`, `networks`, `volumes` and `standalones` are left empty because the swarm is too large.
+    /// Whether `refusing`, `networks`, `volumes` and `standalones` are left empty because the swarm
+    /// is too large.
     pub lacks_details: bool,
     /// Whether `updates` is left empty because the swarm is too large.
     pub lacks_updates: bool,
-    /// The next time at which a task starts or stops listening, in nanoseconds. This view then changes without an
-    /// event. Absent if there is no such time, or if `lacks_details`.
+    /// The next time at which a task starts or stops listening, in nanoseconds. This view then
+    /// changes without an event. Absent if there is no such time, or if `lacks_details`.
     pub changes_at_ns: Option<u64>,
     /// A few sentences on whether the services have their tasks. Empty if `lacks_updates`.
     pub situation: Vec<Message>,
@@ -112,8 +115,8 @@ pub fn of(simulation: &Simulation) -> Mechanism {
 }
 
 impl Mechanism {
-    /// Adds a running task to `refusing` if it accepts no connections. Moves `changes_at_ns` earlier if the task starts
-    /// or stops listening before that.
+    /// Adds a running task to `refusing` if it accepts no connections. Moves `changes_at_ns`
+    /// earlier if the task starts or stops listening before that.
     fn note_reception(&mut self, swarm: &Swarm, task: &Task) {
         let is_running = task.status.state == TaskState::Running
             && task.desired_state <= TaskState::Running
@@ -135,8 +138,8 @@ impl Mechanism {
         let mut ports = ports
             .filter(|it| it.protocol == PortProtocol::Tcp)
             .peekable();
-        // A task without published ports need not be a server, so it only counts as refusing if it is going to listen
-        // later.
+        // A task without published ports need not be a server, so it only counts as refusing if it
+        // is going to listen later.
         let refuses = if ports.peek().is_some() {
             !ports.any(|port| cluster.accepts(task.id, port.target_port))
         } else {

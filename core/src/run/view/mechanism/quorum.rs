@@ -14,8 +14,8 @@ pub struct QuorumSight {
     pub state: QuorumState,
     /// The number of managers that make a majority.
     pub needed: usize,
-    /// The number of running managers that the leader can reach, including itself. Without a leader, the most that any
-    /// manager can reach.
+    /// The number of running managers that the leader can reach, including itself. Without a
+    /// leader, the most that any manager can reach.
     pub in_touch: usize,
     /// The number of the node that leads a majority, if one does.
     pub leader: Option<u32>,

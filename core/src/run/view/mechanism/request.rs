@@ -1,4 +1,5 @@
-//! One request, hop by hop: where it entered, the load balancer's backends there, and the task that got it.
+//! One request, hop by hop: where it entered, the load balancer's backends there, and the task that
+//! got it.
 
 use serde::Serialize;
 
@@ -19,10 +20,11 @@ pub struct RequestSight {
     pub from: String,
     /// Host and port, as they were typed.
     pub to: String,
-    /// The number of the node that the request was sent to, or that has balanced it for a virtual IP.
+    /// The number of the node that the request was sent to, or that has balanced it for a virtual
+    /// IP.
     pub entry: Option<u32>,
-    /// The first backends of the load balancer on the entry node, newest first, and the chosen backend. Empty if the
-    /// request was not balanced.
+    /// The first backends of the load balancer on the entry node, newest first, and the chosen
+    /// backend. Empty if the request was not balanced.
     pub backends: Vec<BackendSight>,
     /// The total number of backends of the load balancer.
     pub backend_count: usize,

@@ -1,4 +1,5 @@
-//! Describes whether the services have their tasks at a moment, and which timers the swarm waits for.
+//! Describes whether the services have their tasks at a moment, and which timers the swarm waits
+//! for.
 
 use serde::Serialize;
 
@@ -10,7 +11,8 @@ use crate::state::message::{Message, narration as message};
 use crate::state::model::{NodeState, Service, ServiceMode, TaskState};
 use crate::swarm::Swarm;
 
-/// At most this many services get a sentence of their own. Further services that lack tasks are only counted.
+/// At most this many services get a sentence of their own. Further services that lack tasks are
+/// only counted.
 const SERVICE_COUNT_MAX: usize = 2;
 
 /// A timer that the swarm waits for. Another event can end the wait sooner.
@@ -26,8 +28,8 @@ pub struct RunningTimer {
     pub node: Option<u32>,
 }
 
-/// Returns sentences about the services that lack tasks, or for which Docker still counts dead containers. If there are
-/// none, returns one sentence about all services.
+/// Returns sentences about the services that lack tasks, or for which Docker still counts dead
+/// containers. If there are none, returns one sentence about all services.
 pub(super) fn sentences(swarm: &Swarm) -> Vec<Message> {
     let store = &swarm.kernel.store;
     let services = store.services().filter(|it| !it.spec.mode.is_job());
@@ -60,8 +62,8 @@ pub(super) fn sentences(swarm: &Swarm) -> Vec<Message> {
 struct NarratedCounts<'s> {
     name: &'s str,
     wanted: u64,
-    /// The tasks that run and should run. With `stopping` and `dead`, they make up those that the managers see as
-    /// running.
+    /// The tasks that run and should run. With `stopping` and `dead`, they make up those that the
+    /// managers see as running.
     running: u64,
     stopping: u64,
     dead: u64,
@@ -96,7 +98,8 @@ impl<'s> NarratedCounts<'s> {
     fn sentence(&self, swarm: &Swarm) -> Message {
         let state = message::running(self.name, self.running, self.wanted);
         match (self.dead, self.stopping) {
-            // Say that Docker still counts dead tasks only if there is a leader. Without one, Docker reports no count.
+            // Say that Docker still counts dead tasks only if there is a leader. Without one,
+            // Docker reports no count.
             (1.., _) if swarm.can_act() => {
                 message::still_reported(state, self.running + self.stopping + self.dead)
             }
@@ -106,7 +109,8 @@ impl<'s> NarratedCounts<'s> {
     }
 }
 
-/// Returns the timers that the swarm waits for, the earliest first, and at most `NODE_COUNT_MAX` of them.
+/// Returns the timers that the swarm waits for, the earliest first, and at most `NODE_COUNT_MAX` of
+/// them.
 pub(super) fn timers(swarm: &Swarm, quorum: Option<&QuorumSight>) -> Vec<RunningTimer> {
     let store = &swarm.kernel.store;
     let queued = swarm.kernel.queue.iter().filter_map(|(at, event)| {
@@ -115,8 +119,8 @@ pub(super) fn timers(swarm: &Swarm, quorum: Option<&QuorumSight>) -> Vec<Running
                 message::awaits_boot(store.node(node)?.hostname()),
                 Some(node.0),
             ),
-            // Without a leader that can write, show only boot timers. The others belong to the leader and would change
-            // nothing.
+            // Without a leader that can write, show only boot timers. The others belong to the
+            // leader and would change nothing.
             _ if !swarm.can_act() => return None,
             Event::NodeSilent { node } => {
                 let silent = store.node(node).filter(|it| {

@@ -82,8 +82,8 @@ pub enum UpdateWaitKind {
     Monitor,
 }
 
-/// Returns the running or paused update of a service, if there is one. With `is_detailed`, it also says which tasks are
-/// old.
+/// Returns the running or paused update of a service, if there is one. With `is_detailed`, it also
+/// says which tasks are old.
 pub(super) fn of(swarm: &Swarm, service: &Service, is_detailed: bool) -> Option<UpdateSight> {
     use UpdateState::{Paused, RollbackPaused, RollbackStarted, Updating};
     let state = service.update_status.as_ref()?.state;

@@ -81,7 +81,8 @@ impl<'s> PastCampaign<'s> {
                 }
                 CauseEntry::Leader(Some(leader)) => {
                     let own = all.iter_mut().rfind(|it| it.candidate == leader);
-                    // `--force-new-cluster` makes a leader of a manager whose campaigns have all failed.
+                    // `--force-new-cluster` makes a leader of a manager whose campaigns have all
+                    // failed.
                     if let Some(own) = own.filter(|it| it.tally(at).is_majority()) {
                         own.won_at.get_or_insert(at);
                     }
@@ -93,7 +94,8 @@ impl<'s> PastCampaign<'s> {
         all
     }
 
-    /// Whether the narrator stops at it. A manager without a majority campaigns for ever, and only its first attempt is news.
+    /// Whether the narrator stops at it. A manager without a majority campaigns for ever, and only
+    /// its first attempt is news.
     pub(super) const fn is_narrated(&self) -> bool {
         !self.is_retry || self.won_at.is_some()
     }

@@ -17,7 +17,8 @@ use crate::swarm::cause_log::{
     CauseEntry, NodeRepair, NodeSetback, ShutdownReason, SpecEvent, TaskEvent,
 };
 
-/// After this many failures in a row, a slot counts as being in a restart loop, and further restarts are not narrated.
+/// After this many failures in a row, a slot counts as being in a restart loop, and further
+/// restarts are not narrated.
 const ROUND_COUNT_MAX: usize = 2;
 
 /// The kinds of events, in the order in which a stop names them.
@@ -55,7 +56,8 @@ pub(super) enum NarratedKind<'s> {
     Assigned,
     Started,
     Replaced,
-    /// An outage or a quorum loss has ended, or data was lost. Holds the index of the chain that explains it.
+    /// An outage or a quorum loss has ended, or data was lost. Holds the index of the chain that
+    /// explains it.
     Chain(usize),
     Listening,
     GivenUp,
@@ -112,7 +114,8 @@ pub(super) fn list<'s>(
         let is_narrated = match chain.effect {
             EffectKind::Data => true,
             EffectKind::Quorum => chain.is_over,
-            // Leave out the outages in the later rounds of a restart loop, whose events are left out too.
+            // Leave out the outages in the later rounds of a restart loop, whose events are left
+            // out too.
             EffectKind::Outage => {
                 let around = SimTime(at.0.saturating_sub(GAP_MAX_NS))..=at + GAP_MAX_NS;
                 chain.is_over && times.range(around).next().is_some()
@@ -127,8 +130,8 @@ pub(super) fn list<'s>(
     events
 }
 
-/// Returns the event for a node that joins or changes, or a service that is created, removed or changes its update state. These
-/// are only in the trace, not in the cause log.
+/// Returns the event for a node that joins or changes, or a service that is created, removed or
+/// changes its update state. These are only in the trace, not in the cause log.
 fn event_of_record<'s>(record: &Record) -> Option<NarratedEvent<'s>> {
     let state = |it: &Service| it.update_status.as_ref().map(|it| it.state);
     match &record.what {
@@ -171,7 +174,8 @@ fn event_of_record<'s>(record: &Record) -> Option<NarratedEvent<'s>> {
 }
 
 impl<'s> SwarmCauseIndex<'s> {
-    /// Returns the event to narrate for a cause log entry about a node, a service or the managers, if there is one.
+    /// Returns the event to narrate for a cause log entry about a node, a service or the managers,
+    /// if there is one.
     fn event_of_entry(&self, at: SimTime, entry: &'s CauseEntry) -> Option<NarratedEvent<'s>> {
         use NarratedKind as Kind;
         let mut causes = Vec::new();
@@ -189,7 +193,8 @@ impl<'s> SwarmCauseIndex<'s> {
                     self.service_name(Some(service)),
                 ));
             }
-            // Do not narrate the entries at time zero, which only set up the scenario's initial swarm.
+            // Do not narrate the entries at time zero, which only set up the scenario's initial
+            // swarm.
             _ if at == SimTime::ZERO => return None,
             CauseEntry::Repair(node, NodeRepair::EngineStarted) => {
                 (Kind::EngineStarted, Some(node))
@@ -210,8 +215,8 @@ impl<'s> SwarmCauseIndex<'s> {
             }
             CauseEntry::Leader(None) => (Kind::LeaderLost, None),
             CauseEntry::Leader(node) => {
-                // A manager can also lead without a campaign. That is no news if it has founded the swarm, or is replaced
-                // at once.
+                // A manager can also lead without a campaign. That is no news if it has founded the
+                // swarm, or is replaced at once.
                 let mut changes = self
                     .swarm
                     .causes
@@ -325,7 +330,8 @@ impl<'s> SwarmCauseIndex<'s> {
     }
 }
 
-/// Returns how to narrate a task's event, or `None` for an intermediate step such as the pull of its image.
+/// Returns how to narrate a task's event, or `None` for an intermediate step such as the pull of
+/// its image.
 fn kind_of<'s>(
     life: &TaskLifecycle<'s>,
     at: SimTime,

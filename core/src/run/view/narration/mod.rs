@@ -1,8 +1,9 @@
-//! Divides a run into the stops of the playground's narrator, such as a crash, a vote or a choice of the scheduler.
+//! Divides a run into the stops of the playground's narrator, such as a crash, a vote or a choice
+//! of the scheduler.
 //!
-//! `events` lists what is worth a mention. Events that follow each other closely make one stop, which has the time of the
-//! last. `sentences` words it in the past tense, so that it stays true until the next one. `elections` has the votes, and
-//! `wires` the messages to draw.
+//! `events` lists what is worth a mention. Events that follow each other closely make one stop,
+//! which has the time of the last. `sentences` words it in the past tense, so that it stays true
+//! until the next one. `elections` has the votes, and `wires` the messages to draw.
 
 mod elections;
 mod events;
@@ -28,8 +29,8 @@ use sentences::StopWriter;
 
 /// An event joins the previous stop if it follows that stop's last event within this time.
 const GAP_MAX_NS: u64 = 400 * MILLISECOND;
-/// A failure or a command joins the previous stop only within this shorter time, which covers the commands of
-/// one typed line.
+/// A failure or a command joins the previous stop only within this shorter time, which covers the
+/// commands of one typed line.
 const STEP_GAP_MAX_NS: u64 = 5 * MILLISECOND;
 /// A stop covers at most this much time.
 const SPAN_MAX_NS: u64 = SECOND;
@@ -41,8 +42,8 @@ const SPAN_MAX_NS: u64 = SECOND;
 pub struct Narration {
     /// The stops, in order of time. No two have the same.
     pub stops: Vec<NarratorStop>,
-    /// Each assignment and each message of an election, in order of time. That includes the later rounds of restart loops
-    /// and of failed elections, which have no stops.
+    /// Each assignment and each message of an election, in order of time. That includes the later
+    /// rounds of restart loops and of failed elections, which have no stops.
     pub messages: Vec<WireMessage>,
 }
 
@@ -65,8 +66,9 @@ pub struct NarratorStop {
     pub tasks: Vec<u32>,
     /// What the managers have just done, if it is more than a change of state.
     pub scene: Option<StopScene>,
-    /// The number of the task whose verdicts stand for the scheduler's decisions at this stop. Only a placement has one: the
-    /// assignments that a leader makes at the moment of its victory cannot be explained.
+    /// The number of the task whose verdicts stand for the scheduler's decisions at this stop. Only
+    /// a placement has one: the assignments that a leader makes at the moment of its victory cannot
+    /// be explained.
     pub explained_task: Option<u32>,
     /// The votes of the candidates that the stop is about.
     pub tallies: Vec<VoteTally>,
@@ -111,8 +113,8 @@ pub fn narration(simulation: &Simulation) -> Narration {
 fn narrate(simulation: &Simulation, is_meant: fn(NarratedKind<'_>) -> bool) -> Narration {
     let (swarm, records) = (simulation.swarm(), simulation.records());
     let mut past = SwarmCauseIndex::of(swarm);
-    // Add the names of jobs, which `past` lacks because it names only services that can have an outage. A job's name is
-    // in the store, or in the trace if the job was removed.
+    // Add the names of jobs, which `past` lacks because it names only services that can have an
+    // outage. A job's name is in the store, or in the trace if the job was removed.
     let recorded = records.iter().filter_map(|it| match &it.what {
         RecordKind::Change(Change::Service(Delta::Deleted(service))) => Some(service),
         _ => None,
@@ -146,8 +148,8 @@ fn narrate(simulation: &Simulation, is_meant: fn(NarratedKind<'_>) -> bool) -> N
     }
 }
 
-/// Returns the turning points of a run so far, in order of time. They are the stops of its [`narration`], without the
-/// assignments and the votes.
+/// Returns the turning points of a run so far, in order of time. They are the stops of its
+/// [`narration`], without the assignments and the votes.
 pub fn turning_points(simulation: &Simulation) -> Vec<TurningPoint> {
     use NarratedKind::{Assigned, Campaigned, Voted};
     let point = |stop: NarratorStop| TurningPoint {
@@ -163,7 +165,8 @@ pub fn turning_points(simulation: &Simulation) -> Vec<TurningPoint> {
     stops.into_iter().map(point).collect()
 }
 
-/// Returns how many of the events belong to the first stop. The events of one moment are never divided.
+/// Returns how many of the events belong to the first stop. The events of one moment are never
+/// divided.
 fn stop_length(events: &[NarratedEvent<'_>]) -> usize {
     let (mut length, mut scene, mut is_down) = (0, None, false);
     for moment in events.chunk_by(|a, b| a.at == b.at) {
@@ -200,9 +203,11 @@ impl NarratedKind<'_> {
         })
     }
 
-    /// Returns how closely such an event has to follow a stop to join it. `is_down` is whether that stop marks a node as down.
+    /// Returns how closely such an event has to follow a stop to join it. `is_down` is whether that
+    /// stop marks a node as down.
     const fn gap_max_ns(self, is_down: bool) -> u64 {
-        // An event that can undo earlier ones starts a new stop, so that the playground still shows their effect.
+        // An event that can undo earlier ones starts a new stop, so that the playground still shows
+        // their effect.
         match self {
             Self::MarkedReady | Self::EngineStarted | Self::Healed if is_down => 0,
             Self::Trigger(TriggerKind::Node(_) | TriggerKind::Spec(_))

@@ -31,8 +31,8 @@ impl<'s> StopWriter<'_, 's> {
     pub(super) fn stop(&self, events: &mut [NarratedEvent<'s>]) -> NarratorStop {
         let (from_ns, at_ns) = (events[0].at, events[events.len() - 1].at);
         let (scene, mask) = (scene_of(events), &self.past.swarm.kernel.mask);
-        // Sort the events by importance, but name the creation of a service first, since nothing can precede it.
-        // What happens to a node comes before what follows for its tasks.
+        // Sort the events by importance, but name the creation of a service first, since nothing
+        // can precede it. What happens to a node comes before what follows for its tasks.
         events.order_by(|a, b| natural(&a.subject, &b.subject));
         events.order_by_key(|it| {
             let is_of_node = matches!(
@@ -77,7 +77,8 @@ impl<'s> StopWriter<'_, 's> {
             explained_task: placed.filter_map(|it| it.task).map(|it| it.0).next(),
             tallies,
         };
-        // Add at most one "because" clause to a stop, and none if it has a chain of causes, which already gives a reason.
+        // Add at most one "because" clause to a stop, and none if it has a chain of causes, which
+        // already gives a reason.
         let mut has_reason = events.iter().any(|it| matches!(it.kind, Kind::Chain(_)));
         for group in groups.iter().take(SENTENCE_COUNT_MAX) {
             let mut sentence = self.sentence(group);
@@ -97,7 +98,8 @@ impl<'s> StopWriter<'_, 's> {
         stop
     }
 
-    /// Returns the clause of the most important events, joined with that of the next if the sentence stays short.
+    /// Returns the clause of the most important events, joined with that of the next if the
+    /// sentence stays short.
     fn headline(&self, groups: &[&[NarratedEvent<'s>]], tallies: &[VoteTally]) -> Message {
         let index = groups.iter().position(|it| self.leads(&it[0])).unwrap_or(0);
         let first = self.clause(groups[index], tallies);
@@ -162,8 +164,8 @@ impl<'s> StopWriter<'_, 's> {
         let nodes = group.iter().filter(|it| it.node.is_some());
         let nodes = &distinct(nodes.map(|it| self.past.hostname(it.node)));
         match group[0].kind {
-            // Say only that the nodes were marked down. The usual message for this event says that they found no
-            // manager, which is wrong for nodes that have failed.
+            // Say only that the nodes were marked down. The usual message for this event says that
+            // they found no manager, which is wrong for nodes that have failed.
             Kind::Trigger(TriggerKind::MarkedDown) => {
                 message::happened(cause::marked_down(subjects))
             }

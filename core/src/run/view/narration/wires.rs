@@ -13,7 +13,8 @@ use crate::swarm::cause_log::{CauseEntry, CauseLog, TaskEvent};
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct WireMessage {
-    /// When a vote or a refusal arrived, or when another message was decided on. The latter need not arrive.
+    /// When a vote or a refusal arrived, or when another message was decided on. The latter need
+    /// not arrive.
     pub at_ns: SimTime,
     /// What the message says.
     pub kind: WireMessageKind,

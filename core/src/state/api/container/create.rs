@@ -1,5 +1,5 @@
-//! The settings of a container: the body of `POST /containers/create`, which `inspect` shows again (moby
-//! `api/types/container/{config,hostconfig}.go`).
+//! The settings of a container: the body of `POST /containers/create`, which `inspect` shows again
+//! (moby `api/types/container/{config,hostconfig}.go`).
 #![expect(missing_docs, reason = "the fields are those of the Docker API")]
 
 use std::sync::Arc;
@@ -12,8 +12,8 @@ use crate::base::collections::BTreeMap;
 use crate::state::api::{BodyError, Healthcheck, Limit, Mount, Nothing, from_body};
 use crate::state::model::{self, Labels, PortConfig, PortProtocol, PublishMode};
 
-/// Settings of the kernel that are stored and shown but have no effect: the key in `HostConfig`, the flag of
-/// `docker run` if the simulated client supports one, and the default as JSON.
+/// Settings of the kernel that are stored and shown but have no effect: the key in `HostConfig`,
+/// the flag of `docker run` if the simulated client supports one, and the default as JSON.
 pub const INERT_SETTINGS: &[(&str, &str, &str)] = &[
     ("BlkioDeviceReadBps", "", "null"),
     ("BlkioDeviceReadIOps", "", "null"),
@@ -55,7 +55,8 @@ pub const INERT_SETTINGS: &[(&str, &str, &str)] = &[
     ("UsernsMode", "userns", "\"\""),
 ];
 
-/// What an engine hides from containers, and what it does not let them write (moby `oci/defaults.go`).
+/// What an engine hides from containers, and what it does not let them write (moby
+/// `oci/defaults.go`).
 const MASKED_PATHS: &str = r#"["/proc/asound", "/proc/acpi", "/proc/interrupts", "/proc/kcore", "/proc/keys",
     "/proc/latency_stats", "/proc/timer_list", "/proc/timer_stats", "/proc/sched_debug", "/proc/scsi", "/sys/firmware",
     "/sys/devices/virtual/powercap"]"#;

@@ -181,7 +181,8 @@ impl From<&model::Mount> for Mount {
 }
 
 impl TaskSpec {
-    /// The spec as the engine shows it. `insert_defaults` adds the defaults of fields that the spec omits.
+    /// The spec as the engine shows it. `insert_defaults` adds the defaults of fields that the spec
+    /// omits.
     pub(in crate::state::api) fn of(
         task: &model::TaskSpec,
         ids: &IdTexts,
@@ -424,8 +425,8 @@ impl ContainerSpec {
     }
 }
 
-/// The privileges as the engine shows them. `docker stack deploy` sends them for every service, even if
-/// they are empty.
+/// The privileges as the engine shows them. `docker stack deploy` sends them for every service,
+/// even if they are empty.
 fn privileges_of(container: &model::ContainerSpec) -> Option<Privileges> {
     let runtime = &container.runtime;
     if let Some(privileges) = &runtime.privileges {
@@ -450,7 +451,8 @@ fn privileges_of(container: &model::ContainerSpec) -> Option<Privileges> {
     })
 }
 
-/// Converts privileges to the model: a credential spec alone becomes a string, anything more is kept whole.
+/// Converts privileges to the model: a credential spec alone becomes a string, anything more is
+/// kept whole.
 fn split_privileges(privileges: Option<&Privileges>) -> (String, Option<Box<Privileges>>) {
     let Some(privileges) = privileges else {
         return (String::new(), None);

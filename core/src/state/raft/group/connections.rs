@@ -5,9 +5,9 @@
 //! to all others at once. A suspended process keeps its connections, but nothing is received until
 //! it resumes.
 //!
-//! Neither a partition nor a power loss closes a connection, and the transport sets no keepalive. The sender learns of
-//! the repair when TCP next retransmits. That time depends on the network and on when it last had something to send,
-//! so it is a choice.
+//! Neither a partition nor a power loss closes a connection, and the transport sets no keepalive.
+//! The sender learns of the repair when TCP next retransmits. That time depends on the network and
+//! on when it last had something to send, so it is a choice.
 
 use super::{Group, ProcessState, RaftEvent, Surroundings};
 use crate::base::ids::NodeId;
@@ -51,7 +51,8 @@ impl BrokenConnection {
         }
         // Pauses double, so none is longer than the outage so far.
         let longest_ns = away_ns.min(RETRANSMIT_MAX_NS) + TICK_NS;
-        // Most recorded pauses on one LAN are short. Squaring puts half of the draws into the first quarter.
+        // Most recorded pauses on one LAN are short. Squaring puts half of the draws into the first
+        // quarter.
         let permille = around.stream.below(1_000);
         let drawn_ns = longest_ns.min(RETRANSMIT_LAN_MAX_NS) * permille * permille / 1_000_000;
         around.choose_ns(ChoiceKind::Redial, to, [0, longest_ns], drawn_ns)
@@ -99,8 +100,8 @@ impl Group {
         open.filter_map(|((from, _), _)| Some(self.seats.get(from)?.host))
     }
 
-    /// Whether a leader has a majority if the members count that it has just added. A new member raises the majority
-    /// at once, but answers only when the leader's first message has arrived.
+    /// Whether a leader has a majority if the members count that it has just added. A new member
+    /// raises the majority at once, but answers only when the leader's first message has arrived.
     pub(crate) fn has_majority_with_new_members(&self, leader: MemberId) -> bool {
         let Some(own) = self.seats.get(&leader).filter(|it| it.can_propose()) else {
             return false;
@@ -228,8 +229,8 @@ impl Group {
         }
     }
 
-    /// Lets a new member answer at the address of an earlier one, once the others have dialled it again. It ignores
-    /// messages that are not for it, but accepts them.
+    /// Lets a new member answer at the address of an earlier one, once the others have dialled it
+    /// again. It ignores messages that are not for it, but accepts them.
     pub(crate) fn inherit(&mut self, earlier: MemberId, heir: MemberId, from: SimTime) {
         self.heirs.insert(earlier, (heir, from));
     }

@@ -39,7 +39,8 @@ impl Group {
         self.restart(host, around);
     }
 
-    /// The group that a stopped member has on its disk. Here it stays a member that does not answer.
+    /// The group that a stopped member has on its disk. Here it stays a member that does not
+    /// answer.
     #[must_use]
     pub fn split_off(&mut self, id: MemberId) -> Self {
         let mut group = Self {
@@ -83,8 +84,8 @@ impl Group {
         running().any(|seat| seat.member.is_majority(running().count()))
     }
 
-    /// Whether the other members can continue without this one: those that cannot be reached from it
-    /// are a majority.
+    /// Whether the other members can continue without this one: those that cannot be reached from
+    /// it are a majority.
     pub fn goes_on_without(&self, id: MemberId, network: &HostNetwork) -> bool {
         let Some(seat) = self.seats.get(&id) else {
             return false;

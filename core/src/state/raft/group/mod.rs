@@ -121,7 +121,8 @@ pub struct Group {
     member_count: u32,
     /// Broken connections.
     pub(super) broken: FlatMap<(MemberId, MemberId), BrokenConnection>,
-    /// For a member whose machine has joined again as another one: that one, and from when it answers for both.
+    /// For a member whose machine has joined again as another one: that one, and from when it
+    /// answers for both.
     pub(super) heirs: FlatMap<MemberId, (MemberId, SimTime)>,
     /// The member whose view of the others is queried, if not the leader.
     pub(super) asked: Option<MemberId>,
@@ -215,8 +216,9 @@ impl Group {
         seats.map(|(_, seat)| seat.host)
     }
 
-    /// Returns the members whose votes count, as the leader of a majority knows them. Without one, the member that has
-    /// applied the most knows best. A removed member keeps its seat until it learns of that, which a dead one never does.
+    /// Returns the members whose votes count, as the leader of a majority knows them. Without one,
+    /// the member that has applied the most knows best. A removed member keeps its seat until it
+    /// learns of that, which a dead one never does.
     pub(crate) fn voters(&self) -> impl Iterator<Item = MemberId> + Clone {
         let leader = self.leader().filter(|&id| self.has_majority(id));
         let witness = leader.and_then(|id| self.seat_of(id)).or_else(|| {
@@ -656,8 +658,8 @@ impl Seat {
             && self.member.transferee.is_none()
     }
 
-    /// Whether it ignores other candidates because its leader is alive. A recording does not tell when a
-    /// member ticks: with `is_any_phase`, its first tick counts as having come at once.
+    /// Whether it ignores other candidates because its leader is alive. A recording does not tell
+    /// when a member ticks: with `is_any_phase`, its first tick counts as having come at once.
     fn has_lease(&self, now: SimTime, is_any_phase: bool) -> bool {
         let ticks = if is_any_phase {
             now.since(self.counts_from).div_ceil(TICK_NS)

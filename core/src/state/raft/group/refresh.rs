@@ -113,7 +113,8 @@ impl Group {
         }
     }
 
-    /// Chooses the election timeouts again that have had no effect yet: those of members which lead or hear a leader.
+    /// Chooses the election timeouts again that have had no effect yet: those of members which lead
+    /// or hear a leader.
     pub(crate) fn choose_timeouts_again(
         &mut self,
         draws: bool,

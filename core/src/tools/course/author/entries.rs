@@ -1,5 +1,5 @@
-//! Goals about labels, variables, networks, secrets and configs. Expectations have no fields for these, so each goal
-//! asks docker for a list and looks for an entry.
+//! Goals about labels, variables, networks, secrets and configs. Expectations have no fields for
+//! these, so each goal asks docker for a list and looks for an entry.
 
 use serde_json::json;
 
@@ -14,8 +14,8 @@ use crate::state::message::expect;
 use crate::state::model::{FileReference, Labels, Service};
 
 const LABEL: &str = "label";
-/// The template that prints labels as JSON. The simulator's Go templates have no variables, so they cannot loop over
-/// the keys of a map.
+/// The template that prints labels as JSON. The simulator's Go templates have no variables, so they
+/// cannot loop over the keys of a map.
 const LABELS: &str = "{{json .Spec.Labels}}";
 
 /// An entry of a list that docker prints.
@@ -30,7 +30,8 @@ struct ListEntry {
     text: String,
 }
 
-/// Returns a goal for each entry that only one of the two swarms has. The goals run their commands on the node `on`.
+/// Returns a goal for each entry that only one of the two swarms has. The goals run their commands
+/// on the node `on`.
 pub(super) fn of(on: &str, solved: &Context, unsolved: &Context) -> Vec<GoalFact> {
     let (with, without) = (entries(solved), entries(unsolved));
     let added = with.iter().filter(|it| !without.contains(it));
@@ -42,7 +43,8 @@ pub(super) fn of(on: &str, solved: &Context, unsolved: &Context) -> Vec<GoalFact
 impl ListEntry {
     fn goal(&self, on: &str, is_there: bool) -> GoalFact {
         let (kind, text) = (self.kind, &*self.text);
-        // A label or a variable counts as removed only if its key is gone. Another value is not enough.
+        // A label or a variable counts as removed only if its key is gone. Another value is not
+        // enough.
         let pair = text.split_once('=');
         let name = pair.map_or(text, |it| it.0);
         let (whole, start) = match pair {
@@ -65,7 +67,8 @@ impl ListEntry {
             contains: is_there.then_some(whole),
             lacks: (!is_there).then_some(start),
             equals: None,
-            // Require the command to succeed, so that removing the whole service does not count as removing the entry.
+            // Require the command to succeed, so that removing the whole service does not count as
+            // removing the entry.
             exit_code: (!is_there).then_some(0),
         };
         GoalFact {
@@ -109,7 +112,8 @@ fn entries(context: &Context) -> Vec<ListEntry> {
     all
 }
 
-/// The lists of a service: the kind of their entries, the command that prints them, and the entries.
+/// The lists of a service: the kind of their entries, the command that prints them, and the
+/// entries.
 fn of_service(context: &Context, service: &Service) -> [(&'static str, String, Vec<String>); 5] {
     let (name, task) = (service.name(), &service.spec.task);
     let of_container = |list: &str, field: &str| {

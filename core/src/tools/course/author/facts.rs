@@ -1,4 +1,5 @@
-//! Lists candidate goals for a new lesson. The caller simulates the lesson to see which ones the solution reaches.
+//! Lists candidate goals for a new lesson. The caller simulates the lesson to see which ones the
+//! solution reaches.
 
 use super::entries;
 use crate::base::units::{Bytes, Cpus};
@@ -17,7 +18,8 @@ const PLACES_MAX: usize = 10;
 /// A condition on the swarm that may become a goal of a lesson.
 pub(super) struct GoalFact {
     pub(super) claim: Claim,
-    /// The title that a learner sees, if the default one would reveal the command that checks the goal.
+    /// The title that a learner sees, if the default one would reveal the command that checks the
+    /// goal.
     pub(super) title: Option<Message>,
 }
 

@@ -1,5 +1,6 @@
-//! Makes a lesson from a teacher's console session. The session up to a chosen time becomes the initial state, the
-//! later commands become the solution, and the goals are chosen from what these commands changed.
+//! Makes a lesson from a teacher's console session. The session up to a chosen time becomes the
+//! initial state, the later commands become the solution, and the goals are chosen from what these
+//! commands changed.
 
 mod entries;
 mod facts;
@@ -30,8 +31,8 @@ pub struct Draft {
     pub title: String,
     /// The text that tells the learner what to achieve.
     pub task: String,
-    /// The chosen goals. Each is an index into [`differences`], with the text that a learner sees until the goal is
-    /// reached.
+    /// The chosen goals. Each is an index into [`differences`], with the text that a learner sees
+    /// until the goal is reached.
     pub goals: Vec<(usize, String)>,
 }
 
@@ -42,12 +43,13 @@ pub struct Draft {
 pub struct DraftTexts {
     /// The hints that a learner can ask for, in order.
     pub hints: Vec<String>,
-    /// The texts of [`differences`] in the teacher's language, in the same order. They replace the English titles of
-    /// the goals that have a title.
+    /// The texts of [`differences`] in the teacher's language, in the same order. They replace the
+    /// English titles of the goals that have a title.
     pub titles: Vec<String>,
 }
 
-/// A change that the teacher's commands have made to the swarm, offered as a goal for the new lesson.
+/// A change that the teacher's commands have made to the swarm, offered as a goal for the new
+/// lesson.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct PossibleGoal {
@@ -77,7 +79,8 @@ fn solved(console: &Console) -> ParsedScenario {
     scenario
 }
 
-/// Splits the session into a scenario without the commands typed since `begins`, and the list of these commands.
+/// Splits the session into a scenario without the commands typed since `begins`, and the list of
+/// these commands.
 fn unsolved(console: &Console, begins: SimTime) -> (ParsedScenario, Vec<String>) {
     let mut scenario = solved(console);
     let mut solution = Vec::new();
@@ -87,7 +90,8 @@ fn unsolved(console: &Console, begins: SimTime) -> (ParsedScenario, Vec<String>)
         let mut own = own.iter();
         !own.any(|known| (known.at, &known.action) == (step.at, &step.action))
     };
-    // Move only typed commands to the solution. The scenario's own steps and injected failures stay in the lesson.
+    // Move only typed commands to the solution. The scenario's own steps and injected failures stay
+    // in the lesson.
     scenario.steps.retain(|step| match &step.action {
         Action::Run { on, line } if step.at >= begins && is_typed(step) => {
             solution.push(if *on == first_manager {
@@ -127,7 +131,8 @@ pub fn lesson(console: &Console, draft: &Draft, texts: &DraftTexts) -> ParsedSce
             .as_ref()
             .map(|it| own.unwrap_or_else(|| it.to_string()));
         let title = title.unwrap_or_default();
-        // Default to the title. With an empty `why`, a learner would be shown the command that checks the goal.
+        // Default to the title. With an empty `why`, a learner would be shown the command that
+        // checks the goal.
         let why = if why.is_empty() { &title } else { why };
         Some(Expectation {
             goal: translated(&title),
@@ -157,8 +162,8 @@ fn translated(text: &str) -> Translated {
     text.to_owned().into()
 }
 
-/// Returns the candidate goals that hold at the end with the teacher's solution and fail without it. Any selection of
-/// them can therefore be reached, but not by merely waiting.
+/// Returns the candidate goals that hold at the end with the teacher's solution and fail without
+/// it. Any selection of them can therefore be reached, but not by merely waiting.
 fn facts(console: &Console, begins: SimTime) -> Vec<GoalFact> {
     let mut scenarios = [solved(console), unsolved(console, begins).0];
     let [Some(with), Some(without)] = scenarios.each_ref().map(play) else {

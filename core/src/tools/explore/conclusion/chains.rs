@@ -1,5 +1,5 @@
-//! Explains the worst findings of a search. Searches keep no log of causes, so the runs with those findings are
-//! repeated with a log.
+//! Explains the worst findings of a search. Searches keep no log of causes, so the runs with those
+//! findings are repeated with a log.
 
 use super::report::Extent;
 use crate::base::collections::FlatMap;
@@ -15,7 +15,8 @@ use crate::tools::explore::requirements::rating;
 use crate::tools::explore::requirements::requirement::Requirement;
 use crate::tools::explore::scheduler::recipe::{RecipeRunner, RunRecipe};
 
-/// The worst finding of one kind about one service, node or client, with the run of the search that had it.
+/// The worst finding of one kind about one service, node or client, with the run of the search that
+/// had it.
 #[derive(Clone, Debug)]
 pub(crate) struct FindingOrigin {
     /// The index of the first run that had the finding.
@@ -42,9 +43,9 @@ impl FindingOrigin {
         found
     }
 
-    /// Returns the worst finding of each kind and subject over all runs. Of equally bad ones, it takes the first with
-    /// the lowest `rank`. `describe` adds the failures or operations of a run to a message. Both callbacks take the
-    /// index of a run.
+    /// Returns the worst finding of each kind and subject over all runs. Of equally bad ones, it
+    /// takes the first with the lowest `rank`. `describe` adds the failures or operations of a run
+    /// to a message. Both callbacks take the index of a run.
     pub(crate) fn worst_of<K: Ord>(
         runs: &[&[SwarmFinding]],
         rank: &dyn Fn(usize, &SwarmFinding) -> K,
@@ -73,14 +74,15 @@ impl FindingOrigin {
     }
 }
 
-/// Attaches chains of causes to the worst findings of a verdict. The runs of `runner` must be traced. A finding only gets
-/// a chain from a draw in which it occurs again.
+/// Attaches chains of causes to the worst findings of a verdict. The runs of `runner` must be
+/// traced. A finding only gets a chain from a draw in which it occurs again.
 pub(crate) fn explain(
     verdict: &mut Verdict,
     origins: &[FindingOrigin],
     runner: &mut dyn RecipeRunner,
 ) {
-    // Repeat only as many runs as a short report lists, so that the time does not grow with the number of findings.
+    // Repeat only as many runs as a short report lists, so that the time does not grow with the
+    // number of findings.
     let count_max = Extent::SHORT.failure_count_max;
     let mut wanted = FlatMap::<usize, Vec<&FindingOrigin>>::new();
     for finding in verdict

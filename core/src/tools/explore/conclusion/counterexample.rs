@@ -1,4 +1,5 @@
-//! Presents a run that breaks a requirement, as a few lines of text and as a scenario that repeats the run.
+//! Presents a run that breaks a requirement, as a few lines of text and as a scenario that repeats
+//! the run.
 
 use std::fmt;
 use std::ops::Range;
@@ -24,10 +25,12 @@ use crate::tools::explore::scheduler::recipe::RunRecipe;
 
 /// A counterexample shows at most this many services besides those that the requirement names.
 const OTHERS_SHOWN: usize = 3;
-/// A counterexample shows at most this many services if the requirement names none, since all their tasks then count.
+/// A counterexample shows at most this many services if the requirement names none, since all their
+/// tasks then count.
 const ALL_SHOWN: usize = 10;
 
-/// A run that breaks a requirement: its operations and failures, their effect, and a scenario that repeats it.
+/// A run that breaks a requirement: its operations and failures, their effect, and a scenario that
+/// repeats it.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
@@ -38,13 +41,15 @@ pub struct Counterexample {
     pub steps: Vec<StoryStep>,
     /// What goes wrong during the last step, or after it.
     pub effect: String,
-    /// The chain of causes that led to `effect`. Its times are those of the scenario that repeats the run.
+    /// The chain of causes that led to `effect`. Its times are those of the scenario that repeats
+    /// the run.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cause: Option<CauseChain>,
     /// How often these operations and failures break the requirement, if that depends on chance.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub odds: Option<Odds>,
-    /// The choices of ties and timing that the counterexample needs, as entries of the scenario key `choices`.
+    /// The choices of ties and timing that the counterexample needs, as entries of the scenario key
+    /// `choices`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub choices: Vec<String>,
     /// The same run as a scenario, which [`ParsedScenario::to_yaml`] turns into a file.
@@ -60,7 +65,8 @@ pub struct Counterexample {
     /// The time at which each operation begins in the `kept` scenario.
     #[serde(skip)]
     pub(crate) begins: Vec<SimTime>,
-    /// The effect of the violation as a translatable [`Message`]. None if the replay did not show it.
+    /// The effect of the violation as a translatable [`Message`]. None if the replay did not show
+    /// it.
     #[serde(skip)]
     pub(crate) cost: Option<Message>,
     /// What the run of `kept` shows about the violation.
@@ -85,7 +91,8 @@ pub struct StoryStep {
     /// The failures during and after the operation.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub faults: Vec<StoryFault>,
-    /// For each service, the node of each task that should be running; none for a task that is waiting for a node.
+    /// For each service, the node of each task that should be running; none for a task that is
+    /// waiting for a node.
     pub placement: BTreeMap<String, Vec<Option<String>>>,
     /// The time of `placement`.
     #[serde(skip)]
@@ -103,7 +110,8 @@ pub struct StoryFault {
     /// The kind and the target of the failure.
     #[serde(flatten)]
     pub mishap: Mishap,
-    /// The time from the start of the operation to the failure; none if the failure is not during an operation.
+    /// The time from the start of the operation to the failure; none if the failure is not during
+    /// an operation.
     pub after_ns: Option<u64>,
     /// When the failure strikes, if the counterexample has no operations to relate it to.
     #[serde(skip)]
@@ -174,8 +182,8 @@ impl StoryStep {
 }
 
 impl Counterexample {
-    /// Creates a counterexample that shows the placement of the `named` services, and of a few others that moved before
-    /// the last operation.
+    /// Creates a counterexample that shows the placement of the `named` services, and of a few
+    /// others that moved before the last operation.
     #[expect(deprecated, reason = "programs of earlier releases read the field")]
     pub(crate) fn new(
         mut steps: Vec<StoryStep>,
@@ -475,8 +483,8 @@ impl fmt::Display for Counterexample {
 }
 
 impl RunRecipe {
-    /// Turns a scenario that has the steps of this recipe into the file of a counterexample. `causes` names those steps,
-    /// and `broken` says in words what `expectation` judges.
+    /// Turns a scenario that has the steps of this recipe into the file of a counterexample.
+    /// `causes` names those steps, and `broken` says in words what `expectation` judges.
     pub(crate) fn write_counterexample_into(
         &self,
         scenario: &mut ParsedScenario,
@@ -503,8 +511,8 @@ pub(crate) struct FindingDetails {
 impl FindingDetails {
     pub(crate) fn of(counterexample: &Counterexample, requirement: &Requirement) -> Self {
         let heading = match requirement {
-            // These findings quote the duration or count of the worst run, so warn that the counterexample can be
-            // milder.
+            // These findings quote the duration or count of the worst run, so warn that the
+            // counterexample can be milder.
             Requirement::Served { .. }
             | Requirement::Alone { .. }
             | Requirement::Answered { .. } => {
@@ -529,8 +537,8 @@ impl FindingDetails {
     }
 }
 
-/// Runs a scenario to its end and returns the simulation. Also describes the first task that found no node, among the
-/// services that the requirement names. None if the scenario cannot start.
+/// Runs a scenario to its end and returns the simulation. Also describes the first task that found
+/// no node, among the services that the requirement names. None if the scenario cannot start.
 fn replay(
     scenario: &ParsedScenario,
     monitored: &MonitoredRequirement,

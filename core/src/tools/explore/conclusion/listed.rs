@@ -22,7 +22,8 @@ pub trait ListedSearch: Batch + PlayedSearch<Run = <Self as Batch>::Summary> {
     /// Simulates one turn.
     fn play_level(&self, player: &mut Self::Player, number: usize) -> Self::Turn;
 
-    /// Takes the results of the turns. Returns the size of the search and a line about it, once these are known.
+    /// Takes the results of the turns. Returns the size of the search and a line about it, once
+    /// these are known.
     fn add_level(&mut self, played: Vec<Self::Turn>) -> Option<(usize, String)>;
 
     /// Like [`Self::violations`], for a turn.

@@ -1,5 +1,5 @@
-//! Turns the results of `check`, with or without `--depth`, into a report. The program, the playground and the Rust and
-//! Python libraries all use this path.
+//! Turns the results of `check`, with or without `--depth`, into a report. The program, the
+//! playground and the Rust and Python libraries all use this path.
 
 // A violating run is a `RunRecipe`. `reduction` shrinks it, `odds` repeats it with random seeds,
 // and `chains` plays it with a log of causes. `counterexample` presents it with the `account` that
@@ -48,12 +48,14 @@ pub trait ReportRequest {
     /// Why [`Self::review`] can fail.
     type Error;
 
-    /// Returns how much the report shows. Findings that it omits get no measured odds and no reduced counterexample.
+    /// Returns how much the report shows. Findings that it omits get no measured odds and no
+    /// reduced counterexample.
     fn extent(&self) -> Extent {
         Extent::FULL
     }
 
-    /// Whether a report will be written. Otherwise only the verdict is needed, without odds, causes and remedies.
+    /// Whether a report will be written. Otherwise only the verdict is needed, without odds, causes
+    /// and remedies.
     fn is_written(&self) -> bool {
         true
     }
@@ -61,17 +63,18 @@ pub trait ReportRequest {
     /// Whether remedies are tested.
     fn tries_remedies(&self) -> bool;
 
-    /// Called before each run that tests a remedy, with the numbers of finished and known runs. False stops the test.
+    /// Called before each run that tests a remedy, with the numbers of finished and known runs.
+    /// False stops the test.
     fn goes_on(&self, done: usize, known: usize) -> bool;
 
-    /// Lets the caller amend the verdict before the worst findings are chosen, for example with a review of the stack
-    /// files or with accepted findings.
+    /// Lets the caller amend the verdict before the worst findings are chosen, for example with a
+    /// review of the stack files or with accepted findings.
     fn review(&self, _verdict: &mut Verdict) -> Result<(), Self::Error> {
         Ok(())
     }
 
-    /// Returns the stack files or the scenario that remedies are to edit, if [`Self::review`] has related the findings
-    /// to them.
+    /// Returns the stack files or the scenario that remedies are to edit, if [`Self::review`] has
+    /// related the findings to them.
     fn input(&self) -> Option<ReviewedInput<'_>> {
         None
     }
@@ -106,7 +109,8 @@ pub trait SearchReport: Serialize {
     fn counterexamples(&self) -> Vec<(String, ParsedScenario)>;
 }
 
-/// A search whose runs have finished. [`conclude`] calls its methods to turn the results into findings.
+/// A search whose runs have finished. [`conclude`] calls its methods to turn the results into
+/// findings.
 pub trait PlayedSearch {
     /// The result of one run.
     type Run;
@@ -142,8 +146,8 @@ pub fn conclude<S: PlayedSearch, R: ReportRequest>(
     Ok(findings)
 }
 
-/// Calls [`conclude`] for a report with all details. Remedies are tested if `remedies` is given, until it returns
-/// false.
+/// Calls [`conclude`] for a report with all details. Remedies are tested if `remedies` is given,
+/// until it returns false.
 pub fn conclude_in_full<S: PlayedSearch>(
     search: &S,
     results: &[S::Run],
@@ -167,7 +171,8 @@ impl ReportRequest for FullRequest<'_> {
     }
 }
 
-/// Returns the worst findings, which a report about stack files always shows in full. Empty for other reports.
+/// Returns the worst findings, which a report about stack files always shows in full. Empty for
+/// other reports.
 pub(crate) fn leading_findings(verdict: &Verdict) -> Vec<&RatedFinding> {
     if verdict.is_reviewed() {
         verdict.worst_findings()
@@ -270,7 +275,8 @@ impl PlayedSearch for SequenceBatch {
 
 impl SearchReport for Findings {
     fn scope(&self) -> String {
-        // List failed steps here: the verdict omits their hints, and omits the steps that only the cluster refuses.
+        // List failed steps here: the verdict omits their hints, and omits the steps that only the
+        // cluster refuses.
         let steps = self
             .problems
             .iter()

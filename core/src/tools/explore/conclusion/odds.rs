@@ -1,4 +1,5 @@
-//! Measures how often the operations and failures of a run do their harm when ties and timing are random.
+//! Measures how often the operations and failures of a run do their harm when ties and timing are
+//! random.
 
 use super::chains::FindingOrigin;
 use crate::base::collections::{FlatMap, FlatSet};
@@ -6,14 +7,15 @@ use crate::run::report::finding::SwarmFinding;
 use crate::run::report::verdict::{Odds, Verdict};
 use crate::tools::explore::scheduler::recipe::{RecipeKey, RecipeRunner, RunRecipe};
 
-/// Remembers the requirements that each recipe breaks with each successive seed. Several counterexamples often have the
-/// same recipe.
+/// Remembers the requirements that each recipe breaks with each successive seed. Several
+/// counterexamples often have the same recipe.
 #[derive(Debug, Default)]
 pub(crate) struct OddsMeter(FlatMap<RecipeKey, Vec<Vec<usize>>>);
 
 impl OddsMeter {
-    /// Returns how many of `run_count` repetitions break a requirement. None if it is never seen to hold. `is_by_chance`
-    /// says that the search has seen it hold; otherwise a third of the usual repetitions is enough to call it certain.
+    /// Returns how many of `run_count` repetitions break a requirement. None if it is never seen to
+    /// hold. `is_by_chance` says that the search has seen it hold; otherwise a third of the usual
+    /// repetitions is enough to call it certain.
     pub(crate) fn odds(
         &mut self,
         runner: &mut dyn RecipeRunner,

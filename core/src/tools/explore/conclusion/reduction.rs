@@ -1,12 +1,14 @@
-//! Reduces the [`RunRecipe`] of a counterexample to the operations, failures and choices that the violation needs.
+//! Reduces the [`RunRecipe`] of a counterexample to the operations, failures and choices that the
+//! violation needs.
 
 use crate::base::collections::FlatSet;
 use crate::state::chance::{Choice, ChoiceKind, ChoiceValue};
 use crate::tools::explore::scheduler::recipe::{RecipeDraw, RecipeRunner, RunRecipe};
 
 impl RunRecipe {
-    /// Returns a recipe that a scenario can hold, and that breaks the requirement too. It has the seed of the search, and
-    /// names the choices of this run if it needs them. Only if that fails does a random run keep its seed.
+    /// Returns a recipe that a scenario can hold, and that breaks the requirement too. It has the
+    /// seed of the search, and names the choices of this run if it needs them. Only if that fails
+    /// does a random run keep its seed.
     pub(crate) fn written(self, runner: &mut dyn RecipeRunner, requirement: usize) -> Self {
         if self.draw == RecipeDraw::Own {
             return self;
@@ -25,7 +27,8 @@ impl RunRecipe {
         own
     }
 
-    /// Drops the failures, operations, ties and timings that the run does not need to break the requirement.
+    /// Drops the failures, operations, ties and timings that the run does not need to break the
+    /// requirement.
     pub(crate) fn reduced(mut self, runner: &mut dyn RecipeRunner, requirement: usize) -> Self {
         self = self.written(runner, requirement);
         loop {
@@ -66,7 +69,8 @@ impl RunRecipe {
     }
 }
 
-/// Drops each [`Choice`] without which `fails` stays true: all at once, then by kind, then in ever smaller groups.
+/// Drops each [`Choice`] without which `fails` stays true: all at once, then by kind, then in ever
+/// smaller groups.
 fn needed(mut choices: Vec<Choice>, fails: &mut dyn FnMut(&[Choice]) -> bool) -> Vec<Choice> {
     let mut try_without = |choices: &mut Vec<Choice>,
                            is_dropped: &dyn Fn(usize, &Choice) -> bool| {
@@ -92,10 +96,12 @@ fn needed(mut choices: Vec<Choice>, fails: &mut dyn FnMut(&[Choice]) -> bool) ->
                 (first..first + size).contains(&index)
             });
         }
-        // Dropping one choice can make a later one needless, so single choices are tried until none can be dropped.
+        // Dropping one choice can make a later one needless, so single choices are tried until none
+        // can be dropped.
         size = (size / 2).max((choices.len() < count).into());
     }
-    // Shorten each fixed order of names to a prefix, because usually only the first few names matter.
+    // Shorten each fixed order of names to a prefix, because usually only the first few names
+    // matter.
     for index in 0..choices.len() {
         let ChoiceValue::Order(names) = choices[index].is.clone() else {
             continue;

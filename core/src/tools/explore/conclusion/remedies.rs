@@ -1,4 +1,5 @@
-//! Tests remedies for the findings of either search: replays the counterexample with a change, and then searches again.
+//! Tests remedies for the findings of either search: replays the counterexample with a change, and
+//! then searches again.
 
 use std::cell::LazyCell;
 
@@ -21,7 +22,8 @@ use crate::tools::remedy::{
 
 /// A finished search with its findings, as the test of a remedy needs them.
 pub(crate) trait RemedySearch: Sync {
-    /// Returns the user's scenario and the budget of a run. None if the search was interrupted, or wants no remedies.
+    /// Returns the user's scenario and the budget of a run. None if the search was interrupted, or
+    /// wants no remedies.
     fn subject(&self) -> Option<(&ParsedScenario, Budget)>;
 
     fn verdict(&self) -> &Verdict;
@@ -31,17 +33,19 @@ pub(crate) trait RemedySearch: Sync {
     /// Returns the broken requirements with their indexes, in the order of the report.
     fn broken(&self) -> Vec<(usize, &MonitoredRequirement)>;
 
-    /// Whether the requirement with this index breaks in every run, without any failure or operation.
+    /// Whether the requirement with this index breaks in every run, without any failure or
+    /// operation.
     fn is_always_violated(&self, index: usize) -> bool;
 
-    /// Adds to `need` what has led to its finding. `index` is that of the finding's requirement, and
-    /// `settled` is the cluster after the scenario's steps.
+    /// Adds to `need` what has led to its finding. `index` is that of the finding's requirement,
+    /// and `settled` is the cluster after the scenario's steps.
     fn add_cause<'n>(&'n self, need: &mut RemedyNeed<'n>, index: Option<usize>, settled: &Swarm);
 
     /// Returns a scenario that repeats a finding. `index` is that of the finding's requirement.
     fn reproduction(&self, finding: &RatedFinding, index: Option<usize>) -> Option<ParsedScenario>;
 
-    /// Repeats the search, with all of its options, on a scenario that has a change. Stops as soon as `requirement` breaks.
+    /// Repeats the search, with all of its options, on a scenario that has a change. Stops as soon
+    /// as `requirement` breaks.
     fn search_again(
         &self,
         changed: (&ParsedScenario, &RemedyChange),
@@ -49,7 +53,8 @@ pub(crate) trait RemedySearch: Sync {
         go_on: GoOn<'_>,
     ) -> Result<(Verdict, Option<Coverage>), TrialFailure>;
 
-    /// Returns the broken requirement for which `finding` is the main finding, the one that carries its ID.
+    /// Returns the broken requirement for which `finding` is the main finding, the one that carries
+    /// its ID.
     fn reported_as(&self, finding: &RatedFinding) -> Option<(usize, &MonitoredRequirement)> {
         let mut broken = self.broken().into_iter();
         broken.find(|it| it.1.requirement.is_reported_as(finding))
@@ -74,8 +79,9 @@ impl FindingTrials {
     }
 }
 
-/// Tests remedies for the findings that a report explains. Those are the worst ones of the reviewed input. A report with
-/// details goes on with the broken requirements, as far as `--runs` has room for a search for each.
+/// Tests remedies for the findings that a report explains. Those are the worst ones of the reviewed
+/// input. A report with details goes on with the broken requirements, as far as `--runs` has room
+/// for a search for each.
 pub(crate) fn try_remedies(
     search: &impl RemedySearch,
     request: &impl ReportRequest,
@@ -134,7 +140,8 @@ pub(crate) fn try_changes<'n>(
     need.claim = monitored.and_then(MonitoredRequirement::claim);
     search.add_cause(&mut need, index, settled.swarm());
 
-    // Reducing a counterexample can take longer than the search, and there may be no change to test.
+    // Reducing a counterexample can take longer than the search, and there may be no change to
+    // test.
     let kept = LazyCell::new(|| search.reproduction(finding, index));
     let mut coverage = None;
     let unchanged = TrialCluster {
@@ -170,8 +177,9 @@ pub(crate) fn try_changes<'n>(
     })
 }
 
-/// Plays a search that has a change, and returns its findings. It stops as soon as the requirement with the index
-/// `requirement` breaks, and `rejection` then describes the turn or the run with that number.
+/// Plays a search that has a change, and returns its findings. It stops as soon as the requirement
+/// with the index `requirement` breaks, and `rejection` then describes the turn or the run with
+/// that number.
 pub(crate) fn play_trial<S: ListedSearch>(
     mut search: S,
     requirement: Option<usize>,
@@ -209,7 +217,8 @@ struct SearchedCluster<'s> {
 }
 
 impl<'s> SearchedCluster<'s> {
-    /// Returns None if the set-up alone exceeds the budget. Every run would then use the whole budget and decide nothing.
+    /// Returns None if the set-up alone exceeds the budget. Every run would then use the whole
+    /// budget and decide nothing.
     fn new(scenario: &'s ParsedScenario, budget: Budget) -> Option<Self> {
         let options = RunOptions {
             untraced: true,
@@ -231,15 +240,17 @@ impl<'s> SearchedCluster<'s> {
         (change, input): (&RemedyChange, &dyn RemedyInput),
         finding: &RatedFinding,
     ) -> Result<(), TrialFailure> {
-        // The search repeats a forced update after its operations, which a counterexample cannot express.
+        // The search repeats a forced update after its operations, which a counterexample cannot
+        // express.
         if !matches!(change, RemedyChange::ForcedUpdate(_))
             && let Some(changed) = change.applied_to(kept)
             && self.shows(&changed, finding, SimTime::ZERO)
         {
             return Err(TrialFailure::Rejected);
         }
-        // Also test the change as a docker command on the running cluster. The other tests have the change from the
-        // start, but here tasks are already placed, and may hold the room that the change needs.
+        // Also test the change as a docker command on the running cluster. The other tests have the
+        // change from the start, but here tasks are already placed, and may hold the room that the
+        // change needs.
         if input.takes_settings()
             && let Some((typed, since)) = self.with_command(kept, change)
             && self.shows(&typed, finding, since)
@@ -250,9 +261,10 @@ impl<'s> SearchedCluster<'s> {
         Ok(())
     }
 
-    /// Returns a copy of the counterexample `kept` that runs the docker command of a change once the cluster has
-    /// settled, and the time until which its failures and operations are postponed. None if the change has no such
-    /// command, or if a failure strikes during the scenario's own steps.
+    /// Returns a copy of the counterexample `kept` that runs the docker command of a change once
+    /// the cluster has settled, and the time until which its failures and operations are postponed.
+    /// None if the change has no such command, or if a failure strikes during the scenario's own
+    /// steps.
     fn with_command(
         &self,
         kept: &ParsedScenario,
@@ -281,8 +293,8 @@ impl<'s> SearchedCluster<'s> {
         Some((typed, since))
     }
 
-    /// Whether running the counterexample `kept` still produces the finding from `since` on. Also true if `kept` cannot
-    /// start.
+    /// Whether running the counterexample `kept` still produces the finding from `since` on. Also
+    /// true if `kept` cannot start.
     fn shows(&self, kept: &ParsedScenario, finding: &RatedFinding, since: SimTime) -> bool {
         // Extend the run, because an operation may take longer with the remedy.
         let kept = kept.edited(|it| it.until = it.until.map(|until| until + PATIENCE_NS));
@@ -290,8 +302,8 @@ impl<'s> SearchedCluster<'s> {
             return true;
         };
         let end = run.run_to_end();
-        // Use the scenario's expectation only if the user wrote it. A built-in one has the counts and times of the
-        // service before the remedy, so compare findings instead.
+        // Use the scenario's expectation only if the user wrote it. A built-in one has the counts
+        // and times of the service before the remedy, so compare findings instead.
         if finding.kind == FindingKind::Expected {
             return run
                 .judgements()

@@ -1,5 +1,5 @@
-//! Turns a [`SearchSummary`] into the report of `check`, with or without `--depth`: findings, coverage, headline and
-//! test cases.
+//! Turns a [`SearchSummary`] into the report of `check`, with or without `--depth`: findings,
+//! coverage, headline and test cases.
 
 use crate::run::report::document::{
     Document, DocumentPart, FileLocation, ListItem, Rating, TestCase,
@@ -71,7 +71,8 @@ pub(crate) fn is_problem(finding: &RatedFinding) -> bool {
     finding.fails && finding.kind != FindingKind::DataLeftBehind
 }
 
-/// Returns the list item for the requirements that only rare ties and timings break. None if `titles` is empty.
+/// Returns the list item for the requirements that only rare ties and timings break. None if
+/// `titles` is empty.
 pub(crate) fn rare_item(titles: &[String]) -> Option<ListItem> {
     (!titles.is_empty()).then(|| {
         ListItem::judged(
@@ -125,7 +126,8 @@ impl SearchSummary<'_> {
         let count = |is_meant: &dyn Fn(&RequirementResult<'_>) -> bool| {
             results.iter().filter(|it| is_meant(it)).count()
         };
-        // A broken expectation that repeats a built-in requirement is listed once, so it counts once.
+        // A broken expectation that repeats a built-in requirement is listed once, so it counts
+        // once.
         let repeated = count(&|it| {
             it.is_broken() && it.repeats.is_some_and(|other| results[other].is_broken())
         });
@@ -173,8 +175,8 @@ impl SearchSummary<'_> {
         line
     }
 
-    /// Returns a [`TestCase`] for each requirement, one if the search was interrupted, and one for what it has
-    /// tried.
+    /// Returns a [`TestCase`] for each requirement, one if the search was interrupted, and one for
+    /// what it has tried.
     fn cases(&self, file: &str) -> Vec<TestCase> {
         let case = |name: String, verdict, text: String| TestCase {
             name,

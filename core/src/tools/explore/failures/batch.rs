@@ -34,7 +34,8 @@ pub struct CaseBatch {
     blocks: Vec<RandomBlock>,
     /// The number of runs that the file to resume was written for.
     stored_run_count: Option<usize>,
-    /// The mask that hides sensitive values. Stored records may be masked, so comparisons have to allow for it.
+    /// The mask that hides sensitive values. Stored records may be masked, so comparisons have to
+    /// allow for it.
     mask: ValueMask,
 }
 
@@ -63,8 +64,8 @@ struct CheckRecord<'c> {
     draws: &'c Option<CaseDraws>,
 }
 
-/// The fields that are read from a stored record. Another version may derive different cases and requirements from a
-/// scenario, so both are compared with the current ones.
+/// The fields that are read from a stored record. Another version may derive different cases and
+/// requirements from a scenario, so both are compared with the current ones.
 #[derive(Deserialize)]
 struct StoredCheckRun {
     batch: String,
@@ -78,7 +79,8 @@ struct StoredCheckRun {
     draws: Option<CaseDraws>,
 }
 
-/// A violated requirement in a record. It is generic so that writing can borrow the fields that reading has to own.
+/// A violated requirement in a record. It is generic so that writing can borrow the fields that
+/// reading has to own.
 #[derive(Serialize, Deserialize)]
 struct StoredViolation<R, M> {
     /// The index in the findings' `promises`.
@@ -91,8 +93,9 @@ struct StoredViolation<R, M> {
 }
 
 impl CaseBatch {
-    /// Lists the runs, each of which gets `budget`. `scenario` is the parsed `input`. To resume a batch, pass its first
-    /// record as `first_record`, because earlier versions listed different runs. Otherwise pass an empty string.
+    /// Lists the runs, each of which gets `budget`. `scenario` is the parsed `input`. To resume a
+    /// batch, pass its first record as `first_record`, because earlier versions listed different
+    /// runs. Otherwise pass an empty string.
     pub fn prepare(
         input: &BatchInput,
         scenario: &ParsedScenario,
@@ -105,8 +108,9 @@ impl CaseBatch {
         Ok(batch)
     }
 
-    /// Like [`Self::prepare`], but plays no case, so that a caller with threads can play each [`level`](Self::level)
-    /// itself. `random_run_count` is as for [`Check::prepare_with_random_runs`].
+    /// Like [`Self::prepare`], but plays no case, so that a caller with threads can play each
+    /// [`level`](Self::level) itself. `random_run_count` is as for
+    /// [`Check::prepare_with_random_runs`].
     pub fn begin(
         input: &BatchInput,
         scenario: &ParsedScenario,
@@ -173,8 +177,9 @@ impl CaseBatch {
         }
     }
 
-    /// Returns the numbers of the turns that must be played before the runs are listed. In a turn, one case tries further
-    /// choices. Only a check that may be able to try every choice has turns. None once all runs are listed.
+    /// Returns the numbers of the turns that must be played before the runs are listed. In a turn,
+    /// one case tries further choices. Only a check that may be able to try every choice has turns.
+    /// None once all runs are listed.
     pub fn level(&self) -> Option<Range<usize>> {
         self.check.turns()
     }
@@ -184,7 +189,8 @@ impl CaseBatch {
         self.check.play_turn(player, number)
     }
 
-    /// Takes the results of the current level in order, and lists the next one. Missing results end the listing.
+    /// Takes the results of the current level in order, and lists the next one. Missing results end
+    /// the listing.
     pub fn add_level(&mut self, played: Vec<CaseProgress>) {
         self.check.add_turns(played);
         self.number_runs();
@@ -196,8 +202,9 @@ impl CaseBatch {
         self.number_runs();
     }
 
-    /// Lets the check exceed its limit if twenty times the runs are enough to try every choice. This is meant for users who
-    /// have set no limit. It changes neither the cases nor the ID of the batch.
+    /// Lets the check exceed its limit if twenty times the runs are enough to try every choice.
+    /// This is meant for users who have set no limit. It changes neither the cases nor the ID of
+    /// the batch.
     pub fn allow_proof(&mut self) {
         let is_listed = self.level().is_none();
         let finish_count = self
@@ -216,8 +223,8 @@ impl CaseBatch {
         &self.check
     }
 
-    /// Returns the index of each requirement that run `number` violates, with a line that names the violation and the
-    /// faults.
+    /// Returns the index of each requirement that run `number` violates, with a line that names the
+    /// violation and the faults.
     pub fn news(
         &self,
         number: usize,
@@ -284,7 +291,8 @@ impl CaseBatch {
 
     fn restored(&self, broken: Vec<StoredViolation<Value, Message>>) -> Result<Violations, String> {
         let broken = broken.into_iter().map(|one| {
-            // Search upwards from the stored index. Earlier versions had fewer requirements, so it may be too low.
+            // Search upwards from the stored index. Earlier versions had fewer requirements, so it
+            // may be too low.
             let index = (one.index..self.check.requirements.len()).find(|&index| {
                 self.mask.matches(
                     &json!(self.check.requirements[index].requirement),
@@ -358,8 +366,8 @@ impl Batch for CaseBatch {
             batch,
         } = from_line(record)?;
         if let Some(draws) = &mut draws {
-            // A record from another version cannot count as having tried every choice, because that version may have tried other ties
-            // and timings.
+            // A record from another version cannot count as having tried every choice, because that
+            // version may have tried other ties and timings.
             draws.is_whole &= batch == self.id();
         }
         if run >= self.run_count() || json!(self.case(run).faults) != faults {

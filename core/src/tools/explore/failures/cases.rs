@@ -1,4 +1,5 @@
-//! Chooses which faults a check injects in each run: single faults, or a sample of them, and random combinations.
+//! Chooses which faults a check injects in each run: single faults, or a sample of them, and random
+//! combinations.
 
 use super::check::Search;
 use crate::base::collections::{BTreeSet, FlatMap, FlatSet, StableSort as _};
@@ -14,29 +15,33 @@ use crate::tools::explore::scheduler::draws::permuted_index;
 use crate::tools::explore::scheduler::random::pick;
 use crate::tools::rehearse::{FailureDomain, without_reads};
 
-/// After this many random attempts in a row yield no new combination of faults, all combinations count as found.
+/// After this many random attempts in a row yield no new combination of faults, all combinations
+/// count as found.
 const MISS_COUNT_MAX: usize = 200_000;
 
-/// The search for a new combination gives up sooner on a small cluster: after this many attempts for each single fault
-/// and each known combination.
+/// The search for a new combination gives up sooner on a small cluster: after this many attempts
+/// for each single fault and each known combination.
 const MISS_COUNT_PER_CASE: usize = 20;
 
 /// The time from the repair of a fault to the next one.
 const PAUSE_NS: u64 = MINUTE;
 
-/// The version of the rules by which a check without `--depth` chooses its faults. The earlier versions are only used
-/// to resume batches that they have stored.
+/// The version of the rules by which a check without `--depth` chooses its faults. The earlier
+/// versions are only used to resume batches that they have stored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum CaseList {
-    /// The rules of version 0.1.0. They add no faults for expectations that begin late, and no fault after a repair.
+    /// The rules of version 0.1.0. They add no faults for expectations that begin late, and no
+    /// fault after a repair.
     FirstVersion,
-    /// The rules of version 0.2.0. They keep read-only steps, and take zones only from the initial node labels.
+    /// The rules of version 0.2.0. They keep read-only steps, and take zones only from the initial
+    /// node labels.
     SecondVersion,
     Current,
 }
 
 impl CaseList {
-    /// Returns the case list that a stored batch uses, given its first record. An empty record means a new batch.
+    /// Returns the case list that a stored batch uses, given its first record. An empty record
+    /// means a new batch.
     pub(crate) fn continuing(first_record: &str) -> Self {
         match from_line::<serde_json::Value>(first_record) {
             Ok(it) if it.get("job").is_none() => Self::FirstVersion,
@@ -45,7 +50,8 @@ impl CaseList {
         }
     }
 
-    /// Returns the scenario that the search runs. The current version drops commands that only read.
+    /// Returns the scenario that the search runs. The current version drops commands that only
+    /// read.
     pub(crate) fn scenario(self, scenario: &ParsedScenario) -> ParsedScenario {
         match self {
             Self::Current => without_reads(scenario),
@@ -54,8 +60,9 @@ impl CaseList {
     }
 }
 
-/// Returns all single faults in order of time. Skips a fault if the scenario runs a command on its node before the
-/// repair. Also returns the moments with skipped faults, and a note for the report that names their nodes and zones.
+/// Returns all single faults in order of time. Skips a fault if the scenario runs a command on its
+/// node before the repair. Also returns the moments with skipped faults, and a note for the report
+/// that names their nodes and zones.
 pub(crate) fn single_faults(
     scenario: &Scenario,
     run: &baseline::BaselineRun,
@@ -129,7 +136,8 @@ pub(crate) fn single_faults(
     (faults, spared_moments, unknown)
 }
 
-/// Estimates how many cases [`cases`] returns, and how many single-fault cases it has to list to choose them.
+/// Estimates how many cases [`cases`] returns, and how many single-fault cases it has to list to
+/// choose them.
 pub(crate) fn counts(single_faults: &[TimedFault], search: &Search) -> (u64, u64) {
     let most = search.run_count_max as u64;
     let seeds = search.seed_count.max(1).min(most);
@@ -155,8 +163,9 @@ pub(crate) fn counts(single_faults: &[TimedFault], search: &Search) -> (u64, u64
     (seeds.saturating_mul(each).min(most), alone)
 }
 
-/// Lists the runs of a check whose seeds decide ties and timing: first no fault, then every single fault with every seed, then random
-/// combinations. If the single faults exceed the run limit, they are sampled and there are no combinations.
+/// Lists the runs of a check whose seeds decide ties and timing: first no fault, then every single
+/// fault with every seed, then random combinations. If the single faults exceed the run limit, they
+/// are sampled and there are no combinations.
 pub(crate) fn cases(
     single_faults: &[TimedFault],
     seeds: &[u64],
@@ -204,8 +213,8 @@ pub(crate) fn cases(
     cases
 }
 
-/// Returns up to `most` cases with several faults. Each number of faults at once and pairs in a row take turns, so that a
-/// longer list contains a shorter one.
+/// Returns up to `most` cases with several faults. Each number of faults at once and pairs in a row
+/// take turns, so that a longer list contains a shorter one.
 pub(crate) fn combinations(
     single_faults: &[TimedFault],
     seeds: &[u64],
@@ -310,8 +319,8 @@ fn pair_count(last: &[TimedFault], seeds: &[u64]) -> u64 {
         .saturating_mul(seeds.len() as u64)
 }
 
-/// Returns the case with this number among those with two of the faults in `last`, the second after the repair of the
-/// first.
+/// Returns the case with this number among those with two of the faults in `last`, the second after
+/// the repair of the first.
 fn consecutive_fault_case(last: &[TimedFault], seeds: &[u64], mut number: u64) -> Case {
     let mut digit = |base: usize| {
         let digit = number % base as u64;
@@ -335,8 +344,8 @@ fn consecutive_fault_case(last: &[TimedFault], seeds: &[u64], mut number: u64) -
     }
 }
 
-/// Orders pairs of a seed and a fault so that each kind and target comes once before any comes again. Within each
-/// round, zone failures come first, because they are few and matter most.
+/// Orders pairs of a seed and a fault so that each kind and target comes once before any comes
+/// again. Within each round, zone failures come first, because they are few and matter most.
 fn order_by_diversity(cases: Vec<(u64, &TimedFault)>) -> Vec<(u64, &TimedFault)> {
     let mut counts: FlatMap<&Mishap, usize> = FlatMap::new();
     let mut rounds = Vec::new();
@@ -350,8 +359,8 @@ fn order_by_diversity(cases: Vec<(u64, &TimedFault)>) -> Vec<(u64, &TimedFault)>
     rounds.into_iter().map(|(_, case)| case).collect()
 }
 
-/// Picks `count` random faults that overlap in time and have different targets. None if too few overlap with the first
-/// pick.
+/// Picks `count` random faults that overlap in time and have different targets. None if too few
+/// overlap with the first pick.
 fn together(
     single_faults: &[TimedFault],
     by_subject: &FlatMap<&str, Vec<usize>>,

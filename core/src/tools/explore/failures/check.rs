@@ -1,8 +1,10 @@
-//! Fault injection: tries each fault on each node and task at the moments that matter, then several at once, as far as
-//! the limits of the [`Search`] allow. Finds out which requirements the faults violate.
+//! Fault injection: tries each fault on each node and task at the moments that matter, then several
+//! at once, as far as the limits of the [`Search`] allow. Finds out which requirements the faults
+//! violate.
 //!
-//! A node gets no fault while the scenario runs a command on it, because an operator would notice the fault and run the
-//! command later. The report names the skipped faults. Commands that only read are not run.
+//! A node gets no fault while the scenario runs a command on it, because an operator would notice
+//! the fault and run the command later. The report names the skipped faults. Commands that only
+//! read are not run.
 
 use serde::{Deserialize, Serialize};
 
@@ -44,11 +46,11 @@ pub struct Search {
     pub lasting_ns: u64,
     /// The maximum number of moments at which each fault is tried.
     pub moment_count_max: usize,
-    /// The limit on the number of runs: those of the cases, those that try their other placements and timings, and the
-    /// random runs.
+    /// The limit on the number of runs: those of the cases, those that try their other placements
+    /// and timings, and the random runs.
     pub run_count_max: usize,
-    /// The number of seeds. With more than one, the seeds decide ties and timing, and the search does not enumerate
-    /// them.
+    /// The number of seeds. With more than one, the seeds decide ties and timing, and the search
+    /// does not enumerate them.
     pub seed_count: u64,
     /// Whether only the scenario's own expectations count.
     pub only_expected: bool,
@@ -74,7 +76,8 @@ pub struct Check {
     /// The scenario, with the requirements as its expectations.
     pub(crate) scenario: ParsedScenario,
     pub(crate) options: RunOptions,
-    /// The user's scenario with the run options applied, before the check added clients and requirements.
+    /// The user's scenario with the run options applied, before the check added clients and
+    /// requirements.
     pub(crate) given: ParsedScenario,
     /// The faults to try, and the limits of the search.
     pub(crate) search: Search,
@@ -104,7 +107,8 @@ pub struct Check {
     pub(crate) restart_loops: Option<RestartLoops>,
     /// Whether failures were asked for.
     has_faults: bool,
-    /// The [`verdict::Verdict`] of the run without faults, with notes on what the check leaves untested.
+    /// The [`verdict::Verdict`] of the run without faults, with notes on what the check leaves
+    /// untested.
     pub(crate) baseline_verdict: verdict::Verdict,
     /// The findings of the run without faults. None if only the scenario's expectations count.
     pub(crate) baseline_findings: Option<Vec<SwarmFinding>>,
@@ -112,8 +116,8 @@ pub struct Check {
     dead_routes: Vec<RatedFinding>,
 }
 
-/// The indexes of the requirements that a run violates, each with the effect. For a run with several faults, only
-/// violations that need all of them count.
+/// The indexes of the requirements that a run violates, each with the effect. For a run with
+/// several faults, only violations that need all of them count.
 pub type Violations = Vec<(usize, Cost)>;
 
 /// The result of injecting the faults of one [`Case`].
@@ -122,10 +126,11 @@ pub type Violations = Vec<(usize, Cost)>;
 pub struct CaseResult {
     /// The requirements that the faults violate.
     pub broken: Violations,
-    /// The violations that some of the faults cause too. They count only for a requirement that no case violates
-    /// otherwise.
+    /// The violations that some of the faults cause too. They count only for a requirement that no
+    /// case violates otherwise.
     pub(crate) broken_by_fewer: Violations,
-    /// The findings that are new or worse compared with the run without faults. None if the run was not observed.
+    /// The findings that are new or worse compared with the run without faults. None if the run was
+    /// not observed.
     pub findings: Option<Vec<SwarmFinding>>,
     /// Which choices of ties and timing were tried. None if the seed decided them.
     pub draws: Option<CaseDraws>,
@@ -137,7 +142,8 @@ pub struct CaseResult {
 pub struct CaseDraws {
     /// How many times the case was simulated, not counting its random runs.
     pub count: usize,
-    /// How many random runs had the case's failure. They all belong to the latest case of that failure.
+    /// How many random runs had the case's failure. They all belong to the latest case of that
+    /// failure.
     #[serde(default)]
     pub random_count: usize,
     /// Whether the runs covered every placement, with the earliest and latest timings.
@@ -146,17 +152,20 @@ pub struct CaseDraws {
     pub by_chance: Vec<usize>,
     /// Whether, in any run, a worker lost the connection to its manager without failing itself.
     pub has_bystander: bool,
-    /// The indexes of the requirements whose time limit could be exceeded in a run that was not tried, with the reasons.
+    /// The indexes of the requirements whose time limit could be exceeded in a run that was not
+    /// tried, with the reasons.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) doubts: Vec<(usize, ToleranceDoubt)>,
-    /// Pairs of indexes: a violated requirement, and the initial state of its worst run. Initial state 0 is omitted.
+    /// Pairs of indexes: a violated requirement, and the initial state of its worst run. Initial
+    /// state 0 is omitted.
     #[serde(
         default,
         skip_serializing_if = "Vec::is_empty",
         rename = "worst_worlds"
     )]
     pub(crate) worst_initial_states: Vec<(usize, usize)>,
-    /// Pairs of indexes: a violated requirement, and the random run that was worse for it than all directed ones.
+    /// Pairs of indexes: a violated requirement, and the random run that was worse for it than all
+    /// directed ones.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) worst_random_runs: Vec<(usize, usize)>,
 }
@@ -189,8 +198,8 @@ impl Check {
         Self::prepare_with_random_runs(scenario, options, search, None)
     }
 
-    /// Like [`Self::prepare`], but with `random_run_count` random runs in all, on top of the limit of the search. With
-    /// `None`, each failure gets 20 as far as that limit allows.
+    /// Like [`Self::prepare`], but with `random_run_count` random runs in all, on top of the limit
+    /// of the search. With `None`, each failure gets 20 as far as that limit allows.
     pub fn prepare_with_random_runs(
         scenario: &ParsedScenario,
         options: &RunOptions,
@@ -218,7 +227,8 @@ impl Check {
         verdicts
     }
 
-    /// Runs a scenario without faults. The cases are listed once the check has no [turns](Self::turns) left.
+    /// Runs a scenario without faults. The cases are listed once the check has no
+    /// [turns](Self::turns) left.
     pub(crate) fn begin(
         scenario: &ParsedScenario,
         options: &RunOptions,
@@ -234,8 +244,9 @@ impl Check {
                 super::clients::add(&mut scenario, options, search, list)?;
             periods.extend(scenario.expectations.iter().cloned());
         }
-        // With `--only-expected`, skip failures before the first expectation applies, and give low priority to those
-        // with no visible bearing on one. Without that flag, any failure may lead to a finding.
+        // With `--only-expected`, skip failures before the first expectation applies, and give low
+        // priority to those with no visible bearing on one. Without that flag, any failure may lead
+        // to a finding.
         let is_narrow = search.only_expected && list == CaseList::Current;
         let limits = MomentLimits {
             count_max: search.moment_count_max,
@@ -362,8 +373,8 @@ impl Check {
         &self.baseline_verdict.assumed
     }
 
-    /// Returns the requirements that no injected failure tests, because none strikes while they apply. Empty if no
-    /// failures were asked for.
+    /// Returns the requirements that no injected failure tests, because none strikes while they
+    /// apply. Empty if no failures were asked for.
     pub fn untested(&self) -> impl Iterator<Item = &Requirement> {
         self.without_case().map(|it| &it.requirement)
     }
@@ -374,7 +385,8 @@ impl Check {
             .filter(|it| self.has_faults && !self.cases.iter().any(|case| it.is_tested_by(case)))
     }
 
-    /// Fails a verdict because no run has put a requirement to the test, and says what has kept the runs from it.
+    /// Fails a verdict because no run has put a requirement to the test, and says what has kept the
+    /// runs from it.
     pub(crate) fn note_untested(
         &self,
         verdict: &mut verdict::Verdict,
@@ -406,8 +418,8 @@ impl Check {
         &self.cases
     }
 
-    /// Returns the problems of the scenario that fail the check even without a fault. A command that the cluster
-    /// refuses does not count.
+    /// Returns the problems of the scenario that fail the check even without a fault. A command
+    /// that the cluster refuses does not count.
     pub fn failing_problems(&self) -> impl Iterator<Item = &Problem> {
         self.problems.iter().filter(|problem| {
             let is_step = matches!(problem, Problem::Line(_) | Problem::Fault(_));
@@ -415,7 +427,8 @@ impl Check {
         })
     }
 
-    /// Returns the verdict on the scenario without any fault. It also notes the requirements that no fault tests.
+    /// Returns the verdict on the scenario without any fault. It also notes the requirements that
+    /// no fault tests.
     pub fn verdict(&self) -> verdict::Verdict {
         let mut verdict = self.baseline_verdict.clone();
         let baseline = self.baseline_findings.as_deref().unwrap_or_default();
@@ -437,7 +450,8 @@ impl Check {
         );
     }
 
-    /// A warning if the limit of runs excludes seeds, or all combinations of faults, that `search` asks for.
+    /// A warning if the limit of runs excludes seeds, or all combinations of faults, that `search`
+    /// asks for.
     pub fn shortfall(&self, search: &Search) -> Option<String> {
         let (limit, seeds) = (search.run_count_max as u64, search.seed_count.max(1));
         let needed = seeds.saturating_add(self.single_count as u64);
@@ -465,7 +479,8 @@ impl Check {
         order
     }
 
-    /// Runs a [`Case`], and returns the requirements that it violates. A [`CheckPlayer`] is faster for many cases.
+    /// Runs a [`Case`], and returns the requirements that it violates. A [`CheckPlayer`] is faster
+    /// for many cases.
     pub fn play(&self, case: &Case) -> Violations {
         CheckPlayer::default().play(self, case)
     }
@@ -482,7 +497,8 @@ impl Check {
         scenario
     }
 
-    /// Returns the scenario's fixed end, if it has one, postponed as needed to leave time for recovery from the faults.
+    /// Returns the scenario's fixed end, if it has one, postponed as needed to leave time for
+    /// recovery from the faults.
     fn until(&self, case: &Case) -> Option<SimTime> {
         let until = self.options.until.or(self.scenario.until);
         let mended = case.faults.iter().map(|fault| fault.until_ns).max();
@@ -522,8 +538,9 @@ impl Check {
         run
     }
 
-    /// Runs a case on a simulation from `fork`, which must be just before the first fault. Clients that the faults
-    /// should not affect are stopped. If their services change after all, the case is repeated with all clients.
+    /// Runs a case on a simulation from `fork`, which must be just before the first fault. Clients
+    /// that the faults should not affect are stopped. If their services change after all, the case
+    /// is repeated with all clients.
     pub(crate) fn finish_fork(
         &self,
         case: &Case,
@@ -548,7 +565,8 @@ impl Check {
         if let Some(restart_loops) = &self.restart_loops {
             return restart_loops.end(run, RECOVERY_NS);
         }
-        // Stopped clients queue no events, so advance to the time at which their traffic would have ended.
+        // Stopped clients queue no events, so advance to the time at which their traffic would have
+        // ended.
         if until.is_none() && run.swarm().traffic.has_resting_clients() {
             run.run_until(run.swarm().traffic.ends_at().max(run.moment().time));
         }
@@ -567,7 +585,8 @@ pub(crate) fn violations(check: &Check, case: &Case, run: &Simulation) -> Violat
     let requirements = requirements.filter(|(_, monitored)| {
         monitored.is_about(case) && !slow_nodes::exempts_requirement(&monitored.requirement, run)
     });
-    // A run that was stopped at its budget has shown nothing, so it counts as violating every requirement that applies.
+    // A run that was stopped at its budget has shown nothing, so it counts as violating every
+    // requirement that applies.
     let stopped = || run.excess().map(|limit| Cost::new(0, limit, None));
     requirements
         .filter_map(|(number, monitored)| {

@@ -1,7 +1,9 @@
-//! Stops the generated clients of a check that a failure cannot affect, to save the time of simulating their requests.
+//! Stops the generated clients of a check that a failure cannot affect, to save the time of
+//! simulating their requests.
 //!
-//! Clients that share a service also share its load balancing and queues. They are therefore only stopped together, and
-//! the remaining clients get exactly the answers that they would get otherwise.
+//! Clients that share a service also share its load balancing and queues. They are therefore only
+//! stopped together, and the remaining clients get exactly the answers that they would get
+//! otherwise.
 
 use crate::base::collections::FlatSet;
 use crate::base::ids::ServiceId;
@@ -32,8 +34,8 @@ struct ClientGroup {
 pub(crate) struct StoppedClients(Vec<(ServiceId, Stamp)>);
 
 impl ClientGroups {
-    /// Adds the client with this index, and merges the groups that share a service or a port with it. `swarm` must be
-    /// idle.
+    /// Adds the client with this index, and merges the groups that share a service or a port with
+    /// it. `swarm` must be idle.
     pub(crate) fn add(&mut self, client: usize, entrance: &Entrance, swarm: &Swarm) {
         let port = entrance.port.published_port;
         let behind = swarm.services_behind(entrance);
@@ -60,7 +62,8 @@ impl ClientGroups {
         self.0.push(new);
     }
 
-    /// Stops the clients that the failures of a case do not affect. `run` must be just before the first failure.
+    /// Stops the clients that the failures of a case do not affect. `run` must be just before the
+    /// first failure.
     pub(crate) fn rest(&self, run: &mut Simulation, case: &Case) -> StoppedClients {
         if self.0.is_empty() || case.faults.is_empty() || !run.is_settled() {
             return StoppedClients::default();
@@ -98,8 +101,8 @@ impl ClientGroups {
 }
 
 impl StoppedClients {
-    /// Whether a service that the stopped clients call has changed after all, for example through its health check. The
-    /// run then has to be repeated with all clients.
+    /// Whether a service that the stopped clients call has changed after all, for example through
+    /// its health check. The run then has to be repeated with all clients.
     pub(crate) fn has_missed_change(&self, run: &Simulation) -> bool {
         let store = &run.swarm().kernel.store;
         self.0
@@ -108,8 +111,8 @@ impl StoppedClients {
     }
 }
 
-/// Returns the services that have a task which the failure hits. None if a manager fails, since that can affect any
-/// service without a change in the store.
+/// Returns the services that have a task which the failure hits. None if a manager fails, since
+/// that can affect any service without a change in the store.
 fn touched(store: &Store, failure: &Mishap) -> Option<FlatSet<ServiceId>> {
     let mut services = FlatSet::new();
     if failure.kind.target() == Target::Task {

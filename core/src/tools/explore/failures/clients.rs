@@ -1,7 +1,8 @@
-//! Generates clients for a check whose scenario has none: one for each route of a proxy and each port in host mode.
+//! Generates clients for a check whose scenario has none: one for each route of a proxy and each
+//! port in host mode.
 //!
-//! Plain ports of the routing mesh get no client, because the number of available tasks already shows whether their
-//! requests succeed.
+//! Plain ports of the routing mesh get no client, because the number of available tasks already
+//! shows whether their requests succeed.
 
 use super::cases::CaseList;
 use super::check::Search;
@@ -24,8 +25,8 @@ const POLL_COUNT_MAX: u64 = 1_000;
 /// The maximum number of clients that version 0.2 generated.
 const CLIENT_COUNT_EARLIER: usize = 64;
 
-/// Returns a finding for each route that is dead at the end of a run without faults. A scenario with clients of its own
-/// says which routes matter, so it gets none.
+/// Returns a finding for each route that is dead at the end of a run without faults. A scenario
+/// with clients of its own says which routes matter, so it gets none.
 pub(crate) fn dead_routes(
     scenario: &ParsedScenario,
     only_expected: bool,
@@ -37,9 +38,9 @@ pub(crate) fn dead_routes(
     dead_route_findings(ended.swarm())
 }
 
-/// Adds generated clients, unless the scenario has its own or `only_expected` is set. Returns their groups, an
-/// open-ended [`Expectation`] that gets a fault tried while all clients run, and notes on the ports and routes that got
-/// no client.
+/// Adds generated clients, unless the scenario has its own or `only_expected` is set. Returns their
+/// groups, an open-ended [`Expectation`] that gets a fault tried while all clients run, and notes
+/// on the ports and routes that got no client.
 pub(crate) fn add(
     scenario: &mut ParsedScenario,
     options: &RunOptions,

@@ -32,7 +32,8 @@ impl DrawTally {
 }
 
 impl Check {
-    /// Returns a line for the user that says how many cases will run, and how their ties and timings are chosen.
+    /// Returns a line for the user that says how many cases will run, and how their ties and
+    /// timings are chosen.
     pub fn outlook(&self) -> String {
         let what = match &self.draws {
             None => "with the ties and the timing that the seed gives".to_owned(),
@@ -66,7 +67,8 @@ impl Check {
         states.is_some_and(|it| it.is_closed() && it.may_be_exhaustive()) && self.has_all_failures()
     }
 
-    /// Returns how many runs the results rest on, and whether the directed ones have tried every choice or a sample.
+    /// Returns how many runs the results rest on, and whether the directed ones have tried every
+    /// choice or a sample.
     pub fn certainty(&self, tally: DrawTally) -> Certainty {
         let seeds = self
             .cases
@@ -84,8 +86,8 @@ impl Check {
         )
     }
 
-    /// Returns the times of the steps while a requirement applies, if failures are injected. An earlier failure can last
-    /// into such a step.
+    /// Returns the times of the steps while a requirement applies, if failures are injected. An
+    /// earlier failure can last into such a step.
     fn later_steps(&self, requirement: usize) -> impl Iterator<Item = SimTime> {
         let from = self.requirements[requirement].from;
         let times = self.scenario.steps.iter().map(|it| it.at);
@@ -96,7 +98,8 @@ impl Check {
         })
     }
 
-    /// Whether the requirement has a time limit, which the effects of a failure and of a later step can use up together.
+    /// Whether the requirement has a time limit, which the effects of a failure and of a later step
+    /// can use up together.
     fn has_later_step(&self, requirement: usize) -> bool {
         matches!(
             self.requirements[requirement].claim(),
@@ -117,7 +120,8 @@ impl Check {
             || self.later_steps(requirement).any(lacks_second)
     }
 
-    /// For a requirement that no run violates, returns what the search has left untried that could still violate it.
+    /// For a requirement that no run violates, returns what the search has left untried that could
+    /// still violate it.
     pub(crate) fn evidence(&self, requirement: usize, results: &[CaseResult]) -> SearchEvidence {
         let monitored = &self.requirements[requirement];
         let own = self

@@ -1,5 +1,5 @@
-//! Finds the *initial states* of a check: the outcomes of the scenario without faults, such as the placements of its tasks.
-//! Each [`Case`] runs from each of them, as far as its draws reach.
+//! Finds the *initial states* of a check: the outcomes of the scenario without faults, such as the
+//! placements of its tasks. Each [`Case`] runs from each of them, as far as its draws reach.
 
 use std::sync::Arc;
 
@@ -17,14 +17,16 @@ use crate::tools::explore::scheduler::rounds::LaneNeed;
 pub(crate) struct InitialStates {
     pub(crate) symmetry: Arc<Symmetry>,
     pub(crate) list: Vec<InitialState>,
-    /// For each state, the number of draws before the one that found it. A case takes it after as many of its own.
+    /// For each state, the number of draws before the one that found it. A case takes it after as
+    /// many of its own.
     pub(crate) due_counts: Arc<[usize]>,
     queue: DrawQueue,
     /// The effects of the choices that lead to the states.
     seen: BTreeSet<u64>,
 }
 
-/// One outcome of the scenario without faults, identified by the choices of ties and timing that lead to it.
+/// One outcome of the scenario without faults, identified by the choices of ties and timing that
+/// lead to it.
 #[derive(Clone, Debug)]
 pub(crate) struct InitialState {
     pub(crate) script: DrawScript,
@@ -41,8 +43,8 @@ impl InitialStates {
             &check.unrelated,
         );
         if check.search.fault_count_max > 1 {
-            // Make every node distinct. Combinations of faults are sampled by node name, so no node can stand for
-            // another.
+            // Make every node distinct. Combinations of faults are sampled by node name, so no node
+            // can stand for another.
             let own = Arc::make_mut(&mut symmetry);
             own.kinds
                 .values_mut()
@@ -58,8 +60,8 @@ impl InitialStates {
         }
     }
 
-    /// Runs the scenario without faults until it has had `count_max` draws, and keeps its distinct outcomes. Returns the
-    /// number of draws so far, and how many there are in all.
+    /// Runs the scenario without faults until it has had `count_max` draws, and keeps its distinct
+    /// outcomes. Returns the number of draws so far, and how many there are in all.
     pub(crate) fn find(&mut self, check: &Check, count_max: usize) -> (usize, LaneNeed) {
         let baseline = Case::without_faults(check.given.seed);
         let (mut due_counts, mut count) = (self.due_counts.to_vec(), self.queue.count());
@@ -87,7 +89,8 @@ impl InitialStates {
         self.queue.is_empty()
     }
 
-    /// Whether the list has every possible state or may yet get them, and none is excused from a requirement.
+    /// Whether the list has every possible state or may yet get them, and none is excused from a
+    /// requirement.
     pub(crate) fn may_be_exhaustive(&self) -> bool {
         (!self.is_closed() || self.queue.is_whole())
             && self.list.iter().all(|it| it.excused.is_empty())
@@ -101,15 +104,17 @@ pub(crate) fn explorer(symmetry: &Arc<Symmetry>, check: &Check, tape: Tape) -> E
 }
 
 impl Check {
-    /// Returns the indexes of the requirements to ignore in the runs that begin like `ended`, a run without faults. Their
-    /// limits come from the first such run, and this one misses them only because its ties or timing differ.
+    /// Returns the indexes of the requirements to ignore in the runs that begin like `ended`, a run
+    /// without faults. Their limits come from the first such run, and this one misses them only
+    /// because its ties or timing differ.
     pub(crate) fn exempt_requirements(&self, ended: &Simulation) -> Vec<usize> {
         let all = self.requirements.iter().enumerate();
         let excused = all.filter(|(index, it)| it.is_baseline_variation(*index, ended));
         excused.map(|it| it.0).collect()
     }
 
-    /// Returns the most initial states that a check has. Each thread keeps a simulation of every one.
+    /// Returns the most initial states that a check has. Each thread keeps a simulation of every
+    /// one.
     pub(crate) const fn start_count_max(&self) -> usize {
         3 * self.repeat_count
     }

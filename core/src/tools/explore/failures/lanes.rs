@@ -1,7 +1,8 @@
 //! Ranks the cases of a check for the [`RunScheduler`], and keeps what their turns have played.
 //!
-//! The loss of a zone, and then that of a node, is the cheapest test of a placement, so these get most draws. Each
-//! failure is tried at one moment before any is tried at a second, and its further moments get ever fewer draws.
+//! The loss of a zone, and then that of a node, is the cheapest test of a placement, so these get
+//! most draws. Each failure is tried at one moment before any is tried at a second, and its further
+//! moments get ever fewer draws.
 
 use std::ops::Range;
 
@@ -20,7 +21,8 @@ use crate::tools::explore::scheduler::rounds::{
     DrawBudget, Lane, LaneOutlook, LaneSource, RANK_STEP, RunScheduler, rank_of,
 };
 
-/// The state of a check that tries ties and timings. Lane 0 is the set-up, and the others are cases with faults.
+/// The state of a check that tries ties and timings. Lane 0 is the set-up, and the others are cases
+/// with faults.
 #[derive(Clone, Debug)]
 pub(crate) struct CaseLanes {
     pub(crate) states: InitialStates,
@@ -56,7 +58,8 @@ impl LaneSource for CaseSource {
 }
 
 impl CaseLanes {
-    /// Returns the number of directed runs that a case has been granted. A case that is not listed gets none.
+    /// Returns the number of directed runs that a case has been granted. A case that is not listed
+    /// gets none.
     pub(crate) fn draw_count(&self, case: &Case) -> usize {
         match self.numbers.get(case) {
             _ if case.faults.is_empty() => self.states.list.len(),
@@ -124,7 +127,8 @@ impl Check {
         ranked
     }
 
-    /// Begins to share the runs among the cases. [`Self::turns`] then has what must be played before they are listed.
+    /// Begins to share the runs among the cases. [`Self::turns`] then has what must be played
+    /// before they are listed.
     pub(crate) fn schedule(&mut self, single_faults: &[TimedFault], random_count: Option<usize>) {
         let random = RandomCases::new(self, single_faults, random_count);
         let (cases, lanes): (Vec<Case>, Vec<Lane>) = self.ranked(single_faults).into_iter().unzip();
@@ -161,7 +165,8 @@ impl Check {
         loop {
             source.is_sample |= !states.may_be_exhaustive();
             scheduler.advance(&mut source);
-            // A check goes on only with the cases that it has listed, so that a caller's numbers stay valid.
+            // A check goes on only with the cases that it has listed, so that a caller's numbers
+            // stay valid.
             if let Some(count_max) = draws.finish_count
                 && count_max > self.search.run_count_max
                 && !self.has_untried_moments()
@@ -196,14 +201,16 @@ impl Check {
         self.cases = granted.map(|it| draws.lanes[it].0.clone()).collect();
         self.cases.order_by(Case::report_order);
         let mut left = (self.search.run_count_max).saturating_sub(draws.scheduler.spent_count());
-        // A sample keeps to its limit. Only a check that may go on to try every choice has more room.
+        // A sample keeps to its limit. Only a check that may go on to try every choice has more
+        // room.
         if draws.finish_count.is_some() && draws.scheduler.exceeds_sample() {
             left = left.max(10 * self.repeat_count);
         }
         draws.random.share(&self.cases, left);
     }
 
-    /// Returns the numbers of the turns that must be played before the cases are listed. None once they are.
+    /// Returns the numbers of the turns that must be played before the cases are listed. None once
+    /// they are.
     pub(crate) fn turns(&self) -> Option<Range<usize>> {
         self.draws.as_ref()?.scheduler.turns()
     }
@@ -214,8 +221,8 @@ impl Check {
         player.directed(self, case, draws.draw_count(case))
     }
 
-    /// Takes the results of the current turns in order, and goes on. If some are missing, the cases keep the draws that
-    /// they have been granted so far.
+    /// Takes the results of the current turns in order, and goes on. If some are missing, the cases
+    /// keep the draws that they have been granted so far.
     pub(crate) fn add_turns(&mut self, played: Vec<CaseProgress>) {
         let Some(draws) = &mut self.draws else {
             return;
@@ -244,8 +251,9 @@ impl Check {
         }
     }
 
-    /// Begins the same check on a scenario that has a fix. A fix can multiply the choices, as more managers do. So if the
-    /// user has set no limit, the new check may only take twice the runs of this one to try them all.
+    /// Begins the same check on a scenario that has a fix. A fix can multiply the choices, as more
+    /// managers do. So if the user has set no limit, the new check may only take twice the runs of
+    /// this one to try them all.
     pub(crate) fn begin_with_fix(&self, scenario: &ParsedScenario) -> Result<Self, Diagnostics> {
         let (options, draws) = (self.options.budget.into(), self.draws.as_ref());
         let asked = draws.and_then(|it| it.random.budget.asked);

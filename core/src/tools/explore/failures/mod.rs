@@ -1,8 +1,9 @@
 //! The runs of `check` without `--depth`: each failure at the moments that matter.
 //!
-//! `check` prepares the search, with the generated `clients`, and `cases` lists its faults. `lanes` ranks these for the
-//! scheduler, and `random_runs` adds the random ones. A `player` runs a case from each of the `initial_states`, `batch`
-//! numbers the cases, and `runner` plays them again for the conclusion.
+//! `check` prepares the search, with the generated `clients`, and `cases` lists its faults. `lanes`
+//! ranks these for the scheduler, and `random_runs` adds the random ones. A `player` runs a case
+//! from each of the `initial_states`, `batch` numbers the cases, and `runner` plays them again for
+//! the conclusion.
 
 pub(crate) mod batch;
 pub(crate) mod cases;

@@ -17,14 +17,14 @@ use crate::tools::explore::scheduler::rounds::LaneNeed;
 
 /// Runs cases one after the other.
 ///
-/// Up to its first fault a case equals the run without faults, so it continues from a copy of that run. The next case
-/// is fast if it has the same seed and its first fault is not earlier.
+/// Up to its first fault a case equals the run without faults, so it continues from a copy of that
+/// run. The next case is fast if it has the same seed and its first fault is not earlier.
 #[derive(Clone, Debug, Default)]
 pub struct CheckPlayer {
     /// The run without faults for each seed and draw of the set-up.
     baseline: FlatMap<(RecipeDraw, u64), BranchPoint>,
-    /// Caches the requirements that a combination of faults violates with one fault removed, in so many draws. Many
-    /// combinations share such a subset.
+    /// Caches the requirements that a combination of faults violates with one fault removed, in so
+    /// many draws. Many combinations share such a subset.
     parts: FlatMap<(Case, usize), Vec<usize>>,
     is_traced: bool,
 }
@@ -69,7 +69,8 @@ pub struct CaseProgress {
 
 #[derive(Clone, Debug, Default)]
 struct CaseTally {
-    /// For each violated requirement: its worst effect, the run that had it, and the number of violating runs.
+    /// For each violated requirement: its worst effect, the run that had it, and the number of
+    /// violating runs.
     worst: FlatMap<usize, (Cost, CaseDraw, usize)>,
     findings: Vec<SwarmFinding>,
     draws: CaseDraws,
@@ -283,7 +284,8 @@ impl CheckPlayer {
         }
     }
 
-    /// Runs a [`Case`], and returns the requirements that it violates. Use a player with one [`Check`] only.
+    /// Runs a [`Case`], and returns the requirements that it violates. Use a player with one
+    /// [`Check`] only.
     pub fn play(&mut self, check: &Check, case: &Case) -> Violations {
         self.observe(check, case).broken
     }
@@ -329,8 +331,8 @@ impl CheckPlayer {
             let count = count.max(check.draw_count(&fewer));
             let key = (fewer, count);
             let known = self.parts.remove(&key).unwrap_or_else(|| {
-                // Run the subset on a copy of this player. It may advance the run without faults past the time that the
-                // next case needs.
+                // Run the subset on a copy of this player. It may advance the run without faults
+                // past the time that the next case needs.
                 let mut own = Self {
                     baseline: self.baseline.clone(),
                     ..Self::default()
@@ -385,15 +387,15 @@ impl CheckPlayer {
         queue.each(count, &mut |index, tape| {
             let draw = CaseDraw::Directed(index);
             let before = self.before(check, (check.start_of(draw), case.seed), case.first_at());
-            // Only vary ties and timing after a fault. A run without faults keeps those of its initial state to the
-            // end.
+            // Only vary ties and timing after a fault. A run without faults keeps those of its
+            // initial state to the end.
             let is_drawn = !case.faults.is_empty();
             let (run, end) = check.finish_fork(case, &|| {
                 let mut run = before.fork();
                 if let Some(explorer) = run.explorer().filter(|_| is_drawn) {
                     let mut own = tape.clone();
-                    // Record the state before the failure, so that initial states that agree up to here are
-                    // searched only once.
+                    // Record the state before the failure, so that initial states that agree up to
+                    // here are searched only once.
                     own.note_rest(explorer.tape.effect());
                     explorer.begin(own);
                 }
@@ -432,8 +434,8 @@ impl CheckPlayer {
         }
     }
 
-    /// Plays a case with the odds of a real swarm, and returns what `see` does. Later cases are fast if their first fault
-    /// is not before `from`.
+    /// Plays a case with the odds of a real swarm, and returns what `see` does. Later cases are
+    /// fast if their first fault is not before `from`.
     pub(crate) fn play_random(
         &mut self,
         check: &Check,
@@ -465,7 +467,8 @@ impl CheckPlayer {
         })
     }
 
-    /// Returns the run without faults for a draw of the set-up and a seed, paused just before a time.
+    /// Returns the run without faults for a draw of the set-up and a seed, paused just before a
+    /// time.
     pub(crate) fn before(
         &mut self,
         check: &Check,

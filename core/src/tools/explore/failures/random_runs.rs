@@ -28,7 +28,8 @@ pub(crate) struct RandomBlock {
 #[derive(Clone, Debug)]
 pub(crate) struct RandomCases {
     pub(crate) budget: RandomBudget,
-    /// Each failure, with its tier and with the moments after which it strikes. Without a failure, the set-up runs alone.
+    /// Each failure, with its tier and with the moments after which it strikes. Without a failure,
+    /// the set-up runs alone.
     subjects: FlatMap<Option<Mishap>, (SubjectTier, Vec<SimTime>)>,
     /// The number of random runs that belong to each case.
     counts: FlatMap<Case, usize>,
@@ -48,7 +49,8 @@ impl RandomCases {
             moments.entry(&fault.mishap).or_default().push(fault.at_ns);
         }
         let failures = moments.into_iter().map(|(failure, mut moments)| {
-            // Keep the moments at which most requirements apply, because an earlier failure counts for none of the others.
+            // Keep the moments at which most requirements apply, because an earlier failure counts
+            // for none of the others.
             let most = moments.iter().map(|it| applying_counts.get(it)).max();
             moments.retain(|it| Some(applying_counts.get(it)) == most);
             let tier = if check.unrelated.has_failure(failure) {
@@ -74,15 +76,16 @@ impl RandomCases {
         }
     }
 
-    /// Shares the random runs among the failures of `cases`, which must be in order of time. The directed runs have left
-    /// `left_count` runs.
+    /// Shares the random runs among the failures of `cases`, which must be in order of time. The
+    /// directed runs have left `left_count` runs.
     pub(crate) fn share(&mut self, cases: &[Case], left_count: usize) {
         let single_faults = cases.iter().filter(|it| it.faults.len() <= 1);
         let mut owners = FlatMap::new();
         for case in single_faults {
             owners.insert(case.faults.first().map(|it| &it.mishap), case);
         }
-        // By default, a failure without a case loses its share, so that listing it takes no runs from the others.
+        // By default, a failure without a case loses its share, so that listing it takes no runs
+        // from the others.
         let subjects = self.subjects.iter();
         let subjects = subjects.map(|(failure, it)| (owners.get(&failure.as_ref()), it.0, failure));
         let mut subjects: Vec<_> = subjects
@@ -140,7 +143,8 @@ impl RandomCases {
         self.counts.values().sum()
     }
 
-    /// Returns the random run of a case that has this number, and the earliest time at which any of them has its failure.
+    /// Returns the random run of a case that has this number, and the earliest time at which any of
+    /// them has its failure.
     pub(crate) fn case(&self, check: &Check, owner: &Case, number: usize) -> (Case, SimTime) {
         let mut case = Case {
             seed: random_seed(owner.seed, number),
@@ -162,7 +166,8 @@ impl RandomCases {
         // After the last moment the swarm is idle, and only the phases of its clocks still matter.
         let gap_ns = next.map_or(10 * SECOND, |it| it.since(from));
         let at = from + lots.below((gap_ns / MILLISECOND).max(1)) * MILLISECOND;
-        // As at the listed moments, a failure spares a node on which a command runs before the repair.
+        // As at the listed moments, a failure spares a node on which a command runs before the
+        // repair.
         let meets_command = check.scenario.steps.iter().any(|step| {
             matches!(&step.action, Action::Run { on, .. } if on == subject || kind.target() == Target::Zone)
                 && from + lasting_ns < step.at

@@ -15,7 +15,8 @@ use crate::tools::explore::scheduler::recipe::{
 pub(crate) struct CaseRunner<'c> {
     check: &'c Check,
     player: CheckPlayer,
-    /// If set, a run only counts as a violation if its effect is as bad as this, which the report quotes.
+    /// If set, a run only counts as a violation if its effect is as bad as this, which the report
+    /// quotes.
     least: Option<&'c Cost>,
 }
 

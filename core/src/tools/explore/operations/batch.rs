@@ -1,4 +1,5 @@
-//! Runs a search for sequences of operations as a [`Batch`], whose numbered runs can be stored, resumed and sharded.
+//! Runs a search for sequences of operations as a [`Batch`], whose numbered runs can be stored,
+//! resumed and sharded.
 
 use std::borrow::Cow;
 use std::ops::Range;
@@ -31,7 +32,8 @@ pub struct SequenceBatch {
     pub(crate) space: SearchSpace,
     pub(crate) tree: SequenceTree,
     scheduler: RunScheduler,
-    /// The mask that hides sensitive values. Stored records may be masked, so comparisons have to allow for it.
+    /// The mask that hides sensitive values. Stored records may be masked, so comparisons have to
+    /// allow for it.
     mask: ValueMask,
 }
 
@@ -49,8 +51,9 @@ struct SequenceRecord {
 }
 
 impl SequenceBatch {
-    /// Lists the runs, which takes simulating all but the longest sequences. `scenario` is the parsed `input`.
-    /// `first_record` is ignored: a stored search with other runs is [superseded](Batch::supersedes), and begins again.
+    /// Lists the runs, which takes simulating all but the longest sequences. `scenario` is the
+    /// parsed `input`. `first_record` is ignored: a stored search with other runs is
+    /// [superseded](Batch::supersedes), and begins again.
     pub fn prepare(
         input: &BatchInput,
         scenario: &ParsedScenario,
@@ -61,8 +64,8 @@ impl SequenceBatch {
         Ok(Self::begin(input, scenario, search, first_record)?.listed(go_on))
     }
 
-    /// Like [`Self::prepare`], but runs no sequence, so that a caller with threads can run each [`level`](Self::level)
-    /// itself.
+    /// Like [`Self::prepare`], but runs no sequence, so that a caller with threads can run each
+    /// [`level`](Self::level) itself.
     pub fn begin(
         input: &BatchInput,
         scenario: &ParsedScenario,
@@ -73,8 +76,9 @@ impl SequenceBatch {
         Ok(Self::of(input, ValueMask::of_records(scenario), space))
     }
 
-    /// Returns the numbers of the turns that must be played before the search can list more runs. In a turn, one run tries
-    /// further choices. All turns of a call are sequences of one length. None once all runs are listed.
+    /// Returns the numbers of the turns that must be played before the search can list more runs.
+    /// In a turn, one run tries further choices. All turns of a call are sequences of one length.
+    /// None once all runs are listed.
     pub fn level(&self) -> Option<Range<usize>> {
         self.scheduler.turns()
     }
@@ -84,7 +88,8 @@ impl SequenceBatch {
         self.space.play(player, &self.run(number))
     }
 
-    /// Takes the results of the current level in order, and lists the next one. Missing results interrupt the search.
+    /// Takes the results of the current level in order, and lists the next one. Missing results
+    /// interrupt the search.
     pub fn add_level(&mut self, played: Vec<LevelRun>) {
         if self.level().is_none() {
             return;
@@ -117,7 +122,8 @@ impl SequenceBatch {
         }
     }
 
-    /// Returns the run with this number, or the run that has this turn while the search lists its runs.
+    /// Returns the run with this number, or the run that has this turn while the search lists its
+    /// runs.
     pub(crate) fn run(&self, number: usize) -> Cow<'_, TreeRun> {
         let index = self
             .level()
@@ -125,14 +131,14 @@ impl SequenceBatch {
         self.tree.run(&self.space, index)
     }
 
-    /// Whether the remaining turns of a [`level`](Self::level) can be skipped. They never can: the search ends by itself
-    /// after the level in which the last requirement breaks.
+    /// Whether the remaining turns of a [`level`](Self::level) can be skipped. They never can: the
+    /// search ends by itself after the level in which the last requirement breaks.
     pub const fn is_level_decided(&self, _played: &[LevelRun]) -> bool {
         false
     }
 
-    /// Whether the remaining runs can be skipped, because these first runs of the batch have broken every requirement
-    /// and only the scenario's expectations count.
+    /// Whether the remaining runs can be skipped, because these first runs of the batch have broken
+    /// every requirement and only the scenario's expectations count.
     pub fn is_decided(&self, results: &[SequenceResult]) -> bool {
         results.last().is_some_and(|it| !it.broken.is_empty())
             && self.space.early_stop_count(results.iter()).is_some()
@@ -151,8 +157,8 @@ impl SequenceBatch {
             .min(self.space.search.run_count_max)
     }
 
-    /// Returns a line for the user that says how many sequences will be searched, and how their ties and timings are
-    /// chosen.
+    /// Returns a line for the user that says how many sequences will be searched, and how their
+    /// ties and timings are chosen.
     pub fn outlook(&self) -> String {
         let search = &self.space.search;
         let sequences = sequence_count(&self.space.operations, search.depth);
@@ -168,8 +174,8 @@ impl SequenceBatch {
         format!("searching {some}{} sequences {what}", grouped(sequences))
     }
 
-    /// Returns the index of each requirement that run `number` breaks, with a line that names the violation and the
-    /// operations.
+    /// Returns the index of each requirement that run `number` breaks, with a line that names the
+    /// violation and the operations.
     pub fn news(
         &self,
         number: usize,
@@ -227,7 +233,8 @@ impl SequenceBatch {
         batch
     }
 
-    /// Lists all runs, which takes simulating all but the longest sequences. Stops early if `go_on` returns false.
+    /// Lists all runs, which takes simulating all but the longest sequences. Stops early if `go_on`
+    /// returns false.
     fn listed(mut self, go_on: GoOn<'_>) -> Self {
         let mut player = SequencePlayer::default();
         while let Some(level) = self.level() {
@@ -243,7 +250,8 @@ impl SequenceBatch {
         self
     }
 
-    /// Whether the search was stopped before all runs were listed. Its findings are then incomplete.
+    /// Whether the search was stopped before all runs were listed. Its findings are then
+    /// incomplete.
     pub const fn is_interrupted(&self) -> bool {
         self.tree.is_interrupted
     }
@@ -315,8 +323,8 @@ impl Batch for SequenceBatch {
             mut result,
             ..
         } = from_line(record)?;
-        // A record from another version cannot count as having tried every choice, because that version may have tried other ties and
-        // timings.
+        // A record from another version cannot count as having tried every choice, because that
+        // version may have tried other ties and timings.
         result.is_whole &= header.batch == self.id();
         if !self
             .mask

@@ -1,7 +1,8 @@
 //! Bases the built-in requirements of each service on its best outcome of the set-up.
 //!
-//! These requirements ask for as many tasks as a service has after the set-up. If services compete for room, that
-//! number depends on ties and timing, and too little would be required of the service that loses in the first run.
+//! These requirements ask for as many tasks as a service has after the set-up. If services compete
+//! for room, that number depends on ties and timing, and too little would be required of the
+//! service that loses in the first run.
 
 use super::branch::SequenceBranch;
 use super::derive::replicas;
@@ -38,7 +39,8 @@ impl InitialStateScore {
 }
 
 impl SearchSpace {
-    /// Raises the requirements of the services that lack tasks at `start`, but get more under other ties and timing.
+    /// Raises the requirements of the services that lack tasks at `start`, but get more under other
+    /// ties and timing.
     pub(crate) fn require_best_start(&mut self, start: &SequenceBranch) {
         let swarm = start.run.swarm();
         let services = swarm.kernel.store.services();
@@ -66,7 +68,8 @@ impl SearchSpace {
             }
             Some(std::mem::take(branch.tape()))
         };
-        // The number of these runs does not depend on `--runs`, which must not change the requirements.
+        // The number of these runs does not depend on `--runs`, which must not change the
+        // requirements.
         let (mut queue, count_max) = (
             DrawQueue::new(seed, "best start"),
             FINISH_FACTOR * self.repeat_count,

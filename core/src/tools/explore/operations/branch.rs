@@ -27,29 +27,30 @@ pub(crate) struct SequenceBranch {
     /// The indexes of the operations performed so far.
     pub(crate) done: Vec<usize>,
     pub(crate) faults: Vec<BranchFault>,
-    /// The indexes of the requirements to ignore in this branch. Their limits come from the first run of the set-up,
-    /// and this branch misses them only because its ties or timing differ.
+    /// The indexes of the requirements to ignore in this branch. Their limits come from the first
+    /// run of the set-up, and this branch misses them only because its ties or timing differ.
     pub(crate) excused: Vec<usize>,
     pub(crate) has_settled: bool,
     /// Whether the last operation has stopped waiting for an endless restart loop.
     pub(crate) has_endless_loop: bool,
     pub(crate) is_refused: bool,
-    /// The decisions on which failures to inject. Used only if ties and timing are not enumerated, since the
-    /// simulation's `Explorer` holds the decisions otherwise.
+    /// The decisions on which failures to inject. Used only if ties and timing are not enumerated,
+    /// since the simulation's `Explorer` holds the decisions otherwise.
     own_tape: Tape,
 }
 
 /// Where the failures of an operation come from.
 #[derive(Clone, Copy)]
 pub(crate) enum FaultSource<'f> {
-    /// The branch's [`Tape`] decides which failures strike. With `has_marks`, it also records hashes of the idle
-    /// cluster, so that equal states are searched once.
+    /// The branch's [`Tape`] decides which failures strike. With `has_marks`, it also records
+    /// hashes of the idle cluster, so that equal states are searched once.
     Tape { has_marks: bool },
     /// The failures of an earlier run are injected again at the same moments.
     Replayed(&'f [BranchFault]),
 }
 
-/// A [`SequenceBranch`] while an operation is in progress, with the failures that have struck during it.
+/// A [`SequenceBranch`] while an operation is in progress, with the failures that have struck
+/// during it.
 struct BusyBranch<'b> {
     space: &'b SearchSpace,
     branch: &'b mut SequenceBranch,
@@ -98,7 +99,8 @@ impl SequenceBranch {
 }
 
 impl SearchSpace {
-    /// Does the operation with this index, or none, and lets failures strike during it and after it.
+    /// Does the operation with this index, or none, and lets failures strike during it and after
+    /// it.
     pub(crate) fn advance(
         &self,
         branch: &mut SequenceBranch,
@@ -163,8 +165,8 @@ impl SearchSpace {
 }
 
 impl BusyBranch<'_> {
-    /// Waits until failed nodes are repaired, and lets further failures strike the idle cluster. Returns false if the
-    /// cluster does not settle.
+    /// Waits until failed nodes are repaired, and lets further failures strike the idle cluster.
+    /// Returns false if the cluster does not settle.
     fn end(&mut self) -> bool {
         let mut has_settled = true;
         loop {
@@ -226,16 +228,17 @@ impl BusyBranch<'_> {
         }
     }
 
-    /// Records a hash of the idle cluster on the [`Tape`], so that equal states are searched once. Skips that if the
-    /// tape has no use for it, because on a large cluster hashing costs as much as the operation.
+    /// Records a hash of the idle cluster on the [`Tape`], so that equal states are searched once.
+    /// Skips that if the tape has no use for it, because on a large cluster hashing costs as much
+    /// as the operation.
     fn mark(&mut self) {
         self.rest_count += 1;
         if matches!(self.source, FaultSource::Tape { has_marks: true })
             && self.branch.tape().wants_rest()
         {
             let state = self.space.digest(self.branch);
-            // Hash the operation's target nodes separately, because the rest of the operation acts on them in
-            // particular.
+            // Hash the operation's target nodes separately, because the rest of the operation acts
+            // on them in particular.
             let subject = self.operation.filter(|it| it.is_on_nodes());
             let nodes = subject
                 .into_iter()
@@ -248,7 +251,8 @@ impl BusyBranch<'_> {
         }
     }
 
-    /// Lets a failure strike just after `at`, if a node or a task has changed in a way that matters.
+    /// Lets a failure strike just after `at`, if a node or a task has changed in a way that
+    /// matters.
     fn look(&mut self, at: SimTime) {
         let seen = outline(&self.branch.run);
         if std::mem::replace(&mut self.seen, seen) != seen {
@@ -257,7 +261,8 @@ impl BusyBranch<'_> {
         }
     }
 
-    /// Decides whether a failure strikes at this moment, and schedules it. Returns true if one does.
+    /// Decides whether a failure strikes at this moment, and schedules it. Returns true if one
+    /// does.
     fn offer(&mut self, at: SimTime, moment: Option<usize>) -> bool {
         let failure = if matches!(self.source, FaultSource::Replayed(_)) {
             let is_due =
@@ -316,14 +321,14 @@ impl BusyBranch<'_> {
         true
     }
 
-    /// Decides whether to delay a failure from `at`, at most until just before the cluster next changes. If so, returns
-    /// its time, and its delay in permille of that period.
+    /// Decides whether to delay a failure from `at`, at most until just before the cluster next
+    /// changes. If so, returns its time, and its delay in permille of that period.
     fn delayed(&mut self, at: SimTime) -> Option<(SimTime, u64)> {
         let permille = if let Some(replayed) = self.next_replayed() {
             replayed.delay_permille
         } else {
-            // Look for the next change with default ties and timing. Whether a delay is on offer must not depend on
-            // later decisions.
+            // Look for the next change with default ties and timing. Whether a delay is on offer
+            // must not depend on later decisions.
             let mut ahead = self.branch.run.fork();
             if let Some(explorer) = ahead.explorer() {
                 explorer.tape = Tape::default();
@@ -338,8 +343,8 @@ impl BusyBranch<'_> {
 }
 
 impl SearchSpace {
-    /// Returns the failures that can strike a swarm. In a directed run, only the first of interchangeable nodes or tasks
-    /// is a target.
+    /// Returns the failures that can strike a swarm. In a directed run, only the first of
+    /// interchangeable nodes or tasks is a target.
     pub(crate) fn failures(&self, swarm: &Swarm, is_free: &dyn Fn(&Node) -> bool) -> Vec<Mishap> {
         let (mut seen, now) = (FlatSet::new(), swarm.kernel.now);
         let (store, explorer) = (&swarm.kernel.store, swarm.kernel.chance.explored_by());
@@ -376,7 +381,8 @@ impl SearchSpace {
     }
 }
 
-/// Hashes the state of the nodes and tasks. Each change of the hash is a new moment at which to try a failure.
+/// Hashes the state of the nodes and tasks. Each change of the hash is a new moment at which to try
+/// a failure.
 fn outline(run: &Simulation) -> u64 {
     let swarm = run.swarm();
     let (store, mut tasks) = (&swarm.kernel.store, Vec::new());
@@ -402,7 +408,8 @@ fn outline(run: &Simulation) -> u64 {
     digest((tasks, digest_all(nodes), swarm.warming_tasks().count()))
 }
 
-/// Returns a value that is cheap to get, and changes whenever the store does or a task has warmed up.
+/// Returns a value that is cheap to get, and changes whenever the store does or a task has warmed
+/// up.
 fn version(run: &Simulation) -> impl Copy + PartialEq + use<> {
     (
         run.swarm().kernel.store.version(),
@@ -410,10 +417,12 @@ fn version(run: &Simulation) -> impl Copy + PartialEq + use<> {
     )
 }
 
-/// Returns the moment just before the next change of a run, unless that is too close to `at` to count separately.
+/// Returns the moment just before the next change of a run, unless that is too close to `at` to
+/// count separately.
 fn before_next_change(mut run: Simulation, at: SimTime) -> Option<SimTime> {
     let seen = outline(&run);
-    // Watch the tasks after every event, not only the store, because a task becomes healthy before the store says so.
+    // Watch the tasks after every event, not only the store, because a task becomes healthy before
+    // the store says so.
     run.run_while(RunLimit::until(at + PATIENCE_NS), |it| {
         !it.is_settled() && outline(it) == seen
     });

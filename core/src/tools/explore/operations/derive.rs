@@ -7,14 +7,14 @@ use crate::state::model::{Availability, Node, Service, ServiceMode};
 use crate::swarm::Swarm;
 use crate::tools::rehearse::{FailureDomain, is_zone_key, live_nodes, nodes_named, zone_keys};
 
-/// Returns the operations that can be done to a cluster, sorted by kind. Those on a machine outside the swarm are only
-/// possible after it has joined: see [`Operation::can_follow`].
+/// Returns the operations that can be done to a cluster, sorted by kind. Those on a machine outside
+/// the swarm are only possible after it has joined: see [`Operation::can_follow`].
 pub(crate) fn operations(
     swarm: &Swarm,
     scenario: &ParsedScenario,
 ) -> Result<Vec<Operation>, Diagnostics> {
-    // Include the permanent operations `grow` and `drain` only if the scenario picks its operations with `only`. This
-    // function serves lab sessions and strategies, not the search.
+    // Include the permanent operations `grow` and `drain` only if the scenario picks its operations
+    // with `only`. This function serves lab sessions and strategies, not the search.
     operations_with(swarm, scenario, scenario.operations.has_only())
 }
 
@@ -73,7 +73,8 @@ fn on_services(swarm: &Swarm, scenario: &Scenario) -> Vec<Operation> {
         if !service.spec.mode.is_job() && count != Some(0) {
             all.extend([Operation::update(name), Operation::rollback(name)]);
         }
-        // Do not scale a single replica with a mount. It is most likely a database, which must not run twice.
+        // Do not scale a single replica with a mount. It is most likely a database, which must not
+        // run twice.
         let may_double =
             service.spec.task.container.mounts.is_empty() && !must_be_single(scenario, name);
         if count > Some(1) || count == Some(1) && may_double {
@@ -83,7 +84,8 @@ fn on_services(swarm: &Swarm, scenario: &Scenario) -> Vec<Operation> {
     all
 }
 
-/// Whether the scenario expects that a service never has two tasks. It then gets no `scale` operation.
+/// Whether the scenario expects that a service never has two tasks. It then gets no `scale`
+/// operation.
 fn must_be_single(scenario: &Scenario, service: &str) -> bool {
     let lasting =
         (scenario.expectations.iter()).filter(|it| matches!(it.when, When::Always { .. }));
@@ -99,7 +101,8 @@ fn must_be_single(scenario: &Scenario, service: &str) -> bool {
     })
 }
 
-/// Checks that the node, label or service of an operation exists and suits it. The error says why it does not.
+/// Checks that the node, label or service of an operation exists and suits it. The error says why
+/// it does not.
 pub(crate) fn check(
     swarm: &Swarm,
     scenario: &Scenario,
@@ -179,9 +182,9 @@ pub(crate) fn other_labels(swarm: &Swarm, scenario: &Scenario, all: &[Operation]
 
 /// The number of sequences of 1 to `depth` operations.
 pub(crate) fn sequence_count(all: &[Operation], depth: usize) -> u64 {
-    /// Counts the sequences of 1 to `depth` operations, of which `possible` are available at any time. `outside[n]`
-    /// machines can still join, and each then adds `n` operations. A sequence has at most one of the `lasting`
-    /// permanent operations.
+    /// Counts the sequences of 1 to `depth` operations, of which `possible` are available at any
+    /// time. `outside[n]` machines can still join, and each then adds `n` operations. A sequence
+    /// has at most one of the `lasting` permanent operations.
     fn count(possible: u64, outside: [u64; 3], lasting: u64, depth: usize) -> u64 {
         let Some(depth) = depth.checked_sub(1) else {
             return 0;

@@ -1,8 +1,9 @@
 //! Ranks the runs of a [`SequenceTree`] for the [`RunScheduler`].
 //!
-//! The states of a level are admitted in the order of their [turns](super::tree::StateTurn), and each later one gets
-//! fewer draws. A state that the default choices reach gets its first draws several rounds early, so that a search
-//! covers every sequence long before it has tried every choice.
+//! The states of a level are admitted in the order of their [turns](super::tree::StateTurn), and
+//! each later one gets fewer draws. A state that the default choices reach gets its first draws
+//! several rounds early, so that a search covers every sequence long before it has tried every
+//! choice.
 
 use super::SequenceSearch;
 use super::space::SearchSpace;
@@ -37,8 +38,9 @@ impl SearchSpace {
 }
 
 impl TreeLanes<'_> {
-    /// Returns the length of the sequences that break every requirement, once the search may stop for that. With failures
-    /// it goes on for a few rounds, because its very first counterexample often has a more exotic operation than is needed.
+    /// Returns the length of the sequences that break every requirement, once the search may stop
+    /// for that. With failures it goes on for a few rounds, because its very first counterexample
+    /// often has a more exotic operation than is needed.
     fn early_stop_length(&self, round: u32) -> Option<usize> {
         let is_hasty = self.space.search.fault_count_max > 0 && round < 3 * RANK_STEP;
         let length = self.tree.breaking_length(self.space);
@@ -52,8 +54,8 @@ impl LaneSource for TreeLanes<'_> {
         if (round, level) == (0, 0) {
             return vec![Lane::new(0, 0, 0, true); tree.runs.len()];
         }
-        // The set-up gets more draws than the search has room for states, so that the rare placements can go first. On a
-        // large cluster, its draws are too slow for that.
+        // The set-up gets more draws than the search has room for states, so that the rare
+        // placements can go first. On a large cluster, its draws are too slow for that.
         let least_rank = RANK_STEP * u32::from(space.repeat_count == REPEAT_COUNT);
         let (mut waiting, mut lanes) = (std::mem::take(&mut tree.waiting[level]), Vec::new());
         for is_first in [true, false] {
@@ -69,8 +71,8 @@ impl LaneSource for TreeLanes<'_> {
             let count = (before..before + own.len()).take_while(|&it| first_round(it) <= round);
             let count = count.count();
             if is_first && count == own.len() {
-                // Keep the order of the operations if all fit, so that the simplest of equal sequences stands for the
-                // others.
+                // Keep the order of the operations if all fit, so that the simplest of equal
+                // sequences stands for the others.
                 own.order_by_key(|&it| tree.states[it].turn.is_unrelated);
             } else if count > 0 {
                 own.order_by_key(|&it| tree.states[it].turn);
@@ -92,8 +94,8 @@ impl LaneSource for TreeLanes<'_> {
 
     fn outlook(&self, round: u32) -> LaneOutlook {
         let (tree, early_stop_length) = (&self.tree, self.early_stop_length(round));
-        // Once every requirement is broken, longer sequences add nothing. Shorter ones may still give a shorter
-        // counterexample.
+        // Once every requirement is broken, longer sequences add nothing. Shorter ones may still
+        // give a shorter counterexample.
         let longest = tree
             .breaking_length(self.space)
             .unwrap_or(self.space.search.depth);

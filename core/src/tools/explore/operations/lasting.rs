@@ -1,4 +1,5 @@
-//! Decides where the permanent operations `grow` and `drain` make sense, and what is required after them.
+//! Decides where the permanent operations `grow` and `drain` make sense, and what is required after
+//! them.
 
 use std::borrow::Cow;
 use std::cell::OnceCell;
@@ -19,11 +20,12 @@ use crate::tools::explore::requirements::requirement::{
 use crate::tools::explore::requirements::unrelated::eligible_nodes;
 use crate::tools::explore::scheduler::draws::DrawQueue;
 
-/// A drain must leave each service this many nodes. With fewer, the next outage would obviously stop the service.
+/// A drain must leave each service this many nodes. With fewer, the next outage would obviously
+/// stop the service.
 const NODE_COUNT_MIN: u64 = 2;
 
-/// Returns `grow` and `drain`, the permanent forms of `scale` and `maintain`, wherever they contradict no spec or
-/// expectation.
+/// Returns `grow` and `drain`, the permanent forms of `scale` and `maintain`, wherever they
+/// contradict no spec or expectation.
 pub(crate) fn derive(swarm: &Swarm, scenario: &Scenario, usual: &[Operation]) -> Vec<Operation> {
     let lasting = scenario.expectations.iter().filter(|it| is_lasting(it));
     let claims: Vec<&Claim> = lasting.map(|it| it.claim.strict()).collect();
@@ -97,7 +99,8 @@ fn room(node: &Node, service: &Service) -> u64 {
     counts.fold(limit, u64::min).min(u32::MAX.into())
 }
 
-/// Whether an expectation's [`Claim`] can hold while `service` has `tasks` tasks and `nodes` nodes that can run them.
+/// Whether an expectation's [`Claim`] can hold while `service` has `tasks` tasks and `nodes` nodes
+/// that can run them.
 fn allows(claim: &Claim, service: &str, tasks: u64, nodes: u64) -> bool {
     match claim {
         Claim::Service(it) if it.service == service && it.node.is_none() => {
@@ -118,9 +121,9 @@ fn allows(claim: &Claim, service: &str, tasks: u64, nodes: u64) -> bool {
 }
 
 impl SearchSpace {
-    /// Tries each `grow` and `drain`, and notes the user's expectations that are false once it has fully succeeded.
-    /// Such expectations describe the cluster that the operator has decided to change. A scenario that asks for these
-    /// operations by name keeps all its expectations.
+    /// Tries each `grow` and `drain`, and notes the user's expectations that are false once it has
+    /// fully succeeded. Such expectations describe the cluster that the operator has decided to
+    /// change. A scenario that asks for these operations by name keeps all its expectations.
     pub(crate) fn find_superseded(&mut self) {
         let own = (self.requirements.iter())
             .filter(|it| matches!(it.requirement, Requirement::Expected { .. }));
@@ -140,7 +143,8 @@ impl SearchSpace {
             let mut numbers = FlatSet::new();
             for start in &starts {
                 let [intended, failed] = self.try_permanent_operation(start, operation, &claims);
-                // A lack of room is a real hazard, but not for a claim that would be false with enough room too.
+                // A lack of room is a real hazard, but not for a claim that would be false with
+                // enough room too.
                 if !failed.is_subset(&intended) {
                     let roomy = roomy.get_or_init(|| self.start_on_large_nodes());
                     let [anyway, _] = self.try_permanent_operation(roomy, operation, &claims);
@@ -169,8 +173,8 @@ impl SearchSpace {
             .assume(AssumptionKind::Superseded, subjects);
     }
 
-    /// Returns the cluster after the set-up. If a machine can join first, also returns it after that, since a task may
-    /// only then have another place to go.
+    /// Returns the cluster after the set-up. If a machine can join first, also returns it after
+    /// that, since a task may only then have another place to go.
     fn trial_starts(&self) -> Vec<SequenceBranch> {
         let start = self.start_with_choices(self.scenario.seed, Tape::default(), false);
         let join = (self.operations.iter())
@@ -183,8 +187,8 @@ impl SearchSpace {
         [start].into_iter().chain(joined).collect()
     }
 
-    /// Returns the positions of the claims that hold before an operation and not after it: first for the draws in which
-    /// every service gets its tasks, then for the others.
+    /// Returns the positions of the claims that hold before an operation and not after it: first
+    /// for the draws in which every service gets its tasks, then for the others.
     fn try_permanent_operation(
         &self,
         start: &SequenceBranch,
@@ -234,8 +238,8 @@ impl SearchSpace {
             .find(|it| it.is_lasting())
     }
 
-    /// Returns the requirement with its number of tasks adjusted for a `grow` or `drain` in the branch, or without its
-    /// expectation if that operation supersedes it.
+    /// Returns the requirement with its number of tasks adjusted for a `grow` or `drain` in the
+    /// branch, or without its expectation if that operation supersedes it.
     pub(crate) fn adjusted_requirement<'j>(
         &self,
         monitored: &'j MonitoredRequirement,
@@ -264,8 +268,8 @@ impl SearchSpace {
             && let Some(service) = swarm.kernel.store.service_by_name(service)
         {
             match operation.kind {
-                // Require the added task only if the service had no pending tasks before. `claim.pending` is set in
-                // that case.
+                // Require the added task only if the service had no pending tasks before.
+                // `claim.pending` is set in that case.
                 OperationKind::Grow
                     if operation.subject == service.name() && claim.pending.is_some() =>
                 {

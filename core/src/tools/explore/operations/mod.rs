@@ -1,11 +1,13 @@
 //! The shortest sequence of operations that breaks a requirement: `swarmlab check --depth`.
 //!
-//! Swarm never moves a task back, so a cluster that survives every failure today may not after a node was drained.
+//! Swarm never moves a task back, so a cluster that survives every failure today may not after a
+//! node was drained.
 
-// `derive` and `lasting` list the possible operations, and `perform` applies one to a `branch`, which is a copy of the
-// cluster. `space` holds the initial cluster and the requirements, which `best_start` tightens. `tree` lists the runs,
-// and uses `state` to skip known states. `lanes` ranks them for the scheduler, and `random_runs` adds the random ones.
-// `play` simulates one run under each choice, `batch` drives all runs, and `runner` plays them again for the conclusion.
+// `derive` and `lasting` list the possible operations, and `perform` applies one to a `branch`,
+// which is a copy of the cluster. `space` holds the initial cluster and the requirements, which
+// `best_start` tightens. `tree` lists the runs, and uses `state` to skip known states. `lanes`
+// ranks them for the scheduler, and `random_runs` adds the random ones. `play` simulates one run
+// under each choice, `batch` drives all runs, and `runner` plays them again for the conclusion.
 pub(crate) mod batch;
 pub(crate) mod best_start;
 pub(crate) mod branch;
@@ -36,28 +38,30 @@ pub struct SequenceSearch {
     pub depth: usize,
     /// How long a node stays drained or down.
     pub lasting_ns: u64,
-    /// The maximum number of runs, random ones included. If that is too few, ties and timing are sampled, and then
-    /// sequences.
+    /// The maximum number of runs, random ones included. If that is too few, ties and timing are
+    /// sampled, and then sequences.
     pub run_count_max: usize,
-    /// The number of random runs in all, on top of `run_count_max`. With `None`, each operation and each failure gets 20
-    /// as far as that limit allows.
+    /// The number of random runs in all, on top of `run_count_max`. With `None`, each operation and
+    /// each failure gets 20 as far as that limit allows.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub random_run_count: Option<usize>,
-    /// The number of runs with other choices than the default ones after which a search stops, if it cannot try every
-    /// choice within `run_count_max`. None means a twentieth of that limit but at least 1,000, and four times as many with
-    /// failures.
+    /// The number of runs with other choices than the default ones after which a search stops, if
+    /// it cannot try every choice within `run_count_max`. None means a twentieth of that limit but
+    /// at least 1,000, and four times as many with failures.
     // It is not serialized, so that stored batches keep their IDs.
     #[serde(skip)]
     pub sample_count_max: Option<usize>,
-    /// The number of seeds. With more than one, the seeds decide ties and timing, and the search does not enumerate
-    /// them.
+    /// The number of seeds. With more than one, the seeds decide ties and timing, and the search
+    /// does not enumerate them.
     pub seed_count: u64,
     /// Whether only the scenario's own expectations count.
     pub only_expected: bool,
-    /// Whether the search skips cluster states that it has seen before, and tries only one of several equal nodes.
+    /// Whether the search skips cluster states that it has seen before, and tries only one of
+    /// several equal nodes.
     pub prunes: bool,
     /// The maximum number of failures during and between the operations of a sequence.
-    // Zero is not serialized, so that a batch without failures keeps the ID that it had in earlier versions.
+    // Zero is not serialized, so that a batch without failures keeps the ID that it had in earlier
+    // versions.
     #[serde(skip_serializing_if = "is_zero")]
     pub fault_count_max: usize,
     /// The kinds of failures to inject. An empty list means [`FaultKind::DEFAULT`].

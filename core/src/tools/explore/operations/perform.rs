@@ -10,7 +10,8 @@ use crate::state::model::NodeState;
 use crate::swarm::Swarm;
 use crate::tools::rehearse::{ConvergenceRule, NodeTurn, SwarmOperator, nodes_named};
 
-/// Does an operation and waits for its end. Returns false if the cluster has not settled, or a node has not come back.
+/// Does an operation and waits for its end. Returns false if the cluster has not settled, or a node
+/// has not come back.
 pub(crate) fn perform(
     operator: &mut dyn SwarmOperator,
     operation: &Operation,

@@ -1,4 +1,5 @@
-//! Simulates one run of a search: one operation from one state of the cluster, under different ties and timings.
+//! Simulates one run of a search: one operation from one state of the cluster, under different ties
+//! and timings.
 
 use serde::{Deserialize, Serialize};
 
@@ -20,7 +21,8 @@ use crate::tools::explore::scheduler::rounds::LaneNeed;
 /// brings new ties, which would take up all runs of the search.
 const LOOP_DRAW_COUNT_MAX: usize = 2 * REPEAT_COUNT;
 
-/// The index of an operation, or `None` for the set-up, with the decisions that were made during it.
+/// The index of an operation, or `None` for the set-up, with the decisions that were made during
+/// it.
 pub(crate) type OperationChoices = (Option<usize>, DrawScript);
 
 /// What a sequence of operations has led to.
@@ -30,15 +32,16 @@ pub(crate) type OperationChoices = (Option<usize>, DrawScript);
 pub struct SequenceResult {
     /// The indexes of the requirements that the sequence breaks.
     pub broken: Vec<usize>,
-    /// Whether the last operation did not end: the cluster stayed busy, or a node did not come back.
+    /// Whether the last operation did not end: the cluster stayed busy, or a node did not come
+    /// back.
     pub is_cut_short: bool,
     /// Whether any simulation was stopped after the first rounds of an endless restart loop.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) has_endless_loop: bool,
     /// Whether docker refused a command of the last operation.
     pub is_refused: bool,
-    /// The findings that are new or worse compared with the run without operations. None in records from before version
-    /// 0.3.
+    /// The findings that are new or worse compared with the run without operations. None in records
+    /// from before version 0.3.
     pub findings: Option<Vec<SwarmFinding>>,
     /// How often the last operation was simulated, each time with other ties, timing or failures.
     #[serde(default = "one")]
@@ -46,10 +49,12 @@ pub struct SequenceResult {
     /// Whether the last operation was tried with all of the search's choices and failures.
     #[serde(default)]
     pub is_whole: bool,
-    /// Whether, in any simulation, a worker lost the connection to its manager without failing itself.
+    /// Whether, in any simulation, a worker lost the connection to its manager without failing
+    /// itself.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_bystander: bool,
-    /// The indexes of the requirements whose time limit could be exceeded in a run that was not tried, with the reasons.
+    /// The indexes of the requirements whose time limit could be exceeded in a run that was not
+    /// tried, with the reasons.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) doubts: Vec<(usize, ToleranceDoubt)>,
 }
@@ -62,8 +67,8 @@ const fn one() -> usize {
 #[derive(Clone, Debug)]
 pub struct LevelRun {
     pub(crate) progress: RunProgress,
-    /// The new states of the cluster after the run. The first that a run has is the one under the default ties and
-    /// timing.
+    /// The new states of the cluster after the run. The first that a run has is the one under the
+    /// default ties and timing.
     pub(crate) ends: Vec<RunEnd>,
 }
 
@@ -73,8 +78,8 @@ pub(crate) struct RunProgress {
     pub(crate) result: SequenceResult,
     /// Whether the run has no draw left that could add anything.
     pub(crate) is_done: bool,
-    /// The pending draws. A run with only one draw keeps none: most such runs get no more, and that draw has not hashed
-    /// its states.
+    /// The pending draws. A run with only one draw keeps none: most such runs get no more, and that
+    /// draw has not hashed its states.
     queue: Option<Box<DrawQueue>>,
     /// The hashes of the states in which its draws have ended.
     end_keys: FlatSet<u64>,
@@ -101,10 +106,11 @@ impl RunProgress {
 #[derive(Clone, Debug)]
 pub(crate) struct RunEnd {
     pub(crate) script: DrawScript,
-    /// A hash that is equal for states which behave alike from here on. None if the state must not be merged with
-    /// another.
+    /// A hash that is equal for states which behave alike from here on. None if the state must not
+    /// be merged with another.
     pub(crate) key: Option<u64>,
-    /// Hashes of where the tasks are that can concern a requirement, and of where those are that one names.
+    /// Hashes of where the tasks are that can concern a requirement, and of where those are that
+    /// one names.
     pub(crate) placements: [u64; 2],
     /// For each operation, the index of the first one that has the same effect in this state.
     pub(crate) operations: Vec<u32>,
@@ -117,8 +123,8 @@ impl LevelRun {
     }
 }
 
-/// Simulates the sequences of one search. It caches the cluster after each operation, so a sequence that begins like
-/// the previous one only has to simulate the operations that differ.
+/// Simulates the sequences of one search. It caches the cluster after each operation, so a sequence
+/// that begins like the previous one only has to simulate the operations that differ.
 #[derive(Clone, Debug, Default)]
 pub struct SequencePlayer {
     seed: u64,
@@ -147,8 +153,8 @@ impl TreeRun {
 }
 
 impl SequencePlayer {
-    /// Returns the cluster after the operations in `path`, reusing the prefix shared with the last call. None if `path`
-    /// is empty.
+    /// Returns the cluster after the operations in `path`, reusing the prefix shared with the last
+    /// call. None if `path` is empty.
     pub(crate) fn reach(
         &mut self,
         space: &SearchSpace,
@@ -176,7 +182,8 @@ impl SequencePlayer {
 }
 
 impl SearchSpace {
-    /// Performs an operation on a copy of `from`, with the decisions of `tape`. Without `from`, it runs the set-up.
+    /// Performs an operation on a copy of `from`, with the decisions of `tape`. Without `from`, it
+    /// runs the set-up.
     pub(crate) fn step(
         &self,
         (seed, from): (u64, Option<&SequenceBranch>),
@@ -213,8 +220,9 @@ impl SearchSpace {
         branch
     }
 
-    /// Simulates a run under different ties, timings and failures, and passes each resulting cluster to `see`. Stops
-    /// when `see` returns false or the run's limit is reached. The draws that `queue` has had are skipped.
+    /// Simulates a run under different ties, timings and failures, and passes each resulting
+    /// cluster to `see`. Stops when `see` returns false or the run's limit is reached. The draws
+    /// that `queue` has had are skipped.
     pub(crate) fn each_draw(
         &self,
         player: &mut SequencePlayer,
@@ -234,7 +242,8 @@ impl SearchSpace {
             queue.is_scripted =
                 from.1.map_or(0, |it| it.faults.len()) < self.search.fault_count_max;
             if self.repeat_count < REPEAT_COUNT {
-                // Hashing a large cluster is slow, and only pays if few enough draws depart from it to play them all.
+                // Hashing a large cluster is slow, and only pays if few enough draws depart from it
+                // to play them all.
                 queue.spare_count = REPEAT_COUNT;
             }
             Box::new(queue)
@@ -245,8 +254,9 @@ impl SearchSpace {
         });
     }
 
-    /// Simulates the draws that a run has been granted and has not played yet. Returns the combined result of all its
-    /// draws, with the new states in which they leave the cluster if an operation can follow.
+    /// Simulates the draws that a run has been granted and has not played yet. Returns the combined
+    /// result of all its draws, with the new states in which they leave the cluster if an operation
+    /// can follow.
     pub(crate) fn play(&self, player: &mut SequencePlayer, run: &TreeRun) -> LevelRun {
         let (mut progress, mut ends) = (run.progress.clone(), Vec::new());
         if run.is_played() {
@@ -298,7 +308,8 @@ impl SearchSpace {
             {
                 return false;
             }
-            // Stop once every requirement is broken, because further ties and timings would add nothing.
+            // Stop once every requirement is broken, because further ties and timings would add
+            // nothing.
             self.requirements.is_empty() || result.broken.len() < self.requirements.len()
         });
         result.draws = queue.as_ref().map_or(1, |it| it.count());
@@ -325,8 +336,8 @@ impl SearchSpace {
         }
     }
 
-    /// Returns the findings of a branch that are new or worse compared with the run without operations. None if only
-    /// the scenario's expectations count.
+    /// Returns the findings of a branch that are new or worse compared with the run without
+    /// operations. None if only the scenario's expectations count.
     pub(crate) fn findings(&self, branch: &SequenceBranch) -> Option<Vec<SwarmFinding>> {
         let baseline = self.baseline_findings.as_ref()?;
         let mut all = rating::beyond(

@@ -1,7 +1,9 @@
-//! The random runs of a search for sequences: the set-up, each operation and each failure, with other seeds.
+//! The random runs of a search for sequences: the set-up, each operation and each failure, with
+//! other seeds.
 //!
-//! Each operation also begins random sequences of the full length, which check that the states which the directed runs
-//! take for equal do behave alike. A failure strikes at a random moment of a random sequence.
+//! Each operation also begins random sequences of the full length, which check that the states
+//! which the directed runs take for equal do behave alike. A failure strikes at a random moment of
+//! a random sequence.
 
 use super::derive::sequence_count;
 use super::space::SearchSpace;
@@ -67,7 +69,8 @@ impl RandomSequences {
     }
 }
 
-/// Whether a failure can meet an operation. An outage cannot take the power from a node that has lost it.
+/// Whether a failure can meet an operation. An outage cannot take the power from a node that has
+/// lost it.
 fn can_coincide(operation: &Operation, failure: &Mishap) -> bool {
     let subjects = [&operation.subject, &failure.subject];
     operation.kind != OperationKind::Outage
@@ -120,7 +123,8 @@ impl SearchSpace {
         )
     }
 
-    /// Shares the random runs among their subjects, after the directed ones have spent so many draws.
+    /// Shares the random runs among their subjects, after the directed ones have spent so many
+    /// draws.
     pub(crate) fn random_runs(&self, spent_count: usize) -> RandomSequences {
         let tiers: Vec<SubjectTier> = self
             .random_subjects()
@@ -152,8 +156,8 @@ impl SearchSpace {
             operations.push(possible[pick(lots, possible.len())]);
         }
         let faults = failure.map(|mishap| {
-            // Operations have from two to dozens of moments, so each order of magnitude is as likely. If the operation
-            // has fewer, the failure strikes after it.
+            // Operations have from two to dozens of moments, so each order of magnitude is as
+            // likely. If the operation has fewer, the failure strikes after it.
             let moment_count = 2 << pick(lots, 5);
             BranchFault {
                 step: operations.len().min(1 + pick(lots, operations.len())),

@@ -17,7 +17,8 @@ use crate::tools::explore::scheduler::recipe::{
 pub(crate) struct SequenceRunner<'s> {
     pub(crate) space: &'s SearchSpace,
     tree: &'s SequenceTree,
-    /// Whether the search has tried every choice, and so cannot have missed a shorter counterexample.
+    /// Whether the search has tried every choice, and so cannot have missed a shorter
+    /// counterexample.
     is_whole: bool,
     pub(crate) player: SequencePlayer,
     /// The cluster after the set-up, by its seed and by what decides its ties.
@@ -70,8 +71,8 @@ impl<'s> SequenceRunner<'s> {
         all
     }
 
-    /// Like [`Self::branches`], but `tape` decides each step, and the run records its choices. With `has_faults`, the
-    /// tapes decide the failures too.
+    /// Like [`Self::branches`], but `tape` decides each step, and the run records its choices. With
+    /// `has_faults`, the tapes decide the failures too.
     fn drawn(
         &self,
         recipe: &RunRecipe,
@@ -188,8 +189,8 @@ impl RecipeRunner for SequenceRunner<'_> {
         if self.breaks(&recipe, requirement) {
             return Some(recipe);
         }
-        // Retry with other ties and timing, because a sampled search may have missed those under which fewer operations
-        // are enough.
+        // Retry with other ties and timing, because a sampled search may have missed those under
+        // which fewer operations are enough.
         let is_open = !self.is_whole && !all.is_empty() && recipe.draw == RecipeDraw::Own;
         let mut draws = (0..self.repeat_count() / 4)
             .filter(|_| is_open)

@@ -37,14 +37,15 @@ use crate::tools::rehearse::{
 /// How long clients keep sending requests. This is longer than any sequence.
 const TRAFFIC_NS: u64 = 365 * DAY;
 
-/// By this time, imported containers have had their first health check. Operations start no earlier, so that the check
-/// is simulated once in the set-up and not in every run.
+/// By this time, imported containers have had their first health check. Operations start no
+/// earlier, so that the check is simulated once in the set-up and not in every run.
 const FIRST_PROBES_AT: SimTime = SimTime::from_secs(2);
 
 /// How long a restart loop of the set-up goes on alone before the first operation.
 const LOOP_LEAD_NS: u64 = MINUTE;
 
-/// From this many replicas on, the result of scaling down can depend on which slot is on which node.
+/// From this many replicas on, the result of scaling down can depend on which slot is on which
+/// node.
 const NUMBERED_REPLICA_COUNT: u64 = 4;
 
 /// Nodes that are so many times as large have room for the tasks of any other.
@@ -61,13 +62,14 @@ pub(crate) struct SearchSpace {
     pub(crate) given: ParsedScenario,
     /// The interchangeable nodes and slots. None if the seeds decide ties and timing.
     pub(crate) symmetry: Option<Arc<Symmetry>>,
-    /// The scenario that is simulated. It has the requirements as its expectations, and no fixed end.
+    /// The scenario that is simulated. It has the requirements as its expectations, and no fixed
+    /// end.
     played: ParsedScenario,
     prepared: Arc<Prepared>,
     /// The result of [`draws::repeat_count`] for the cluster.
     pub(crate) repeat_count: usize,
-    /// Whether untried ties and timings in the set-up might give a service more tasks, and so call for stricter
-    /// requirements.
+    /// Whether untried ties and timings in the set-up might give a service more tasks, and so call
+    /// for stricter requirements.
     pub(crate) may_start_better: bool,
     /// Whether the runs keep a log of causes.
     pub(crate) is_traced: bool,
@@ -115,8 +117,8 @@ impl SearchSpace {
         let options = &search.budget.into();
         let run = BaselineRun::play(&scenario, options, MomentLimits::default(), &[])?;
         let mut all = requirements(&scenario, &run, None, options, search.only_expected)?;
-        // Drop the requirements on the set-up's updates. Operations start updates of their own, so `require_updates`
-        // adds new ones.
+        // Drop the requirements on the set-up's updates. Operations start updates of their own, so
+        // `require_updates` adds new ones.
         all.retain(|it| !matches!(it.requirement, Requirement::Updated { .. }));
 
         let mut baseline_verdict = run.outcome.verdict.without_failures();
@@ -189,8 +191,8 @@ impl SearchSpace {
             start = space.start(space.scenario.seed);
         }
 
-        // Derive the operations from the user's expectations only, because the built-in ones do not say which make
-        // sense.
+        // Derive the operations from the user's expectations only, because the built-in ones do not
+        // say which make sense.
         let own =
             (space.scenario).edited(|it| it.expectations.clone_from(&space.given.expectations));
         space.operations = derive::operations_with(start.run.swarm(), &own, true)?;
@@ -228,8 +230,8 @@ impl SearchSpace {
         self.restart_loops = Some(loops);
     }
 
-    /// Adds two assumptions to the verdict: the node labels that are not treated as zones, and the routes and host
-    /// ports that no client tests.
+    /// Adds two assumptions to the verdict: the node labels that are not treated as zones, and the
+    /// routes and host ports that no client tests.
     fn note_assumptions(&mut self, start: &SequenceBranch, has_clients: bool) {
         if self.scenario.operations.allows(&Operation::outage("")) {
             let labels = derive::other_labels(start.run.swarm(), &self.scenario, &self.operations);
@@ -263,8 +265,9 @@ impl SearchSpace {
             .note_never_placed(&start.run, &unplaced);
     }
 
-    /// Requires the updates of each running service to finish, if a step or an operation can start one. These
-    /// requirements come last, so that the others keep the indexes that stored runs have.
+    /// Requires the updates of each running service to finish, if a step or an operation can start
+    /// one. These requirements come last, so that the others keep the indexes that stored runs
+    /// have.
     fn require_updates(&mut self, start: &SequenceBranch) {
         let store = &start.run.swarm().kernel.store;
         let is_updated = |name: &str| {
@@ -290,8 +293,8 @@ impl SearchSpace {
         self.requirements.extend(holding);
     }
 
-    /// Moves to `untested` the expectations that only describe the set-up. They hold as written, but end before the
-    /// last step or fail once their period is extended.
+    /// Moves to `untested` the expectations that only describe the set-up. They hold as written,
+    /// but end before the last step or fail once their period is extended.
     fn set_aside_untested(
         &mut self,
         all: Vec<MonitoredRequirement>,
@@ -324,7 +327,8 @@ impl SearchSpace {
             .edited(|it| (it.until, it.expectations) = (None, expectations));
     }
 
-    /// Derives from the initial cluster its size, its zones, its interchangeable nodes and any stricter requirements.
+    /// Derives from the initial cluster its size, its zones, its interchangeable nodes and any
+    /// stricter requirements.
     fn look_at(&mut self, start: &SequenceBranch, enumerates_choices: bool) {
         let swarm = start.run.swarm();
         self.repeat_count = draws::repeat_count(&start.run);
@@ -334,11 +338,13 @@ impl SearchSpace {
         if self.search.fault_count_max > 0 {
             self.first_failures = self.failures(swarm, &|_| true);
         }
-        // Find the services whose slot numbers matter when they are scaled down. That keeps the lowest slot on each
-        // node, so the other numbers only matter with longer sequences or more tasks.
+        // Find the services whose slot numbers matter when they are scaled down. That keeps the
+        // lowest slot on each node, so the other numbers only matter with longer sequences or more
+        // tasks.
         let step_count = self.search.depth + self.search.fault_count_max;
-        // Check whether it matters which of two nodes keeps one more task, since a final scaling can change nothing
-        // else. It matters only to another service, or to a requirement that is not just about a service as a whole.
+        // Check whether it matters which of two nodes keeps one more task, since a final scaling
+        // can change nothing else. It matters only to another service, or to a requirement that is
+        // not just about a service as a whole.
         let is_seen = swarm.kernel.store.service_count() > 1
             || self
                 .claims()
@@ -372,13 +378,14 @@ impl SearchSpace {
         }
     }
 
-    /// Whether the other sequences of the same length are skipped once every requirement is broken. They are not if they
-    /// can have further findings, or if each operation has only one outcome.
+    /// Whether the other sequences of the same length are skipped once every requirement is broken.
+    /// They are not if they can have further findings, or if each operation has only one outcome.
     pub(crate) const fn ends_early(&self) -> bool {
         self.search.only_expected && self.has_several_outcomes()
     }
 
-    /// Returns after how many results every requirement is broken, if the search [ends there](Self::ends_early).
+    /// Returns after how many results every requirement is broken, if the search [ends
+    /// there](Self::ends_early).
     pub(crate) fn early_stop_count<'r>(
         &self,
         results: impl Iterator<Item = &'r SequenceResult>,
@@ -393,13 +400,15 @@ impl SearchSpace {
             .map(|at| at + 1)
     }
 
-    /// Whether an operation can have several outcomes, because the search varies ties and timing or injects failures.
+    /// Whether an operation can have several outcomes, because the search varies ties and timing or
+    /// injects failures.
     pub(crate) const fn has_several_outcomes(&self) -> bool {
         self.symmetry.is_some() || self.search.fault_count_max > 0
     }
 
-    /// Runs each `run` operation once, and adds its errors, races and assumptions to the verdict. A failing command
-    /// changes nothing, so the search would otherwise pass without having tested it.
+    /// Runs each `run` operation once, and adds its errors, races and assumptions to the verdict. A
+    /// failing command changes nothing, so the search would otherwise pass without having tested
+    /// it.
     fn try_commands(&mut self, start: &SequenceBranch) {
         for operation in self
             .operations
@@ -428,8 +437,8 @@ impl SearchSpace {
         self.start_as(&self.played, &self.options(seed), None)
     }
 
-    /// Like [`Self::start`], but the [`Tape`] decides ties and timing. With `notes_choices`, they are recorded for a
-    /// counterexample.
+    /// Like [`Self::start`], but the [`Tape`] decides ties and timing. With `notes_choices`, they
+    /// are recorded for a counterexample.
     pub(crate) fn start_with_choices(
         &self,
         seed: u64,
@@ -452,7 +461,8 @@ impl SearchSpace {
         )
     }
 
-    /// Like [`Self::start`], but with an edited scenario. `edit` must not change the steps or the nodes.
+    /// Like [`Self::start`], but with an edited scenario. `edit` must not change the steps or the
+    /// nodes.
     pub(crate) fn start_edited(
         &self,
         seed: u64,
@@ -528,8 +538,8 @@ impl SearchSpace {
             .enumerate()
             .filter(|(index, monitored)| {
                 match &self.adjusted_requirement(monitored, branch).expectation {
-                    // A run that was stopped at its budget has shown nothing, so it counts as breaking every
-                    // requirement.
+                    // A run that was stopped at its budget has shown nothing, so it counts as
+                    // breaking every requirement.
                     _ if run.is_over_budget() => true,
                     _ if excused.contains(index) || self.is_waived(monitored, branch) => false,
                     None => monitored.cost(*index, run).is_some(),
@@ -541,7 +551,8 @@ impl SearchSpace {
     }
 
     /// Whether a built-in requirement is lifted: its service has lost a task on a healthy node,
-    /// only a wait for a network breaks it, or it must not run twice and the branch has scaled it up.
+    /// only a wait for a network breaks it, or it must not run twice and the branch has scaled it
+    /// up.
     pub(crate) fn is_waived(
         &self,
         monitored: &MonitoredRequirement,
@@ -582,7 +593,8 @@ impl SearchSpace {
     }
 }
 
-/// Lets clients go on during the operations if an expectation is about them, and removes them otherwise.
+/// Lets clients go on during the operations if an expectation is about them, and removes them
+/// otherwise.
 fn prolong_traffic(scenario: &mut ParsedScenario, begins_at: SimTime) {
     let mut claims = scenario.expectations.iter().map(|it| it.claim.strict());
     if !claims.any(|it| matches!(it, Claim::Traffic(_))) {
@@ -628,7 +640,8 @@ fn prolonged(monitored: &MonitoredRequirement, baseline: &Outcome) -> MonitoredR
         *to = None;
     }
     match (&monitored.requirement, &mut expectation.claim) {
-        // Allow more tasks than without operations, because a node that joins gets a task of each global service.
+        // Allow more tasks than without operations, because a node that joins gets a task of each
+        // global service.
         (Requirement::Recovers { service }, Claim::Service(claim)) => {
             claim.serving = or_more(claim.serving);
             claim.pending = baseline

@@ -1,4 +1,5 @@
-//! Decides when two states of a cluster, or two nodes, will behave alike, so that a search only has to try one of them.
+//! Decides when two states of a cluster, or two nodes, will behave alike, so that a search only has
+//! to try one of them.
 
 use super::branch::SequenceBranch;
 use super::space::SearchSpace;
@@ -22,16 +23,17 @@ impl SearchSpace {
             .map(Claim::strict)
     }
 
-    /// Whether the requirements look only at nodes and tasks, and not at the output of commands or at requests, which
-    /// can depend on anything.
+    /// Whether the requirements look only at nodes and tasks, and not at the output of commands or
+    /// at requests, which can depend on anything.
     pub(crate) fn depends_only_on_nodes_and_tasks(&self) -> bool {
         !self
             .claims()
             .any(|it| matches!(it, Claim::Output(_) | Claim::Page(_) | Claim::Traffic(_)))
     }
 
-    /// Hashes everything that the further behaviour of a branch depends on. None if a hash cannot capture it: the
-    /// cluster is busy or reads files, or a requirement looks at requests or output.
+    /// Hashes everything that the further behaviour of a branch depends on. None if a hash cannot
+    /// capture it: the cluster is busy or reads files, or a requirement looks at requests or
+    /// output.
     pub(crate) fn digest(&self, branch: &SequenceBranch) -> Option<StateDigest> {
         let (swarm, context) = (branch.run.swarm(), &branch.run.swarm().kernel);
         if !self.depends_only_on_nodes_and_tasks() || !branch.run.is_settled() {
@@ -39,7 +41,8 @@ impl SearchSpace {
         }
         let mut facts = StateFacts::new(&context.store, context.now, self.symmetry.is_none());
         branch.run.add_facts(&mut facts);
-        // The effect of a user's command is unknown, so equal states need the same operations up to the last command.
+        // The effect of a user's command is unknown, so equal states need the same operations up to
+        // the last command.
         let is_command = |&it: &usize| self.operations[it].kind == OperationKind::Run;
         let opaque = branch
             .done
@@ -56,8 +59,8 @@ impl SearchSpace {
             .filter(|&&it| self.operations[it].kind == OperationKind::Join);
         joins.for_each(|it| facts.of_swarm("joined", it));
         if let Some(lasting) = self.permanent_operation(&branch.done) {
-            // Leave the name of a drained node out of the hash, so that equal nodes stay interchangeable. The node's
-            // own state shows the drain.
+            // Leave the name of a drained node out of the hash, so that equal nodes stay
+            // interchangeable. The node's own state shows the drain.
             facts.of_swarm(
                 "lasting",
                 (!lasting.is_on_nodes()).then_some(&lasting.subject),
@@ -85,7 +88,8 @@ impl SearchSpace {
         facts.finish()
     }
 
-    /// Adds the facts about a service that only matter because of this search's operations and requirements.
+    /// Adds the facts about a service that only matter because of this search's operations and
+    /// requirements.
     fn add_service_facts(
         &self,
         swarm: &Swarm,
@@ -118,7 +122,8 @@ impl SearchSpace {
             let differs = previous.map(|it| (it.task != *spec, it.mode != service.spec.mode));
             facts.of_swarm("previous spec", (service.id, differs));
         }
-        // Hash which nodes have the image, because a pull takes time and can change the order of later events.
+        // Hash which nodes have the image, because a pull takes time and can change the order of
+        // later events.
         let is_slow = |it: &Image| it.size.is_some() || self.symmetry.is_none();
         if image_of(&context.settings, spec).is_some_and(is_slow) {
             let name = familiar(&spec.container.image);
@@ -141,7 +146,8 @@ impl SearchSpace {
             }
         }
         for (slot, task) in newest {
-            // Hash a task that has ended without a replacement, because it keeps its slot until an update takes it.
+            // Hash a task that has ended without a replacement, because it keeps its slot until an
+            // update takes it.
             if !alive.contains(&slot) && task.desired_state != TaskState::Remove {
                 let ended = (
                     task.status.state,
@@ -160,8 +166,8 @@ impl SearchSpace {
         }
     }
 
-    /// Returns for each operation the index of the first equivalent one, which has the same kind and an interchangeable
-    /// node.
+    /// Returns for each operation the index of the first equivalent one, which has the same kind
+    /// and an interchangeable node.
     pub(crate) fn representatives(
         &self,
         swarm: &Swarm,

@@ -21,7 +21,8 @@ fn listed(text: &str, search: &SequenceSearch) -> Vec<TreeRun> {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 2, failure_persistence: None, ..ProptestConfig::default() })]
 
-    /// The law on findings says little about long searches, which find everything. So this compares their grants.
+    /// The law on findings says little about long searches, which find everything. So this compares
+    /// their grants.
     #[test]
     fn a_higher_limit_grants_every_run_at_least_as_much(
         (managers, workers, replicas) in (select(&[1, 3][..]), 2..=4_u32, 1..=4_u32),

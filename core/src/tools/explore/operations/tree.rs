@@ -1,8 +1,8 @@
 //! The states that a search has reached, and the runs from them.
 //!
-//! A run is one operation from one state. It is simulated under different ties and timings, and each such simulation is
-//! a *draw*. A *level* has the runs for sequences of one length. Its [lane](super::lanes) decides when a run gets the
-//! next draws.
+//! A run is one operation from one state. It is simulated under different ties and timings, and
+//! each such simulation is a *draw*. A *level* has the runs for sequences of one length. Its
+//! [lane](super::lanes) decides when a run gets the next draws.
 
 use std::borrow::Cow;
 use std::ops::Range;
@@ -28,7 +28,8 @@ pub(crate) struct SequenceTree {
     pub(crate) runs: Vec<TreeRun>,
     /// The random runs, whose numbers follow those of `runs`. Empty until [`Self::close`].
     random: RandomSequences,
-    /// The results of the first runs, up to one that has draws left to play. Empty until [`Self::close`].
+    /// The results of the first runs, up to one that has draws left to play. Empty until
+    /// [`Self::close`].
     pub(crate) results: Vec<SequenceResult>,
     /// The number of operations in the longest sequences that count.
     pub(crate) depth: usize,
@@ -38,9 +39,11 @@ pub(crate) struct SequenceTree {
     pub(crate) states: Vec<TreeState>,
     /// For each level, the indexes of the states whose runs are not listed yet.
     pub(crate) waiting: Vec<Vec<usize>>,
-    /// For each level, how many states have their runs listed: of the others, and of the [first](TreeState::is_first) ones.
+    /// For each level, how many states have their runs listed: of the others, and of the
+    /// [first](TreeState::is_first) ones.
     pub(crate) admitted_counts: Vec<[usize; 2]>,
-    /// Maps the hash of a state, and whether it [is first](TreeState::is_first), to its index in `states`.
+    /// Maps the hash of a state, and whether it [is first](TreeState::is_first), to its index in
+    /// `states`.
     seen: BTreeMap<(u64, bool), usize>,
     /// How many states of each level have each of the two [placements](RunEnd::placements).
     placements: [BTreeMap<(usize, u64), usize>; 2],
@@ -52,7 +55,8 @@ pub(crate) struct SequenceTree {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct TreeRun {
     pub(crate) seed: u64,
-    /// The set-up and the operations that lead to the state from which this run starts. Its length is the level.
+    /// The set-up and the operations that lead to the state from which this run starts. Its length
+    /// is the level.
     pub(crate) path: Arc<[OperationChoices]>,
     /// The index of the operation, or `None` for the set-up.
     pub(crate) operation: Option<usize>,
@@ -65,26 +69,30 @@ pub(crate) struct TreeRun {
     pub(crate) progress: RunProgress,
     /// Whether any operation of the sequence has no visible bearing on a requirement.
     pub(crate) is_unrelated: bool,
-    /// The index of the state that the run reaches with default ties and timing. None for the longest sequences.
+    /// The index of the state that the run reaches with default ties and timing. None for the
+    /// longest sequences.
     next: Option<usize>,
 }
 
 #[derive(Clone, Debug)]
 pub(crate) struct TreeState {
-    /// The index of the first run that reached this state. `script` has the decisions with which it did.
+    /// The index of the first run that reached this state. `script` has the decisions with which it
+    /// did.
     run: usize,
     script: DrawScript,
     /// The level of the runs from this state.
     level: usize,
-    /// Whether this state is reached with default ties and timing only. Such states are enough to cover every sequence.
+    /// Whether this state is reached with default ties and timing only. Such states are enough to
+    /// cover every sequence.
     pub(crate) is_first: bool,
-    /// Whether the runs from an equal state, which is no further from the set-up, stand for those from this one.
+    /// Whether the runs from an equal state, which is no further from the set-up, stand for those
+    /// from this one.
     pub(crate) is_repeat: bool,
     pub(crate) turn: StateTurn,
     /// For each operation, the index of the first one that has the same effect in this state.
     operations: Vec<u32>,
-    /// For each operation, the index of the run that simulates it, or an equivalent one, from this state. Empty if the
-    /// search does not continue from here.
+    /// For each operation, the index of the run that simulates it, or an equivalent one, from this
+    /// state. Empty if the search does not continue from here.
     runs: Vec<Option<u32>>,
 }
 
@@ -93,10 +101,12 @@ pub(crate) struct TreeState {
 pub(crate) struct StateTurn {
     /// Whether an operation with no visible bearing on a requirement has led to the state.
     pub(crate) is_unrelated: bool,
-    /// Whether an earlier state of the level has the same placement of the tasks that can concern a requirement.
+    /// Whether an earlier state of the level has the same placement of the tasks that can concern a
+    /// requirement.
     pub(crate) has_known_placement: bool,
-    /// How many earlier states of the level have the same placement of the services that a requirement names. So a rare
-    /// one does not wait behind the many ways to place their neighbours.
+    /// How many earlier states of the level have the same placement of the services that a
+    /// requirement names. So a rare one does not wait behind the many ways to place their
+    /// neighbours.
     same_count: usize,
     lot: u64,
 }
@@ -112,7 +122,8 @@ pub struct Coverage {
     pub sequences: u64,
     /// The number of sequences that were simulated, or are equivalent to one that was.
     pub covered: u64,
-    /// The number of directed runs. Each simulates one operation, or the set-up, with one combination of ties and timing.
+    /// The number of directed runs. Each simulates one operation, or the set-up, with one
+    /// combination of ties and timing.
     pub runs: usize,
 }
 
@@ -189,7 +200,8 @@ impl SequenceTree {
         self.state_of(run).is_none_or(|it| !it.is_repeat)
     }
 
-    /// Returns the length of sequences that is enough to break every requirement, if all are broken.
+    /// Returns the length of sequences that is enough to break every requirement, if all are
+    /// broken.
     pub(crate) fn breaking_length(&self, space: &SearchSpace) -> Option<usize> {
         let lengths = self.broken.values().copied();
         (self.broken.len() == space.requirements.len()).then(|| lengths.max().unwrap_or(0))
@@ -216,14 +228,16 @@ impl SequenceTree {
         }
     }
 
-    /// Returns the index of the state in which a draw has ended. That is a new one unless the search has it already.
+    /// Returns the index of the state in which a draw has ended. That is a new one unless the
+    /// search has it already.
     fn add_state(&mut self, run: usize, end: RunEnd, is_first: bool) -> usize {
         let (level, new) = (self.runs[run].level() + 1, self.states.len());
         let equal = [true, false].map(|kind| self.seen.get(&(end.key?, kind)).copied());
-        // The queue serves all levels in turn, so an equal state may be further from the set-up than this one. Fewer
-        // operations can then follow it, and it cannot stand for this one.
+        // The queue serves all levels in turn, so an equal state may be further from the set-up
+        // than this one. Fewer operations can then follow it, and it cannot stand for this one.
         let [first, other] = equal.map(|it| it.filter(|&it| self.states[it].level <= level));
-        // A first state is kept beside an equal one that is not first, because a sample may not continue from that.
+        // A first state is kept beside an equal one that is not first, because a sample may not
+        // continue from that.
         if let Some(known) = first.or(other.filter(|_| !is_first)) {
             return known;
         }
@@ -256,7 +270,8 @@ impl SequenceTree {
         new
     }
 
-    /// Lists a run for each distinct operation that can follow a state, and returns the indexes of these runs.
+    /// Lists a run for each distinct operation that can follow a state, and returns the indexes of
+    /// these runs.
     pub(crate) fn expand(&mut self, space: &SearchSpace, index: usize) -> Range<usize> {
         let (before, state) = (self.runs.len(), &mut self.states[index]);
         let from = &self.runs[state.run];
@@ -290,8 +305,8 @@ impl SequenceTree {
         before..self.runs.len()
     }
 
-    /// Ends the listing. Drops the runs that got no draw, and sorts the others so that the first run to break a
-    /// requirement has a shortest sequence.
+    /// Ends the listing. Drops the runs that got no draw, and sorts the others so that the first
+    /// run to break a requirement has a shortest sequence.
     pub(crate) fn close(&mut self, space: &SearchSpace, spent_count: usize) {
         let breaking_length = self.breaking_length(space);
         self.depth = breaking_length.unwrap_or(space.search.depth);
@@ -369,7 +384,8 @@ impl SequenceTree {
             && all.all(|(run, it)| it.is_whole || run.level() > self.depth || !self.is_needed(run))
     }
 
-    /// Counts the sequences that the finished runs cover, including those that pass through equivalent states.
+    /// Counts the sequences that the finished runs cover, including those that pass through
+    /// equivalent states.
     pub(crate) fn coverage(&self, space: &SearchSpace, results: &[SequenceResult]) -> Coverage {
         let sequences = sequence_count(&space.operations, self.depth)
             .saturating_mul(space.search.seed_count.max(1));

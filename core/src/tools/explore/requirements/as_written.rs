@@ -1,5 +1,5 @@
-//! Runs a scenario exactly as `swarmlab run` does. A search runs an altered copy of the scenario, so it needs this run
-//! to notice that the original fails.
+//! Runs a scenario exactly as `swarmlab run` does. A search runs an altered copy of the scenario,
+//! so it needs this run to notice that the original fails.
 
 use super::requirement::is_lasting;
 use crate::base::diagnostic::Diagnostics;
@@ -10,8 +10,8 @@ use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::{End, RunOptions};
 use crate::state::message::listed;
 
-/// Runs the scenario as written and adds its errors to `problems`. Notes in the verdict whether the run was aborted,
-/// and which expectations the search does not check under failures.
+/// Runs the scenario as written and adds its errors to `problems`. Notes in the verdict whether the
+/// run was aborted, and which expectations the search does not check under failures.
 pub(crate) fn judge(
     scenario: &ParsedScenario,
     options: &RunOptions,

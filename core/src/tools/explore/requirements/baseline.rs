@@ -1,5 +1,6 @@
-//! The baseline of a search, which is the run without failures. It gives the moments at which a failure is worth
-//! trying, the tasks that run then, and the outcome that other runs are compared with.
+//! The baseline of a search, which is the run without failures. It gives the moments at which a
+//! failure is worth trying, the tasks that run then, and the outcome that other runs are compared
+//! with.
 
 use super::moments::{GRID_NS, MomentLimits, just_after};
 use super::restart_loops::RestartLoops;
@@ -40,29 +41,31 @@ pub(crate) struct BaselineRun {
     /// The moments at which no failure is tried, because there are more than `--moments` allows.
     pub(crate) dropped_moments: Vec<SimTime>,
     pub(crate) ended: Simulation,
-    /// The time at which the swarm counts as settled, a while after the last step or change of a task.
+    /// The time at which the swarm counts as settled, a while after the last step or change of a
+    /// task.
     pub(crate) settled_at: Option<SimTime>,
     pub(crate) restart_loops: Option<RestartLoops>,
     /// The findings of the run without failures.
     pub(crate) findings: Vec<SwarmFinding>,
     /// The services whose tasks could move away from a local volume.
     pub(crate) stateful: Vec<String>,
-    /// For each service, since when it has been available without interruption. Measured after the last warm-up.
+    /// For each service, since when it has been available without interruption. Measured after the
+    /// last warm-up.
     pub(crate) available_since: FlatMap<ServiceId, SimTime>,
 }
 
 impl BaselineRun {
-    /// Runs a scenario and chooses the moments for failures: around the steps and the changes of tasks, and when the swarm has
-    /// settled. With `limits.is_current`, the initial tasks of an import and the restarts of a restart loop do not
-    /// count as changes.
+    /// Runs a scenario and chooses the moments for failures: around the steps and the changes of
+    /// tasks, and when the swarm has settled. With `limits.is_current`, the initial tasks of an
+    /// import and the restarts of a restart loop do not count as changes.
     pub(crate) fn play(
         scenario: &ParsedScenario,
         options: &RunOptions,
         limits: MomentLimits,
         expectations: &[Expectation],
     ) -> Result<Self, Diagnostics> {
-        // Drop the expectations, so that they cannot excuse a service that lacks tasks or change the built-in
-        // requirements.
+        // Drop the expectations, so that they cannot excuse a service that lacks tasks or change
+        // the built-in requirements.
         let scenario = &scenario.edited(|it| it.expectations.clear());
         let mut changes: Vec<SimTime> = Vec::new();
         let (mut outcome, _) = Outcome::watched(
@@ -79,7 +82,8 @@ impl BaselineRun {
                 }
             },
         )?;
-        // Skip the changes before the first service has all its tasks running, because a fault then affects no client.
+        // Skip the changes before the first service has all its tasks running, because a fault then
+        // affects no client.
         let served_at = first_served(&outcome);
         changes.retain(|&at| at >= served_at);
         let mut simulation = Simulation::start(
@@ -94,7 +98,8 @@ impl BaselineRun {
         let end = ended.run_to_end();
         let restart_loops = RestartLoops::of(scenario, &ended, end).filter(|_| limits.is_current);
         if limits.is_current && !changes.is_empty() {
-            // A step that changes no task, such as the pause of a node, can still change the effect of a failure.
+            // A step that changes no task, such as the pause of a node, can still change the effect
+            // of a failure.
             let steps = scenario.steps.iter().map(|it| just_after(it.at));
             changes.extend(
                 steps.filter(|at| (served_at..=just_after(outcome.ended_at_ns)).contains(at)),
@@ -108,7 +113,8 @@ impl BaselineRun {
         }
         let warm = warmed_up(&ended);
         let available_since = available_since(&warm);
-        // Delay the last failure until the services have warmed up, because a failure only tests an available service.
+        // Delay the last failure until the services have warmed up, because a failure only tests an
+        // available service.
         let warm_at = available_since
             .values()
             .max()
@@ -159,8 +165,8 @@ impl BaselineRun {
     }
 }
 
-/// Returns the problems of the run without faults. These are the failed steps, and the missing tasks and restart loops
-/// that are also among the run's findings.
+/// Returns the problems of the run without faults. These are the failed steps, and the missing
+/// tasks and restart loops that are also among the run's findings.
 pub(crate) fn problems(run: &BaselineRun, only_expected: bool) -> Vec<Problem> {
     let is_found = |service: &String| {
         let mut findings = run.findings.iter();
@@ -176,8 +182,8 @@ pub(crate) fn problems(run: &BaselineRun, only_expected: bool) -> Vec<Problem> {
     problems.cloned().collect()
 }
 
-/// Returns the findings at the end of a run, each with its chain of causes. The chains come from `traced`, which is the
-/// same run with a trace.
+/// Returns the findings at the end of a run, each with its chain of causes. The chains come from
+/// `traced`, which is the same run with a trace.
 fn explained_findings(ended: &Simulation, end: End, traced: &Outcome) -> Vec<SwarmFinding> {
     let mut findings = SwarmObserver::of(ended)
         .after_waiting(end == End::Overtime)

@@ -1,4 +1,5 @@
-//! Decides for which requirements the directed runs have tried every choice, and says what they left out for the others.
+//! Decides for which requirements the directed runs have tried every choice, and says what they
+//! left out for the others.
 
 use super::requirement::Requirement;
 use crate::base::collections::{FlatMap, StableSort as _};
@@ -16,8 +17,8 @@ pub(crate) enum SearchEvidence {
     Broken,
     /// No run has tested the requirement, or the search was interrupted.
     Undecided,
-    /// No run has broken the requirement. The list says what was left untried; if it is empty, the directed runs
-    /// have tried every choice.
+    /// No run has broken the requirement. The list says what was left untried; if it is empty, the
+    /// directed runs have tried every choice.
     Holds(Vec<CoverageGap>),
 }
 
@@ -28,13 +29,14 @@ pub(crate) enum CoverageGap {
     Choices,
     /// `--moments` has dropped some moments, or has no room for each second before a step.
     Moments,
-    /// The requirement's time limit was running during a leader election, which any number of split votes can prolong.
+    /// The requirement's time limit was running during a leader election, which any number of split
+    /// votes can prolong.
     SplitVotes,
-    /// A run came within 100 ms of the requirement's time limit, and a failure between the moments that were tried can
-    /// add that much.
+    /// A run came within 100 ms of the requirement's time limit, and a failure between the moments
+    /// that were tried can add that much.
     Margin,
-    /// A failure's effect can overlap with that of a later step. The worst time to fail may then lie between the
-    /// moments that were tried.
+    /// A failure's effect can overlap with that of a later step. The worst time to fail may then
+    /// lie between the moments that were tried.
     LaterStep,
 }
 
@@ -55,8 +57,8 @@ impl SearchEvidence {
     }
 }
 
-/// Gives a verdict the certainty of its least certain unbroken requirement, and notes what the search has left
-/// out. If no requirement holds, `of_runs` is used unchanged.
+/// Gives a verdict the certainty of its least certain unbroken requirement, and notes what the
+/// search has left out. If no requirement holds, `of_runs` is used unchanged.
 pub(crate) fn assign_certainty<'r>(
     verdict: &mut Verdict,
     mut of_runs: Certainty,
@@ -150,8 +152,8 @@ fn describe_held(unbroken: &[&Requirement], verdict: &Verdict) -> Vec<String> {
     sentences
 }
 
-/// Adds to `known` the requirements whose time limit could be exceeded in a run much like `run`. Keeps `known` sorted and
-/// free of duplicates.
+/// Adds to `known` the requirements whose time limit could be exceeded in a run much like `run`.
+/// Keeps `known` sorted and free of duplicates.
 pub(crate) fn note_doubts(known: &mut Vec<(usize, ToleranceDoubt)>, run: &Simulation) {
     known.extend(run.tolerance_doubts());
     known.order();

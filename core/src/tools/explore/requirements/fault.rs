@@ -1,7 +1,7 @@
 //! The faults that `check` injects: each begins, lasts for a while, and is reverted.
 //!
-//! Left out: faults that are never reverted (`plan` shows the loss of each node), slow links and lost
-//! disks. The end of a partition heals the whole network, as the step `heal` does.
+//! Left out: faults that are never reverted (`plan` shows the loss of each node), slow links and
+//! lost disks. The end of a partition heals the whole network, as the step `heal` does.
 
 use std::cmp::Ordering;
 use std::fmt;
@@ -37,7 +37,8 @@ pub struct Mishap {
     pub subject: String,
 }
 
-/// The seed and the faults of one test. A check runs it once, or several times with different ties and timing.
+/// The seed and the faults of one test. A check runs it once, or several times with different ties
+/// and timing.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Case {
@@ -60,8 +61,8 @@ impl Case {
         self.faults.first().map_or(SimTime::ZERO, |it| it.at_ns)
     }
 
-    /// Orders the cases of a check. Of two with equal effects, a report shows the first. That should be the one with fewer
-    /// faults, and then the one whose faults do not overlap.
+    /// Orders the cases of a check. Of two with equal effects, a report shows the first. That
+    /// should be the one with fewer faults, and then the one whose faults do not overlap.
     pub(crate) fn report_order(&self, other: &Self) -> Ordering {
         let kind = |it: &Self| {
             let overlaps = matches!(&it.faults[..], [a, b, ..] if b.at_ns <= a.until_ns);

@@ -1,8 +1,9 @@
 //! What has to hold, and what both searches learn from the run without failures.
 //!
-//! `baseline` plays that run. It gives the built-in `requirement`s, and the `moments` at which a `fault` is worth trying.
-//! `symmetry` finds the nodes that can stand for each other, and `unrelated` those that concern no requirement. `rating`
-//! turns what the runs have shown into findings, and `coverage` says what the directed runs have left out.
+//! `baseline` plays that run. It gives the built-in `requirement`s, and the `moments` at which a
+//! `fault` is worth trying. `symmetry` finds the nodes that can stand for each other, and
+//! `unrelated` those that concern no requirement. `rating` turns what the runs have shown into
+//! findings, and `coverage` says what the directed runs have left out.
 
 pub(crate) mod as_written;
 pub(crate) mod baseline;

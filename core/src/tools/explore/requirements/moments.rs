@@ -5,10 +5,12 @@ use crate::base::time::{MILLISECOND, MINUTE, SECOND, SimTime};
 use crate::run::scenario::{Expectation, Scenario, When};
 use crate::run::simulation::Simulation;
 
-/// The time allowed for recovery after the last fault is reverted. A fixed end is postponed if it comes sooner.
+/// The time allowed for recovery after the last fault is reverted. A fixed end is postponed if it
+/// comes sooner.
 pub(crate) const RECOVERY_NS: u64 = 3 * MINUTE;
 
-/// Changes of tasks within the same interval of this length count as one moment for injecting a failure.
+/// Changes of tasks within the same interval of this length count as one moment for injecting a
+/// failure.
 pub(crate) const GRID_NS: u64 = 100 * MILLISECOND;
 
 /// Limits on the moments at which failures are injected. The default allows no moments.
@@ -19,8 +21,8 @@ pub(crate) struct MomentLimits {
     pub(crate) from: SimTime,
     /// How long a failure lasts.
     pub(crate) lasting_ns: u64,
-    /// Whether the current version's rules apply. Earlier versions inject a failure after every change, and never
-    /// before one.
+    /// Whether the current version's rules apply. Earlier versions inject a failure after every
+    /// change, and never before one.
     pub(crate) is_current: bool,
 }
 
@@ -34,8 +36,9 @@ pub(crate) const fn just_before(change: SimTime) -> SimTime {
     SimTime(change.0.saturating_sub(1) / MILLISECOND * MILLISECOND)
 }
 
-/// Returns the whole seconds before a step that lie between two of the ascending `moments` that are more than a second
-/// apart. A failure is noticed and repaired later, and the step can fall between any two of these effects.
+/// Returns the whole seconds before a step that lie between two of the ascending `moments` that are
+/// more than a second apart. A failure is noticed and repaired later, and the step can fall between
+/// any two of these effects.
 pub(crate) fn seconds_before(
     moments: &[SimTime],
     step_at: SimTime,
@@ -53,8 +56,9 @@ pub(crate) fn seconds_before(
 }
 
 impl MomentLimits {
-    /// Returns the moments for failures that do not follow a task change: before steps, before changes of availability,
-    /// and at the start of bounded `always` periods. `ended` is the run without failures, after its last warm-up.
+    /// Returns the moments for failures that do not follow a task change: before steps, before
+    /// changes of availability, and at the start of bounded `always` periods. `ended` is the run
+    /// without failures, after its last warm-up.
     pub(crate) fn between(
         self,
         scenario: &Scenario,
@@ -64,16 +68,16 @@ impl MomentLimits {
         if !self.is_current {
             return FlatSet::new();
         }
-        // Take moments from the history of availability too. A task can become available before the managers hear of
-        // it, or without their knowledge.
+        // Take moments from the history of availability too. A task can become available before the
+        // managers hear of it, or without their knowledge.
         let periods = ended.swarm().degraded_periods();
         let changes = periods
             .availability
             .services()
             .flat_map(|it| it.1.changes())
             .map(|it| just_before(it.0));
-        // Fail just before each step, and half a failure's duration before it. The second failure may have been noticed
-        // by the step's time, but is not yet repaired.
+        // Fail just before each step, and half a failure's duration before it. The second failure
+        // may have been noticed by the step's time, but is not yet repaired.
         let steps = scenario.steps.iter().flat_map(|it| {
             [
                 SimTime(it.at.0.saturating_sub(self.lasting_ns / 2)),
@@ -87,8 +91,9 @@ impl MomentLimits {
         changes.chain(steps).chain(periods).collect()
     }
 
-    /// Returns the chosen moments and the dropped ones. Moments `after` changes are preferred to moments `between`
-    /// changes. If the period of an `always` expectation contains no chosen moment, its start is added.
+    /// Returns the chosen moments and the dropped ones. Moments `after` changes are preferred to
+    /// moments `between` changes. If the period of an `always` expectation contains no chosen
+    /// moment, its start is added.
     pub(crate) fn choose(
         self,
         after: &[SimTime],
@@ -128,8 +133,8 @@ impl MomentLimits {
         (chosen, dropped)
     }
 
-    /// Adds [each second before the steps](seconds_before) to the chosen moments, if all of them fit. Only some would
-    /// cost runs without covering every choice.
+    /// Adds [each second before the steps](seconds_before) to the chosen moments, if all of them
+    /// fit. Only some would cost runs without covering every choice.
     pub(crate) fn fill(self, chosen: &mut FlatSet<SimTime>, scenario: &Scenario) {
         let moments: Vec<SimTime> = chosen.iter().copied().collect();
         let mut all = chosen.clone();

@@ -1,4 +1,5 @@
-//! Builds the findings of a search from the problems seen in its runs, and from the requirements that the runs violate.
+//! Builds the findings of a search from the problems seen in its runs, and from the requirements
+//! that the runs violate.
 
 use super::requirement::{Cost, MonitoredRequirement, Requirement};
 use super::slow_nodes;
@@ -9,7 +10,8 @@ use crate::run::report::finding::{
 use crate::run::report::verdict::Verdict;
 use crate::state::message::finding;
 
-/// Returns the findings in `seen` that are new or worse compared with the run without failures and operations.
+/// Returns the findings in `seen` that are new or worse compared with the run without failures and
+/// operations.
 pub(crate) fn beyond(baseline: &[SwarmFinding], mut seen: Vec<SwarmFinding>) -> Vec<SwarmFinding> {
     seen.retain(|it| {
         let mut known = baseline.iter().filter(|known| known.is_like(it));
@@ -30,9 +32,9 @@ pub(crate) fn worst_of<'f>(seen: impl Iterator<Item = &'f SwarmFinding>) -> Vec<
     worst_first(worst.into_values().cloned().collect())
 }
 
-/// Rates the findings of a search. `baseline` has the findings of the run without failures, and `worst` those of the
-/// other runs. A finding fails the search if it violates a requirement, reports lost data, or reports missing tasks in
-/// the baseline.
+/// Rates the findings of a search. `baseline` has the findings of the run without failures, and
+/// `worst` those of the other runs. A finding fails the search if it violates a requirement,
+/// reports lost data, or reports missing tasks in the baseline.
 pub(crate) fn rated(
     baseline: &[SwarmFinding],
     worst: &[&SwarmFinding],
@@ -45,8 +47,9 @@ pub(crate) fn rated(
         let former = former_severity(requirement, cost);
         let mut own: Vec<SwarmFinding> = all.iter().filter(is_own).cloned().collect();
         if own.is_empty() {
-            // Create a finding for the violation, since the runs reported none. `SwarmObserver` does not evaluate
-            // expectations, and a run may have been stopped, or stored by an earlier version.
+            // Create a finding for the violation, since the runs reported none. `SwarmObserver`
+            // does not evaluate expectations, and a run may have been stopped, or stored by an
+            // earlier version.
             let message = finding::violated(requirement.title(), cost.message.clone());
             let mut one = SwarmFinding::new(kinds[0], requirement.subject(), message).rated(former);
             one.remedy.clone_from(&cost.remedy);
@@ -79,13 +82,15 @@ pub(crate) fn rated(
         let is_reported = |it: &RatedFinding| {
             (it.kind, &it.subject) == (one.kind, &one.subject) && it.severity >= one.severity
         };
-        // An expectation of the user's own counts in every run, so it may have reported a marked outage already.
+        // An expectation of the user's own counts in every run, so it may have reported a marked
+        // outage already.
         let is_expected = |(it, _): &(&MonitoredRequirement, Cost)| {
             one.needs_slow_node && it.counts_tasks() && it.services().contains(&&*one.subject.name)
         };
         if !found.iter().any(is_reported) && !violated.iter().any(is_expected) {
             let fails = one.kind == FindingKind::DataLeftBehind;
-            // A marked finding has the ID of its requirement, under which files of version 0.4 accept it.
+            // A marked finding has the ID of its requirement, under which files of version 0.4
+            // accept it.
             let word = slow_nodes::requirement_word(one.kind).filter(|_| one.needs_slow_node);
             let word = word.unwrap_or(one.kind.as_str());
             found.push(RatedFinding::from(one).called(word).failing(fails));
@@ -106,7 +111,8 @@ const fn former_severity(requirement: &Requirement, cost: &Cost) -> FindingSever
     }
 }
 
-/// Notes in the verdict that `count` runs were only checked against the requirements, as in a resumed older search.
+/// Notes in the verdict that `count` runs were only checked against the requirements, as in a
+/// resumed older search.
 pub(crate) fn note_unobserved(verdict: &mut Verdict, count: usize) {
     verdict.cut_short.extend((count > 0).then(|| {
         format!("{count} of the runs were checked only for their requirements, and not for other problems such as lost data")

@@ -1,10 +1,10 @@
 //! The requirements that have to hold under failures.
 //!
-//! The scenario's expectations with `always` or `at: end` are requirements. Expectations about a particular moment only
-//! apply to the run without failures. Built-in requirements apply to any swarm: services are available, recover, finish
-//! their updates, answer requests and keep their data. All but the last are expressed as expectations, so a run
-//! evaluates them like any other, and a scenario that violates one fails. [`SwarmObserver`] says what is wrong in such
-//! a run.
+//! The scenario's expectations with `always` or `at: end` are requirements. Expectations about a
+//! particular moment only apply to the run without failures. Built-in requirements apply to any
+//! swarm: services are available, recover, finish their updates, answer requests and keep their
+//! data. All but the last are expressed as expectations, so a run evaluates them like any other,
+//! and a scenario that violates one fails. [`SwarmObserver`] says what is wrong in such a run.
 
 use std::fmt;
 
@@ -49,7 +49,8 @@ pub enum Requirement {
         /// The service.
         service: String,
     },
-    /// A service with one replica never has two available tasks at once. Databases, for example, need this.
+    /// A service with one replica never has two available tasks at once. Databases, for example,
+    /// need this.
     Alone {
         /// The service.
         service: String,
@@ -76,11 +77,13 @@ pub enum Requirement {
     },
 }
 
-/// A requirement, with the expectation that monitors it during a run and the time from which it applies.
+/// A requirement, with the expectation that monitors it during a run and the time from which it
+/// applies.
 #[derive(Clone, Debug)]
 pub(crate) struct MonitoredRequirement {
     pub(crate) requirement: Requirement,
-    /// None if no expectation can express the requirement. Such requirements come last in every list.
+    /// None if no expectation can express the requirement. Such requirements come last in every
+    /// list.
     pub(crate) expectation: Option<Expectation>,
     /// Failures before this moment do not count.
     pub(crate) from: SimTime,
@@ -113,8 +116,9 @@ impl Cost {
     }
 }
 
-/// Returns the scenario's own requirements and, unless `only_expected` is set, the built-in ones. Runs with failures
-/// last up to `longest`. A built-in requirement that is violated within that time even without a failure is left out.
+/// Returns the scenario's own requirements and, unless `only_expected` is set, the built-in ones.
+/// Runs with failures last up to `longest`. A built-in requirement that is violated within that
+/// time even without a failure is left out.
 pub(crate) fn requirements(
     scenario: &ParsedScenario,
     run: &BaselineRun,
@@ -148,8 +152,8 @@ pub(crate) fn requirements(
         requirements.extend(holding.map(|(_, monitored)| monitored));
     }
     requirements.extend(own);
-    // Requirements without an expectation come last, so that the others have the same indexes in the records of all
-    // versions.
+    // Requirements without an expectation come last, so that the others have the same indexes in
+    // the records of all versions.
     requirements.order_by_key(|it| it.expectation.is_none());
     Ok(requirements)
 }
@@ -168,8 +172,8 @@ pub(crate) fn expectations(all: &[MonitoredRequirement]) -> Vec<Expectation> {
     all.iter().filter_map(|it| it.expectation.clone()).collect()
 }
 
-/// Whether an expectation is checked under failures, which holds for `always` and `at: end`. Any other expectation is
-/// about one moment of the run without failures.
+/// Whether an expectation is checked under failures, which holds for `always` and `at: end`. Any
+/// other expectation is about one moment of the run without failures.
 pub(crate) const fn is_lasting(expectation: &Expectation) -> bool {
     matches!(expectation.when, When::Always { .. } | When::End)
 }
@@ -237,8 +241,8 @@ fn implied(run: &BaselineRun) -> Vec<MonitoredRequirement> {
     requirements
 }
 
-/// Returns the built-in requirements of a service that runs at the end: it stays available, it recovers, and a single
-/// replica never runs twice.
+/// Returns the built-in requirements of a service that runs at the end: it stays available, it
+/// recovers, and a single replica never runs twice.
 fn of_service(service: &Availability, run: &BaselineRun) -> Vec<MonitoredRequirement> {
     let (Some(from), Some(last)) = (running_since(service), service.series.last()) else {
         return Vec::new();
@@ -257,8 +261,8 @@ fn of_service(service: &Availability, run: &BaselineRun) -> Vec<MonitoredRequire
     )
 }
 
-/// Returns the requirements that a service is available from `available_from` on and ends with `last` available tasks.
-/// With `is_single`, it also must not run twice from `runs_from` on.
+/// Returns the requirements that a service is available from `available_from` on and ends with
+/// `last` available tasks. With `is_single`, it also must not run twice from `runs_from` on.
 pub(crate) fn of_serving(
     service: &str,
     [runs_from, available_from]: [SimTime; 2],
@@ -302,8 +306,9 @@ pub(crate) fn update_ends(service: &str, state: UpdateState) -> MonitoredRequire
     monitored(requirement, When::End, Claim::Service(claim))
 }
 
-/// Returns the requirement that no update of a service pauses, hangs or is rolled back by the swarm. It has no
-/// expectation, because the right final state depends on the operations. [`SwarmObserver`] checks it instead.
+/// Returns the requirement that no update of a service pauses, hangs or is rolled back by the
+/// swarm. It has no expectation, because the right final state depends on the operations.
+/// [`SwarmObserver`] checks it instead.
 pub(crate) fn updates_finish(service: &str) -> MonitoredRequirement {
     MonitoredRequirement {
         expectation: None,
@@ -354,7 +359,8 @@ impl MonitoredRequirement {
         }
     }
 
-    /// Returns the services that the requirement names, or singles out in this swarm by a pattern or a label.
+    /// Returns the services that the requirement names, or singles out in this swarm by a pattern
+    /// or a label.
     pub(crate) fn main_services<'s>(&'s self, swarm: &'s Swarm) -> Vec<&'s str> {
         (self.claim()).map_or_else(
             || self.services(),
@@ -362,7 +368,8 @@ impl MonitoredRequirement {
         )
     }
 
-    /// Whether `self` is an expectation of the scenario that says the same as the built-in requirement `other`.
+    /// Whether `self` is an expectation of the scenario that says the same as the built-in
+    /// requirement `other`.
     pub(crate) fn repeats(&self, other: &Self) -> bool {
         let is_own = |it: &Self| matches!(it.requirement, Requirement::Expected { .. });
         let is_at_end = |it: &Self| it.when() == When::End;
@@ -403,9 +410,9 @@ impl MonitoredRequirement {
         self.from <= at && !matches!(self.when(), When::Always { to: Some(to), .. } if to < at)
     }
 
-    /// Whether a run without failures violates this requirement only because its ties or timing differ from the first
-    /// run, which set the limits. In that run a service started a little sooner, or fewer requests failed. `number` is
-    /// the index of the expectation.
+    /// Whether a run without failures violates this requirement only because its ties or timing
+    /// differ from the first run, which set the limits. In that run a service started a little
+    /// sooner, or fewer requests failed. `number` is the index of the expectation.
     pub(crate) fn is_baseline_variation(&self, number: usize, run: &Simulation) -> bool {
         let judgement = || &run.judgements()[number];
         match (&self.requirement, self.claim()) {
@@ -434,14 +441,15 @@ impl MonitoredRequirement {
         }
     }
 
-    /// Whether a case counts for this requirement, which it does unless a failure comes before the requirement applies.
+    /// Whether a case counts for this requirement, which it does unless a failure comes before the
+    /// requirement applies.
     pub(crate) fn is_about(&self, case: &Case) -> bool {
         let first = case.faults.first();
         first.is_none_or(|fault| self.from <= fault.at_ns)
     }
 
-    /// Returns the effect of the violation, if the run violates the requirement. `number` is the index of the
-    /// expectation.
+    /// Returns the effect of the violation, if the run violates the requirement. `number` is the
+    /// index of the expectation.
     pub(crate) fn cost(&self, number: usize, run: &Simulation) -> Option<Cost> {
         if let Requirement::KeepsData { service } = &self.requirement {
             let mut left = run.swarm().kernel.incidents.left_data(self.from);
@@ -507,7 +515,8 @@ impl MonitoredRequirement {
             (Requirement::Expected { .. }, Some(Claim::Service(it))) if it.serving.is_some())
     }
 
-    /// Returns advice for a violation in this run, unless the service or the client already follows it.
+    /// Returns advice for a violation in this run, unless the service or the client already follows
+    /// it.
     fn remedy(&self, run: &Simulation) -> Option<Message> {
         let swarm = run.swarm();
         match &self.requirement {
@@ -524,8 +533,8 @@ impl MonitoredRequirement {
         }
     }
 
-    /// Whether the requirement counts the running tasks of a service, and some of these tasks are on nodes that are
-    /// down.
+    /// Whether the requirement counts the running tasks of a service, and some of these tasks are
+    /// on nodes that are down.
     fn counts_lost_tasks(&self, run: &Simulation) -> bool {
         let store = &run.swarm().kernel.store;
         let service = match self.claim() {
@@ -572,8 +581,8 @@ impl Requirement {
         }
     }
 
-    /// Returns the requirement in words, without the line number of an expectation, which changes when the file is
-    /// edited.
+    /// Returns the requirement in words, without the line number of an expectation, which changes
+    /// when the file is edited.
     pub(crate) fn title(&self) -> Message {
         match self {
             Self::Expected { message, .. } => message.clone(),
@@ -607,7 +616,8 @@ impl Requirement {
         }
     }
 
-    /// Returns the word that stands for the requirement in finding IDs, and the kinds of findings that violate it.
+    /// Returns the word that stands for the requirement in finding IDs, and the kinds of findings
+    /// that violate it.
     pub(crate) const fn kinds(&self) -> (&'static str, &'static [FindingKind]) {
         use FindingKind as Kind;
         match self {
@@ -637,14 +647,15 @@ impl Requirement {
         self.kinds().1.contains(&finding.kind) && finding.subject.name == self.subject()
     }
 
-    /// Whether a finding of a run is of a kind that violates the requirement, and is about the same service, client or
-    /// expectation.
+    /// Whether a finding of a run is of a kind that violates the requirement, and is about the same
+    /// service, client or expectation.
     pub(crate) fn is_about(&self, finding: &SwarmFinding) -> bool {
         self.kinds().1.contains(&finding.kind) && finding.subject.name == self.subject()
     }
 
-    /// Whether a finding is the main one for this requirement, and carries the requirement's ID. The requirement holds
-    /// once that finding is gone. Removing another finding that violates the requirement may not be enough.
+    /// Whether a finding is the main one for this requirement, and carries the requirement's ID.
+    /// The requirement holds once that finding is gone. Removing another finding that violates the
+    /// requirement may not be enough.
     pub(crate) fn is_reported_as(&self, finding: &RatedFinding) -> bool {
         self.is_violated_by(finding) && finding.requirement_word == Some(self.kinds().0)
     }

@@ -1,5 +1,5 @@
-//! Ends the runs of a cluster that has a restart loop. Such a cluster never becomes idle, so each run would last until
-//! its limit of an hour. A check waits only for the other services instead.
+//! Ends the runs of a cluster that has a restart loop. Such a cluster never becomes idle, so each
+//! run would last until its limit of an hour. A check waits only for the other services instead.
 
 use super::requirement::{MonitoredRequirement, Requirement};
 use crate::base::collections::FlatSet;
@@ -18,12 +18,14 @@ const POLL_NS: u64 = 10 * SECOND;
 pub(crate) struct RestartLoops {
     /// The services whose tasks keep restarting.
     services: FlatSet<String>,
-    /// The time of the last step or of the last task change outside the restart loops, whichever is later.
+    /// The time of the last step or of the last task change outside the restart loops, whichever is
+    /// later.
     pub(crate) rests_at: SimTime,
 }
 
 impl RestartLoops {
-    /// Finds the restart loops of a run. None if the run ended by itself, or kept going for another reason.
+    /// Finds the restart loops of a run. None if the run ended by itself, or kept going for another
+    /// reason.
     pub(crate) fn of(scenario: &Scenario, ended: &Simulation, end: End) -> Option<Self> {
         let ids = (end == End::Overtime)
             .then(|| restarting_services(ended))
@@ -44,7 +46,8 @@ impl RestartLoops {
         })
     }
 
-    /// Returns the note for the verdict that the recovery of the restarting services was not checked.
+    /// Returns the note for the verdict that the recovery of the restarting services was not
+    /// checked.
     pub(crate) fn gap(&self) -> String {
         let names: Vec<&String> = self.services.iter().collect();
         format!(
@@ -53,8 +56,8 @@ impl RestartLoops {
         )
     }
 
-    /// Whether a built-in requirement of a restarting service held only because of where its restart loop happened to
-    /// be when the run without failures was cut off.
+    /// Whether a built-in requirement of a restarting service held only because of where its
+    /// restart loop happened to be when the run without failures was cut off.
     pub(crate) fn is_met_by_coincidence(&self, monitored: &MonitoredRequirement) -> bool {
         match &monitored.requirement {
             Requirement::Recovers { service } => self.services.contains(service),
@@ -70,9 +73,9 @@ impl RestartLoops {
         finding.kind.is_shortage() && self.services.contains(&finding.subject.name)
     }
 
-    /// Ends a run once the services outside the restart loops have their tasks, but no sooner than `margin_ns` after
-    /// everything that the scenario schedules. If they lack tasks for [`PATIENCE_NS`], the run goes on to its usual
-    /// end.
+    /// Ends a run once the services outside the restart loops have their tasks, but no sooner than
+    /// `margin_ns` after everything that the scenario schedules. If they lack tasks for
+    /// [`PATIENCE_NS`], the run goes on to its usual end.
     pub(crate) fn end(&self, run: &mut Simulation, margin_ns: u64) -> End {
         let earliest = run.last_moment().max(self.rests_at) + margin_ns;
         let rule = ConvergenceRule::ignoring_services(self.services.clone());

@@ -1,14 +1,16 @@
 //! Harm that needs a healthy node to be marked down after an election.
 //!
-//! When the leader of three managers is lost, that happens to about one worker in a hundred, wherever its tasks are. Any
-//! service with two replicas can then go down, and a gate would fail for nearly every stack. So such harm breaks no built-in
-//! requirement, and is a warning with its odds. The user's own expectations are judged as in any other run.
+//! When the leader of three managers is lost, that happens to about one worker in a hundred,
+//! wherever its tasks are. Any service with two replicas can then go down, and a gate would fail
+//! for nearly every stack. So such harm breaks no built-in requirement, and is a warning with its
+//! odds. The user's own expectations are judged as in any other run.
 
 use super::requirement::Requirement;
 use crate::run::report::finding::{FindingKind, SwarmFinding};
 use crate::run::simulation::Simulation;
 
-/// The kinds of requirements that are lifted. Lost data is too grave for that, and a client belongs to no service.
+/// The kinds of requirements that are lifted. Lost data is too grave for that, and a client belongs
+/// to no service.
 const WAIVED: [fn(String) -> Requirement; 4] = [
     |service| Requirement::Served { service },
     |service| Requirement::Alone { service },
@@ -16,7 +18,8 @@ const WAIVED: [fn(String) -> Requirement; 4] = [
     |service| Requirement::Updated { service },
 ];
 
-/// Whether a requirement does not count in a run, because its service has lost a task on a healthy node.
+/// Whether a requirement does not count in a run, because its service has lost a task on a healthy
+/// node.
 pub(crate) fn exempts_requirement(requirement: &Requirement, run: &Simulation) -> bool {
     let service = requirement.subject();
     run.swarm().kernel.incidents.has_slow_node(service)
@@ -25,7 +28,8 @@ pub(crate) fn exempts_requirement(requirement: &Requirement, run: &Simulation) -
             .any(|it| it(service.to_owned()) == *requirement)
 }
 
-/// Returns the word in the ID of the requirement that a finding of this kind would break, if [`exempts_requirement`] can lift that.
+/// Returns the word in the ID of the requirement that a finding of this kind would break, if
+/// [`exempts_requirement`] can lift that.
 pub(crate) fn requirement_word(kind: FindingKind) -> Option<&'static str> {
     let mut all = WAIVED.iter().map(|it| it(String::new()).kinds());
     all.find(|(_, kinds)| kinds.contains(&kind)).map(|it| it.0)
@@ -37,7 +41,8 @@ pub(crate) fn marked(mut findings: Vec<SwarmFinding>, run: &Simulation) -> Vec<S
     for finding in &mut findings {
         finding.needs_slow_node = incidents.has_slow_node(&finding.subject.name)
             && requirement_word(finding.kind).is_some();
-        // The advice against these guards against a node that has failed, and the slow node has not.
+        // The advice against these guards against a node that has failed, and the slow node has
+        // not.
         if finding.needs_slow_node
             && matches!(finding.kind, FindingKind::Outage | FindingKind::RunsTwice)
         {

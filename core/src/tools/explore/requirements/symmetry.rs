@@ -1,8 +1,8 @@
-//! Finds the nodes and task slots that are interchangeable in a scenario, so that a search only has to try one of them.
-//! The result is a [`Symmetry`].
+//! Finds the nodes and task slots that are interchangeable in a scenario, so that a search only has
+//! to try one of them. The result is a [`Symmetry`].
 //!
-//! When in doubt, nodes count as different: a name that occurs anywhere sets a node apart, and so does a command that
-//! may compute a name.
+//! When in doubt, nodes count as different: a name that occurs anywhere sets a node apart, and so
+//! does a command that may compute a name.
 
 use std::cell::Cell;
 use std::sync::Arc;
@@ -31,8 +31,8 @@ pub(crate) fn enumerates_choices(
     !is_fixed && seed_count <= 1
 }
 
-/// Whether an expectation depends on randomness that a search cannot enumerate: when requests are sent, and how fast
-/// gossip spreads.
+/// Whether an expectation depends on randomness that a search cannot enumerate: when requests are
+/// sent, and how fast gossip spreads.
 pub(crate) fn has_unenumerable_randomness(scenario: &ParsedScenario) -> bool {
     scenario
         .expectations
@@ -40,7 +40,8 @@ pub(crate) fn has_unenumerable_randomness(scenario: &ParsedScenario) -> bool {
         .any(|it| depends_on_unenumerable_randomness(&it.claim))
 }
 
-/// Whether an expectation's [`Claim`] depends on the timing of requests or gossip, which a search cannot enumerate.
+/// Whether an expectation's [`Claim`] depends on the timing of requests or gossip, which a search
+/// cannot enumerate.
 pub(crate) fn depends_on_unenumerable_randomness(claim: &Claim) -> bool {
     matches!(claim.strict(), Claim::Traffic(_) | Claim::Page(_))
 }
@@ -100,7 +101,8 @@ fn interpolated_files(scenario: &ParsedScenario) -> Vec<String> {
     files.collect()
 }
 
-/// Returns the scenario's remedies and what-if changes as `docker service update` flags, which may name nodes.
+/// Returns the scenario's remedies and what-if changes as `docker service update` flags, which may
+/// name nodes.
 fn edit_flags(scenario: &ParsedScenario) -> impl Iterator<Item = String> {
     let remedies = scenario.edits.iter().map(|(service, it)| it.forms(service));
     let what_ifs = scenario
@@ -111,8 +113,8 @@ fn edit_flags(scenario: &ParsedScenario) -> impl Iterator<Item = String> {
     remedies.map(|it| it.flags).chain(what_ifs)
 }
 
-/// Finds the interchangeable nodes and slots of a scenario. `scaled` names the services whose slot numbers matter to
-/// scaling operations.
+/// Finds the interchangeable nodes and slots of a scenario. `scaled` names the services whose slot
+/// numbers matter to scaling operations.
 pub(crate) fn of(
     scenario: &ParsedScenario,
     scaled: FlatSet<String>,
@@ -227,8 +229,8 @@ fn placements(scenario: &ParsedScenario) -> impl Iterator<Item = &PlacementClaim
         })
 }
 
-/// Returns each node's name with a number that interchangeable nodes share. A node that the scenario mentions gets a
-/// number of its own.
+/// Returns each node's name with a number that interchangeable nodes share. A node that the
+/// scenario mentions gets a number of its own.
 fn kinds(scenario: &ParsedScenario, is_named: &dyn Fn(&NodeSetup) -> bool) -> Vec<(String, usize)> {
     let mut firsts: Vec<&NodeSetup> = Vec::new();
     let kinds = scenario.nodes.iter().enumerate().map(|(index, node)| {
@@ -252,8 +254,9 @@ fn kinds(scenario: &ParsedScenario, is_named: &dyn Fn(&NodeSetup) -> bool) -> Ve
     kinds.collect()
 }
 
-/// Maps the node `name` in `from` to an equivalent node in `to` that runs tasks of the same services. The two runs may
-/// have placed these tasks differently. Returns `name` if there is no such node.
+/// Maps the node `name` in `from` to an equivalent node in `to` that runs tasks of the same
+/// services. The two runs may have placed these tasks differently. Returns `name` if there is no
+/// such node.
 pub(crate) fn counterpart(symmetry: &Symmetry, name: &str, from: &Swarm, to: &Swarm) -> String {
     let part = |swarm: &Swarm, node: &Node| {
         let tasks = swarm

@@ -1,6 +1,7 @@
 //! Finds the services and the workers that have no visible bearing on any requirement.
 //!
-//! A search that only samples spends its runs on the related ones first. To try every choice, it still has to try all.
+//! A search that only samples spends its runs on the related ones first. To try every choice, it
+//! still has to try all.
 
 use super::fault::{Mishap, Target};
 use super::requirement::MonitoredRequirement;
@@ -13,8 +14,8 @@ use crate::state::model::{Availability, Node, NodeRole, Service, TaskName};
 use crate::swarm::Swarm;
 use crate::tools::rehearse::live_nodes;
 
-/// The services that cannot share a node with a service of a requirement, even indirectly, and the workers that only
-/// these unrelated services can use.
+/// The services that cannot share a node with a service of a requirement, even indirectly, and the
+/// workers that only these unrelated services can use.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Unrelated {
     pub(crate) services: FlatSet<String>,
@@ -33,8 +34,8 @@ pub(crate) fn eligible_nodes<'s>(swarm: &'s Swarm, service: &Service) -> Vec<&'s
 }
 
 impl Unrelated {
-    /// Finds the unrelated services and workers. There are none if a requirement is about anything but services of this
-    /// swarm.
+    /// Finds the unrelated services and workers. There are none if a requirement is about anything
+    /// but services of this swarm.
     pub(crate) fn of(swarm: &Swarm, requirements: &[MonitoredRequirement]) -> Self {
         let store = &swarm.kernel.store;
         let named: FlatSet<&str> = requirements
@@ -61,8 +62,8 @@ impl Unrelated {
             if !named.contains(&service.name()) {
                 neighbours.insert(service.name().to_owned());
             }
-            // Related services make their nodes related. A global service that no requirement names does not, because
-            // its tasks never move between nodes.
+            // Related services make their nodes related. A global service that no requirement names
+            // does not, because its tasks never move between nodes.
             if named.contains(&service.name()) || !service.spec.mode.is_of_nodes() {
                 used.extend(nodes.iter().map(|it| it.id));
             }
@@ -79,8 +80,8 @@ impl Unrelated {
         }
     }
 
-    /// Hashes where the tasks of the related services are, and where those of the services that a requirement names are.
-    /// Nodes that differ only in their names are interchangeable.
+    /// Hashes where the tasks of the related services are, and where those of the services that a
+    /// requirement names are. Nodes that differ only in their names are interchangeable.
     pub(crate) fn placements(&self, swarm: &Swarm) -> [u64; 2] {
         let related = self.placement(swarm, &FlatSet::new());
         if self.neighbours.is_empty() {

@@ -1,8 +1,9 @@
 //! Repeats a run for every combination of random choices, or for a sample of the combinations.
 //!
-//! A *draw* is one such repetition. Its [`Tape`] dictates the first decisions from a *script*, and records every
-//! decision that the run meets. The options that were not taken become the scripts of further draws. When no script is
-//! left, every combination has run exactly once, or has reached the same state as one that has.
+//! A *draw* is one such repetition. Its [`Tape`] dictates the first decisions from a *script*, and
+//! records every decision that the run meets. The options that were not taken become the scripts of
+//! further draws. When no script is left, every combination has run exactly once, or has reached
+//! the same state as one that has.
 //!
 //! The order of the draws does not depend on any limit. So a larger sample contains a smaller one.
 
@@ -15,16 +16,21 @@ use crate::base::rng::Stream;
 use crate::run::simulation::Simulation;
 use crate::state::chance::{Choice, ChoiceOptions, ChoiceValue, DrawPriority, DrawScript, Tape};
 
-/// From this many tasks on, a cluster counts as large: its runs are slow, so searches repeat them a tenth as often.
+/// From this many tasks on, a cluster counts as large: its runs are slow, so searches repeat them a
+/// tenth as often.
 const LARGE_TASK_COUNT: usize = 200;
-/// How often a search repeats a run for its odds. The other limits on repetitions are multiples or parts of this.
+/// How often a search repeats a run for its odds. The other limits on repetitions are multiples or
+/// parts of this.
 pub(crate) const REPEAT_COUNT: usize = 100;
-/// The estimated number of draws is divided by this, because many ties and timings have equal effects.
+/// The estimated number of draws is divided by this, because many ties and timings have equal
+/// effects.
 const GUESS_SLACK: usize = 8;
-/// A queue with this many pending draws takes no more, to bound its memory. It can then only give a sample.
+/// A queue with this many pending draws takes no more, to bound its memory. It can then only give a
+/// sample.
 const OPEN_COUNT_MAX: usize = 1 << 20;
 
-/// The sort key of a pending draw: the lowest priority among the decisions that it changes, and their number.
+/// The sort key of a pending draw: the lowest priority among the decisions that it changes, and
+/// their number.
 type DrawRank = (DrawPriority, u32);
 
 /// A decision of a finished draw, whose other options are pending draws.
@@ -40,10 +46,12 @@ struct Fork {
     tried_count: u32,
 }
 
-/// Forks in the order of a class and then of a random lot. The third number is the index of the fork.
+/// Forks in the order of a class and then of a random lot. The third number is the index of the
+/// fork.
 type ForkHeap = BinaryHeap<Reverse<(u64, u64, usize)>>;
 
-/// The combinations of choices that have yet to run. A queue that has stopped at a limit can go on with a higher one.
+/// The combinations of choices that have yet to run. A queue that has stopped at a limit can go on
+/// with a higher one.
 #[derive(Clone, Debug)]
 pub(crate) struct DrawQueue {
     lots: Stream,
@@ -51,13 +59,13 @@ pub(crate) struct DrawQueue {
     pub(crate) is_scripted: bool,
     /// The value for [`Tape::spare_count`].
     pub(crate) spare_count: usize,
-    /// For each state that the draws can start from, the number of draws after which it goes before other ties and
-    /// timings. The list is ascending, and may grow.
+    /// For each state that the draws can start from, the number of draws after which it goes before
+    /// other ties and timings. The list is ascending, and may grow.
     pub(crate) due_counts: Arc<[usize]>,
     started_count: usize,
     forks: Vec<Fork>,
-    /// The forks by rank, and by how likely a random run is to reach them. The draws take turns between the two. By rank
-    /// alone, all early draws would begin like the first one.
+    /// The forks by rank, and by how likely a random run is to reach them. The draws take turns
+    /// between the two. By rank alone, all early draws would begin like the first one.
     heaps: [ForkHeap; 2],
     /// Hashes of the effects that the choices of earlier runs have had.
     seen: BTreeSet<u64>,
@@ -70,7 +78,8 @@ pub(crate) struct DrawQueue {
 }
 
 impl DrawQueue {
-    /// Returns a queue with one state to start from. `seed` and `purpose` determine the order of its draws.
+    /// Returns a queue with one state to start from. `seed` and `purpose` determine the order of
+    /// its draws.
     pub(crate) fn new(seed: u64, purpose: &str) -> Self {
         Self {
             lots: Stream::new(seed, purpose),
@@ -88,9 +97,10 @@ impl DrawQueue {
         }
     }
 
-    /// Calls `play` once for each combination of choices, until the queue has had `count_max` draws. The first call takes
-    /// the first option of every decision. `play` gets the index of the state to start from. It returns the tape with
-    /// the decisions that it met, or `None` to end the queue.
+    /// Calls `play` once for each combination of choices, until the queue has had `count_max`
+    /// draws. The first call takes the first option of every decision. `play` gets the index of the
+    /// state to start from. It returns the tape with the decisions that it met, or `None` to end
+    /// the queue.
     pub(crate) fn each(
         &mut self,
         count_max: usize,
@@ -191,8 +201,8 @@ impl DrawQueue {
             self.has_gaps = true;
             return;
         }
-        // Queue no alternatives beyond the first state that an earlier run also reached. That run covers the later
-        // decisions.
+        // Queue no alternatives beyond the first state that an earlier run also reached. That run
+        // covers the later decisions.
         let mut marks = played.marks.iter().filter(|it| it.position >= first_new);
         let known = marks.find(|it| !self.seen.insert(it.effect));
         let end = known.map_or(played.taken.len(), |it| it.position);
@@ -223,14 +233,16 @@ impl DrawQueue {
     }
 }
 
-/// Returns the distance between the lots of the options of a fork. They are spread evenly over one range, so that each
-/// pending draw of a class has the same chance to come next, however many options its decision has.
+/// Returns the distance between the lots of the options of a fork. They are spread evenly over one
+/// range, so that each pending draw of a class has the same chance to come next, however many
+/// options its decision has.
 fn lot_step(other_count: u32) -> u64 {
     (1 << 32) / u64::from(other_count)
 }
 
-/// Returns number `index` of a sequence that begins at `offset` and has each number below `count` once. Numbers that
-/// follow each other are far apart, so that any beginning of the sequence is an even sample.
+/// Returns number `index` of a sequence that begins at `offset` and has each number below `count`
+/// once. Numbers that follow each other are far apart, so that any beginning of the sequence is an
+/// even sample.
 pub(crate) fn permuted_index(count: u64, offset: u64, index: u64) -> u64 {
     let is_coprime = |&stride: &u64| {
         let (mut a, mut b) = (count, stride);
@@ -246,8 +258,8 @@ pub(crate) fn permuted_index(count: u64, offset: u64, index: u64) -> u64 {
     u64::try_from(number % u128::from(count)).unwrap_or(0)
 }
 
-/// Estimates how many runs cover the search's choices, assuming that each run meets as many options as the one that
-/// `tape` recorded (Knuth's estimate).
+/// Estimates how many runs cover the search's choices, assuming that each run meets as many options
+/// as the one that `tape` recorded (Knuth's estimate).
 fn guess(tape: &Tape) -> u64 {
     let rests = tape
         .marks
@@ -263,7 +275,8 @@ fn guess(tape: &Tape) -> u64 {
     parts.fold(0, u64::saturating_add)
 }
 
-/// Returns how often a search repeats a run of this cluster: [`REPEAT_COUNT`] times, or a tenth of that if it is large.
+/// Returns how often a search repeats a run of this cluster: [`REPEAT_COUNT`] times, or a tenth of
+/// that if it is large.
 pub(crate) fn repeat_count(run: &Simulation) -> usize {
     if run.swarm().kernel.store.task_count() < LARGE_TASK_COUNT {
         REPEAT_COUNT
@@ -272,8 +285,8 @@ pub(crate) fn repeat_count(run: &Simulation) -> usize {
     }
 }
 
-/// Returns the ties and timings that a run has recorded. A delay at either end of its range becomes `Earliest` or
-/// `Latest`.
+/// Returns the ties and timings that a run has recorded. A delay at either end of its range becomes
+/// `Earliest` or `Latest`.
 pub(crate) fn choices_of(run: &Simulation) -> Vec<Choice> {
     let made = run.choices_made().iter().map(|made| {
         let mut choice = made.choice.clone();
@@ -296,7 +309,8 @@ mod tests {
     use super::*;
     use crate::base::collections::FlatSet;
 
-    /// Throws two dice, of which only the sum has an effect, and then a coin. Goes on with each of the limits.
+    /// Throws two dice, of which only the sum has an effect, and then a coin. Goes on with each of
+    /// the limits.
     fn throws(limits: &[usize]) -> (Vec<(usize, usize)>, bool) {
         let (mut queue, mut seen) = (DrawQueue::new(1, "test"), Vec::new());
         for &limit in limits {

@@ -1,7 +1,7 @@
 //! Decides which runs a search plays, without knowing what they are about.
 //!
-//! `draws` lists the ties and timings of one run, and `rounds` shares the directed runs among many such lists. `random`
-//! shares the random runs, and a `recipe` repeats one run of either kind.
+//! `draws` lists the ties and timings of one run, and `rounds` shares the directed runs among many
+//! such lists. `random` shares the random runs, and a `recipe` repeats one run of either kind.
 
 pub(crate) mod draws;
 pub(crate) mod listing;
@@ -9,5 +9,6 @@ pub(crate) mod random;
 pub(crate) mod recipe;
 pub(crate) mod rounds;
 
-/// A progress callback, called before each run with the numbers of finished and known runs. False stops the search.
+/// A progress callback, called before each run with the numbers of finished and known runs. False
+/// stops the search.
 pub type GoOn<'f> = &'f dyn Fn(usize, usize) -> bool;

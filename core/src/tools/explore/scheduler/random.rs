@@ -1,12 +1,13 @@
 //! Decides how many random runs a search plays, and what each is about.
 //!
-//! A *random run* is an ordinary seeded run with the odds of a real swarm. It has no `Explorer`, so it can show what the
-//! reductions of the directed runs leave out. Its *subject* is the set-up, a failure or an operation.
+//! A *random run* is an ordinary seeded run with the odds of a real swarm. It has no `Explorer`, so
+//! it can show what the reductions of the directed runs leave out. Its *subject* is the set-up, a
+//! failure or an operation.
 
 use crate::base::rng::Stream;
 
-/// The number of random runs that each subject gets by default. They all miss something that breaks in a third of the
-/// runs three times in 10,000.
+/// The number of random runs that each subject gets by default. They all miss something that breaks
+/// in a third of the runs three times in 10,000.
 const RANDOM_RUN_COUNT: usize = 20;
 
 /// The number of random runs of a search.
@@ -29,8 +30,8 @@ pub(crate) enum SubjectTier {
 }
 
 impl RandomBudget {
-    /// Divides `run_count` runs. The `first_count` directed runs that try everything once may take half of them, and the
-    /// random runs get up to half of the rest.
+    /// Divides `run_count` runs. The `first_count` directed runs that try everything once may take
+    /// half of them, and the random runs get up to half of the rest.
     pub(crate) fn new(
         asked: Option<usize>,
         subject_count: usize,
@@ -46,8 +47,8 @@ impl RandomBudget {
         }
     }
 
-    /// Returns the number of random runs for each subject, if the directed runs have left `left_count` runs. A greater
-    /// total gives no subject fewer.
+    /// Returns the number of random runs for each subject, if the directed runs have left
+    /// `left_count` runs. A greater total gives no subject fewer.
     pub(crate) fn shares(self, tiers: &[SubjectTier], left_count: usize) -> Vec<usize> {
         let by_default = self.wanted_count.min(self.reserved_count.max(left_count));
         let (mut counts, mut left) = (vec![0; tiers.len()], self.asked.unwrap_or(by_default));
@@ -70,8 +71,9 @@ impl RandomBudget {
     }
 }
 
-/// Returns the seed of each subject's random run with this number. The subjects share their seeds, and so the work of
-/// the set-up. A seed has 32 bits, so that it is short in a kept file and exact in JavaScript.
+/// Returns the seed of each subject's random run with this number. The subjects share their seeds,
+/// and so the work of the set-up. A seed has 32 bits, so that it is short in a kept file and exact
+/// in JavaScript.
 pub(crate) fn random_seed(seed: u64, number: usize) -> u64 {
     Stream::new(seed, &format!("random run {number}")).next_u64() >> 32
 }

@@ -1,4 +1,5 @@
-//! A [`RunRecipe`] is one run of either search. The conclusion works on recipes, and has a [`RecipeRunner`] play them.
+//! A [`RunRecipe`] is one run of either search. The conclusion works on recipes, and has a
+//! [`RecipeRunner`] play them.
 
 use crate::run::report::finding::SwarmFinding;
 use crate::run::scenario::ParsedScenario;
@@ -24,7 +25,8 @@ pub(crate) enum RecipeDraw {
     /// The scenario's own rule decides them, as in `swarmlab run`.
     #[default]
     Own,
-    /// The scripts of a directed run decide them: one for the set-up, and one for each later part of the run.
+    /// The scripts of a directed run decide them: one for the set-up, and one for each later part
+    /// of the run.
     Directed(Vec<DrawScript>),
     /// The seed draws them with the odds of a real swarm.
     Random,
@@ -35,9 +37,11 @@ pub(crate) enum RecipeDraw {
 pub(crate) struct BranchFault {
     /// The number of operations that began before the failure.
     pub(crate) step: usize,
-    /// The index of the failure's moment among those of the current operation. None if no operation is in progress.
+    /// The index of the failure's moment among those of the current operation. None if no operation
+    /// is in progress.
     pub(crate) moment: Option<usize>,
-    /// The part of the time from `moment` until just before the next change that passes before the failure.
+    /// The part of the time from `moment` until just before the next change that passes before the
+    /// failure.
     pub(crate) delay_permille: u64,
     pub(crate) fault: TimedFault,
 }
@@ -69,18 +73,19 @@ pub(crate) trait RecipeRunner {
     /// Plays the draws of the search's run with this number again.
     fn each_draw(&mut self, number: usize, see: DrawVisitor<'_>);
 
-    /// Plays a recipe that is not [directed](RecipeDraw::Directed), and returns whether it breaks a requirement.
+    /// Plays a recipe that is not [directed](RecipeDraw::Directed), and returns whether it breaks a
+    /// requirement.
     fn breaks(&mut self, recipe: &RunRecipe, requirement: usize) -> bool;
 
     /// Plays a recipe, and returns every choice that its run has made.
     fn choices(&mut self, recipe: &RunRecipe) -> Vec<Choice>;
 
-    /// Plays the operations and failures of a recipe with another seed, at the odds of a real swarm. If that seed gives
-    /// the tasks of a node to an equal one, that node takes its place.
+    /// Plays the operations and failures of a recipe with another seed, at the odds of a real
+    /// swarm. If that seed gives the tasks of a node to an equal one, that node takes its place.
     fn repeat(&mut self, recipe: &RunRecipe, seed: u64, observes: bool) -> Repetition;
 
-    /// Returns the shortened [`RunRecipe`] if it still breaks the requirement. An implementation may try other ties and
-    /// timings to make it break, and return the recipe with those.
+    /// Returns the shortened [`RunRecipe`] if it still breaks the requirement. An implementation
+    /// may try other ties and timings to make it break, and return the recipe with those.
     fn failing(&mut self, recipe: RunRecipe, requirement: usize) -> Option<RunRecipe> {
         self.breaks(&recipe, requirement).then_some(recipe)
     }

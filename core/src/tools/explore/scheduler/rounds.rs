@@ -1,20 +1,23 @@
 //! The one order in which both searches spend their directed runs.
 //!
-//! A [`Lane`] is something that can be drawn again and again: the set-up, a case, or an operation from one state. In
-//! round `n`, a lane of rank `r` is raised to `2^(n - r)` draws. Nothing in this order depends on `--runs`, which only
-//! says where the search stops. So more runs repeat every draw that fewer runs make.
+//! A [`Lane`] is something that can be drawn again and again: the set-up, a case, or an operation
+//! from one state. In round `n`, a lane of rank `r` is raised to `2^(n - r)` draws. Nothing in this
+//! order depends on `--runs`, which only says where the search stops. So more runs repeat every
+//! draw that fewer runs make.
 //!
-//! The scheduler has its caller play each grant as a *turn*, and takes back the draws that a lane did not need. Once a
-//! search is too large to finish, the lanes of its last level are only granted their draws. A batch plays those later,
-//! so that shards can share them.
+//! The scheduler has its caller play each grant as a *turn*, and takes back the draws that a lane
+//! did not need. Once a search is too large to finish, the lanes of its last level are only granted
+//! their draws. A batch plays those later, so that shards can share them.
 
 use std::ops::Range;
 
 use crate::base::collections::VecDeque;
 
-/// The difference between two classes of ranks. A lane of the next class gets a quarter of the draws.
+/// The difference between two classes of ranks. A lane of the next class gets a quarter of the
+/// draws.
 pub(crate) const RANK_STEP: u32 = 2;
-/// Unless its user sets a limit, a search that can try every choice may take this many times the runs of a sample.
+/// Unless its user sets a limit, a search that can try every choice may take this many times the
+/// runs of a sample.
 pub(crate) const FINISH_FACTOR: usize = 20;
 /// A search that needs more draws than this for every choice leaves its last level to the batch.
 const FINISH_COUNT_MAX: usize = 100_000;
@@ -27,7 +30,8 @@ pub(crate) struct Lane {
     rank: u32,
     /// The round in which the lane gets its first draw, which can be earlier than its rank.
     first_round: u32,
-    /// Whether the first draw covers a new sequence of operations. Such draws do not count towards a sample.
+    /// Whether the first draw covers a new sequence of operations. Such draws do not count towards
+    /// a sample.
     covers: bool,
     granted_count: usize,
     need: LaneNeed,
@@ -57,7 +61,8 @@ pub(crate) struct LaneOutlook {
     pub(crate) waiting_count: usize,
 }
 
-/// A search, as the [`RunScheduler`] sees it. Its lanes are numbered in the order of their admission.
+/// A search, as the [`RunScheduler`] sees it. Its lanes are numbered in the order of their
+/// admission.
 pub(crate) trait LaneSource {
     /// Returns the lanes that join a level in this round.
     fn admit(&mut self, round: u32, level: usize) -> Vec<Lane>;
@@ -91,9 +96,11 @@ pub(crate) struct RunScheduler {
     level: usize,
     /// The round after which a decided search stops.
     last_round: Option<u32>,
-    /// The lanes that the current level has yet to serve, each with the number of draws that it is raised to.
+    /// The lanes that the current level has yet to serve, each with the number of draws that it is
+    /// raised to.
     grants: VecDeque<(usize, usize)>,
-    /// The lanes that have to be played before the scheduler can go on, and the number of turns before them.
+    /// The lanes that have to be played before the scheduler can go on, and the number of turns
+    /// before them.
     turns: Vec<usize>,
     turn_count: usize,
     spent_count: usize,
@@ -126,8 +133,8 @@ impl Lane {
     }
 }
 
-/// Returns the rank of the item with this index in a list that is ordered by usefulness. Each rank has twice as many
-/// items as the one before, so all ranks get equally many draws.
+/// Returns the rank of the item with this index in a list that is ordered by usefulness. Each rank
+/// has twice as many items as the one before, so all ranks get equally many draws.
 pub(crate) const fn rank_of(index: usize) -> u32 {
     index.saturating_add(1).ilog2()
 }
@@ -151,12 +158,14 @@ impl RunScheduler {
         }
     }
 
-    /// Returns the numbers of the turns that have to be played next. None once the scheduler has stopped.
+    /// Returns the numbers of the turns that have to be played next. None once the scheduler has
+    /// stopped.
     pub(crate) fn turns(&self) -> Option<Range<usize>> {
         (!self.turns.is_empty()).then(|| self.turn_count..self.turn_count + self.turns.len())
     }
 
-    /// Returns the lanes that have the current turns. A search whose lanes are independent may reorder them.
+    /// Returns the lanes that have the current turns. A search whose lanes are independent may
+    /// reorder them.
     pub(crate) fn turn_lanes(&mut self) -> &mut [usize] {
         &mut self.turns
     }
@@ -174,7 +183,8 @@ impl RunScheduler {
         self.spent_count
     }
 
-    /// Whether the search may go beyond a sample, because it expects to try every choice within its limit.
+    /// Whether the search may go beyond a sample, because it expects to try every choice within its
+    /// limit.
     pub(crate) const fn exceeds_sample(&self) -> bool {
         self.exceeds_sample
     }
@@ -196,7 +206,8 @@ impl RunScheduler {
         (lane.granted_count, lane.need) = (count, need);
     }
 
-    /// Grants draws until some have to be played, or until the search stops. With a higher budget, it can go on.
+    /// Grants draws until some have to be played, or until the search stops. With a higher budget,
+    /// it can go on.
     pub(crate) fn advance(&mut self, source: &mut dyn LaneSource) {
         while self.turns.is_empty() {
             let goes_on = if self.grants.is_empty() {
@@ -210,7 +221,8 @@ impl RunScheduler {
         }
     }
 
-    /// Raises the limit of a search that has stopped. It goes on if it can try every choice within the new one.
+    /// Raises the limit of a search that has stopped. It goes on if it can try every choice within
+    /// the new one.
     pub(crate) fn extend(&mut self, count_max: usize, source: &mut dyn LaneSource) {
         self.budget.count_max = count_max;
         self.exceeds_sample = self.estimate(source, source.outlook(self.round)) <= count_max;
@@ -241,12 +253,14 @@ impl RunScheduler {
         true
     }
 
-    /// Lists the grants of the next level, which may be in the next round. Returns false if no lane needs draws.
+    /// Lists the grants of the next level, which may be in the next round. Returns false if no lane
+    /// needs draws.
     fn begin_level(&mut self, source: &mut dyn LaneSource) -> bool {
         let outlook = source.outlook(self.round);
         let estimate = self.estimate(source, outlook);
         if outlook.is_decided {
-            // The shorter sequences get one more round, or several if the counterexample was found early.
+            // The shorter sequences get one more round, or several if the counterexample was found
+            // early.
             (self.last_round).get_or_insert((self.round + 1).max(3 * RANK_STEP));
         }
         if self.level >= outlook.level_count {
@@ -290,7 +304,8 @@ impl RunScheduler {
         true
     }
 
-    /// Estimates how many draws try every choice. A lane that has no estimate yet counts as an average one.
+    /// Estimates how many draws try every choice. A lane that has no estimate yet counts as an
+    /// average one.
     fn estimate(&self, source: &dyn LaneSource, outlook: LaneOutlook) -> usize {
         if outlook.is_sample || self.is_deferring {
             return usize::MAX;

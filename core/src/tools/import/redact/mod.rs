@@ -1,9 +1,10 @@
-//! Rebuilds a cluster with its names, addresses and values replaced. Equal ones get the same replacement, so that the
-//! cluster still behaves as before.
+//! Rebuilds a cluster with its names, addresses and values replaced. Equal ones get the same
+//! replacement, so that the cluster still behaves as before.
 //!
-//! Each object starts empty and gets the fields that are named here, so any other field is left out. Of the user's own
-//! texts, only the names of variables, the tags of images, the words of `known`, and the values of labels, constraints
-//! and driver options that are booleans or have up to three digits are kept.
+//! Each object starts empty and gets the fields that are named here, so any other field is left
+//! out. Of the user's own texts, only the names of variables, the tags of images, the words of
+//! `known`, and the values of labels, constraints and driver options that are booleans or have up
+//! to three digits are kept.
 
 mod known;
 mod service;
@@ -30,7 +31,8 @@ pub(super) fn redact(scenario: &ParsedScenario) -> ParsedScenario {
         let stack = labels.filter_map(|labels| labels.get(LABEL_NAMESPACE));
         words.stacks.extend(stack.cloned());
     }
-    // Try longer stack names first, because `shop_eu_web` may belong to the stack `shop_eu`, not `shop`.
+    // Try longer stack names first, because `shop_eu_web` may belong to the stack `shop_eu`, not
+    // `shop`.
     words
         .stacks
         .order_by_key(|name| std::cmp::Reverse(name.len()));
@@ -46,7 +48,8 @@ pub(super) fn redact(scenario: &ParsedScenario) -> ParsedScenario {
         _ => None,
     });
     let redacted = Scenario {
-        // The title and the notes of the steps need no redaction, because the import has written them itself.
+        // The title and the notes of the steps need no redaction, because the import has written
+        // them itself.
         title: scenario.title.clone(),
         seed: scenario.seed,
         task_history_limit: scenario.task_history_limit,
@@ -109,7 +112,8 @@ fn other_subnet(range: &IpamRange) -> Option<IpamRange> {
     })
 }
 
-/// The replacements chosen so far for names, values and addresses, so that equal originals get the same one.
+/// The replacements chosen so far for names, values and addresses, so that equal originals get the
+/// same one.
 #[derive(Default)]
 struct Words {
     /// The replacement for each kind and original word.
@@ -124,7 +128,8 @@ impl Words {
         if word.is_empty() {
             return String::new();
         }
-        // Hostnames and values that differ only in case get the same replacement, because constraints ignore case.
+        // Hostnames and values that differ only in case get the same replacement, because
+        // constraints ignore case.
         let key = match kind {
             "node" | "value" => (kind, word.to_lowercase()),
             _ => (kind, word.to_owned()),
@@ -152,7 +157,8 @@ impl Words {
         }
     }
 
-    /// Replaces a name. In a name such as `shop_web`, the stack's name and the rest are replaced separately.
+    /// Replaces a name. In a name such as `shop_web`, the stack's name and the rest are replaced
+    /// separately.
     fn scoped(&mut self, kind: &'static str, name: &str) -> String {
         let own = self.stacks.iter().find_map(|stack| {
             let rest = name.strip_prefix(stack.as_str())?.strip_prefix('_')?;
@@ -199,8 +205,8 @@ impl Words {
         }
     }
 
-    /// Keeps the well-known options of a driver and redacts their values. Other options are dropped, because an engine
-    /// would reject their redacted names.
+    /// Keeps the well-known options of a driver and redacts their values. Other options are
+    /// dropped, because an engine would reject their redacted names.
     fn options(&mut self, options: &Labels) -> Labels {
         let mut redacted = Labels::new();
         for (key, value) in options.iter().filter(|it| known::has(known::OPTIONS, it.0)) {
@@ -272,7 +278,8 @@ impl Words {
         let mut generic: Vec<GenericResource> = generic.collect();
         generic.order_by(|a, b| a.kind().cmp(b.kind()));
         let plugins = node.plugins.iter().map(|plugin| Plugin {
-            // The kind reveals nothing, because the import keeps only docker's own kinds of plugins.
+            // The kind reveals nothing, because the import keeps only docker's own kinds of
+            // plugins.
             kind: plugin.kind.clone(),
             name: self.driver(&plugin.name),
         });

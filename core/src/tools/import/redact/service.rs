@@ -1,5 +1,5 @@
-//! Redacts a service. Settings that change nothing in a simulation are left out: capabilities, privileges,
-//! sysctls, ulimits, and the options of logs, DNS, bind mounts and tmpfs.
+//! Redacts a service. Settings that change nothing in a simulation are left out: capabilities,
+//! privileges, sysctls, ulimits, and the options of logs, DNS, bind mounts and tmpfs.
 
 use super::{Words, known};
 use crate::state::api::{
@@ -27,7 +27,8 @@ impl Words {
             name: self.scoped("service", &service.name),
             labels: service.labels.as_ref().map(|labels| self.labels(labels)),
             task_template: self.task(&service.task_template),
-            // The mode and the update and rollback configs are copied, since they have only numbers and docker's words.
+            // The mode and the update and rollback configs are copied, since they have only numbers
+            // and docker's words.
             mode: service.mode.clone(),
             update_config: service.update_config.clone(),
             rollback_config: service.rollback_config.clone(),
@@ -96,8 +97,8 @@ impl Words {
         }
     }
 
-    /// Redacts the key of a constraint or placement preference. Prefixes such as `node.labels.`, common label keys, and
-    /// built-in keys such as `node.role` are kept.
+    /// Redacts the key of a constraint or placement preference. Prefixes such as `node.labels.`,
+    /// common label keys, and built-in keys such as `node.role` are kept.
     fn property(&mut self, name: &str) -> String {
         for prefix in [NODE_LABEL_PREFIX, ENGINE_LABEL_PREFIX] {
             if let Some((start, key)) = name.split_at_checked(prefix.len())
@@ -184,7 +185,8 @@ impl Words {
         }
     }
 
-    /// Redacts a hostname but keeps its template fields, such as `{{.Task.Slot}}`, which make it differ between tasks.
+    /// Redacts a hostname but keeps its template fields, such as `{{.Task.Slot}}`, which make it
+    /// differ between tasks.
     fn hostname(&mut self, hostname: &str) -> String {
         let (mut kept, mut has_text) = (Vec::new(), false);
         for part in hostname.split("{{").flat_map(|it| it.split("}}")) {
@@ -199,7 +201,8 @@ impl Words {
     }
 
     fn health_check(&mut self, check: &Healthcheck) -> Healthcheck {
-        // Keep the first word if it is a keyword such as `CMD-SHELL`, which says how the check runs.
+        // Keep the first word if it is a keyword such as `CMD-SHELL`, which says how the check
+        // runs.
         let kind = check
             .test
             .first()

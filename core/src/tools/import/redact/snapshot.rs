@@ -1,4 +1,5 @@
-//! Redacts the imported state other than specs. An error keeps only the text that docker itself has written.
+//! Redacts the imported state other than specs. An error keeps only the text that docker itself has
+//! written.
 
 use super::Words;
 use crate::base::ids::engine_id;
@@ -27,7 +28,8 @@ fn error(text: &str, exit_code: i32) -> String {
 }
 
 impl Words {
-    /// Returns a replacement digest. It is not derived from the real digest, which anybody can look up.
+    /// Returns a replacement digest. It is not derived from the real digest, which anybody can look
+    /// up.
     pub(super) fn digest(&mut self, digest: &str) -> String {
         format!("sha256:{}", engine_id(0, &self.word("digest", digest)))
     }
@@ -41,7 +43,8 @@ impl Words {
         }
     }
 
-    /// Returns a redacted copy of the imported state. Address pools are dropped, like the subnets of networks.
+    /// Returns a redacted copy of the imported state. Address pools are dropped, like the subnets
+    /// of networks.
     pub(super) fn snapshot(
         &mut self,
         snapshot: &ImportedState,
@@ -118,7 +121,8 @@ impl Words {
             tasks,
             previous_spec: service.previous_spec,
             update: service.update,
-            // `ports` and `unsure` need no redaction, because they have only numbers and docker's own words.
+            // `ports` and `unsure` need no redaction, because they have only numbers and docker's
+            // own words.
             ports: service.ports.clone(),
             unsure: service.unsure.clone(),
             // Redaction drops some fields, so the spec is no longer as its client sent it.

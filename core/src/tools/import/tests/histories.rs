@@ -1,4 +1,5 @@
-//! Tests that after any sequence of deployments, a plan against the import agrees with a plan against the swarm itself.
+//! Tests that after any sequence of deployments, a plan against the import agrees with a plan
+//! against the swarm itself.
 
 use std::fmt::Write as _;
 

@@ -1,4 +1,5 @@
-//! Round trips: the output of the simulated docker is imported, and the imported cluster prints the same.
+//! Round trips: the output of the simulated docker is imported, and the imported cluster prints the
+//! same.
 
 mod histories;
 mod tasks;
@@ -129,7 +130,8 @@ fn imported(texts: &[String], redact: bool) -> (Option<ParsedScenario>, String) 
     (imported.scenario.map(Into::into), said.collect())
 }
 
-/// Parses the output without what differs between swarms: ids, versions, times and allocated addresses.
+/// Parses the output without what differs between swarms: ids, versions, times and allocated
+/// addresses.
 fn comparable(printed: &[String]) -> Vec<serde_json::Value> {
     fn strip(value: &mut serde_json::Value) {
         match value {
@@ -160,7 +162,8 @@ fn comparable(printed: &[String]) -> Vec<serde_json::Value> {
                     "Message",
                     "com.docker.network.driver.overlay.vxlanid_list",
                 ] {
-                    // `Target` is the id of a network, but the path of a mount, which must stay the same.
+                    // `Target` is the id of a network, but the path of a mount, which must stay the
+                    // same.
                     if key != "Target" || !fields.contains_key("Type") {
                         fields.remove(key);
                     }

@@ -234,7 +234,8 @@ fn without_tasks_the_placement_is_a_guess() {
     "#]].assert_eq(&said);
 }
 
-/// A placement that the scheduler would never choose: all tasks are on a node without room for them.
+/// A placement that the scheduler would never choose: all tasks are on a node without room for
+/// them.
 const FULL: &str = "
 cluster:
   nodes: [{name: a, role: manager, memory: 1GiB}, {name: b, memory: 8GiB}]

@@ -1,5 +1,5 @@
-//! Deploys stacks to a swarm that is generated for them. A stack has variables of its own, so that a value which is
-//! made up for one changes no other.
+//! Deploys stacks to a swarm that is generated for them. A stack has variables of its own, so that
+//! a value which is made up for one changes no other.
 
 use std::sync::Arc;
 
@@ -21,7 +21,8 @@ use crate::tools::project::refusals::stand_in;
 /// What a made-up word begins with, so that it can be told from the words of the files.
 const PLACEHOLDER_PREFIX: &str = "unset-";
 
-/// All files that a stack names get a stand-in if they are missing, so that the rest of it can be checked.
+/// All files that a stack names get a stand-in if they are missing, so that the rest of it can be
+/// checked.
 pub(super) const FILE_USES: [FileUse; 3] = [FileUse::Secret, FileUse::Config, FileUse::Variables];
 
 /// One stack of a project.
@@ -103,7 +104,8 @@ impl LoneStack {
         words.join(" ")
     }
 
-    /// Returns a text in the words of the files: with their variables, and without the stack's name.
+    /// Returns a text in the words of the files: with their variables, and without the stack's
+    /// name.
     pub(super) fn as_written(&self, text: &str) -> String {
         let prefix = compose::scoped(&self.deployment().stack, "");
         let words = text
@@ -159,7 +161,8 @@ impl LoneStack {
             .or_else(|| services.find_map(|it| compose::convert_service(stack, it, &config).err()))
     }
 
-    /// Returns the finding for a failed deployment. It is a mistake unless a placeholder or the simulator may be to blame.
+    /// Returns the finding for a failed deployment. It is a mistake unless a placeholder or the
+    /// simulator may be to blame.
     fn refusal(&self, line: &FailedLine, options: &LintOptions) -> RatedFinding {
         let (line, error) = (line.masked(&options.mask), self.file_error());
         let text = self
@@ -208,7 +211,8 @@ impl LoneStack {
             .at(Some(place))
     }
 
-    /// Returns docker's refusal for each config whose file is missing, unless its path has an unset variable.
+    /// Returns docker's refusal for each config whose file is missing, unless its path has an unset
+    /// variable.
     pub(super) fn missing_configs(&self) -> Vec<RatedFinding> {
         let (files, mut found) = (&self.deployment().files, Vec::new());
         let missing = || {
@@ -334,7 +338,8 @@ pub(super) struct DeployedStack {
 }
 
 impl DeployedStack {
-    /// Deploys a stack with placeholders for its unset variables. If docker refuses those, the variables stay empty.
+    /// Deploys a stack with placeholders for its unset variables. If docker refuses those, the
+    /// variables stay empty.
     pub(super) fn of(mut lone: LoneStack, options: &LintOptions) -> Self {
         lone.project.is_sound = options.nodes.is_none();
         lone.project.node_size = Some(options.node_size);

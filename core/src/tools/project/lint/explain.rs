@@ -1,5 +1,6 @@
-//! `swarmlab diagnostic KIND`: what a kind of finding means, with a stack file that has it and a command that plays its
-//! harm. Both are in `examples.yaml`. The tests of the program run each of these commands.
+//! `swarmlab diagnostic KIND`: what a kind of finding means, with a stack file that has it and a
+//! command that plays its harm. Both are in `examples.yaml`. The tests of the program run each of
+//! these commands.
 
 use std::fmt::Write as _;
 

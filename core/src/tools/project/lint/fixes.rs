@@ -29,8 +29,8 @@ struct StackVersion<'s> {
     is_for_patch: bool,
 }
 
-/// Tests fixes for the mistakes among `findings`, and notes each on the findings that it removes. Returns the files
-/// with all of them.
+/// Tests fixes for the mistakes among `findings`, and notes each on the findings that it removes.
+/// Returns the files with all of them.
 pub(super) fn test(
     stack: &DeployedStack,
     findings: &mut [RatedFinding],
@@ -61,7 +61,8 @@ pub(super) fn test_selected(
     let (mut rejected, mut has_changed) = (Vec::new(), false);
     loop {
         let attempts = version.attempts(is_meant, &rejected);
-        // A success may have cleared the way for a change that has failed. Each removes a mistake, so this ends.
+        // A success may have cleared the way for a change that has failed. Each removes a mistake,
+        // so this ends.
         if attempts.is_empty() && has_changed && !rejected.is_empty() {
             (rejected, has_changed) = (Vec::new(), false);
         } else if attempts.is_empty() {

@@ -21,7 +21,8 @@ struct IgnoredKind<'s> {
 }
 
 impl IgnoredKind<'_> {
-    /// A comment also accepts the findings that are reported on its line, which may be in an anchor.
+    /// A comment also accepts the findings that are reported on its line, which may be in an
+    /// anchor.
     fn accepts(&self, finding: &RatedFinding) -> bool {
         finding.kind.as_str() == self.word
             && (self.services.contains(&finding.subject.name)
@@ -71,7 +72,8 @@ fn read(stack: &LoneStack) -> Vec<IgnoredKind<'_>> {
     all
 }
 
-/// Fails if a comment names a kind that does not exist, since its author believes that it accepts something.
+/// Fails if a comment names a kind that does not exist, since its author believes that it accepts
+/// something.
 pub(super) fn refuse_unknown_kinds(stack: &LoneStack) -> Result<(), String> {
     let Some(IgnoredKind { word, place, .. }) = read(stack)
         .into_iter()
@@ -120,7 +122,8 @@ pub(super) fn accepted(stack: &LoneStack, mut findings: Vec<RatedFinding>) -> Ve
     findings
 }
 
-/// Returns a warning for each comment that accepts nothing. Of a stack that does not run, only the refusal is known.
+/// Returns a warning for each comment that accepts nothing. Of a stack that does not run, only the
+/// refusal is known.
 pub(super) fn unused(stack: &DeployedStack, findings: &[RatedFinding]) -> Vec<RatedFinding> {
     let known = read(&stack.lone)
         .into_iter()

@@ -1,12 +1,12 @@
 //! `swarmlab lint`: is there a mistake in these stack files?
 //!
-//! Each stack is deployed alone to a swarm that is generated for it (`deploy`), and nothing fails there. `rating` tells
-//! the mistakes among its findings from the warnings, and `ignores` reads the comments that accept one. `neighbours`
-//! finds what only several stacks show. `fixes` edits the files and lints them again, and `redeploy`
-//! deploys them over the running stack. `report` and `explain` write
-//! the text, and `view` has the findings for the playground. The rules about specs are in `tools::rehearse::specs`.
-//! `doubts` turns the warnings of docker and the doubts of the run into findings, and `guesses`
-//! says what the owner could state.
+//! Each stack is deployed alone to a swarm that is generated for it (`deploy`), and nothing fails
+//! there. `rating` tells the mistakes among its findings from the warnings, and `ignores` reads the
+//! comments that accept one. `neighbours` finds what only several stacks show. `fixes` edits the
+//! files and lints them again, and `redeploy` deploys them over the running stack. `report` and
+//! `explain` write the text, and `view` has the findings for the playground. The rules about specs
+//! are in `tools::rehearse::specs`. `doubts` turns the warnings of docker and the doubts of the run
+//! into findings, and `guesses` says what the owner could state.
 
 mod deploy;
 mod doubts;
@@ -43,7 +43,8 @@ const SCHEMA_VERSION: u32 = 1;
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct LintOptions {
-    /// The numbers of managers and workers. By default, there are three managers and a worker to spare.
+    /// The numbers of managers and workers. By default, there are three managers and a worker to
+    /// spare.
     pub nodes: Option<(u32, u32)>,
     /// The least severity that fails. By default, the mistakes do.
     pub fail_on: Option<FindingSeverity>,
@@ -89,8 +90,8 @@ pub struct FixedFile {
 }
 
 impl StackProject {
-    /// Looks for mistakes in the stack files, and tests a fix for each. Fails if the options ask for an impossible
-    /// cluster, or if a comment ignores an unknown kind of finding.
+    /// Looks for mistakes in the stack files, and tests a fix for each. Fails if the options ask
+    /// for an impossible cluster, or if a comment ignores an unknown kind of finding.
     pub fn lint(self, options: LintOptions) -> Result<LintReport, String> {
         let mut report = self.lint_with(options, &mut fixes::test)?;
         if report.options.nodes.is_none() {
@@ -123,7 +124,8 @@ impl StackProject {
         let mut fixed_files: Vec<FixedFile> = Vec::new();
         for (stack, neighbourhood) in stacks.iter().zip(neighbours::of(&stacks, &options)) {
             let mut found = stack.findings(&mut verdict, neighbourhood);
-            // Stacks may share a base file. Its next fixes wait until the first are in, since they were tested without.
+            // Stacks may share a base file. Its next fixes wait until the first are in, since they
+            // were tested without.
             let is_free =
                 |path: &String| fixed_files.iter().all(|it| it.path != self.relative(path));
             if stack.lone.deployment().files.iter().all(is_free) {
@@ -180,7 +182,8 @@ impl StackProject {
         })
     }
 
-    /// Returns a verdict with the project's assumptions. Its unset variables get placeholders, so they are not empty.
+    /// Returns a verdict with the project's assumptions. Its unset variables get placeholders, so
+    /// they are not empty.
     fn lint_assumptions(&self) -> Verdict {
         let mut verdict = Verdict::empty();
         verdict.assumed = self.assumed();

@@ -1,5 +1,5 @@
-//! What only several stacks show: that two cannot run in one swarm, and whether the Traefik of one serves the routes of
-//! another.
+//! What only several stacks show: that two cannot run in one swarm, and whether the Traefik of one
+//! serves the routes of another.
 
 use super::LintOptions;
 use super::deploy::{DeployedStack, LintSwarm, LoneStack};
@@ -16,7 +16,8 @@ use crate::tools::rehearse::is_routed;
 #[derive(Default)]
 pub(super) struct CrossStackContext {
     pub(super) conflicts: Vec<RatedFinding>,
-    /// The routes of the stack beside the other stacks, or `None` if the stack is only judged alone.
+    /// The routes of the stack beside the other stacks, or `None` if the stack is only judged
+    /// alone.
     pub(super) routes: Option<StackRoutes>,
 }
 
@@ -28,7 +29,8 @@ enum ExclusiveName {
 }
 
 fn exclusive_names(service: &Service) -> Vec<ExclusiveName> {
-    // Host ports can be on different nodes, but two Traefiks that both have one are two ways to deploy.
+    // Host ports can be on different nodes, but two Traefiks that both have one are two ways to
+    // deploy.
     let ports = service
         .spec
         .endpoint

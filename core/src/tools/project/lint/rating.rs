@@ -1,4 +1,5 @@
-//! Decides which findings of a deployed stack are mistakes, which are warnings, and which `lint` leaves out.
+//! Decides which findings of a deployed stack are mistakes, which are warnings, and which `lint`
+//! leaves out.
 
 use super::deploy::{DeployedStack, LintSwarm};
 use super::neighbours::CrossStackContext;
@@ -26,7 +27,8 @@ use crate::tools::rehearse::{
     seems_shared,
 };
 
-/// The kinds that fail, unless [`StackRating::doubt`] finds that the owner may want what they describe.
+/// The kinds that fail, unless [`StackRating::doubt`] finds that the owner may want what they
+/// describe.
 pub(super) const MISTAKES: [FindingKind; 15] = {
     use FindingKind as Kind;
     [
@@ -47,7 +49,8 @@ pub(super) const MISTAKES: [FindingKind; 15] = {
         Kind::NeedsManager,
     ]
 };
-/// The kinds that only warn. All others are about a cluster or a failure, and so belong to other commands.
+/// The kinds that only warn. All others are about a cluster or a failure, and so belong to other
+/// commands.
 pub(super) const WARNINGS: [FindingKind; 19] = {
     use FindingKind as Kind;
     [
@@ -77,7 +80,8 @@ pub(super) const WARNINGS: [FindingKind; 19] = {
 const SCRATCH_FOLDERS: [&str; 5] = [".cache", "cache", "log", "logs", "tmp"];
 
 impl DeployedStack {
-    /// Returns the findings of the stack, with `fails` set for the mistakes. Adds what they assume to `verdict`.
+    /// Returns the findings of the stack, with `fails` set for the mistakes. Adds what they assume
+    /// to `verdict`.
     pub(super) fn findings(
         &self,
         verdict: &mut Verdict,
@@ -185,7 +189,8 @@ impl StackRating<'_> {
         self.review.simulation.swarm()
     }
 
-    /// Returns the findings about the tasks of each service: that some are missing, or that there is only one.
+    /// Returns the findings about the tasks of each service: that some are missing, or that there
+    /// is only one.
     fn of_tasks(&self) -> Vec<RatedFinding> {
         let (swarm, mut found) = (self.swarm(), Vec::new());
         let observer = SwarmObserver::of(&self.review.simulation).after_waiting(true);
@@ -212,7 +217,8 @@ impl StackRating<'_> {
         found
     }
 
-    /// Returns the finding about missing tasks without what only holds in this run: its advice, and its number of nodes.
+    /// Returns the finding about missing tasks without what only holds in this run: its advice, and
+    /// its number of nodes.
     fn shortage(&self, trouble: &ServiceProblem, service: &Service) -> SwarmFinding {
         let mut finding = SwarmFinding {
             remedy: None,
@@ -233,7 +239,8 @@ impl StackRating<'_> {
         finding
     }
 
-    /// Whether the tasks that a service lacks here would be missing in a real swarm too, against the owner's wish.
+    /// Whether the tasks that a service lacks here would be missing in a real swarm too, against
+    /// the owner's wish.
     fn is_real(&self, trouble: &ServiceProblem, service: &Service) -> bool {
         let context = &self.swarm().kernel;
         let mut gaps = context.gaps.iter().filter(|it| it.0 != GapKind::Route);
@@ -260,7 +267,8 @@ impl StackRating<'_> {
         }
     }
 
-    /// Decides whether a finding fails. None for a path that all nodes seem to share, which is hardly missing on one.
+    /// Decides whether a finding fails. None for a path that all nodes seem to share, which is
+    /// hardly missing on one.
     fn rated(&self, mut finding: RatedFinding) -> Option<RatedFinding> {
         use FindingKind as Kind;
         let service = self
@@ -303,8 +311,8 @@ impl StackRating<'_> {
         Some(finding)
     }
 
-    /// Gives a finding about a mount or a route the line of that item, and words that name its service but not the size
-    /// of the generated cluster.
+    /// Gives a finding about a mount or a route the line of that item, and words that name its
+    /// service but not the size of the generated cluster.
     fn restate(&self, finding: &mut RatedFinding, service: &Service) {
         use FindingKind as Kind;
         let (name, old) = (service.name(), &finding.message);
@@ -420,8 +428,8 @@ impl StackRating<'_> {
     }
 }
 
-/// Whether a text is a label whose variables cannot decide if a route works: they are in a name, in a host of a rule, or
-/// in the settings of a middleware.
+/// Whether a text is a label whose variables cannot decide if a route works: they are in a name, in
+/// a host of a rule, or in the settings of a middleware.
 fn is_harmless_label(text: &StackText) -> bool {
     let (key, value) = match &text.path[..] {
         [.., labels] if labels == "labels" => text.written.split_once('=').unwrap_or_default(),

@@ -1,4 +1,5 @@
-//! Writes the findings of `lint`: a line each, as compilers do, or as a document for the other formats.
+//! Writes the findings of `lint`: a line each, as compilers do, or as a document for the other
+//! formats.
 
 use std::fmt::Write as _;
 
@@ -17,8 +18,8 @@ use crate::tools::plan::Deployment;
 /// From this many on, warnings of one kind share an entry of the text.
 const FOLDED_COUNT_MIN: usize = 4;
 
-/// Returns a finding in the words of its files. The name of the stack is only a guess from a folder, so texts leave it
-/// out, and IDs have the name of the file instead.
+/// Returns a finding in the words of its files. The name of the stack is only a guess from a
+/// folder, so texts leave it out, and IDs have the name of the file instead.
 pub(super) fn published(mut finding: RatedFinding, stack: &LoneStack) -> RatedFinding {
     let files = &stack.deployment().files;
     let public = &Deployment::of_files(&files[..1])[0].stack;
@@ -129,7 +130,8 @@ fn sentence(text: &str) -> String {
 }
 
 impl LintReport {
-    /// The findings that get a line: those that no comment accepts, unless one of the [notes](Self::notes) sums them up.
+    /// The findings that get a line: those that no comment accepts, unless one of the
+    /// [notes](Self::notes) sums them up.
     pub(super) fn listed_findings(&self) -> impl Iterator<Item = &RatedFinding> {
         (self.verdict.findings.iter()).filter(|it| {
             it.fails
@@ -177,7 +179,8 @@ impl LintReport {
         items
     }
 
-    /// Returns the sentences that follow the findings: on single replicas, on `depends_on`, and on what was assumed.
+    /// Returns the sentences that follow the findings: on single replicas, on `depends_on`, and on
+    /// what was assumed.
     pub fn notes(&self) -> Vec<String> {
         use FindingKind as Kind;
         let open = || {

@@ -1,4 +1,5 @@
-//! The findings of `lint` as data for the playground. Each fix is tested alone, because it is applied alone.
+//! The findings of `lint` as data for the playground. Each fix is tested alone, because it is
+//! applied alone.
 
 use serde::Serialize;
 
@@ -13,15 +14,16 @@ use crate::tools::project::{FindingView, ProjectFile, StackProject};
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct LintView {
-    /// The findings that no comment accepts, the mistakes first. Those that the text report only sums up are minor.
+    /// The findings that no comment accepts, the mistakes first. Those that the text report only
+    /// sums up are minor.
     pub findings: Vec<FindingView>,
     /// Whether the files pass, and what that rests on.
     pub verdict: Verdict,
 }
 
 impl LintView {
-    /// Lints a stack. The first file is a stack file. Further stack files override it, and the other files are those
-    /// that it names.
+    /// Lints a stack. The first file is a stack file. Further stack files override it, and the
+    /// other files are those that it names.
     pub fn of(name: &str, files: &[ProjectFile], tests_fixes: bool) -> Result<Self, String> {
         let mut fixed = FlatMap::new();
         let project = StackProject::of_texts(name, files)?;

@@ -1,8 +1,9 @@
 //! `curl`. `options` and `output` serve both transports: ports here, and the engine in `socket`.
 //!
 //! Upstream: curl 7.88.1, which was run against servers that answer, refuse, time out and close the
-//! connection. Left out: the progress meter that curl prints if its output is not a terminal, and all but the
-//! common options for checking a service. Servers in containers ignore bodies, and headers other than `Host`.
+//! connection. Left out: the progress meter that curl prints if its output is not a terminal, and
+//! all but the common options for checking a service. Servers in containers ignore bodies, and
+//! headers other than `Host`.
 
 mod options;
 mod output;
@@ -77,7 +78,8 @@ pub(in crate::docker) fn browse(asker: Asker, url: String) -> HttpClient {
 }
 
 impl Curl {
-    /// Continues as far as possible at the current time. Returns the outcome or the time of the next poll.
+    /// Continues as far as possible at the current time. Returns the outcome or the time of the
+    /// next poll.
     pub(super) fn poll(&mut self, swarm: &mut Swarm) -> Result<CommandOutput, SimTime> {
         while let Some(text) = self.options.urls.front() {
             match Url::parse(text, swarm) {

@@ -22,8 +22,8 @@ use crate::state::model::{Availability, NodeState, TaskState, UpdateState};
 
 pub(in crate::run::scenario) use write::to_file;
 
-/// A time, a subject (`service`, `node`, `task`, `traffic`, `page`, `output_of` or `quorum`) and what should
-/// be true about it.
+/// A time, a subject (`service`, `node`, `task`, `traffic`, `page`, `output_of` or `quorum`) and
+/// what should be true about it.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(rename = "Expectation"))]
@@ -41,7 +41,8 @@ pub(in crate::run::scenario) struct ExpectFile {
     /// With `always`: how long the claim may be false at a stretch.
     #[serde(skip_serializing_if = "Option::is_none")]
     tolerate: Option<Duration>,
-    /// The service to check, or several whose tasks count together. With `node`: only the tasks there.
+    /// The service to check, or several whose tasks count together. With `node`: only the tasks
+    /// there.
     #[serde(skip_serializing_if = "Option::is_none")]
     service: Option<Selector>,
     /// The task to check, such as `web.3`: the newest one in its slot.
@@ -58,12 +59,12 @@ pub(in crate::run::scenario) struct ExpectFile {
     /// `192.168.56.10:8080/a.html`.
     #[serde(skip_serializing_if = "Option::is_none")]
     page: Option<String>,
-    /// Whether the swarm has a leader that reaches a majority of the managers, and so can make changes. It
-    /// needs no other subject.
+    /// Whether the swarm has a leader that reaches a majority of the managers, and so can make
+    /// changes. It needs no other subject.
     #[serde(skip_serializing_if = "Option::is_none")]
     quorum: Option<bool>,
-    /// The node to check, or several of which each is checked. Together with `service`, `task` or `traffic`: where the
-    /// tasks are.
+    /// The node to check, or several of which each is checked. Together with `service`, `task` or
+    /// `traffic`: where the tasks are.
     #[serde(skip_serializing_if = "Option::is_none")]
     node: Option<Selector>,
     /// The node on which the command runs or the page is requested; the first manager by default.
@@ -72,8 +73,9 @@ pub(in crate::run::scenario) struct ExpectFile {
     /// The number of running tasks of the service.
     #[serde(skip_serializing_if = "Option::is_none")]
     running: Option<Count>,
-    /// The number of tasks of the service that can actually answer requests: they run, are healthy, listen, are in the
-    /// load balancer and can be reached. `at_most` counts every container that runs and is healthy, and so does a lesson.
+    /// The number of tasks of the service that can actually answer requests: they run, are healthy,
+    /// listen, are in the load balancer and can be reached. `at_most` counts every container that
+    /// runs and is healthy, and so does a lesson.
     #[serde(skip_serializing_if = "Option::is_none")]
     serving: Option<Count>,
     /// The number of tasks of the service that should run.
@@ -89,24 +91,26 @@ pub(in crate::run::scenario) struct ExpectFile {
     /// The number of nodes, or of values of the label `per`, on which the service serves.
     #[serde(skip_serializing_if = "Option::is_none")]
     distinct: Option<Count>,
-    /// A service that serves wherever this one does: on the same nodes, or with the same values of the label `per`.
+    /// A service that serves wherever this one does: on the same nodes, or with the same values of
+    /// the label `per`.
     #[serde(skip_serializing_if = "Option::is_none")]
     together_with: Option<String>,
     /// A service that serves nowhere that this one does.
     #[serde(skip_serializing_if = "Option::is_none")]
     apart_from: Option<String>,
-    /// The largest difference between the numbers of serving tasks on two nodes, or for two values of the label `per`.
-    /// Those that could take a task count, even if they have none.
+    /// The largest difference between the numbers of serving tasks on two nodes, or for two values
+    /// of the label `per`. Those that could take a task count, even if they have none.
     #[serde(skip_serializing_if = "Option::is_none")]
     max_skew: Option<u64>,
-    /// With `true`, each replica runs on the node where it first ran, or with the same value of the label `per`.
+    /// With `true`, each replica runs on the node where it first ran, or with the same value of the
+    /// label `per`.
     #[serde(skip_serializing_if = "Option::is_none")]
     stays: Option<bool>,
     /// Whether the service exists.
     #[serde(skip_serializing_if = "Option::is_none")]
     exists: Option<bool>,
-    /// The image of every running task of the service. At least one has to run. `nginx:*` stands for any
-    /// tag, and `nginx:1.27*` for those that start so.
+    /// The image of every running task of the service. At least one has to run. `nginx:*` stands
+    /// for any tag, and `nginx:1.27*` for those that start so.
     #[serde(skip_serializing_if = "Option::is_none")]
     image: Option<String>,
     /// The state of the last update of the service.
@@ -128,8 +132,8 @@ pub(in crate::run::scenario) struct ExpectFile {
     /// The largest shares of the node's CPUs and memory that tasks may reserve.
     #[serde(skip_serializing_if = "Option::is_none")]
     max_reserved: Option<ReservedShares>,
-    /// The number of running tasks on the node. A node that a pattern or a label selects may have fewer while it is
-    /// down, paused or drained.
+    /// The number of running tasks on the node. A node that a pattern or a label selects may have
+    /// fewer while it is down, paused or drained.
     #[serde(skip_serializing_if = "Option::is_none")]
     tasks: Option<Count>,
     /// The state of the node (`ready`, `down`, ...) or of the task (`running`, `pending`, ...).

@@ -33,7 +33,8 @@ impl ExpectationReader<'_, '_> {
         Some(text.map_or_else(|| read.clone(), Selector::parse))
     }
 
-    /// Returns the value of `service` or `node` if it is one name. The name of a machine is never a pattern.
+    /// Returns the value of `service` or `node` if it is one name. The name of a machine is never a
+    /// pattern.
     pub(super) fn single_name(&self, key: &str) -> Option<String> {
         let selector = self.selector(key)?;
         let text = self.tree.get(key).and_then(NodeRef::text);
@@ -45,7 +46,8 @@ impl ExpectationReader<'_, '_> {
         self.has(key) && self.single_name(key).is_none()
     }
 
-    /// Reports terms that cannot match. Services and labels may come from steps, so the run checks those.
+    /// Reports terms that cannot match. Services and labels may come from steps, so the run checks
+    /// those.
     pub(super) fn check_selectors(&mut self, subject: &str) {
         for key in ["service", "node"] {
             let (Some(selector), span) = (self.selector(key), self.tree.value_span(key)) else {

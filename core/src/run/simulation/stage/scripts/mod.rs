@@ -334,7 +334,8 @@ impl Stage {
                 line.late_files.observe_call(&missing);
                 line.missing_files.extend(missing);
             }
-            // `|| true` covers for the state of the cluster, but not for a command that is wrong anywhere.
+            // `|| true` covers for the state of the cluster, but not for a command that is wrong
+            // anywhere.
             let is_invalid =
                 outcome.failure == Failure::NotSimulated || matches!(call, ParsedCall::Refused(_));
             let is_error = matches!(call, ParsedCall::Docker(..)) && !outcome.error.is_empty();
@@ -492,7 +493,8 @@ impl Stage {
         }
     }
 
-    /// What a script prints for the engine's response, or for the lack of one, if it has called `curl`.
+    /// What a script prints for the engine's response, or for the lack of one, if it has called
+    /// `curl`.
     pub(super) fn finish_curl(
         &mut self,
         process: u32,

@@ -5,7 +5,8 @@ use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::tools::explore::requirements::fault::{Kind, Mishap, Target};
 use crate::tools::explore::requirements::requirement::{Cost, Requirement};
 
-/// The part of the cluster that fails. All task processes count as one part, since a restart is the same on every node.
+/// The part of the cluster that fails. All task processes count as one part, since a restart is the
+/// same on every node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum FailingPart<'f> {
     Nothing,
@@ -59,8 +60,8 @@ pub(crate) struct EffectGroup<'f> {
 }
 
 impl EffectGroup<'_> {
-    /// Returns a sort key that is greater for worse groups. Violations without any failure weigh most, then permanent
-    /// effects, then the total duration of the effects.
+    /// Returns a sort key that is greater for worse groups. Violations without any failure weigh
+    /// most, then permanent effects, then the total duration of the effects.
     fn harm(&self) -> (bool, usize, u64, usize) {
         let is_lasting = |effect: &&FaultEffect<'_>| match effect.requirement {
             Requirement::Recovers { .. }

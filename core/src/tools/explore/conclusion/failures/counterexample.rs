@@ -1,4 +1,5 @@
-//! Turns a case of a check that breaks a requirement into a [`Counterexample`], with a scenario that repeats it.
+//! Turns a case of a check that breaks a requirement into a [`Counterexample`], with a scenario
+//! that repeats it.
 
 use std::cmp::Reverse;
 
@@ -22,8 +23,8 @@ use crate::tools::explore::scheduler::recipe::{RecipeDraw, RecipeRunner as _, Ru
 const OTHER_FAILURE_COUNT: usize = 2;
 
 impl Findings {
-    /// Returns the worst run of a set of failures, with only the failures, ties and timing that `swarmlab run` needs to
-    /// show the violation.
+    /// Returns the worst run of a set of failures, with only the failures, ties and timing that
+    /// `swarmlab run` needs to show the violation.
     fn recipe(&self, (requirement, way): FailureSetIndex) -> Option<RunRecipe> {
         let (origin, check) = (
             self.failure_set_origins.get(&(requirement, way))?,
@@ -42,7 +43,8 @@ impl Findings {
         Some(recipe.reduced(&mut runner, requirement))
     }
 
-    /// Returns a scenario that repeats a [`RunRecipe`], with the requirement as its only expectation.
+    /// Returns a scenario that repeats a [`RunRecipe`], with the requirement as its only
+    /// expectation.
     fn scenario_of(&self, recipe: &RunRecipe, requirement: usize) -> ParsedScenario {
         let (case, monitored) = (recipe.case(), &self.check.requirements[requirement]);
         let failures: Vec<String> = case.faults.iter().map(|it| it.mishap.to_string()).collect();
@@ -83,7 +85,8 @@ impl Findings {
         steps
     }
 
-    /// Returns a scenario that repeats the run in which a finding was seen, whether or not it breaks a requirement.
+    /// Returns a scenario that repeats the run in which a finding was seen, whether or not it
+    /// breaks a requirement.
     pub(crate) fn scenario_reproducing(&self, finding: &RatedFinding) -> Option<ParsedScenario> {
         let mut origins = self.origins.iter();
         let origin = origins.find(|it| it.reported.message == finding.message)?;
@@ -98,14 +101,15 @@ impl Findings {
         Some(scenario)
     }
 
-    /// Returns a scenario that repeats the worst run of `self.promises[requirement].ways[way]`, with the requirement as
-    /// its expectation.
+    /// Returns a scenario that repeats the worst run of `self.promises[requirement].ways[way]`,
+    /// with the requirement as its expectation.
     pub fn kept(&self, requirement: usize, way: usize) -> Option<ParsedScenario> {
         Some(self.scenario_of(&self.recipe((requirement, way))?, requirement))
     }
 
-    /// Returns the index of the set of failures that the requirement's finding describes. If the finding
-    /// describes no run, as for an expectation, picks the likeliest among the sets with the fewest failures.
+    /// Returns the index of the set of failures that the requirement's finding describes. If the
+    /// finding describes no run, as for an expectation, picks the likeliest among the sets with the
+    /// fewest failures.
     pub(crate) fn reported_failure_set(&self, requirement: usize) -> usize {
         let finding = &self.promises[requirement];
         let origin = self.origins.iter().find(|it| it.explains(&finding.promise));
@@ -135,8 +139,8 @@ impl Findings {
         leading.filter_map(|it| self.violated_by(it)).collect()
     }
 
-    /// Attaches counterexamples to the violated expectations that the short report explains. Other findings already
-    /// name their failure and its causes.
+    /// Attaches counterexamples to the violated expectations that the short report explains. Other
+    /// findings already name their failure and its causes.
     pub(crate) fn note_counterexamples(&mut self) {
         for index in self.leading_requirements() {
             let (finding, way) = (&self.promises[index], self.reported_failure_set(index));
@@ -171,8 +175,8 @@ impl Findings {
                     )
                 }));
             details.attach(&mut self.verdict, &finding.promise);
-            // Make the finding quote the counterexample's effect. After reduction, that can differ from the effect in
-            // the search.
+            // Make the finding quote the counterexample's effect. After reduction, that can differ
+            // from the effect in the search.
             for own in self
                 .verdict
                 .findings

@@ -53,8 +53,8 @@ impl FaultEffect<'_> {
     }
 }
 
-/// Names the kind of harm that violating a requirement does, such as `an outage`. The report uses the name to label
-/// advice, and lists effects with the same name on one line.
+/// Names the kind of harm that violating a requirement does, such as `an outage`. The report uses
+/// the name to label advice, and lists effects with the same name on one line.
 fn heading(requirement: &Requirement) -> String {
     match requirement {
         Requirement::Served { .. } => "an outage".to_owned(),
@@ -105,8 +105,8 @@ impl EffectGroup<'_> {
     }
 }
 
-/// In a short report, removes from `groups` the effects that no random run reproduced. Returns the titles of their
-/// requirements.
+/// In a short report, removes from `groups` the effects that no random run reproduced. Returns the
+/// titles of their requirements.
 fn take_rare(
     groups: &mut Vec<EffectGroup<'_>>,
     findings: &Findings,
@@ -134,7 +134,8 @@ fn take_rare(
     rare
 }
 
-/// Returns the effects that a document of this [`Extent`] may list by name. The document only counts the other effects.
+/// Returns the effects that a document of this [`Extent`] may list by name. The document only
+/// counts the other effects.
 pub(crate) fn named_effects(findings: &Findings, extent: Extent) -> FlatSet<FailureSetIndex> {
     let (mut groups, mut named) = (groups(findings), FlatSet::new());
     groups.truncate(if extent.has_details {
@@ -231,7 +232,8 @@ fn chains(findings: &Findings, extent: Extent) -> Vec<ListItem> {
 
     for chain in all.filter_map(|it| it.cause.as_ref()) {
         let item = ListItem::new(format!("{}.", chain.message)).with(chain.part_lines());
-        // Show a third as many chains of causes as failures, because each takes about three times as many lines.
+        // Show a third as many chains of causes as failures, because each takes about three times
+        // as many lines.
         if !items.contains(&item) && items.len() < extent.failure_count_max.div_ceil(3) {
             items.push(item);
         }
@@ -254,7 +256,8 @@ fn problems(findings: &Findings, extent: Extent) -> Vec<ListItem> {
     problems.collect()
 }
 
-/// Returns a sentence that says how many runs were made, including the repetitions with other ties and timing.
+/// Returns a sentence that says how many runs were made, including the repetitions with other ties
+/// and timing.
 fn tried(findings: &Findings) -> String {
     let draw_count = findings.verdict.certainty.map_or(0, |it| it.runs);
     let cases = findings.tried();
@@ -268,8 +271,8 @@ fn tried(findings: &Findings) -> String {
     }
 }
 
-/// Lists the remedies: the changes that were tested, and each piece of general advice once, with the kind of violation
-/// that it is for.
+/// Lists the remedies: the changes that were tested, and each piece of general advice once, with
+/// the kind of violation that it is for.
 fn remedies(findings: &Findings) -> Vec<ListItem> {
     let mut items: Vec<ListItem> = Vec::new();
     for (index, finding) in findings

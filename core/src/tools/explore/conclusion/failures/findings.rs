@@ -33,8 +33,8 @@ use crate::tools::explore::requirements::requirement::{Cost, Requirement, why_no
 pub const SCHEMA_VERSION: u32 = 1;
 /// The width of the findings as text.
 const TEXT_WIDTH: usize = 100;
-/// The caveat that a report adds if a search cuts the power of a zone. In reality the nodes come back one by one, and
-/// the first may get all waiting tasks.
+/// The caveat that a report adds if a search cuts the power of a zone. In reality the nodes come
+/// back one by one, and the first may get all waiting tasks.
 pub(crate) const ZONE_BOUND: &str = " The nodes of a zone fail and come back at the same moment.";
 
 /// The result of a search.
@@ -55,8 +55,8 @@ pub struct Findings {
     pub problems: Vec<Problem>,
     /// All requirements in order, with the faults that violate them.
     pub promises: Vec<Finding>,
-    /// For each requirement, whether the directed runs have tried every choice or a sample, or whether it is undecided;
-    /// none if violated.
+    /// For each requirement, whether the directed runs have tried every choice or a sample, or
+    /// whether it is undecided; none if violated.
     pub certainties: Vec<Option<CertaintyKind>>,
     /// How often the worst failures have their effect, where that depends on chance.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -83,13 +83,16 @@ pub struct Finding {
     pub promise: Requirement,
     /// The number of runs that violated the requirement.
     pub broken: usize,
-    /// The faults that violated the requirement: single faults first, then by effect, the worst first.
+    /// The faults that violated the requirement: single faults first, then by effect, the worst
+    /// first.
     pub ways: Vec<Way>,
-    /// Whether any run has tested the requirement. An untested requirement does not count as holding.
+    /// Whether any run has tested the requirement. An untested requirement does not count as
+    /// holding.
     pub is_tested: bool,
 }
 
-/// One set of faults that violates a requirement, summarized over all moments at which it was injected.
+/// One set of faults that violates a requirement, summarized over all moments at which it was
+/// injected.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Way {
@@ -105,7 +108,8 @@ pub struct Way {
     pub worst: Case,
 }
 
-/// Returns the worst finding of each kind and subject over all runs, with the failures that led to it.
+/// Returns the worst finding of each kind and subject over all runs, with the failures that led to
+/// it.
 fn worst_findings(check: &Check, verdicts: &[CaseResult]) -> Vec<FindingOrigin> {
     let runs: Vec<_> = verdicts
         .iter()
@@ -136,15 +140,16 @@ fn worst_findings(check: &Check, verdicts: &[CaseResult]) -> Vec<FindingOrigin> 
 struct CaseRarity {
     /// Whether the case may break the requirement only under some ties and timings.
     is_by_chance: bool,
-    /// Whether a manager fails. Its harm often depends on the election, or on a worker that is slow to reconnect.
+    /// Whether a manager fails. Its harm often depends on the election, or on a worker that is slow
+    /// to reconnect.
     is_of_manager: bool,
     /// Whether the failure strikes before the swarm has settled.
     is_early: bool,
 }
 
 impl CaseRarity {
-    /// Rates how unlikely a [`Case`] is to break the requirements whose indexes `is_meant` accepts. If the check does
-    /// not vary ties and timing, all cases get the same rating.
+    /// Rates how unlikely a [`Case`] is to break the requirements whose indexes `is_meant` accepts.
+    /// If the check does not vary ties and timing, all cases get the same rating.
     fn of(
         check: &Check,
         case: &Case,
@@ -177,7 +182,8 @@ fn runs_by_fault_count(check: &Check) -> Vec<usize> {
     runs
 }
 
-/// Returns each requirement with the sets of faults that violated it, and where the worst run of each set comes from.
+/// Returns each requirement with the sets of faults that violated it, and where the worst run of
+/// each set comes from.
 fn by_requirement(
     check: &Check,
     verdicts: &[CaseResult],
@@ -217,7 +223,8 @@ fn by_requirement(
                 let cases = tried.get(&failures).into_iter().flatten();
                 let way = Way {
                     broken: way.count,
-                    // A random run can be later than its case, and so count for a requirement that does not apply to that.
+                    // A random run can be later than its case, and so count for a requirement that
+                    // does not apply to that.
                     of: cases
                         .filter(|it| monitored.is_about(it))
                         .count()
@@ -247,8 +254,8 @@ impl Check {
         self.conclude(results)
     }
 
-    /// Builds the findings from the violations of each [`Case`], given in the order of [`Self::cases`].
-    /// [`Self::conclude`] also reports problems that violate no requirement.
+    /// Builds the findings from the violations of each [`Case`], given in the order of
+    /// [`Self::cases`]. [`Self::conclude`] also reports problems that violate no requirement.
     pub fn findings(self, verdicts: Vec<Violations>) -> Findings {
         self.findings_of_played(verdicts.into_iter().map(Some).collect())
     }
@@ -263,8 +270,8 @@ impl Check {
         )
     }
 
-    /// Returns the findings for the results, which are in the order of [`Self::cases`]. A `None` counts as a missing
-    /// run.
+    /// Returns the findings for the results, which are in the order of [`Self::cases`]. A `None`
+    /// counts as a missing run.
     pub fn conclude(self, verdicts: Vec<Option<CaseResult>>) -> Findings {
         let mut findings = self.findings_without_odds(verdicts, 0);
         findings.measure_odds(Extent::FULL);
@@ -295,8 +302,8 @@ impl Check {
 }
 
 impl CaseBatch {
-    /// Returns the findings so far. `verdicts` holds the results in the order of the batch's runs, and may stop early.
-    /// The check cannot pass while results are missing.
+    /// Returns the findings so far. `verdicts` holds the results in the order of the batch's runs,
+    /// and may stop early. The check cannot pass while results are missing.
     #[expect(clippy::needless_pass_by_value, reason = "the signature is released")]
     pub fn findings(&self, verdicts: Vec<CaseResult>) -> Findings {
         let mut findings = self.findings_without_odds(&verdicts);
@@ -342,7 +349,8 @@ impl Findings {
         let rated = rating::rated(baseline.unwrap_or_default(), &reported, &violated);
         check.judge(&mut verdict, rated);
         rating::note_unobserved(&mut verdict, baseline.map_or(0, |_| unobserved));
-        // An expectation that fails without any fault is already reported as a violated requirement.
+        // An expectation that fails without any fault is already reported as a violated
+        // requirement.
         let is_reported = |problem: &Problem| {
             requirements.iter().any(|it| {
                 matches!((&it.promise, problem),
@@ -413,13 +421,14 @@ impl Findings {
         }
     }
 
-    /// Plays the runs with the worst findings again, and gives those findings their chains of causes.
+    /// Plays the runs with the worst findings again, and gives those findings their chains of
+    /// causes.
     pub fn explain(&mut self) {
         let check = &self.check;
         let mut runner = CaseRunner::new(check, CheckPlayer::traced(), None);
         chains::explain(&mut self.verdict, &self.origins, &mut runner);
-        // Also explain the requests that fail without any injected failure. The runs repeated above cover only the
-        // findings that failures add.
+        // Also explain the requests that fail without any injected failure. The runs repeated above
+        // cover only the findings that failures add.
         let (baseline, ended) = (check.baseline_findings.iter().flatten(), OnceCell::new());
         for own in baseline.filter(|it| it.kind == FindingKind::Requests) {
             let mut findings = self.verdict.findings.iter_mut();
@@ -459,8 +468,8 @@ impl Findings {
         self.check.line_of(requirement)
     }
 
-    /// If the requirement at this index is an expectation that duplicates a built-in requirement, returns the built-in
-    /// one's index.
+    /// If the requirement at this index is an expectation that duplicates a built-in requirement,
+    /// returns the built-in one's index.
     pub(crate) fn repeated_by(&self, requirement: usize) -> Option<usize> {
         let all = &self.check.requirements;
         let is_own = matches!(all[requirement].requirement, Requirement::Expected { .. });
@@ -511,7 +520,8 @@ impl fmt::Display for Findings {
     }
 }
 
-/// A row of the report. It merges the faults that violate a requirement and differ only in their node or task.
+/// A row of the report. It merges the faults that violate a requirement and differ only in their
+/// node or task.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(rename = "Row"))]
@@ -549,8 +559,8 @@ impl Finding {
     pub fn remedy(&self) -> Option<Message> {
         let mut of_ways = self.ways.iter().filter_map(|way| way.cost.remedy.clone());
         match self.promise {
-            // Use only the advice from the runs. It depends on how the service or client is configured, so general
-            // advice would not fit.
+            // Use only the advice from the runs. It depends on how the service or client is
+            // configured, so general advice would not fit.
             Requirement::Served { .. } | Requirement::Answered { .. } => of_ways.next(),
             _ => self.promise.remedy().or_else(|| of_ways.next()),
         }
@@ -564,8 +574,8 @@ impl Finding {
                 let (a, b) = (&way.mishaps[..], &self.ways[group[0]].mishaps[..]);
                 matches!((a, b), ([a], [b]) if a.kind == b.kind)
             };
-            // Look only at the first groups. Only single faults are merged, and they come right after the run without
-            // faults.
+            // Look only at the first groups. Only single faults are merged, and they come right
+            // after the run without faults.
             match groups.iter_mut().take(1 + Kind::ALL.len()).find(is_alike) {
                 Some(group) => group.push(number),
                 None => groups.push(vec![number]),
@@ -592,7 +602,8 @@ impl Finding {
     }
 }
 
-/// Describes sets of faults that differ only in their target, as in `worker1 or worker2 loses power`.
+/// Describes sets of faults that differ only in their target, as in
+/// `worker1 or worker2 loses power`.
 fn what(ways: &[&Way]) -> Message {
     if let [failure] = &ways[0].mishaps[..] {
         let subjects = ways.iter().flat_map(|way| &way.mishaps);
@@ -604,8 +615,8 @@ fn what(ways: &[&Way]) -> Message {
     joined(failures, message::failures).unwrap_or_else(message::nothing)
 }
 
-/// When the faults were injected: `at 44.000s`, `worker1 at 44.000s`. Without faults, the seed of the
-/// run.
+/// When the faults were injected: `at 44.000s`, `worker1 at 44.000s`. Without faults, the seed of
+/// the run.
 fn when(case: &Case, has_one_subject: bool) -> Message {
     let times = case.faults.iter().map(|fault| {
         let at = fault.at_ns.to_string();

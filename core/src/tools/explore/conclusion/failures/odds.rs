@@ -38,11 +38,13 @@ pub struct WayOdds {
 pub(crate) struct FailureSetOrigin {
     /// The index of the case.
     pub(crate) case: usize,
-    /// The seed, the failures and the set-up of the run. For a random run, that is its whole recipe.
+    /// The seed, the failures and the set-up of the run. For a random run, that is its whole
+    /// recipe.
     pub(crate) start: RunRecipe,
     /// Whether the same failures left the requirement intact under other ties and timing.
     is_by_chance: bool,
-    /// Whether the violation depends on ties and timing, or may do so. Its odds then have to be measured.
+    /// Whether the violation depends on ties and timing, or may do so. Its odds then have to be
+    /// measured.
     pub(crate) is_unsure: bool,
 }
 
@@ -79,7 +81,8 @@ impl Findings {
     pub fn note_odds(&mut self) {
         let effects = self.effects(usize::MAX);
         for (index, finding) in self.promises.iter().enumerate() {
-            // Skip expectations, because their findings get the odds of their counterexample instead.
+            // Skip expectations, because their findings get the odds of their counterexample
+            // instead.
             if !matches!(finding.promise, Requirement::Expected { .. })
                 && let Some(odds) = self.rare_odds(index, &effects, &[])
                 && let Some(odds) = odds.into_iter().max_by_key(|it| it.broken)
@@ -93,21 +96,22 @@ impl Findings {
         }
     }
 
-    /// Returns the worst violation of each requirement for each of the `count` most harmful failing nodes, zones or
-    /// processes.
+    /// Returns the worst violation of each requirement for each of the `count` most harmful failing
+    /// nodes, zones or processes.
     fn effects(&self, count: usize) -> Vec<FailureSetIndex> {
         let worst = groups(self).into_iter().take(count);
         worst.flat_map(|it| it.effects).map(|it| it.worst).collect()
     }
 
-    /// Returns how often random runs had a violation. None if that was not measured, or if all of them had it.
+    /// Returns how often random runs had a violation. None if that was not measured, or if all of
+    /// them had it.
     pub(crate) fn odds_of(&self, way: FailureSetIndex) -> Option<Odds> {
         let own = self.odds.iter().find(|it| (it.promise, it.way) == way);
         own.map(|it| it.odds)
     }
 
-    /// Returns the measured odds of the `effects` that violate a requirement, skipping those in `open`. None if one has
-    /// no odds, or if together they occur in at least half of the runs.
+    /// Returns the measured odds of the `effects` that violate a requirement, skipping those in
+    /// `open`. None if one has no odds, or if together they occur in at least half of the runs.
     fn rare_odds(
         &self,
         requirement: usize,
@@ -118,14 +122,15 @@ impl Findings {
             .iter()
             .filter(|it| it.0 == requirement && !open.contains(it));
         let odds: Vec<Odds> = own.map(|&it| self.odds_of(it)).collect::<Option<_>>()?;
-        // Sum the odds over the failing nodes. If chance only decides which node's failure does the harm, each one
-        // looks rare, but the violation is not.
+        // Sum the odds over the failing nodes. If chance only decides which node's failure does the
+        // harm, each one looks rare, but the violation is not.
         let sum: usize = odds.iter().map(|it| it.broken).sum();
         odds.iter().all(|it| 2 * sum < it.runs).then_some(odds)
     }
 
-    /// Measures how often the worst failures have their effects in random runs, for the effects that a report of this
-    /// [`Extent`] shows. Even a full report measures only as many failures as a short one lists.
+    /// Measures how often the worst failures have their effects in random runs, for the effects
+    /// that a report of this [`Extent`] shows. Even a full report measures only as many failures as
+    /// a short one lists.
     pub(crate) fn measure_odds(&mut self, extent: Extent) {
         let (effects, mut open) = (
             self.effects(usize::MAX),
@@ -141,13 +146,13 @@ impl Findings {
         let (share, least) = (allowed / 2 / starts.len().max(1), most / 5);
         let run_count = (share - share % least).clamp(least, most).min(allowed);
         let mut meter = OddsMeter::default();
-        // Measure in rounds, because an effect that turns out to be rare makes room in the report for an unmeasured
-        // one.
+        // Measure in rounds, because an effect that turns out to be rare makes room in the report
+        // for an unmeasured one.
         loop {
             let mut wanted = named_effects(self, extent);
             for index in self.leading_requirements() {
-                // Measure a built-in requirement one effect at a time. Its odds are only shown if it rarely breaks, and
-                // one frequent effect rules that out.
+                // Measure a built-in requirement one effect at a time. Its odds are only shown if
+                // it rarely breaks, and one frequent effect rules that out.
                 let count = match self.promises[index].promise {
                     Requirement::Expected { .. } => usize::MAX,
                     _ => self.rare_odds(index, &effects, &open).map_or(0, |_| 1),
@@ -159,7 +164,8 @@ impl Findings {
             if shown.is_empty() {
                 return;
             }
-            // Sort by time, because all cases of a seed fork from one run without failures, which cannot go back.
+            // Sort by time, because all cases of a seed fork from one run without failures, which
+            // cannot go back.
             shown.order_by_key(|it| self.promises[it.0].ways[it.1].worst.first_at());
             let mut runner = CaseRunner::new(&self.check, CheckPlayer::default(), None);
             for (promise, way) in shown {

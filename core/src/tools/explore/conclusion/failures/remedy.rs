@@ -1,4 +1,5 @@
-//! The remedies of a check: what has led to a finding, the check with a change, and the released form of the result.
+//! The remedies of a check: what has led to a finding, the check with a change, and the released
+//! form of the result.
 
 use serde::Serialize;
 
@@ -33,7 +34,8 @@ pub struct CheckRemedy {
     pub promise: usize,
     /// The smallest change that removes the finding.
     pub found: Option<Advice>,
-    /// Whether the change in `found` was tested with every choice or with a sample, and in how many runs.
+    /// Whether the change in `found` was tested with every choice or with a sample, and in how many
+    /// runs.
     pub certainty: Option<Certainty>,
     /// The changes that were tested and rejected.
     pub rejected: Vec<String>,
@@ -41,16 +43,16 @@ pub struct CheckRemedy {
     pub untried: Vec<String>,
 }
 
-/// A change to a client's retries or node checks with which its requests survive the same failures, and nothing else
-/// breaks.
+/// A change to a client's retries or node checks with which its requests survive the same failures,
+/// and nothing else breaks.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct ClientRemedy {
     /// The client.
     pub client: String,
-    /// Whether most requests fail because the client keeps calling a lost node, so that checking its nodes saves them
-    /// without retries.
+    /// Whether most requests fail because the client keeps calling a lost node, so that checking
+    /// its nodes saves them without retries.
     pub calls_lost_nodes: bool,
     /// How often the changed client checks its nodes, if it did not check them before.
     pub check_every_ns: Option<u64>,
@@ -67,8 +69,8 @@ impl CheckRemedy {
 }
 
 impl Findings {
-    /// Tests changes against the worst findings, and puts them into [`Self::remedies`]. A change is tested by the whole
-    /// check, with the same options.
+    /// Tests changes against the worst findings, and puts them into [`Self::remedies`]. A change is
+    /// tested by the whole check, with the same options.
     pub fn try_remedies(&mut self, go_on: GoOn<'_>) {
         self.add_remedies(&FullRequest(Some(go_on)));
     }
@@ -92,8 +94,8 @@ impl Findings {
         }
     }
 
-    /// Tests whether retries and node checks fix the requirement with this index. None if they do not, or if the
-    /// requirement is not about a client.
+    /// Tests whether retries and node checks fix the requirement with this index. None if they do
+    /// not, or if the requirement is not about a client.
     pub fn client_remedy(&self, requirement: usize) -> Option<ClientRemedy> {
         let broken = self.promises.get(requirement)?;
         let Check { given, search, .. } = &self.check;
@@ -124,8 +126,8 @@ impl Findings {
         else {
             return None;
         };
-        // Replay the worst failure with node checks but no added retries. If most failed requests disappear, the client
-        // was calling a lost node.
+        // Replay the worst failure with node checks but no added retries. If most failed requests
+        // disappear, the client was calling a lost node.
         let careful = change.set_in(given)?;
         let mut checking = careful.clone();
         for (own, before) in checking.traffic.iter_mut().zip(&given.traffic) {
@@ -144,8 +146,8 @@ impl Findings {
         })
     }
 
-    /// Returns the untested advice for the requirement with this index. It is that of the requirement's finding, which
-    /// follows from the recorded cause.
+    /// Returns the untested advice for the requirement with this index. It is that of the
+    /// requirement's finding, which follows from the recorded cause.
     pub(crate) fn untested_remedy(&self, index: usize) -> Option<Message> {
         let own = &self.promises[index];
         let tested = self.remedies.iter().find(|it| it.promise == index);

@@ -103,8 +103,8 @@ pub struct EffectView {
 }
 
 impl CauseView {
-    /// Returns the nodes, zones and processes whose failure breaks a requirement, worst first, as `swarmlab check`
-    /// lists them.
+    /// Returns the nodes, zones and processes whose failure breaks a requirement, worst first, as
+    /// `swarmlab check` lists them.
     pub fn ranked(findings: &Findings) -> Vec<Self> {
         let fault = |(requirement, way): (usize, usize)| {
             let failures = findings.promises[requirement].ways[way].mishaps.iter();

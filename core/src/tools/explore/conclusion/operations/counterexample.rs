@@ -1,4 +1,5 @@
-//! Writes a sequence that breaks a requirement as a [`Counterexample`], with a scenario that repeats it.
+//! Writes a sequence that breaks a requirement as a [`Counterexample`], with a scenario that
+//! repeats it.
 
 use crate::base::collections::{BTreeMap, StableSort as _};
 use crate::base::time::SimTime;
@@ -29,7 +30,8 @@ fn counterexample_expectation(
 }
 
 impl SearchSpace {
-    /// Returns a counterexample that only names the operations and failures of a [`RunRecipe`]. It simulates nothing.
+    /// Returns a counterexample that only names the operations and failures of a [`RunRecipe`]. It
+    /// simulates nothing.
     pub(crate) fn outline(&self, recipe: &RunRecipe) -> Counterexample {
         let steps = recipe.steps().map(|index| StoryStep {
             operation: index.map(|it| self.operations[it].masked(&self.scenario.mask)),
@@ -57,8 +59,8 @@ impl SearchSpace {
         Counterexample::new(steps, &[], String::new(), named)
     }
 
-    /// Builds the counterexample for a [`RunRecipe`]. `branches` has the cluster after the set-up and after each
-    /// operation.
+    /// Builds the counterexample for a [`RunRecipe`]. `branches` has the cluster after the set-up
+    /// and after each operation.
     pub(crate) fn counterexample(
         &self,
         recipe: &RunRecipe,
@@ -97,8 +99,8 @@ impl SearchSpace {
         let until = if branch.run.is_settled()
             && matches!(monitored.requirement, Requirement::Updated { .. })
         {
-            // Leave extra time, so that the scenario passes once the cause is fixed. An update that completes takes
-            // longer to settle than one that hangs.
+            // Leave extra time, so that the scenario passes once the cause is fixed. An update that
+            // completes takes longer to settle than one that hangs.
             next_second(&branch.run) + PATIENCE_NS
         } else if branch.run.is_settled() {
             next_second(&branch.run)

@@ -58,7 +58,8 @@ impl SequenceFindings {
         summary.document(file, extent)
     }
 
-    /// Lists the broken requirements. A short report has one line for the built-in ones that no random run has broken.
+    /// Lists the broken requirements. A short report has one line for the built-in ones that no
+    /// random run has broken.
     fn counterexamples(&self, extent: Extent) -> Vec<ListItem> {
         let broken = self.ranked();
         let is_rare = |finding: &SequenceFinding, counterexample: &Counterexample| {

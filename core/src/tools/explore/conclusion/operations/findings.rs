@@ -51,7 +51,8 @@ pub struct SequenceFindings {
     /// The kinds of failures that were injected.
     #[cfg_attr(feature = "schema", schemars(with = "Vec<String>"))]
     pub kinds: Vec<FaultKind>,
-    /// How the scheduler broke ties. It does not apply if the search enumerated them, which `verdict.certainty` shows.
+    /// How the scheduler broke ties. It does not apply if the search enumerated them, which
+    /// `verdict.certainty` shows.
     pub ties: Ties,
     /// The seeds that were tried.
     pub seeds: Vec<u64>,
@@ -76,9 +77,11 @@ pub struct SequenceFinding {
     pub requirement: Requirement,
     /// The requirement in words.
     pub text: String,
-    /// Whether any operation has tested the requirement. An untested requirement does not count as holding.
+    /// Whether any operation has tested the requirement. An untested requirement does not count as
+    /// holding.
     pub is_tested: bool,
-    /// Whether the directed runs have tried every choice or a sample, or whether it is undecided; none if it is broken.
+    /// Whether the directed runs have tried every choice or a sample, or whether it is undecided;
+    /// none if it is broken.
     pub certainty: Option<CertaintyKind>,
     /// The sequence that breaks the requirement, if there is one.
     pub counterexample: Option<Counterexample>,
@@ -87,13 +90,15 @@ pub struct SequenceFinding {
     /// The index of the built-in requirement that this expectation duplicates.
     #[serde(skip)]
     pub(crate) repeats: Option<usize>,
-    /// Whether the counterexample only names its operations and failures, because the report shows no more than that.
+    /// Whether the counterexample only names its operations and failures, because the report shows
+    /// no more than that.
     #[serde(skip)]
     pub(crate) is_outline: bool,
 }
 
 impl SequenceFindings {
-    /// Whether the search passes: no sequence breaks anything, the scenario has no errors, and nothing interrupted it.
+    /// Whether the search passes: no sequence breaks anything, the scenario has no errors, and
+    /// nothing interrupted it.
     pub const fn hold(&self) -> bool {
         self.verdict.passes
     }
@@ -117,8 +122,8 @@ impl SequenceFindings {
         // An expectation that repeats a built-in requirement is shown once, as the user's.
         let repeated: Vec<usize> = broken.iter().filter_map(|(_, it, _)| it.repeats).collect();
         broken.retain(|(index, ..)| !repeated.contains(index));
-        // The user's expectations come first. Within each group, violations by a single operation come last, because
-        // they are the least surprising.
+        // The user's expectations come first. Within each group, violations by a single operation
+        // come last, because they are the least surprising.
         broken.order_by_key(|(_, it, counterexample)| {
             (
                 !matches!(it.requirement, Requirement::Expected { .. }),
@@ -157,13 +162,14 @@ impl fmt::Display for Coverage {
 }
 
 impl SequenceBatch {
-    /// Returns the findings for the results of the first runs, without remedies. The search cannot pass while results
-    /// are missing.
+    /// Returns the findings for the results of the first runs, without remedies. The search cannot
+    /// pass while results are missing.
     pub fn findings(&self, results: &[SequenceResult]) -> SequenceFindings {
         self.findings_for(results, Extent::FULL)
     }
 
-    /// Returns the [`findings`](Self::findings), each with its [causes](Self::explain) and [`remedy`](Self::remedy).
+    /// Returns the [`findings`](Self::findings), each with its [causes](Self::explain) and
+    /// [`remedy`](Self::remedy).
     pub fn findings_with_remedies(
         &self,
         results: &[SequenceResult],
@@ -172,8 +178,9 @@ impl SequenceBatch {
         conclude_in_full(self, results, Some(go_on))
     }
 
-    /// Returns `results`, or the search tree's own results if it has more, since it runs short sequences to list the
-    /// longer ones. Drops the further results after the point at which every requirement is broken.
+    /// Returns `results`, or the search tree's own results if it has more, since it runs short
+    /// sequences to list the longer ones. Drops the further results after the point at which every
+    /// requirement is broken.
     fn counted<'r>(&'r self, results: &'r [SequenceResult]) -> &'r [SequenceResult] {
         let results = if results.len() < self.tree.results.len() {
             &self.tree.results
@@ -184,8 +191,8 @@ impl SequenceBatch {
         &results[..count.map_or(results.len(), |it| it.max(self.tree.results.len()))]
     }
 
-    /// Returns the first of the shortest runs that break a requirement, and the equally long ones after it that break it
-    /// too or were not played.
+    /// Returns the first of the shortest runs that break a requirement, and the equally long ones
+    /// after it that break it too or were not played.
     fn shortest_runs(
         &self,
         results: &[SequenceResult],
@@ -219,8 +226,8 @@ impl SequenceBatch {
         SequenceRunner::new(&self.space, &self.tree, self.tree.has_every_choice(results))
     }
 
-    /// Computes the full counterexamples that a report of this extent shows. They are done one at a time, because the
-    /// odds of one can change which others are shown.
+    /// Computes the full counterexamples that a report of this extent shows. They are done one at a
+    /// time, because the odds of one can change which others are shown.
     pub(crate) fn complete_shown(
         &self,
         findings: &mut SequenceFindings,
@@ -293,7 +300,8 @@ impl SequenceBatch {
         );
     }
 
-    /// Returns the findings. Unless `extent` is full, most counterexamples only name their operations and failures.
+    /// Returns the findings. Unless `extent` is full, most counterexamples only name their
+    /// operations and failures.
     pub(crate) fn findings_for(
         &self,
         results: &[SequenceResult],
@@ -306,8 +314,9 @@ impl SequenceBatch {
         let mut requirements = Vec::new();
         for (index, monitored) in space.requirements.iter().chain(&space.untested).enumerate() {
             let runs = self.shortest_runs(results, index);
-            // Skip building the full counterexample, and only name its operations and failures, if a finding of some
-            // run explains the violation. Otherwise the report has to quote the effect of the full counterexample.
+            // Skip building the full counterexample, and only name its operations and failures, if
+            // a finding of some run explains the violation. Otherwise the report has to quote the
+            // effect of the full counterexample.
             let is_outline = extent != Extent::FULL
                 && !runs.is_empty()
                 && origins.iter().any(|it| it.explains(&monitored.requirement));
@@ -392,7 +401,8 @@ impl SequenceBatch {
         findings
     }
 
-    /// Plays the runs with the worst findings again, and gives those findings their chains of causes.
+    /// Plays the runs with the worst findings again, and gives those findings their chains of
+    /// causes.
     pub fn explain(&self, findings: &mut SequenceFindings) {
         let mut space = self.space.clone();
         space.is_traced = true;
@@ -400,7 +410,8 @@ impl SequenceBatch {
         chains::explain(&mut findings.verdict, &findings.origins, &mut runner);
     }
 
-    /// Returns the worst finding of each kind and subject over all runs, with the operations that led to it.
+    /// Returns the worst finding of each kind and subject over all runs, with the operations that
+    /// led to it.
     fn worst_findings(&self, results: &[SequenceResult]) -> Vec<FindingOrigin> {
         let runs: Vec<_> = results
             .iter()
@@ -449,7 +460,8 @@ impl SequenceBatch {
         }
     }
 
-    /// Adds to the verdict the violations, notes on what was not tested, and the assumptions of the counterexamples.
+    /// Adds to the verdict the violations, notes on what was not tested, and the assumptions of the
+    /// counterexamples.
     fn judge(&self, findings: &mut SequenceFindings, results: &[SequenceResult]) {
         let SequenceFindings {
             verdict,
@@ -462,7 +474,8 @@ impl SequenceBatch {
         let violated = space.requirements.iter().zip(&*requirements);
         let violated = violated.filter_map(|(monitored, it)| {
             let effect = it.counterexample.as_ref()?.cost.clone();
-            // Version 0.2 rated every outage in a counterexample as a long one, hence the maximal size.
+            // Version 0.2 rated every outage in a counterexample as a long one, hence the maximal
+            // size.
             Some((
                 monitored,
                 Cost::new(u64::MAX, effect.unwrap_or_else(check::nothing), None),

@@ -1,7 +1,7 @@
 //! Finds the likeliest of the shortest counterexamples to a requirement.
 //!
-//! [`CounterexampleFinder`] reduces a violating run, and measures its odds. If the violation is rare, the finder compares
-//! it with equally short ones.
+//! [`CounterexampleFinder`] reduces a violating run, and measures its odds. If the violation is
+//! rare, the finder compares it with equally short ones.
 
 use std::borrow::Cow;
 
@@ -25,8 +25,8 @@ impl<'s> CounterexampleFinder<'s> {
         Self { runner, meter }
     }
 
-    /// Returns the counterexample for the first of some equally long runs. If fewer than half of the random runs repeat
-    /// it, a limited search of `runs` looks for a likelier one.
+    /// Returns the counterexample for the first of some equally long runs. If fewer than half of
+    /// the random runs repeat it, a limited search of `runs` looks for a likelier one.
     pub(crate) fn counterexample(
         &mut self,
         runs: &[Cow<'_, TreeRun>],
@@ -37,7 +37,8 @@ impl<'s> CounterexampleFinder<'s> {
         let Some(odds) = first.odds.filter(|it| 2 * it.broken < it.runs) else {
             return first;
         };
-        // Each alternative gets a part of the usual repetitions, so that all together cost as much as one counterexample.
+        // Each alternative gets a part of the usual repetitions, so that all together cost as much
+        // as one counterexample.
         let run_count = odds.runs.div_ceil(self.alternative_count());
         let (mut best, mut best_count) = (None, odds.broken * run_count / odds.runs);
         for recipe in self.alternatives(runs, &first, requirement) {
@@ -57,7 +58,8 @@ impl<'s> CounterexampleFinder<'s> {
             .unwrap_or(first)
     }
 
-    /// Returns a counterexample that only names the operations and failures with which `run` breaks a requirement.
+    /// Returns a counterexample that only names the operations and failures with which `run` breaks
+    /// a requirement.
     pub(crate) fn outline(&mut self, run: &TreeRun, requirement: usize) -> Counterexample {
         let space = self.runner.space;
         space.outline(&match space.search.fault_count_max {
@@ -82,8 +84,8 @@ impl<'s> CounterexampleFinder<'s> {
         self.runner.repeat_count().isqrt().max(1)
     }
 
-    /// Returns alternatives to the `known` counterexample. Each breaks the requirement with other operations or kinds
-    /// of failures, and is no longer than `known`.
+    /// Returns alternatives to the `known` counterexample. Each breaks the requirement with other
+    /// operations or kinds of failures, and is no longer than `known`.
     fn alternatives(
         &mut self,
         runs: &[Cow<'_, TreeRun>],
@@ -123,8 +125,8 @@ impl<'s> CounterexampleFinder<'s> {
         found
     }
 
-    /// Shrinks a run to the operations, faults, ties and timing needed to break the requirement. Returns it as a
-    /// counterexample, with how often random runs break the requirement.
+    /// Shrinks a run to the operations, faults, ties and timing needed to break the requirement.
+    /// Returns it as a counterexample, with how often random runs break the requirement.
     fn reduced(&mut self, recipe: RunRecipe, requirement: usize) -> Counterexample {
         let (space, recipe) = (
             self.runner.space,

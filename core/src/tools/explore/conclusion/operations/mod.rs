@@ -1,4 +1,5 @@
-//! The findings of `check --depth`: for each requirement, the shortest sequence of operations that breaks it.
+//! The findings of `check --depth`: for each requirement, the shortest sequence of operations that
+//! breaks it.
 
 pub(crate) mod counterexample;
 pub(crate) mod document;

@@ -1,5 +1,5 @@
-//! The remedies of a search for sequences: what has led to a finding, the search with a change, and the released form of
-//! the result.
+//! The remedies of a search for sequences: what has led to a finding, the search with a change, and
+//! the released form of the result.
 
 use serde::Serialize;
 
@@ -95,8 +95,8 @@ impl RemedyTrial {
 }
 
 impl TestedRemedy {
-    /// Returns the searched scenario with the change as its last step, and the time of that step. None for a change
-    /// that has to be repeated after each maintenance.
+    /// Returns the searched scenario with the change as its last step, and the time of that step.
+    /// None for a change that has to be repeated after each maintenance.
     pub(crate) fn applied_to(
         &self,
         scenario: &ParsedScenario,
@@ -120,7 +120,8 @@ impl SequenceFindings {
         }
     }
 
-    /// Records the changes that were tried against a finding, both in the verdict and on its requirement.
+    /// Records the changes that were tried against a finding, both in the verdict and on its
+    /// requirement.
     fn note_trial(&mut self, finding: &RatedFinding, index: Option<usize>, trial: RemedyTrial) {
         (self.verdict).note_trial(&|it| it.id == finding.id, trial.advice(), &trial.rejected);
         if let Some(index) = index {
@@ -137,7 +138,8 @@ impl SequenceFindings {
 }
 
 impl SequenceBatch {
-    /// Tries remedies for the requirement with this index. None unless it breaks and the search asks for them.
+    /// Tries remedies for the requirement with this index. None unless it breaks and the search
+    /// asks for them.
     pub fn remedy(
         &self,
         findings: &SequenceFindings,

@@ -1,4 +1,5 @@
-//! A search for sequences as the playground makes and shows it: run by run, and remedies on request.
+//! A search for sequences as the playground makes and shows it: run by run, and remedies on
+//! request.
 
 use serde::Serialize;
 
@@ -79,14 +80,16 @@ pub struct StoryStepView {
 pub struct RemedyView {
     /// What helps and what does not.
     pub trial: RemedyTrial,
-    /// The scenario with the change that helps, unless the change has to be repeated after each maintenance.
+    /// The scenario with the change that helps, unless the change has to be repeated after each
+    /// maintenance.
     pub yaml: Option<String>,
     /// When the scenario in `yaml` makes the change.
     pub at_ns: u64,
 }
 
 impl StorySearch {
-    /// Parses a scenario and lists the runs of the search, which takes simulating all but the longest sequences.
+    /// Parses a scenario and lists the runs of the search, which takes simulating all but the
+    /// longest sequences.
     pub fn new(text: &str, search: &SequenceSearch) -> Result<Self, Diagnostics> {
         let (scenario, _) = ParsedScenario::parse(text)?;
         let input = BatchInput {
@@ -146,8 +149,8 @@ impl StorySearch {
             .as_ref()
     }
 
-    /// Tests remedies for the requirement with this index. None if it holds or no remedy can be tested. Call
-    /// [`Self::finish`] first.
+    /// Tests remedies for the requirement with this index. None if it holds or no remedy can be
+    /// tested. Call [`Self::finish`] first.
     pub fn remedy(&self, index: usize) -> Option<RemedyView> {
         let trial = (self.batch).remedy(self.findings.as_ref()?, index, &|_, _| true)?;
         let applied = trial
