@@ -9,7 +9,7 @@ use anyhow::Context as _;
 
 use crate::process;
 
-/// Maximum number of lines per file.
+/// The most lines of code in a file. Blank lines and comments do not count.
 const LINE_COUNT_MAX: usize = 700;
 /// Longer files that are allowed, with the reason.
 const LONG_FILES: [(&str, &str); 0] = [];
@@ -106,11 +106,11 @@ fn findings(name: &str, text: &str) -> Vec<String> {
             "{name}: does not say what it is about: begin with //!"
         ));
     }
-    let line_count = text.lines().count();
+    let line_count = text.lines().filter(|line| is_code(line)).count();
     let may_be_long = LONG_FILES.iter().any(|(file, _)| *file == name);
     if is_rust && line_count > LINE_COUNT_MAX && !may_be_long {
         wrong.push(format!(
-            "{name}: {line_count} lines; {LINE_COUNT_MAX} are enough"
+            "{name}: {line_count} lines of code; {LINE_COUNT_MAX} are enough"
         ));
     }
     for (index, line) in text.lines().enumerate() {
@@ -138,6 +138,11 @@ fn findings(name: &str, text: &str) -> Vec<String> {
     wrong
 }
 
+fn is_code(line: &str) -> bool {
+    let line = line.trim_start();
+    !line.is_empty() && !line.starts_with("//")
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -149,8 +154,14 @@ mod tests {
     }
 
     #[test]
+    fn blank_lines_and_comments_do_not_make_a_file_too_long() {
+        let text = format!("//! x\n{}", "\n// Why.\nuse x;\n".repeat(LINE_COUNT_MAX));
+        assert_eq!(findings("cli/src/a.rs", &text), Vec::<String>::new());
+    }
+
+    #[test]
     fn findings_are_found() {
-        let long = format!("//! x\n{}", "\n".repeat(LINE_COUNT_MAX));
+        let long = format!("//! x\n{}", "use x;\n".repeat(LINE_COUNT_MAX + 1));
         let cases = [
             ("core/src/a.rs", format!("//! x\nuse {};\n", NOT_IN_CORE[0])),
             (
