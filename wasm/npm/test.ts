@@ -1,6 +1,6 @@
 /** Uses the installed package as its README does. */
 import assert from "node:assert/strict";
-import { Console, Simulation } from "swarmlab";
+import { Console, Simulation, type Json } from "swarmlab";
 
 const swarm = new Console("cluster: {managers: 1, workers: 2}");
 assert.equal(swarm.typeLine("docker service create --name web --replicas 3 nginx").exitCode, 0);
@@ -23,3 +23,9 @@ assert.match(mistyped.verdict(), /"passes":false/);
 assert.throws(() => new Simulation("clutser: {}"), /cluster/);
 // @ts-expect-error: times are BigInt, and the types say so.
 assert.throws(() => run.seekNs(5));
+
+// A message of 0.5 has a type of its own, and the union is small enough for the compiler to spread.
+type AllRun = Extract<Json.Message, { code: "experiment.all_run" }>;
+const allRun: AllRun = { code: "experiment.all_run", args: {}, text: "all run" };
+const withAllRun = (messages: Json.Message[]) => [...messages, allRun];
+assert.deepEqual(withAllRun([]), [allRun]);

@@ -76,22 +76,36 @@ fn write_messages(text: &mut String, definition: &Value, messages: &Value) {
     text.push_str("}\n\n");
     write_comment(text, "", definition);
     text.push_str(MESSAGE_TYPE);
+    write_later_codes(text, messages);
 }
 
-/// TypeScript refuses ordinary expressions on a union of more than 1,000 object types, so the
-/// messages without arguments share one member.
+/// The codes that have a member of their own in the union `Message`: those of version 0.5.
+///
+/// TypeScript refuses ordinary expressions on a union of more than 1,000 object types, so this list
+/// cannot grow. All later messages share one member.
+const CODES_WITH_MEMBER: &str = include_str!("../../released-api/typescript-members.list");
+
 const MESSAGE_TYPE: &str = "\
 export type Message =
-  | { code: PlainMessageCode; args: Record<never, never>; text: string }
   | {
       [Code in keyof MessageArgs]: { code: Code; args: MessageArgs[Code]; text: string };
-    }[Exclude<keyof MessageArgs, PlainMessageCode>];
-
-/** The codes of the messages that have no arguments. */
-type PlainMessageCode = {
-  [Code in keyof MessageArgs]: keyof MessageArgs[Code] extends never ? Code : never;
-}[keyof MessageArgs];
+    }[Exclude<keyof MessageArgs, LaterMessageCode>]
+  | { code: LaterMessageCode; args: MessageArgs[LaterMessageCode]; text: string };
 ";
+
+fn write_later_codes(text: &mut String, messages: &Value) {
+    text.push_str(
+        "\n/** The codes since 0.6. They do not narrow `args`, whose type is `MessageArgs[CODE]`. */\n\
+         type LaterMessageCode =",
+    );
+    for message in messages.as_array().into_iter().flatten() {
+        let code = &message["code"];
+        if !CODES_WITH_MEMBER.lines().any(|line| code == line) {
+            let _ = write!(text, "\n  | {code}");
+        }
+    }
+    text.push_str(";\n");
+}
 
 fn write_comment(text: &mut String, indent: &str, schema: &Value) {
     if let Some(description) = schema["description"].as_str() {
