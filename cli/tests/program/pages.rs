@@ -33,6 +33,33 @@ fn the_bundled_pages_run_alike_in_both_languages() {
 }
 
 #[test]
+fn a_mark_names_its_machine_as_an_event_does() {
+    let setup = "```sh\ndocker node update --label-add zone=a swarm-worker2\n\
+        docker service create --name web --constraint node.labels.zone==a nginx\n```\n\n";
+    let page = |mark: &str, host: &str| {
+        format!("{setup}<!-- swarmlab {mark} -->\n```sh\ntest $(hostname) = {host}\n```\n")
+    };
+
+    for (word, host) in [
+        ("leader", "swarm-manager"),
+        ("node.role==manager", "swarm-manager"),
+        ("node-of:web.1", "swarm-worker2"),
+        ("zone=a", "swarm-worker2"),
+    ] {
+        for mark in [format!("on={word}"), format!("line=1 on={word}")] {
+            let (out, code) = play(&page(&mark, host), &[]);
+            assert_eq!(code, Some(0), "{mark}: {out}");
+
+            let (out, code) = play(&page(&mark, "swarm-worker1"), &[]);
+            assert_eq!(code, Some(1), "{mark}: {out}");
+        }
+    }
+
+    let (out, _) = play(&page("on=node.role==worker", "swarm-worker1"), &[]);
+    assert!(out.contains("names 2 nodes; choose one"), "{out}");
+}
+
+#[test]
 fn a_page_without_marks_says_what_was_guessed_and_left_out() {
     let page = "---\ntitle: Day 1\n---\n```console\n$ hostname -i\n10.0.0.1\n$ cat beside.txt\n```\n\n\
         - On **Worker1**:\n\n  ```\n  # where am I?\n  echo \"<b>$HOSTNAME</b>\"\n  ```\n\n\

@@ -62,6 +62,7 @@ use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _};
 use crate::base::diagnostic::nearest;
 use crate::run::console::course_beginning;
 use crate::run::mask::KnownValues;
+use crate::run::scenario::NodeTerm;
 use crate::run::scenario::ParsedScenario;
 use crate::state::message::{Message, page};
 use crate::state::model::NodeRole;
@@ -502,21 +503,29 @@ fn check_placeholders(block: &PageBlock) -> Result<(), PageError> {
     }
 }
 
+/// Refuses a mark `on=` with an unknown machine. Only a run knows which node is `leader` or has a
+/// task.
 fn check_node(block: &PageBlock, machines: &[PageMachine]) -> Result<(), PageError> {
     let names = || machines.iter().map(|it| it.name.as_str());
-    let mut nodes = block
+    let exists = |name: &str| names().any(|it| it == name);
+
+    let line_nodes = block.contexts.iter().flat_map(|it| &it.node);
+    let unknown = block
         .node
         .iter()
-        .chain(block.contexts.iter().flat_map(|it| &it.node));
-    match nodes.find(|node| !names().any(|name| name == *node)) {
-        Some(node) => {
-            let near = nearest(node, names()).or_else(|| names().find(|it| it.ends_with(node)));
-            let near = near.or_else(|| names().next()).unwrap_or_default();
-            Err(mistake(
-                block.line,
-                format!("the cluster has no machine {node:?}; write one such as on={near}"),
-            ))
-        }
-        None => Ok(()),
-    }
+        .chain(line_nodes)
+        .flat_map(|word| NodeTerm::names(word, &exists))
+        .find(|name| !exists(name));
+    let Some(node) = unknown else {
+        return Ok(());
+    };
+
+    let near = nearest(node, names())
+        .or_else(|| names().find(|it| it.ends_with(node)))
+        .or_else(|| names().next())
+        .unwrap_or_default();
+    Err(mistake(
+        block.line,
+        format!("the cluster has no machine {node:?}; write one such as on={near}"),
+    ))
 }

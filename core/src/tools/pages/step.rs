@@ -191,7 +191,8 @@ impl PageBlock {
             .node
             .clone()
             .filter(|_| self.is_exact || !is_marked)
-            .or(marked);
+            .or(marked)
+            .map(|word| machine_named(word, console));
         // Do not switch to the current machine: switching back after the block would undo an `ssh`
         // in it.
         step.node
@@ -271,6 +272,15 @@ fn is_inside_word(pieces: &[CommandPiece], position: usize) -> bool {
 /// are typed.
 fn has_remote_engine(console: &Console) -> bool {
     console.host().shell().value("DOCKER_HOST").is_some()
+}
+
+/// Returns the machine that a word such as `leader` names now. A word that names none or several
+/// stays as it is, so that the console's `on` says what is wrong.
+fn machine_named(word: String, console: &Console) -> String {
+    match console.simulation().machines_named(&word).as_deref() {
+        Ok([only]) => only.clone(),
+        _ => word,
+    }
 }
 
 /// Returns the machine to switch to if a command makes no sense on `machine`, such as a manager for

@@ -116,6 +116,7 @@
         onchange={(event) => ([chosen, stop] = [event.currentTarget.value, undefined])}
       >
         {#if !player.machine}<option value="">{texts.container}</option>{/if}
+        {#if block.node && !machines.has(block.node)}<option>{block.node}</option>{/if}
         {#each machines as one (one)}<option>{one}</option>{/each}
       </select>
     </span>
