@@ -16,8 +16,6 @@ use crate::state::message::{CommandLine, Message, answer, compare, joined};
 pub(super) const NAME_COUNT_MAX: usize = 2;
 /// An answer gives at most this many reasons why it cannot tell.
 const DOUBT_COUNT_MAX: usize = 3;
-/// An answer quotes at most this many commands that other variants lack.
-const OUTPUT_COUNT_MAX: usize = 4;
 /// It quotes at most this many characters of each.
 const OUTPUT_LENGTH_MAX: usize = 240;
 
@@ -270,7 +268,6 @@ impl<'f> AnswerWriter<'_, 'f> {
         by_step
             .values()
             .filter(|facts| !is_shared(&facts[0].subject))
-            .take(OUTPUT_COUNT_MAX)
             .map(|facts| AnswerSentence::detail(AnswerLabel::Commands, quote_output(facts)))
             .collect()
     }
