@@ -130,6 +130,48 @@ fn names_are_checked_when_a_variant_is_complete() {
 }
 
 #[test]
+fn a_change_of_a_machine_waits_for_the_change_that_adds_the_machine() {
+    for change in [
+        "node-label=worker4:zone=b",
+        "add-worker=worker4",
+        "remove-node=worker4",
+    ] {
+        let set = format!("--set={change}");
+        let list = "--set=run=docker node ls --filter node.label=zone=b";
+        let fingerprint = |story: &str, first: &str, second: &str| {
+            let json = output(&["run", "-", "--format=json", first, second, list], story);
+            let report: serde_json::Value = serde_json::from_str(&json).unwrap();
+            report["fingerprint"].as_str().unwrap().to_owned()
+        };
+        let story = "cluster: {managers: 1, workers: 2}\n";
+        let with_variant = format!("{story}variants:\n- {{name: four, set: [workers=4]}}\n");
+
+        let expected = fingerprint(story, "--set=workers=4", &set);
+        assert_ne!(
+            fingerprint(story, "--set=workers=4", "--set=managers=1"),
+            expected
+        );
+        assert_eq!(fingerprint(story, &set, "--set=workers=4"), expected);
+        assert_eq!(
+            fingerprint(&with_variant, &set, "--set=variant=four"),
+            expected
+        );
+
+        output(&["run", "--seeds=0", &set, "--vary=workers=4,5"], "");
+        let (_, stderr, code) = run(&["run", &set, "--vary=workers=4,3"], "");
+        assert_eq!(code, Some(2));
+        assert!(stderr.contains("there is no node `worker4`"), "{stderr}");
+    }
+}
+
+#[test]
+fn the_output_of_every_command_of_a_question_is_shown() {
+    let question = "--if=echo one; echo two; echo three; echo four; echo $((2 + 3))th";
+    let report = output(&["run", "--seeds=0", question], "");
+    assert!(report.contains("5th"), "{report}");
+}
+
+#[test]
 fn any_image_in_use_can_be_described() {
     let missing = "--set=images.hub.example.org/db:1.x.missing=true";
     let (report, ..) = run(&["run", "-", "--until=10s", missing], STORY);

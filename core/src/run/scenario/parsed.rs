@@ -5,6 +5,7 @@ use std::ops::{Deref, DerefMut};
 use serde::{Serialize, Serializer};
 
 use super::edit::EditError;
+use super::edit::EditSequence;
 use super::setting::LaterSettings;
 use super::{
     NodeSetup, OperationFilter, Scenario, ScenarioFile, ScenarioVariant, Setting, Teaching, variant,
@@ -159,23 +160,33 @@ impl ParsedScenario {
         let (chosen, manager_count) = (later.variant.as_ref(), self.manager_count());
         let position = chosen.map_or(later.edits.len(), |it| it.position);
         let (before, after) = later.edits.split_at(position);
-        let mut unconfirmed = self.change_all(before)?;
-        if let Some(tree) = root.get("variants").filter(|_| !file.variants.is_empty()) {
-            self.variants = variant::from_file(&file.variants, tree, self, chosen, diagnostics);
-        }
-        if let Some(chosen) = chosen.filter(|_| !diagnostics.has_errors()) {
-            *self = self.only_variant(&chosen.name)?;
-            unconfirmed.extend(self.change_all(after)?);
+
+        let mut sequence = EditSequence::default();
+        for edit in before {
+            sequence.apply(edit, self)?;
         }
 
-        for edit in unconfirmed {
+        if let Some(tree) = root.get("variants")
+            && !file.variants.is_empty()
+        {
+            let inherited = sequence.take_postponed();
+            self.variants =
+                variant::from_file(&file.variants, tree, self, &inherited, chosen, diagnostics);
+        }
+        if let Some(chosen) = chosen
+            && !diagnostics.has_errors()
+        {
+            *self = self.only_variant(&chosen.name)?;
+            for edit in after {
+                sequence.apply(edit, self)?;
+            }
+        }
+
+        for (edit, error) in sequence.errors(self) {
             // A node that the story lacks is enough if every variant adds it.
-            if let Err(error) = self.check_nodes(edit)
-                && (self.variants.is_empty()
-                    || self
-                        .plain_variants()
-                        .any(|it| it.check_nodes(edit).is_err()))
-            {
+            let is_in_every_variant = !self.variants.is_empty()
+                && self.plain_variants().all(|it| it.check_nodes(edit).is_ok());
+            if !is_in_every_variant {
                 return Err(error);
             }
         }

@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use super::action::StepFile;
 use super::check::{Checker, DefinedNames};
+use super::edit::EditSequence;
 use super::edit::{EditError, ScenarioEdit};
 use super::expect::{self, ExpectFile};
 use super::setting::ChosenVariant;
@@ -97,9 +98,12 @@ impl ParsedScenario {
     /// clients](ScenarioEdit::needs_clients).
     pub(crate) fn with_variant(&self, variant: &ScenarioVariant) -> Result<Self, EditError> {
         let mut plain = self.without_variants();
-        let edits = variant.edits.iter().filter(|it| !it.needs_clients());
-        for edit in plain.change_all(edits)? {
-            plain.check_nodes(edit)?;
+        let mut sequence = EditSequence::default();
+        for edit in variant.edits.iter().filter(|it| !it.needs_clients()) {
+            sequence.apply(edit, &mut plain)?;
+        }
+        if let Some((_, error)) = sequence.errors(&plain).next() {
+            return Err(error);
         }
 
         plain.steps.extend(variant.steps.iter().cloned());
@@ -142,10 +146,13 @@ impl ParsedScenario {
 
 /// Makes each change to a copy of the story, so that one which cannot be made is reported at its
 /// place.
+///
+/// Each variant begins with `inherited`: the changes of machines that the story lacks.
 pub(super) fn from_file(
     files: &[VariantFile],
     tree: NodeRef<'_>,
     story: &ParsedScenario,
+    inherited: &[ScenarioEdit],
     chosen: Option<&ChosenVariant>,
     diagnostics: &mut Diagnostics,
 ) -> Vec<ScenarioVariant> {
@@ -172,8 +179,11 @@ pub(super) fn from_file(
             let message = format!("two variants are called `{}`", file.name);
             checker.error(Code::DuplicateName, tree.value_span("name"), message);
         }
-        let (mut changed, mut edits) = (story.clone(), Vec::new());
-        let mut unconfirmed = Vec::new();
+
+        let mut changed = story.clone();
+        let mut sequence = EditSequence::postponing(inherited);
+        let mut edits = inherited.to_vec();
+        let mut spans = vec![tree.head_span(); inherited.len()];
         let places = tree.get("set").into_iter().flat_map(NodeRef::elements);
         for (text, place) in file.set.iter().zip(places) {
             let made = ScenarioEdit::of_variant(text, story).and_then(|edit| {
@@ -188,23 +198,24 @@ pub(super) fn from_file(
                 {
                     return Ok(None);
                 }
-                if changed.check_nodes(&edit).is_err() {
-                    unconfirmed.push((edit.clone(), place.span()));
-                }
                 if !edit.needs_clients() {
-                    changed.change_unchecked(&edit)?;
+                    sequence.apply(&edit, &mut changed)?;
                 }
                 Ok(Some(edit))
             });
             match made {
-                Ok(edit) => edits.extend(edit),
+                Ok(Some(edit)) => {
+                    edits.push(edit);
+                    spans.push(place.span());
+                }
+                Ok(None) => {}
                 Err(error) => checker.diagnostics.push(error.at(place.span())),
             }
         }
-        for (edit, span) in &unconfirmed {
-            if let Err(error) = changed.check_nodes(edit) {
-                checker.diagnostics.push(error.at(*span));
-            }
+        for (edit, error) in sequence.errors(&changed) {
+            let index = edits.iter().position(|it| it == edit);
+            let span = index.map_or(tree.head_span(), |index| spans[index]);
+            checker.diagnostics.push(error.at(span));
         }
 
         let mut names = DefinedNames::new(&changed.nodes);

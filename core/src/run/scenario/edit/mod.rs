@@ -4,7 +4,8 @@
 //! `--set`, `--vary` and variants take them. This file reads them, and `service` those of a
 //! service. `story` makes them: `events` adds steps, `machines` changes the cluster, and `path` any
 //! key for a variant. `names` finds the services, tasks and nodes that they name, and `nodes`
-//! checks the latter. `line` reads a line of the shell, and `words` tells a change.
+//! checks the latter. `line` reads a line of the shell, and `words` tells a change. `sequence`
+//! lets a change name a node that a later one adds.
 
 mod events;
 mod line;
@@ -12,6 +13,7 @@ mod machines;
 mod names;
 mod nodes;
 mod path;
+mod sequence;
 mod service;
 mod story;
 mod words;
@@ -20,6 +22,7 @@ use std::fmt;
 
 pub(crate) use machines::{is_zone_name, twin};
 
+pub(super) use sequence::EditSequence;
 pub(super) use service::{overrides_from_file, overrides_to_file};
 
 use self::service::ServiceEdit;

@@ -13,22 +13,6 @@ impl ParsedScenario {
         self.change_unchecked(edit)
     }
 
-    /// Makes changes in turn. Returns those that named unknown nodes, which the caller
-    /// [checks](Self::check_nodes) again once the variant is complete.
-    pub(in crate::run::scenario) fn change_all<'e>(
-        &mut self,
-        edits: impl IntoIterator<Item = &'e ScenarioEdit>,
-    ) -> Result<Vec<&'e ScenarioEdit>, EditError> {
-        let mut unconfirmed = Vec::new();
-        for edit in edits {
-            if self.check_nodes(edit).is_err() {
-                unconfirmed.push(edit);
-            }
-            self.change_unchecked(edit)?;
-        }
-        Ok(unconfirmed)
-    }
-
     /// Makes a change, whether or not the scenario has its nodes.
     pub(crate) fn change_unchecked(&mut self, edit: &ScenarioEdit) -> Result<(), EditError> {
         let edit = &self.with_full_name(edit.clone())?;
