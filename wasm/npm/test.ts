@@ -25,7 +25,7 @@ assert.throws(() => new Simulation("clutser: {}"), /cluster/);
 assert.throws(() => run.seekNs(5));
 
 // A message of 0.5 has a type of its own, and the union is small enough for the compiler to spread.
-type AllRun = Extract<Json.Message, { code: "experiment.all_run" }>;
-const allRun: AllRun = { code: "experiment.all_run", args: {}, text: "all run" };
-const withAllRun = (messages: Json.Message[]) => [...messages, allRun];
-assert.deepEqual(withAllRun([]), [allRun]);
+type AllStayUp = Extract<Json.Message, { code: "answer.all_stay_up" }>;
+const allStayUp: AllStayUp = { code: "answer.all_stay_up", args: {}, text: "all services stay up" };
+const withAllStayUp = (messages: Json.Message[]) => [...messages, allStayUp];
+assert.deepEqual(withAllStayUp([]), [allStayUp]);
