@@ -4,7 +4,7 @@
 
 #![expect(clippy::print_stdout, reason = "a bench prints its result")]
 
-#[path = "../core/tests/simulation/hazard_list.rs"]
+#[path = "../core/tests/simulation/search/hazard_list.rs"]
 mod hazard_list;
 
 // The library of the benches links the allocator of the program.

@@ -5,50 +5,12 @@
 //! in the tested code cannot hide in the test. A failing case is printed as a readable scene or
 //! plan; to keep it, write it out as a test of its own.
 
-mod answers;
-mod availability;
-mod beliefs;
-mod broken;
-mod choices;
-mod comparisons;
-mod drawings;
-mod events;
-mod experiments;
-mod findings;
-mod history;
-mod hostile;
-mod load;
-mod managers;
-mod more_runs;
-mod operations;
-mod oracle;
-mod pages;
-mod placement;
-mod placement_cases;
-mod placement_guide;
-mod proofs;
-mod proved_clusters;
-mod proxies;
-mod queue;
-mod raft;
-mod random_runs;
-mod reach;
-mod reasons;
-mod reports;
-mod run;
-mod runner;
-mod scene;
-mod secrets;
-mod selector_searches;
-mod selectors;
-mod sequences;
-mod spread;
-mod stack_files;
-mod store;
-mod stories;
-mod task_line;
-mod traffic;
-mod updates;
+mod inputs;
+mod library;
+mod model;
+mod results;
+mod scheduler;
+mod search;
 
 use proptest::prelude::*;
 use swarmlab_core::context::{Components, Settings, Ties};

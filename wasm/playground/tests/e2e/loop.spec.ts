@@ -1,4 +1,4 @@
-/** The drawing of what the managers do. `core/tests/properties/drawings.rs` has its law. */
+/** The drawing of what the managers do. `core/tests/properties/results/drawings.rs` has its law. */
 import { expect, test, type Page } from "@playwright/test";
 import { colour } from "../../src/palette";
 import { drop } from "./bring";

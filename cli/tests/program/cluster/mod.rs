@@ -1,0 +1,8 @@
+//! Imports of a real cluster, and rehearsals on it.
+
+mod certificates;
+pub(crate) mod docker;
+mod import;
+mod maintain;
+pub(crate) mod plan;
+mod reliability;

@@ -1,0 +1,16 @@
+//! What all commands have in common: help, outputs, schemas, limits and exit codes.
+
+mod basics;
+pub(crate) mod help;
+#[cfg(target_os = "linux")]
+pub(crate) mod limits;
+mod outputs;
+#[cfg(unix)]
+mod plugin;
+mod problems;
+mod refusals;
+mod run;
+mod saving;
+mod schemas;
+#[cfg(target_os = "linux")]
+mod unanswered;

@@ -1,0 +1,6 @@
+//! Secrets, and other people's files.
+
+mod quotes;
+#[cfg(unix)]
+mod safety;
+mod secrets;

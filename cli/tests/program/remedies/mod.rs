@@ -1,0 +1,7 @@
+//! The advice that reports give.
+
+pub(crate) mod advice;
+mod causes;
+mod commands;
+mod placement;
+mod traps;

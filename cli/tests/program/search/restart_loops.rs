@@ -1,0 +1,118 @@
+//! Commands that play many runs stop endless restart loops early, and no others.
+
+use crate::stack_files::projects::Project;
+
+const MISSING: &str = "{missing: true}";
+const EXPERIMENT: &str = "run s.yaml --vary web.update-failure-action=pause,continue --seeds 2";
+const NOTE: &str = "only an endless restart loop is left";
+
+/// Returns a project whose service is created with `flags`, and then updated to `image`.
+fn updated_to(image: &str, flags: &str, more_keys: &str) -> Project {
+    let scenario = format!(
+        "cluster: {{managers: 1, workers: 2}}
+images: {{'app:2': {image}}}
+steps:
+- run: docker service create -d --name web {flags} app:1
+- {{at: 20s, run: docker service update -d --image app:2 web}}
+{more_keys}"
+    );
+    Project::of(&[("s.yaml", &scenario)])
+}
+
+#[test]
+fn an_experiment_stops_an_endless_loop_and_says_so() {
+    let project = updated_to(MISSING, "-p 80:80", "");
+
+    let report = project.words(EXPERIMENT);
+    assert!(report.contains(NOTE), "{report}");
+    assert!(report.contains("web stays down"), "{report}");
+
+    let plain = project.words("run s.yaml");
+    assert!(plain.contains("what happens after 36"), "{plain}");
+}
+
+#[test]
+fn a_loop_that_ends_later_is_played_to_its_end() {
+    for (image, flags) in [
+        (MISSING, "--restart-max-attempts 50"),
+        ("{missing: true, preloaded_on: [worker2]}", ""),
+    ] {
+        let report = updated_to(image, flags, "").words(EXPERIMENT);
+        assert!(report.contains("Each variant has 2 runs"), "{report}");
+        assert!(!report.contains("still busy"), "{report}");
+    }
+}
+
+#[test]
+fn until_and_expectations_keep_their_end() {
+    for key in [
+        "until: 10m",
+        "expect: [{at: end, service: web, running: 0}]",
+    ] {
+        let report = updated_to(MISSING, "", key).words(EXPERIMENT);
+        assert!(report.contains("Each variant has 2 runs"), "{report}");
+        assert!(!report.contains(NOTE), "{report}");
+    }
+}
+
+#[test]
+fn a_search_stops_waiting_for_an_endless_loop_and_says_so() {
+    for (flags, is_endless) in [("", true), ("--restart-max-attempts 8", false)] {
+        let scenario = format!(
+            "cluster: {{managers: 1}}
+images: {{'app:2': {MISSING}}}
+steps: [{{run: docker service create -d --name web {flags} app:1}}]
+operations: {{only: [update], commands: [docker service update -d --image app:2 web]}}"
+        );
+        let project = Project::of(&[("s.yaml", &scenario)]);
+
+        let report = project.words("check s.yaml --depth 1 --no-remedies");
+        assert!(report.contains("No such image"), "{report}");
+        assert!(!report.contains("rejected every 2"), "{report}");
+        assert_eq!(
+            report.contains("endless restart loop"),
+            is_endless,
+            "{report}"
+        );
+    }
+}
+
+#[test]
+fn a_search_begins_during_a_loop_of_the_set_up_and_still_tests_the_other_services() {
+    let stack = "services:
+  web: {image: nginx, ports: ['80:80']}
+  app: {image: alpine, command: sh -c 'sleep 2; exit 1', deploy: {replicas: 2}}";
+
+    let report = Project::of(&[("s.yml", stack)])
+        .words("check s.yml --nodes 1+1 --depth 1 --no-remedies --all");
+    assert!(
+        report.contains("s_app, whose tasks keep restarting"),
+        "{report}"
+    );
+    assert!(report.contains("operations begin at 1m"), "{report}");
+    assert!(report.contains("s_web goes down"), "{report}");
+
+    // Random runs deploy the two services in either order, and must wait for the healthy one.
+    assert!(!report.contains("s_web has 0 of 1"), "{report}");
+    assert_eq!(report.matches("`, s_app has 0 of").count(), 0, "{report}");
+}
+
+#[test]
+fn a_check_names_the_misspelled_image_whose_loop_it_does_not_play() {
+    let project = Project::of(&[("s.yml", "services: {web: {image: ngnix}}")]);
+
+    let report = project.words("check s.yml --nodes 1+1 --no-remedies");
+    assert!(report.contains("did you mean nginx?"), "{report}");
+}
+
+#[test]
+fn lint_finds_the_fix_of_one_loop_among_loops_that_have_none() {
+    let stack = "services:
+  a: {image: alpine, command: sh -c 'exit 1'}
+  b: {image: alpine, command: echo done}
+  c: {image: alpine, command: sh -c 'exit 1'}";
+
+    let report = Project::of(&[("s.yml", stack)]).words("lint s.yml");
+    assert_eq!(report.matches(": loop: ").count(), 3, "{report}");
+    assert_eq!(report.matches("Fix").count(), 1, "{report}");
+}

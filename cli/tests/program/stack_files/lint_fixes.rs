@@ -1,0 +1,339 @@
+//! A fix does not harm the stack that runs. The oracle is a plain run of what its owner types.
+
+use std::collections::BTreeSet;
+use std::process::Command;
+
+use proptest::prelude::*;
+use proptest::sample::select;
+use serde_json::{Value, json};
+use swarmlab_core::lab::Lab;
+
+use crate::stack_files::projects::Project;
+use crate::{law_case_count, run_in};
+
+/// Images with their mounts. `OWN` stands for a volume that no other service has.
+const PROGRAMS: [&str; 8] = [
+    "image: 'redis:7', volumes: ['OWN:/data']",
+    "image: 'redis:7', volumes: ['shared:/data']",
+    "image: 'redis:7', volumes: ['shared:/dumps', 'OWN:/data']",
+    "image: 'redis:7', volumes: ['/srv/OWN:/data', 'shared:/dumps']",
+    "image: example/app, volumes: ['shared:/files']",
+    "image: example/app, volumes: ['shared:/files:ro']",
+    "image: example/galera, volumes: ['OWN:/var/lib/mysql']",
+    "image: 'traefik:v3.6', command: [--providers.swarm], \
+     volumes: ['OWN:/certs', '/var/run/docker.sock:/var/run/docker.sock']",
+];
+const DEPLOY_KEYS: [&str; 8] = [
+    "",
+    "",
+    "replicas: 2",
+    "restart_policy: {condition: none}",
+    "update_config: {order: start-first}",
+    "placement: {constraints: [node.hostname==manager1]}",
+    "placement: {constraints: [node.role==worker]}",
+    "placement: {constraints: [node.labels.shop_shared==true]}",
+];
+
+/// Returns a stack of the services s0, s1 and so on, each from a program and its `deploy` keys.
+fn stack_of(services: &[(&str, &str)]) -> String {
+    let mut lines = vec!["services:".to_owned()];
+    for (index, (program, deploy)) in services.iter().enumerate() {
+        let program = program.replace("OWN", &format!("own{index}"));
+        lines.push(format!("  s{index}: {{{program}, deploy: {{{deploy}}}}}"));
+    }
+    lines.push("volumes: {shared: {}, own0: {}, own1: {}, own2: {}}\n".to_owned());
+    lines.join("\n")
+}
+
+/// Returns a stack file after `lint --diff | git apply`.
+fn patched(old: &str) -> String {
+    let project = Project::of(&[("shop.yml", old)]);
+    let folder = project.0.path();
+    let (patch, errors, code) = run_in(folder, &["lint", "--diff"], &[]);
+    assert!(matches!(code, Some(0 | 1)), "{errors}");
+
+    if !patch.is_empty() {
+        std::fs::write(folder.join("fix.diff"), &patch).expect("a file");
+        let git = Command::new("git")
+            .args(["-c", "core.autocrlf=false", "apply", "fix.diff"])
+            .current_dir(folder)
+            .status();
+        assert!(git.expect("git").success(), "{patch}");
+    }
+    std::fs::read_to_string(folder.join("shop.yml")).expect("the stack file")
+}
+
+/// Deploys each file in turn, after the commands in its comments. Returns for each the volumes
+/// that running tasks have, as `SERVICE has VOLUME on NODE`.
+fn data_in_use(files: [&str; 2], seed: u64) -> [BTreeSet<String>; 2] {
+    let scenario = json!({
+        "seed": seed,
+        "ties": "seeded",
+        "cluster": {"managers": 1, "workers": 2},
+        "files": {"0.yml": files[0], "1.yml": files[1]},
+    });
+    let lab = Lab::new(scenario.to_string().as_str());
+    let mut session = lab.start().expect("a lab");
+    let mut docker = |line: &str| session.docker(line).expect(line).stdout;
+    if files[0].contains("labels.shop_shared") {
+        docker("docker node update --label-add shop_shared=true worker2");
+    }
+
+    [0, 1].map(|index| {
+        let comments = files[index]
+            .lines()
+            .filter_map(|it| it.trim().strip_prefix("# "));
+        for command in comments.filter(|it| it.starts_with("docker ")) {
+            docker(command);
+        }
+        docker(&format!(
+            "docker stack deploy -d -c {index}.yml shop; sleep 120"
+        ));
+
+        let mut in_use = BTreeSet::new();
+        let tasks = docker(
+            "docker stack ps -f desired-state=running --format '{{.ID}} {{.Name}} {{.Node}}' shop",
+        );
+        for line in tasks.lines() {
+            let [id, service, _slot, node] = line.split([' ', '.']).collect::<Vec<_>>()[..] else {
+                panic!("a task has no node: {line}");
+            };
+            let task: Value =
+                serde_json::from_str(&docker(&format!("docker inspect {id}"))).expect("JSON");
+            for mount in task[0]["Spec"]["ContainerSpec"]["Mounts"]
+                .as_array()
+                .expect("mounts")
+            {
+                in_use.insert(format!("{service} has {} on {node}", mount["Source"]));
+            }
+        }
+        in_use
+    })
+}
+
+fn assert_data_is_kept(old: &str, new: &str, first_seed: u64) {
+    for seed in first_seed..first_seed + 6 {
+        let [before, after] = data_in_use([old, new], seed);
+        assert!(!before.is_empty(), "{old}");
+        assert_eq!(before, after, "seed {seed}:\n{new}");
+    }
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(law_case_count(96)) })]
+
+    #[test]
+    fn a_patch_leaves_each_service_with_the_data_that_it_had(
+        services in prop::collection::vec((select(&PROGRAMS[..]), select(&DEPLOY_KEYS[..])), 1..=3),
+        seed in any::<u32>(),
+    ) {
+        let old = stack_of(&services);
+        assert_data_is_kept(&old, &patched(&old), seed.into());
+    }
+}
+
+#[test]
+fn a_database_is_pinned_to_its_own_node_and_not_to_that_of_a_neighbour() {
+    let old = stack_of(&[
+        ("image: redis, volumes: ['OWN:/data', 'shared:/dumps']", ""),
+        (
+            "image: app, volumes: ['shared:/dumps:ro']",
+            "placement: {constraints: [node.hostname==manager1]}",
+        ),
+    ]);
+    let new = patched(&old);
+
+    assert!(new.contains("node.labels.shop_own0==true"), "{new}");
+    assert_data_is_kept(&old, &new, 1);
+}
+
+#[test]
+fn no_command_has_a_fix_for_databases_that_share_a_volume() {
+    let database = ("image: redis, volumes: ['shared:/data']", "");
+    let project = Project::of(&[("shop.yml", &stack_of(&[database, database]))]);
+
+    for command in ["lint", "plan", "check --kind power --runs 10"] {
+        let report = project.words(&format!("{command} shop.yml"));
+        assert!(!report.contains("Fix"), "{report}");
+    }
+    assert!(project.words("lint").contains("Copy the data first"));
+}
+
+#[test]
+fn a_plan_gives_a_volume_of_its_own_only_to_a_database_that_does_not_run_yet() {
+    let pinned = "placement: {constraints: [node.hostname==manager1]}";
+    let database = ("image: redis, volumes: ['shared:/data']", pinned);
+    let both = stack_of(&[database, database]);
+    let cluster = "cluster: {managers: 1}\nsteps: [run: docker stack deploy -d -c old.yml shop]";
+
+    for (running, has_fix) in [("s1:", true), ("s0:", false)] {
+        let old = stack_of(&[database]).replace("s0:", running);
+        let project = Project::of(&[("old.yml", &old), ("shop.yml", &both), ("c.yaml", cluster)]);
+        let report = project.words("plan shop.yml --against c.yaml");
+        assert_eq!(report.contains("mount shop_shared-s0"), has_fix, "{report}");
+    }
+}
+
+#[test]
+fn a_patch_restarts_a_service_only_if_it_stays_with_its_data() {
+    let program = "image: nginx, volumes: ['OWN:/files']";
+    let single = patched(&stack_of(&[(program, "restart_policy: {condition: none}")]));
+    assert!(
+        single.contains("# Cost: deploying it restarts s0."),
+        "{single}"
+    );
+    assert!(
+        single.contains("# This assumes that s0 may start again"),
+        "{single}"
+    );
+
+    let unpinnable = stack_of(&[(program, "replicas: 2, restart_policy: {condition: none}")]);
+    assert_eq!(patched(&unpinnable), unpinnable);
+}
+
+#[test]
+fn the_command_for_a_label_says_what_it_guesses() {
+    let stack = stack_of(&[("image: redis, volumes: ['OWN:/data']", "")]);
+    let project = Project::of(&[("shop.yml", &stack)]);
+
+    for command in ["lint --diff", "check --kind power --runs 10"] {
+        let guessed = project.words(&format!("{command} shop.yml"));
+        assert!(
+            guessed.contains("The stack name shop is a guess"),
+            "{guessed}"
+        );
+
+        let named = project.words(&format!("{command} live=shop.yml"));
+        assert!(named.contains("where the task runs now"), "{named}");
+        assert!(!named.contains("is a guess"), "{named}");
+    }
+}
+
+#[test]
+fn a_plan_warns_if_its_update_can_get_stuck_by_chance() {
+    let stack = |tag: &str, order: &str| {
+        let deploy = format!(
+            "replicas: 2, update_config: {{order: {order}}}, \
+             placement: {{max_replicas_per_node: 1, constraints: [node.role==worker]}}"
+        );
+        stack_of(&[(&format!("image: 'nginx:{tag}'"), &deploy)])
+    };
+    let healthy = "cluster: {managers: 1, workers: 2}\nsteps:\n- run: docker stack deploy -d -c old.yml site\n";
+    let stuck = format!("{healthy}- {{at: 10s, run: docker stack deploy -d -c stuck.yml site}}\n");
+    let project = Project::of(&[
+        ("old.yml", &stack("1.26", "start-first")),
+        ("stuck.yml", &stack("1.27", "start-first")),
+        ("fixed.yml", &stack("1.27", "stop-first")),
+        ("healthy.yaml", healthy),
+        ("stuck.yaml", &stuck),
+        ("by-name.yaml", &format!("{stuck}ties: by-name")),
+    ]);
+
+    let (report, code) = project.run("plan site=fixed.yml --against stuck.yaml");
+    assert!(report.contains("site_s0 depends on chance"), "{report}");
+    assert_eq!(code, Some(0), "{report}");
+
+    let report = project.words("plan site=fixed.yml --against healthy.yaml");
+    assert!(!report.contains("chance"), "{report}");
+
+    let report = project.words("plan site=fixed.yml --against by-name.yaml");
+    assert!(!report.contains("depends on chance"), "{report}");
+}
+
+#[test]
+fn the_stacks_of_a_plan_share_the_runs_with_other_ties() {
+    let stack = stack_of(&[("image: app", "replicas: 50")]);
+    let project = Project::of(&[("s.yml", &stack)]);
+
+    let report = project.words("plan --all a=s.yml");
+    assert!(!report.contains("of the usual"), "{report}");
+
+    let report = project.words("plan --all a=s.yml b=s.yml c=s.yml");
+    let notes = report.matches("8 of the usual 12 runs");
+    assert_eq!(notes.count(), 1, "{report}");
+}
+
+#[test]
+fn no_fix_edits_a_service_with_volumes_in_the_file_of_two_stacks() {
+    let stack = "x-data: &data {volumes: ['data:/data']}
+services: {db: {<<: *data, image: redis}}
+volumes: {data: {}}";
+    let project = Project::of(&[("s.yml", stack)]);
+
+    for command in ["lint", "check --kind power --runs 10"] {
+        let alone = project.words(&format!("{command} live=s.yml"));
+        assert!(alone.contains("Fix"), "{alone}");
+
+        let shared = project.words(&format!("{command} live=s.yml test=s.yml"));
+        assert!(!shared.contains("Fix"), "{shared}");
+    }
+    assert!(
+        project
+            .words("lint live=s.yml test=s.yml")
+            .contains("1 mistake in 2 stacks")
+    );
+}
+
+#[test]
+fn a_patch_restarts_no_service_whose_data_is_in_doubt() {
+    let password = "environment: {POSTGRES_PASSWORD: abc}";
+    let parent = "volumes: ['OWN:/var/lib/postgresql']";
+    let is_restarted = |program: &str| {
+        let stack = stack_of(&[(program, "restart_policy: {condition: none}")]);
+        let ignoring = stack.replace("  s0", "  # swarmlab: ignore no-volume\n  s0");
+        !patched(&ignoring).contains("condition: none")
+    };
+
+    for program in [
+        format!("image: 'postgres:16', env_file: absent.env, {parent}"),
+        format!("image: 'postgres:16', {password}, {parent}"),
+        format!("image: 'postgres:${{UNSET_TAG}}', {password}, {parent}"),
+        "image: nginx, volumes: ['/srv/uploads:/uploads']".to_owned(),
+        "image: nginx, volumes: ['/mnt/ssd/uploads:/uploads']".to_owned(),
+    ] {
+        assert!(!is_restarted(&program), "{program}");
+    }
+    assert!(is_restarted(&format!(
+        "image: 'postgres:18', {password}, {parent}"
+    )));
+    assert!(is_restarted(
+        "image: nginx, volumes: ['/srv/site:/site:ro']"
+    ));
+}
+
+#[test]
+fn a_plan_says_that_a_database_without_a_volume_loses_its_data() {
+    let project = Project::of(&[
+        ("old.yml", "services: {db: {image: 'mongo:7.0.1'}}"),
+        ("new.yml", "services: {db: {image: 'mongo:7.0.2'}}"),
+        (
+            "c.yaml",
+            "cluster: {managers: 1}\nsteps: [run: docker stack deploy -d -c old.yml shop]",
+        ),
+    ]);
+
+    for (file, is_lost) in [("new.yml", true), ("old.yml", false)] {
+        let report = project.words(&format!("plan shop={file} --against c.yaml"));
+        assert_eq!(
+            report.contains("shop_db starts without its data"),
+            is_lost,
+            "{report}"
+        );
+    }
+}
+
+#[test]
+fn a_pass_says_that_it_takes_a_label_for_a_pin() {
+    let stack = stack_of(&[(
+        "image: redis, volumes: ['OWN:/data']",
+        "placement: {constraints: [node.labels.type==worker]}",
+    )]);
+    let project = Project::of(&[("shop.yml", &stack)]);
+
+    assert!(
+        project
+            .words("lint")
+            .contains("only one node has the labels")
+    );
+    assert!(!project.words("lint --nodes 1+0").contains("Assumed"));
+}

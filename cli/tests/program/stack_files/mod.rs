@@ -1,0 +1,12 @@
+//! Stack files and folders as input, `swarmlab lint`, and gates for CI.
+
+mod accepted;
+mod facts;
+mod folders;
+mod gating;
+pub(crate) mod lint;
+mod lint_fixes;
+mod lint_laws;
+mod lint_rules;
+pub(crate) mod projects;
+mod stacks;

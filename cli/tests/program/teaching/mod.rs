@@ -1,0 +1,7 @@
+//! The shell, lessons, the served engines and the playground.
+
+mod files;
+mod lessons;
+mod playground;
+mod serve;
+mod tutorials;

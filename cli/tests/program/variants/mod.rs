@@ -1,0 +1,10 @@
+//! Experiments, sweeps and comparisons.
+
+mod answers;
+mod compare;
+mod events;
+mod experiments;
+pub(crate) mod questions;
+mod sweep;
+mod true_causes;
+pub(crate) mod what_if;

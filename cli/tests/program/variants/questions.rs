@@ -1,0 +1,424 @@
+//! Ten questions from public threads and courses. Each report begins with the right answer.
+
+use crate::run_in;
+use crate::variants::what_if::words;
+
+const FILES: [(&str, &str); 17] = [
+    (
+        "once.yaml",
+        "cluster: {managers: 1, workers: 2}
+steps: [run: docker service create -d --name restore alpine sleep 5]",
+    ),
+    (
+        "volume.yaml",
+        "cluster: {managers: [{name: m, availability: drain}], workers: 2}
+steps:
+- run: docker service create -d --name db --mount src=data,dst=/data redis",
+    ),
+    (
+        "rotation.yaml",
+        "cluster: {managers: 1}
+steps:
+- run: echo old-phrase | docker secret create v1 -
+- run: echo new-phrase | docker secret create v2 -
+- {at: 3s, run: 'docker service create -d --name web --secret source=v1,target=pw nginx'}
+- {at: 1m, run: docker exec $(docker ps -q -f name=web) cat /run/secrets/pw}
+variants:
+- name: restarted
+  steps: [{at: 20s, run: docker service update -d --force web}]
+- name: rotated
+  steps: [{at: 20s, run: 'docker service update -d --secret-rm v1 --secret-add source=v2,target=pw web'}]",
+    ),
+    (
+        "web.yaml",
+        "cluster: {managers: 1, workers: 2}
+steps: [run: docker service create -d --name web --replicas 3 -p 80:80 nginx]",
+    ),
+    (
+        "host.yaml",
+        "cluster: {managers: 1, workers: 2}
+environment: {MODE: ingress}
+steps:
+- run: docker service create -d --name web -p mode=${MODE},published=80,target=80 nginx
+traffic: [{to: 80, rate: 10, from: 5s, until: 35s}]",
+    ),
+    ("shop.yml", "services: {web: {image: nginx, deploy: {replicas: 3}}}"),
+    (
+        "private.yaml",
+        "cluster: {managers: [{name: m, availability: drain}], workers: 2}
+environment: {FLAG: ''}
+images: {example/app: {private: true}}
+until: 1m
+steps:
+- run: echo x | docker login -u me --password-stdin
+- run: docker service create -d --name app $FLAG example/app",
+    ),
+    (
+        "dep.yml",
+        "services:
+  app: {image: app, ports: ['80:80'], depends_on: [db]}
+  db: {image: 'postgres:16', environment: {POSTGRES_PASSWORD: x}}",
+    ),
+    (
+        "rollback.yaml",
+        "cluster: {managers: 1, workers: 2}
+steps:
+- {run: docker service create -d --name db --replicas 2 app:1}
+- {at: 20s, run: docker service update -d --image app:2 db}
+- {at: 60s, run: docker service update -d --image app:3 db}
+- {at: 100s, run: docker service rollback -d db}",
+    ),
+    (
+        "leave.yaml",
+        "cluster: {managers: 2, workers: 1}
+until: 2m
+steps: [{at: 30s, on: manager2, run: docker swarm leave --force}]",
+    ),
+    ("sec.yml", "{services: {web: {image: nginx, secrets: [key]}}, secrets: {key: {file: old.txt}}}"),
+    ("same.yml", "{services: {web: {image: nginx, secrets: [key]}}, secrets: {key: {file: new.txt}}}"),
+    ("renamed.yml", "{services: {web: {image: nginx, secrets: [key]}}, secrets: {key: {file: new.txt, name: key2}}}"),
+    (
+        "missing.yaml",
+        "cluster: {managers: 1, workers: 2}
+images: {nginx: {missing: true, preloaded_on: [manager1]}}
+steps: [run: docker service create -d --name web --replicas 3 nginx]",
+    ),
+    ("old.txt", "old"),
+    ("new.txt", "new"),
+    (
+        "five.yml",
+        "services:
+  redis: {image: redis}
+  db: {image: 'postgres:15', environment: {POSTGRES_PASSWORD: x}, volumes: ['data:/var/lib/postgresql/data']}
+  vote: {image: vote, ports: ['8080:80'], depends_on: [redis], deploy: {replicas: 2}}
+  result: {image: result, ports: ['8081:80'], depends_on: [db]}
+  worker: {image: worker, depends_on: [db, redis], deploy: {replicas: 2}}
+volumes: {data: {}}",
+    ),
+];
+
+pub(crate) fn report(arguments: &str) -> String {
+    let folder = tempfile::tempdir().expect("a folder");
+    for (name, text) in FILES {
+        std::fs::write(folder.path().join(name), text).expect("a file");
+    }
+    let (out, error, code) = run_in(folder.path(), &words(&format!("run {arguments}")), &[]);
+    assert_eq!(code, Some(0), "{out}{error}");
+    out
+}
+
+fn in_one_line<'t>(lines: impl Iterator<Item = &'t str>) -> String {
+    lines
+        .flat_map(str::split_whitespace)
+        .collect::<Vec<_>>()
+        .join(" ")
+}
+
+/// Asserts that the list of answers has each of `answers`, and that the report has `cause`. A `*`
+/// stands for any text within one variant's answer.
+#[track_caller]
+pub(crate) fn ask(arguments: &str, answers: &[&str], cause: &str) {
+    let report = report(&format!("--seeds 10 {arguments}"));
+    let list = report
+        .split("\n\n")
+        .find(|it| it.trim_start().starts_with(['✓', '!', '✗']));
+    let top = in_one_line(list.expect(&report).lines());
+    for answer in answers {
+        let has_it = |item: &str| {
+            answer
+                .split('*')
+                .try_fold(item, |rest, part| Some(rest.split_once(part)?.1))
+                .is_some()
+        };
+        let marks = top
+            .match_indices(['✓', '!', '✗'])
+            .map(|(at, _)| at)
+            .chain([top.len()])
+            .collect::<Vec<_>>();
+        assert!(
+            marks.windows(2).any(|it| has_it(&top[it[0]..it[1]])),
+            "no `{answer}` in:\n{report}"
+        );
+    }
+    assert!(
+        in_one_line(report.lines()).contains(cause),
+        "no `{cause}` in:\n{report}"
+    );
+}
+
+#[test]
+fn a_paused_node_keeps_its_task_and_a_drained_one_loses_it() {
+    ask(
+        "web.yaml --set 'run=docker service scale web=6@40s' --vary 'run=docker node update --availability pause worker1@20s,docker node update --availability drain worker1@20s'",
+        &[
+            "✓ pause:*web loses no replica*3 tasks of web are kept*added on manager1 and worker2",
+            "✓ drain:*web drops to 2/3*3 on manager1, 3 on worker2",
+        ],
+        "worker1 is paused, and gets no new tasks",
+    );
+}
+
+#[test]
+fn only_the_mesh_forwards_from_a_node_without_a_task() {
+    ask(
+        "host.yaml --vary MODE=ingress,host",
+        &[
+            "✓ MODE=ingress:*No requests fail",
+            "✗ MODE=host: 200 of 300 requests fail",
+        ],
+        "200 went to a node without the port",
+    );
+}
+
+#[test]
+fn a_deployment_undoes_a_scale_by_hand() {
+    ask(
+        "shop.yml --set 'run=docker service scale shop_web=9' --vary 'run=docker stack deploy -c shop.yml shop'",
+        &[
+            "as it is:*ends with 9/9",
+            "stack deploy -c shop.yml shop:*ends with 3/3*6 tasks of shop_web are added and removed again",
+        ],
+        "",
+    );
+}
+
+#[test]
+fn nodes_reject_a_private_image_without_the_login() {
+    ask(
+        "private.yaml --vary FLAG=--with-registry-auth",
+        &[
+            "✗ as it is: app is never up",
+            "✓ FLAG=--with-registry-auth: app stays up",
+        ],
+        "the nodes have no login",
+    );
+}
+
+#[test]
+fn depends_on_does_not_hold_a_service_back() {
+    let slow = "dep.yml --vary images.postgres:16.warm_up=30s";
+    ask(
+        slow,
+        &[
+            "! warm_up=30s:*start of dep_db takes 31s*calls are not followed*--set calls=dep_app,dep_db@0s",
+        ],
+        "",
+    );
+    ask(
+        &format!("{slow} --set calls=dep_app,dep_db@0s"),
+        &[
+            "✓ as it is:*No requests fail",
+            "! warm_up=30s: 280 of 590 requests fail",
+        ],
+        "dep_db did not listen yet",
+    );
+}
+
+#[test]
+fn a_second_rollback_undoes_the_first() {
+    ask(
+        "rollback.yaml --vary 'run=docker service rollback -d db@140s'",
+        &[
+            "as it is:*ends with the image app:2",
+            "rollback db@140s:*ends with the image app:3",
+        ],
+        "",
+    );
+}
+
+#[test]
+fn a_manager_that_leaves_by_force_still_counts() {
+    ask(
+        "leave.yaml --vary 'run=docker node demote manager2@15s'",
+        &[
+            "✗ as it is: The quorum is lost",
+            "✓ node demote manager2@15s: The quorum is kept",
+        ],
+        "(1 of 2 managers left, 2 needed) because manager2 left the swarm",
+    );
+}
+
+#[test]
+fn a_leader_that_reboots_returns_as_a_follower() {
+    ask(
+        "web.yaml --set managers=3 --vary reboot=leader",
+        &[
+            "as it is: Nothing changes",
+            "reboot=leader:*manager2 or manager3 leads at the end",
+        ],
+        "the engine of manager1 was stopped",
+    );
+}
+
+#[test]
+fn a_secret_changes_only_under_a_new_name() {
+    ask(
+        "sec.yml --vary 'run=docker stack deploy -c same.yml sec,docker stack deploy -c renamed.yml sec'",
+        &[
+            "! same.yml: `stack deploy -c same.yml sec` fails",
+            "renamed.yml: sec_web is down for",
+        ],
+        "only updates to Labels are allowed",
+    );
+}
+
+#[test]
+fn swarm_adds_no_replica_for_more_traffic() {
+    let more = "web.yaml --vary traffic=10x";
+    ask(
+        more,
+        &["! The variants do not differ*`images.NAME.capacity` and `service_time`"],
+        "",
+    );
+    ask(
+        &format!("{more} --set images.nginx.capacity=1 --set images.nginx.service_time=50ms"),
+        &[
+            "✓ as it is:*No requests fail",
+            "✗ traffic=10x:*requests fail.*web stays up",
+        ],
+        "waited too long for a busy task",
+    );
+}
+
+#[test]
+fn a_container_that_no_task_manages_stays_on_a_drained_node() {
+    ask(
+        "web.yaml --set 'run=@worker1 docker run -d --name plain redis' --vary drain=worker1",
+        &["drain=worker1:*the container plain is running on worker1"],
+        "",
+    );
+}
+
+#[test]
+fn a_job_that_is_scaled_runs_again_and_takes_its_time() {
+    let job = "web.yaml --set 'run=docker service create -d --name job --mode replicated-job --replicas 2 alpine sleep 30@5s'";
+    ask(
+        &format!("{job} --vary 'run=docker service scale -d job=4@1m'"),
+        &[
+            "as it is: Nothing changes",
+            "scale job=4@1m:*runs 2 times*completes 4 of 4 tasks",
+        ],
+        "",
+    );
+    ask(
+        &format!("{job} --vary job.max-concurrent=1,2"),
+        &["=1:*The job job takes 1m", "=2:*The job job takes 3"],
+        "",
+    );
+}
+
+#[test]
+fn a_service_that_a_change_leaves_alone_is_named() {
+    ask(
+        "web.yaml --vary add-worker=worker1@30s",
+        &["worker1@30s:*worker3*3 tasks of web are kept"],
+        "",
+    );
+}
+
+#[test]
+fn the_cause_of_a_lasting_outage_has_no_duration() {
+    ask(
+        "shop.yml --set web.constraint=node.hostname==worker1 --vary drain=worker1",
+        &["✗ drain=worker1: shop_web stays down"],
+        "shop_web stays down because worker1 was drained at 13s at the end, ",
+    );
+}
+
+#[test]
+fn only_an_update_of_the_image_takes_a_new_build() {
+    ask(
+        "web.yaml --set push=nginx@20s --vary 'run=docker service update -d --force web,docker service update -d --image nginx web'",
+        &[
+            "--force: web ends with the image nginx:latest.",
+            "--image nginx:*the image nginx:latest in another build",
+        ],
+        "",
+    );
+}
+
+#[test]
+fn tasks_that_fail_are_named_although_the_service_stays_up() {
+    ask(
+        "missing.yaml --vary workers=0",
+        &["! as it is:*tasks of web fail with \"No such image"],
+        "",
+    );
+}
+
+#[test]
+fn a_service_that_lacks_addresses_says_so() {
+    let network = "--set 'run=docker network create -d overlay --subnet 10.9.0.0/29 small@5s' --set web.network-add=small@10s";
+    ask(
+        &format!("web.yaml {network} --until 3m --vary web.replicas=20@1m"),
+        &["✗ replicas=20@1m: web ends with"],
+        "has none left",
+    );
+}
+
+#[test]
+fn a_step_that_only_reads_is_compared_without_its_ids_and_ages() {
+    let reads =
+        "web.yaml --set 'run=docker service ps web@1m' --set 'run=docker config ls -q | wc -l@1m'";
+    ask(
+        &format!("{reads} --vary 'run=docker node ls@30s'"),
+        &["✓ The variants do not differ"],
+        "",
+    );
+    ask(
+        &format!("{reads} --vary 'run=echo a | docker config create conf -@30s'"),
+        &["as it is:*prints \"0\"", "prints \"1\""],
+        "",
+    );
+}
+
+#[test]
+fn an_output_that_does_not_differ_stays_out_of_the_json() {
+    let json =
+        report("web.yaml --set 'run=echo zq$((40+2))' --vary workers=3 --seeds 0 --format json");
+    assert!(
+        json.contains("\"outcomes\"") && !json.contains("zq42"),
+        "{json}"
+    );
+}
+
+#[test]
+fn five_services_get_a_line_each_and_about_forty_in_all() {
+    let report = report("five.yml --vary down=worker1");
+    assert!(report.lines().count() <= 40, "{report}");
+    let table = report
+        .split("\n\n")
+        .find(|it| it.trim_start().starts_with("as it is"))
+        .expect(&report);
+    for service in ["db", "redis", "result", "vote", "worker"] {
+        assert_eq!(
+            table.matches(&format!("five_{service}")).count(),
+            1,
+            "{report}"
+        );
+    }
+}
+
+#[test]
+fn a_long_command_has_a_short_name_that_can_be_replayed() {
+    let vary = "web.yaml --vary 'run=docker node update --availability pause worker1,docker node update --availability drain worker1'";
+    assert_eq!(
+        report(&format!("{vary} --seeds 2"))
+            .matches("--availability")
+            .count(),
+        1
+    );
+    assert!(report(&format!("{vary} --replay drain#2")).contains("--availability drain worker1"));
+}
+
+#[test]
+fn a_restart_loop_is_drawn_as_a_loop() {
+    let report = report(
+        "web.yaml --seeds 0 --set web.replicas=1 --set images.nginx.exits.code=1 --set images.nginx.exits.after=3s --vary images.nginx.exits.after=3s,20s",
+    );
+    let strips: Vec<&str> = report.lines().filter(|it| it.contains("··█")).collect();
+    assert!(
+        !strips.is_empty() && strips.iter().all(|it| it.matches("█·").count() > 1),
+        "{report}"
+    );
+}

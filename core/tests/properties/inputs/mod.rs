@@ -1,0 +1,8 @@
+//! Laws of reading scenarios, pages, stack files and imports, also broken ones.
+
+pub(crate) mod broken;
+mod events;
+mod hostile;
+mod pages;
+mod secrets;
+mod stack_files;

@@ -1,0 +1,6 @@
+//! The strategies for users, and the examples that use them.
+
+mod beliefs;
+mod placement_cases;
+mod placement_guide;
+mod reach;

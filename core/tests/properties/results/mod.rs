@@ -1,0 +1,10 @@
+//! Laws of what is reported about runs.
+
+mod answers;
+mod availability;
+mod comparisons;
+mod drawings;
+pub(crate) mod experiments;
+mod findings;
+mod selectors;
+mod task_line;

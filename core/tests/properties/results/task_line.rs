@@ -1,0 +1,207 @@
+//! The line on tasks in an answer agrees with `docker service ps` before and after the events.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use proptest::collection::vec;
+use proptest::prelude::*;
+use proptest::sample::select;
+use swarmlab_core::context::RecordKind;
+use swarmlab_core::experiment::Experiment;
+use swarmlab_core::simulation::{RunOptions, Simulation};
+
+use crate::results::experiments::parsed;
+
+const SEED_COUNT: u16 = 6;
+const NODES: [&str; 4] = ["manager1", "w1", "w2", "w3"];
+const LISTING: &str = "docker service ps web --format 'MOMENT,{{.Name}},{{.ID}},{{.Node}},{{.DesiredState}}' -f desired-state=running -f desired-state=ready";
+
+const CREATION: &str = "- {at: 1s, run: docker service create -d --name web --replicas 3 app}\n";
+const IMPORTED: &str = ", tasks: {web: [w1, w1, w2]}, services: \
+    [{Name: web, TaskTemplate: {ContainerSpec: {Image: app}}, Mode: {Replicated: {Replicas: 3}}}]";
+
+const SETTINGS: [&str; 6] = [
+    "web.replicas=1",
+    "web.replicas=5",
+    "web.max-per-node=1",
+    "web.constraint=node.role==worker",
+    "web.restart-condition=none",
+    "web.health-check=on",
+];
+const EVENTS: [&str; 12] = [
+    "down=w1@30s",
+    "down=w2@35s..90s",
+    "drain=w1@40s",
+    "drain=w3@30s..60s",
+    "partition=w2@45s",
+    "reboot=w3@50s..53s",
+    "kill=web.1@30s",
+    "update=web@2m",
+    "run=docker service scale -d web=2@70s",
+    "run=docker service scale -d web=6@80s",
+    "run=docker node update --availability pause w2@30s",
+    "run=@w1 docker swarm leave@25s",
+];
+
+/// What two listings can tell about a slot.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum ListedChange {
+    Kept,
+    Replaced,
+    AwaitsReplacement,
+    Gone,
+    Added,
+    Pending,
+}
+
+#[derive(Debug)]
+struct ListedSlot {
+    change: ListedChange,
+    old_node: String,
+    new_node: String,
+}
+
+/// Plays a plain run, and compares its two listings.
+fn listed_slots(story: &str, changes: &[&str], seed: u16) -> Vec<ListedSlot> {
+    let scenario = parsed(&format!("{story}seed: {seed}\nties: realistic"), changes).unwrap();
+    let mut run = Simulation::start(&scenario, &RunOptions::default()).unwrap();
+    run.run_to_end();
+
+    let mut before = BTreeMap::new();
+    let mut after = BTreeMap::new();
+    for record in run.records() {
+        let RecordKind::Output { text, .. } = &record.what else {
+            continue;
+        };
+        for line in text.lines() {
+            match line.split(',').collect::<Vec<_>>()[..] {
+                ["before", name, id, node, _] if !node.is_empty() => {
+                    before.insert(name, (id, node))
+                }
+                ["after", name, id, node, _] => after.insert(name, (id, node)),
+                _ => None,
+            };
+        }
+    }
+    assert!(!before.is_empty());
+
+    let names: BTreeSet<_> = before.keys().chain(after.keys()).collect();
+    let slots = names.into_iter().map(|name| {
+        let old = before.get(name).copied();
+        let new = after.get(name).copied();
+        let change = match (old, new) {
+            _ if old == new => ListedChange::Kept,
+            (_, None) => ListedChange::Gone,
+            (None, Some((_, ""))) => ListedChange::Pending,
+            (None, _) => ListedChange::Added,
+            (_, Some((_, ""))) => ListedChange::AwaitsReplacement,
+            _ => ListedChange::Replaced,
+        };
+        let [old_node, new_node] = [old, new].map(|it| it.map_or("", |(_, node)| node).to_owned());
+        ListedSlot {
+            change,
+            old_node,
+            new_node,
+        }
+    });
+    slots.collect()
+}
+
+/// Returns the change that a sentence of an answer states, if it is one that listings show.
+fn stated_change(sentence: &str) -> Option<ListedChange> {
+    let phrases = [
+        ("added and removed", None),
+        (" kept", Some(ListedChange::Kept)),
+        ("not replaced", Some(ListedChange::Gone)),
+        ("not restarted", Some(ListedChange::Gone)),
+        (" removed", Some(ListedChange::Gone)),
+        (" replaced", Some(ListedChange::Replaced)),
+        (" replacement", Some(ListedChange::AwaitsReplacement)),
+        (" added", Some(ListedChange::Added)),
+        (" pending", Some(ListedChange::Pending)),
+    ];
+    if !sentence.starts_with(|it: char| it.is_ascii_digit()) || !sentence.contains(" of web") {
+        return None;
+    }
+    phrases
+        .into_iter()
+        .find(|(phrase, _)| sentence.contains(phrase))?
+        .1
+}
+
+/// Asserts that a sentence has the counts and the nodes of the slots in each run that has any.
+fn assert_agrees(sentence: &str, runs: &[Vec<&ListedSlot>]) {
+    let least = runs.iter().map(Vec::len).min().unwrap();
+    let most = runs.iter().map(Vec::len).max().unwrap();
+    let count = if least == most {
+        format!("{most} task")
+    } else {
+        format!("{least} to {most} tasks")
+    };
+    assert!(sentence.starts_with(&count), "{sentence}: {runs:?}");
+
+    if runs.len() == usize::from(SEED_COUNT) {
+        assert!(!sentence.ends_with(" runs"), "{sentence}: {runs:?}");
+    } else {
+        let share = format!(" in {} of {SEED_COUNT} runs", runs.len());
+        assert!(sentence.ends_with(&share), "{sentence}: {runs:?}");
+    }
+
+    let (origin, destination) = sentence.split_once("ed on ").unwrap_or((sentence, ""));
+    let named = |text: &str| -> BTreeSet<&str> {
+        NODES.into_iter().filter(|it| text.contains(it)).collect()
+    };
+    for slots in runs {
+        let old_nodes: BTreeSet<&str> = slots.iter().map(|it| it.old_node.as_str()).collect();
+        let new_nodes: BTreeSet<&str> = slots.iter().map(|it| it.new_node.as_str()).collect();
+        let moved_count = slots.iter().filter(|it| it.old_node != it.new_node).count();
+
+        let is_true = (named(origin).is_empty() || named(origin) == old_nodes)
+            && (named(destination).is_empty() || named(destination) == new_nodes)
+            && (!destination.contains("same") || moved_count == 0)
+            && (!destination.contains("other") || moved_count == slots.len());
+        assert!(is_true, "{sentence}: {slots:?}");
+    }
+}
+
+proptest! {
+    #![proptest_config(crate::cases(160))]
+
+    #[test]
+    fn the_line_on_tasks_agrees_with_service_ps(
+        settings in vec(select(&SETTINGS[..]), 0..3),
+        events in vec(select(&EVENTS[..]), 1..4),
+        is_imported in any::<bool>(),
+    ) {
+        let [before, after] = ["before", "after"].map(|it| LISTING.replace("MOMENT", it));
+        let (existing, creation) = if is_imported { (IMPORTED, "") } else { ("", CREATION) };
+        let story = format!(
+            "cluster: {{managers: 1, workers: [{{name: w, count: 3}}]{existing}}}\n\
+             steps:\n\
+             {creation}\
+             - {{at: 20s, run: \"{before}\"}}\n\
+             - {{at: 10m, run: \"{after}\"}}\n"
+        );
+        let changes = [settings, events].concat();
+        let scenario = parsed(&story, &changes).unwrap();
+        let experiment = Experiment::of(&scenario, &RunOptions::default()).unwrap();
+        let answer = experiment.seeds(SEED_COUNT).run().variants[0].answer.to_string();
+
+        let runs: Vec<_> = (1..=SEED_COUNT).map(|seed| listed_slots(&story, &changes, seed)).collect();
+        let listed: BTreeSet<_> = runs.iter().flatten().map(|it| it.change).collect();
+        let stated: BTreeSet<_> = answer.split(". ").filter_map(stated_change).collect();
+        prop_assert_eq!(&stated, &listed, "{}", answer);
+
+        for change in listed {
+            let sentences: Vec<&str> =
+                answer.split(". ").filter(|it| stated_change(it) == Some(change)).collect();
+            let mut slots: Vec<Vec<_>> =
+                runs.iter().map(|run| run.iter().filter(|it| it.change == change).collect()).collect();
+            slots.retain(|it| !it.is_empty());
+
+            // An answer can tell apart more than a listing, such as whose container still runs.
+            if let [sentence] = sentences[..] {
+                assert_agrees(sentence, &slots);
+            }
+        }
+    }
+}

@@ -1,0 +1,125 @@
+//! Runs the scheduler on a scene and collects what it writes.
+
+use std::sync::Arc;
+
+use proptest::prelude::*;
+use swarmlab_core::context::{Components, Record, RecordKind, Settings};
+use swarmlab_core::model::{Task, TaskState};
+use swarmlab_core::store::{Change, Delta};
+use swarmlab_core::strategies::{self, Scene};
+use swarmlab_core::swarm::Swarm;
+use swarmlab_core::time::SimTime;
+
+use crate::scheduler::oracle::Picture;
+
+/// A scene, the settings, and whether the scheduler finds the tasks when it starts or is notified
+/// by events.
+pub(crate) fn any_case() -> impl Strategy<Value = (Scene, Settings, bool)> {
+    let demanding =
+        strategies::scene_with(strategies::cluster(0..=6), strategies::demanding_service());
+    let scene = prop_oneof![strategies::scene(), demanding];
+    (scene, crate::settings(Components::SCHEDULER), any::<bool>())
+}
+
+/// A write to a task by the scheduler.
+#[derive(Clone, Debug)]
+pub(crate) struct Write {
+    pub(crate) at: SimTime,
+    pub(crate) old: Arc<Task>,
+    pub(crate) new: Arc<Task>,
+}
+
+impl Write {
+    pub(crate) fn is_assignment(&self) -> bool {
+        self.new.status.state == TaskState::Assigned
+    }
+
+    pub(crate) fn is_preassigned(&self) -> bool {
+        self.old.node_id.is_some()
+    }
+}
+
+/// The result of a scene.
+#[derive(Debug)]
+pub(crate) struct Outcome {
+    /// The cluster before any decision.
+    pub(crate) before: Picture,
+    pub(crate) writes: Vec<Write>,
+    pub(crate) after: Picture,
+    pub(crate) swarm: Swarm,
+}
+
+/// The task writes among the records.
+pub(crate) fn task_writes(records: &[Record]) -> Vec<Write> {
+    let write = |record: &Record| match &record.what {
+        RecordKind::Change(Change::Task(Delta::Updated { old, new })) => Some(Write {
+            at: record.at,
+            old: Arc::clone(old),
+            new: Arc::clone(new),
+        }),
+        _ => None,
+    };
+    records.iter().filter_map(write).collect()
+}
+
+pub(crate) fn picture(swarm: &Swarm) -> Picture {
+    Picture::of(&swarm.kernel.store, &swarm.kernel.ids)
+}
+
+/// Lets the scheduler decide about a scene.
+pub(crate) fn decide((scene, settings, at_start): &(Scene, Settings, bool)) -> Outcome {
+    let mut swarm = scene.stage(settings.clone());
+    let mut before = picture(&swarm);
+    before.claim_for_standing();
+    // A new scheduler does not know about earlier failures.
+    let failures = scene.groups.iter().zip(swarm.kernel.store.services());
+    for (group, service) in failures.filter(|_| !at_start) {
+        for &(node, count) in &group.failures {
+            if let Some(index) = node.checked_rem(scene.nodes.len()) {
+                let node = swarm.kernel.store.nodes().nth(index).expect("a node").id;
+                *before.failures.entry((service.id, node)).or_default() += count;
+            }
+        }
+    }
+    swarm.settle();
+    swarm.kernel.trace.take_records();
+    if *at_start {
+        swarm.restart_leader();
+    }
+    assert!(
+        swarm.run_until_idle(SimTime::from_secs(60)),
+        "the scheduler comes to rest"
+    );
+    let writes = task_writes(&swarm.kernel.trace.take_records());
+    let mut after = before.clone();
+    for write in &writes {
+        after.set_task(&write.new);
+    }
+    Outcome {
+        before,
+        writes,
+        after,
+        swarm,
+    }
+}
+
+impl Outcome {
+    /// Calls a function for each write, with the cluster just before it.
+    pub(crate) fn replay(
+        &self,
+        mut check: impl FnMut(&Picture, &Write) -> Result<(), TestCaseError>,
+    ) -> Result<(), TestCaseError> {
+        let mut present = self.before.clone();
+        for write in &self.writes {
+            check(&present, write)?;
+            present.set_task(&write.new);
+        }
+        Ok(())
+    }
+
+    /// The tasks that are still waiting for a node at the end.
+    pub(crate) fn left_over(&self) -> impl Iterator<Item = &Arc<Task>> {
+        let tasks = self.after.tasks.values();
+        tasks.filter(|task| task.status.state == TaskState::Pending && task.node_id.is_none())
+    }
+}

@@ -1,0 +1,8 @@
+//! Laws of the searches of `swarmlab check`.
+
+mod more_runs;
+mod proofs;
+mod proved_clusters;
+mod random_runs;
+mod selector_searches;
+mod sequences;

@@ -1,0 +1,10 @@
+//! The Rust API for tests, and the entry points of earlier releases.
+
+mod empty_passes;
+mod false_properties;
+mod first_release;
+mod lab;
+mod lab_operations;
+mod lab_strategies;
+mod released;
+mod tutorial;

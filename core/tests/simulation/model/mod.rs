@@ -1,0 +1,16 @@
+//! The simulated swarm: agents, managers, engines and their races.
+
+mod agents;
+mod choices;
+mod contests;
+mod convergence;
+mod engine_bugs;
+mod engine_model;
+mod failover;
+mod image_knowledge;
+mod managers;
+mod odds;
+mod redeployments;
+mod runner;
+mod spec_forms;
+mod stored_managers;

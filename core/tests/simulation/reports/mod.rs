@@ -1,0 +1,10 @@
+//! What a report says about a run: outages, causes, findings and explanations.
+
+mod availability;
+mod causes;
+mod explain;
+mod explain_services;
+mod findings;
+mod pitfalls;
+mod uptime;
+mod why;
