@@ -24,6 +24,7 @@ pub(crate) fn exits_everywhere(context: &Context, spec: &TaskSpec) -> bool {
     if is_retagged(context, spec) {
         return false;
     }
+
     let Some(words) = script_of(&context.settings, spec) else {
         let image = image_of(&context.settings, spec);
         return image.is_some_and(|it| matches!(it.behaviour, Behaviour::Exits { .. }));

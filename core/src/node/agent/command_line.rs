@@ -21,16 +21,17 @@ impl ContainerArgv {
     /// The command line of a task's container. A service's entrypoint replaces both parts of the
     /// image's; service arguments replace only the command.
     pub fn of(settings: &Settings, spec: &TaskSpec) -> Self {
-        let own = &spec.container;
-        if !own.command.is_empty() {
+        let container = &spec.container;
+        if !container.command.is_empty() {
             return Self {
-                entrypoint: own.command.clone(),
-                command: own.args.clone(),
+                entrypoint: container.command.clone(),
+                command: container.args.clone(),
             };
         }
-        let image = Self::of_image(settings, own.origin());
+
+        let image = Self::of_image(settings, container.origin());
         Self {
-            command: match own.args.as_slice() {
+            command: match container.args.as_slice() {
                 [] => image.command,
                 args => args.to_vec(),
             },
@@ -40,19 +41,22 @@ impl ContainerArgv {
 
     /// The command line of an image. The scenario's setting takes precedence.
     pub(crate) fn of_image(settings: &Settings, reference: &str) -> Self {
-        let declared = registry::declared_image(settings, reference);
-        let declared = declared.and_then(|image| image.command.as_deref());
-        if let Some(words) = declared.and_then(|line| crate::shell::split(line).ok()) {
+        let declared = registry::declared_image(settings, reference)
+            .and_then(|image| image.command.as_deref());
+        if let Some(line) = declared
+            && let Ok(words) = crate::shell::split(line)
+        {
             return Self {
                 entrypoint: Vec::new(),
                 command: words,
             };
         }
+
         let owned = |words: &[&str]| words.iter().map(|&word| word.to_owned()).collect();
-        let known = well_known(reference).unwrap_or_default();
+        let argv = well_known(reference).unwrap_or_default();
         Self {
-            entrypoint: owned(known.0),
-            command: owned(known.1),
+            entrypoint: owned(argv.entrypoint),
+            command: owned(argv.command),
         }
     }
 
@@ -62,13 +66,21 @@ impl ContainerArgv {
     }
 }
 
+/// The command line of a popular image.
+#[derive(Clone, Copy, Default)]
+pub(super) struct WellKnownArgv {
+    pub(super) entrypoint: &'static [&'static str],
+    pub(super) command: &'static [&'static str],
+}
+
 /// Entrypoint and command of a popular image, ignoring the tag.
-pub(super) fn well_known(
-    reference: &str,
-) -> Option<(&'static [&'static str], &'static [&'static str])> {
+pub(super) fn well_known(reference: &str) -> Option<WellKnownArgv> {
     let image = WellKnownImage::of(reference)?;
     let is_known = !image.entrypoint.is_empty() || !image.command.is_empty();
-    is_known.then_some((&image.entrypoint, &image.command))
+    is_known.then_some(WellKnownArgv {
+        entrypoint: &image.entrypoint,
+        command: &image.command,
+    })
 }
 
 #[cfg(test)]

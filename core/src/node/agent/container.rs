@@ -21,6 +21,8 @@ use crate::state::context::{Context, Settings};
 use crate::state::engine::{Behaviour, OnSigterm, OutputLine, Serving};
 use crate::state::model::{ContainerStatus, Task, TaskSpec, TaskState};
 use crate::state::registry::image_of;
+use std::cmp::Reverse;
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 /// Exit code of a killed process.
@@ -33,6 +35,11 @@ const GRACE_NS: u64 = 10 * SECOND;
 const REFUSAL_NS: u64 = SECOND;
 /// Maximum number of output lines returned.
 const OUTPUT_LINES_MAX: usize = 10_000;
+/// The number of SIGINT.
+const INT: u32 = 2;
+/// The PIDs of containers are derived from their task IDs, and begin here.
+const FIRST_PID: u32 = 2_000;
+const PID_COUNT: u32 = 30_000;
 
 /// A container.
 #[derive(Clone, Debug, Default)]
@@ -168,55 +175,61 @@ impl Container {
     ) {
         let settings = &*context.settings;
         self.started_at = Some(at);
+
         if let Some(words) = script_of(settings, spec) {
             let hostname = hostname_of(spec, settings.seed, task);
-            let preview = (!has_input(spec))
-                .then(|| Preview::of(words, first_shell(spec, &hostname), &hostname));
-            match preview.flatten() {
-                Some(preview) => {
-                    self.end = preview
-                        .end
-                        .map(|(after_ns, code)| (at + after_ns, code.into()));
-                    self.program = ContainerProgram::Previewed(preview.into());
-                    return self.plan_health(settings, task, spec);
-                }
-                // How far the script had come before the simulation began is unknown.
-                None if self.is_older => {}
-                None => return self.start_script(settings, task, spec, at),
+            if !has_input(spec)
+                && let Some(preview) = Preview::of(words, first_shell(spec, &hostname), &hostname)
+            {
+                self.end = preview
+                    .end
+                    .map(|exit| (at + exit.after_ns, exit.code.into()));
+                self.program = ContainerProgram::Previewed(preview.into());
+                self.plan_health(settings, task, spec);
+                return;
+            }
+
+            // How far a script had come before the simulation began is unknown, so an older
+            // container behaves as its image does.
+            if !self.is_older {
+                self.start_script(settings, task, spec, at);
+                return;
             }
         }
+
+        self.start_image_program(context, task, spec, at);
+    }
+
+    /// Starts a program that the simulated shell does not run, and decides how it ends.
+    fn start_image_program(
+        &mut self,
+        context: &mut Context,
+        task: TaskId,
+        spec: &TaskSpec,
+        at: SimTime,
+    ) {
+        let settings = &*context.settings;
         self.plan_health(settings, task, spec);
+
         if let Some(line) = super::inventory::entrypoint_error(context, spec) {
             self.end = Some((at, super::controller::NOT_FOUND));
             self.program = ContainerProgram::Previewed(Preview::failing(line, 0).into());
             return;
         }
-        let stored = context.store.task(task).filter(|_| !self.is_older);
-        if let Some(why) = stored.and_then(|it| proxy_config::refusal(context, it))
+
+        // A proxy exits if its configuration is invalid, unless the scenario says how it ends.
+        if !self.is_older
+            && let Some(stored) = context.store.task(task)
+            && let Some(why) = proxy_config::refusal(context, stored)
             && image_of(settings, spec).is_none_or(|it| it.behaviour == Behaviour::Forever)
         {
+            let preview = Preview::failing(why.to_string(), REFUSAL_NS);
             self.end = Some((at + REFUSAL_NS, 1));
-            self.program =
-                ContainerProgram::Previewed(Preview::failing(why.to_string(), REFUSAL_NS).into());
+            self.program = ContainerProgram::Previewed(preview.into());
             return;
         }
-        self.end = match image_of(settings, spec)
-            .map(|image| image.behaviour)
-            .unwrap_or_default()
-        {
-            Behaviour::Forever => None,
-            Behaviour::Exits { code, after } => Some((at + after.0, i32::from(code))),
-            Behaviour::Crashes {
-                probability,
-                code,
-                after,
-            } => {
-                let stored = context.store.task(task).cloned();
-                let of = (stored.as_deref()).map_or(ChoiceSubject::Swarm, ChoiceSubject::Task);
-                let crashes = context.chooser().0.crashes(of, task.0, probability.0);
-                crashes.then(|| (at + after.0, i32::from(code)))
-            }
-        };
+
+        self.end = declared_end(context, task, spec, at);
     }
 
     /// Starts a command that runs step by step.
@@ -255,19 +268,21 @@ impl Container {
     /// When its process is past the warm-up of its image. None while a script has yet to start the
     /// server.
     pub(crate) fn warm_at(&self, serving: Option<&Serving>) -> Option<SimTime> {
-        let from = match self.script() {
-            Some(script) if script.awaits_server || script.server_at.is_some() => script.server_at,
-            _ => self.started_at,
+        let server_at = match self.script() {
+            Some(script) if script.awaits_server || script.server_at.is_some() => {
+                script.server_at?
+            }
+            _ => self.started_at?,
         };
-        let warm_up = serving
-            .and_then(|serving| serving.warm_up)
-            .filter(|_| !self.is_older);
-        Some(from? + warm_up.map_or(0, |warm_up| warm_up.0))
+        match serving.and_then(|serving| serving.warm_up) {
+            Some(warm_up) if !self.is_older => Some(server_at + warm_up.0),
+            _ => Some(server_at),
+        }
     }
 
     /// The container of a task that was running, or had run to completion, before the simulation
     /// began.
-    pub(super) fn of_old(context: &mut Context, task: &Task, spec: &TaskSpec) -> Self {
+    pub(super) fn adopted(context: &mut Context, task: &Task, spec: &TaskSpec) -> Self {
         let now = context.now;
         let mut container = Self {
             created_at: now,
@@ -278,11 +293,14 @@ impl Container {
         if task.status.state == TaskState::Complete {
             container.end = Some((now, 0));
         }
+
         // Its health check has passed, or the task would not be running.
-        container.health = container.health.map(|plan| HealthPlan {
-            healthy_ns: Some(0),
-            unhealthy_ns: plan.unhealthy_ns.filter(|_| plan.healthy_ns.is_some()),
-        });
+        if let Some(plan) = &mut container.health {
+            if plan.healthy_ns.is_none() {
+                plan.unhealthy_ns = None;
+            }
+            plan.healthy_ns = Some(0);
+        }
         container
     }
 
@@ -321,46 +339,70 @@ impl Container {
         settings: &Settings,
         spec: &TaskSpec,
         at: SimTime,
-        ending: &StopRequest<'_>,
+        request: &StopRequest<'_>,
     ) {
         // The engine thaws a process so that it can handle the signal.
         self.unpause(at);
-        let signal = signal_number(ending.signal).unwrap_or(TERM);
+
+        let signal = signal_number(request.signal).unwrap_or(TERM);
         self.signalled.get_or_insert(Signalled {
             at,
             signal,
-            is_stop: ending.grace_ns.is_some(),
+            is_stop: request.grace_ns.is_some(),
         });
-        let ignores = match &self.program {
-            ContainerProgram::Image => {
-                image_of(settings, spec).is_some_and(|image| image.ignores_sigterm)
-            }
-            ContainerProgram::Previewed(preview) => !preview.hears_sigterm,
-            ContainerProgram::Stepped(script) => !script.hears_sigterm,
-        };
-        let stop_ns = timing::stop_ns(settings, spec);
-        let limit_ns = ending.grace_ns.unwrap_or(u64::MAX);
+
         if signal == KILL {
             self.end_by(at, KILLED);
-        } else if !ignores && stop_ns <= limit_ns {
+            return;
+        }
+
+        let handles_signal = self.handles_sigterm(settings, spec);
+        if handles_signal {
             self.heeds_at.get_or_insert(at);
-            let killed_at = self
-                .finishes_until
-                .unwrap_or(SimTime::MAX)
-                .min(at + limit_ns);
-            let was_finishing = self.finishes_until.is_some();
-            self.end_by(at + stop_ns, 0);
-            let drops =
-                image_of(settings, spec).is_some_and(|it| it.serving.on_sigterm == OnSigterm::Drop);
-            if !drops && (was_finishing || self.end == Some((at + stop_ns, 0))) {
-                self.finishes_until = Some(killed_at);
-                self.note_request(self.busy_until);
-            }
-        } else if let Some(grace_ns) = ending.grace_ns {
-            if !ignores {
-                self.heeds_at.get_or_insert(at);
-            }
+        }
+
+        let stop_ns = timing::stop_ns(settings, spec);
+        let limit_ns = request.grace_ns.unwrap_or(u64::MAX);
+        if handles_signal && stop_ns <= limit_ns {
+            self.exit_gracefully(settings, spec, at + stop_ns, at + limit_ns);
+        } else if let Some(grace_ns) = request.grace_ns {
             self.end_by(at + grace_ns, KILLED);
+        }
+    }
+
+    fn handles_sigterm(&self, settings: &Settings, spec: &TaskSpec) -> bool {
+        match &self.program {
+            ContainerProgram::Image => {
+                image_of(settings, spec).is_none_or(|image| !image.ignores_sigterm)
+            }
+            ContainerProgram::Previewed(preview) => preview.hears_sigterm,
+            ContainerProgram::Stepped(script) => script.hears_sigterm,
+        }
+    }
+
+    /// Lets the process exit with 0 at `exits_at`. If it finishes its open requests first, they
+    /// can delay the exit until the grace period ends.
+    fn exit_gracefully(
+        &mut self,
+        settings: &Settings,
+        spec: &TaskSpec,
+        exits_at: SimTime,
+        grace_ends_at: SimTime,
+    ) {
+        // The grace period of an earlier stop still applies.
+        let killed_at = self
+            .finishes_until
+            .unwrap_or(SimTime::MAX)
+            .min(grace_ends_at);
+        let was_finishing = self.finishes_until.is_some();
+        self.end_by(exits_at, 0);
+
+        let ends_by_signal = was_finishing || self.end == Some((exits_at, 0));
+        let drops_requests =
+            image_of(settings, spec).is_some_and(|it| it.serving.on_sigterm == OnSigterm::Drop);
+        if ends_by_signal && !drops_requests {
+            self.finishes_until = Some(killed_at);
+            self.note_request(self.busy_until);
         }
     }
 
@@ -368,41 +410,44 @@ impl Container {
     /// it.
     pub(crate) fn note_request(&mut self, done_at: SimTime) -> Option<SimTime> {
         self.busy_until = self.busy_until.max(done_at);
+
         let killed_at = self.finishes_until?;
-        let end = self
-            .end
-            .as_mut()
-            .filter(|(at, _)| *at < done_at.min(killed_at))?;
-        *end = if done_at <= killed_at {
-            (done_at, 0)
-        } else {
-            (killed_at, KILLED)
-        };
-        Some(end.0)
+        let (ends_at, _) = self.end?;
+        let delayed_end = done_at.min(killed_at);
+        if ends_at >= delayed_end {
+            return None;
+        }
+
+        let code = if done_at <= killed_at { 0 } else { KILLED };
+        self.end = Some((delayed_end, code));
+        Some(delayed_end)
     }
 
     /// When it exits, if it is being stopped and has not finished its requests yet.
     pub(super) fn finishes_at(&self, now: SimTime) -> Option<SimTime> {
-        let end = self.finishes_until.and(self.end);
-        end.map(|(at, _)| at).filter(|at| *at > now)
+        let (ends_at, _) = self.end?;
+        (self.finishes_until.is_some() && ends_at > now).then_some(ends_at)
     }
 
     /// When its process answers requests. None before it is started.
     pub fn reception(&self, serving: Option<&Serving>) -> Option<Reception> {
         let starts_at = self.started_at?;
+
         // A script listens only if the scenario says how its image serves.
-        let has_server = self.script().is_none_or(|it| {
-            it.server_at.is_some() || serving.is_some_and(|it| *it != Serving::default())
+        let has_server = self.script().is_none_or(|script| {
+            script.server_at.is_some() || serving.is_some_and(|it| *it != Serving::default())
         });
+        let listens_at = match self.warm_at(serving) {
+            Some(at) if has_server => at,
+            _ => SimTime::MAX,
+        };
+
         let ends_at = self.end.map_or(SimTime::MAX, |(at, _)| at);
         let closes_at = self.heeds_at.map_or(ends_at, |at| at.min(ends_at));
         let drops = serving.is_some_and(|serving| serving.on_sigterm == OnSigterm::Drop);
         Some(Reception {
             starts_at,
-            listens_at: self
-                .warm_at(serving)
-                .filter(|_| has_server)
-                .unwrap_or(SimTime::MAX),
+            listens_at,
             closes_at,
             cuts_at: if drops { closes_at } else { ends_at },
             ends_at,
@@ -421,7 +466,7 @@ impl Container {
 
     /// Whether its process was sent SIGINT.
     pub(crate) fn is_interrupted(&self) -> bool {
-        self.signalled.is_some_and(|it| it.signal == 2)
+        self.signalled.is_some_and(|it| it.signal == INT)
     }
 
     /// Its health status at a time, if it has a health check.
@@ -462,7 +507,7 @@ impl Container {
     /// The PID of its process; 0 if none is running.
     pub(super) fn pid_at(&self, task: TaskId, now: SimTime) -> u32 {
         if self.runs_at(now) {
-            2_000 + task.0 % 30_000
+            FIRST_PID + task.0 % PID_COUNT
         } else {
             0
         }
@@ -489,42 +534,31 @@ impl Container {
             return Vec::new();
         };
         let ended_at = self.end.map_or(now, |(at, _)| at.min(now));
-        // The newest lines, each as its time and its number, with the oldest on top.
+
+        // The newest lines, each as its time and its index in `output`, with the oldest on top.
         let mut newest = BinaryHeap::new();
-        for (index, output) in output.iter().enumerate() {
-            let first = started_at + output.after.0;
-            if first > ended_at {
-                continue;
-            }
-            let step_ns = output.every.map_or(0, |every| every.0);
-            let repeats = ended_at.since(first).checked_div(step_ns).unwrap_or(0);
-            // The first repetition that is not before `from`; a line that is not repeated has only
-            // one.
-            let Some(early) = from.since(first).checked_next_multiple_of(step_ns.max(1)) else {
+        for (index, line) in output.iter().enumerate() {
+            let first_at = started_at + line.after.0;
+            let step_ns = line.every.map_or(0, |every| every.0);
+            let Some(repeats) = repeats_between(first_at, step_ns, from, ended_at) else {
                 continue;
             };
-            let early = match early.checked_div(step_ns) {
-                Some(repeat) => repeat,
-                None => u64::from(early > 0),
-            };
-            for repeat in (early..=repeats).rev() {
-                let line = std::cmp::Reverse((first + repeat * step_ns, index));
-                newest.push(line);
-                if newest.len() > OUTPUT_LINES_MAX && newest.pop() == Some(line) {
+
+            for repeat in repeats.rev() {
+                let entry = Reverse((first_at + repeat * step_ns, index));
+                newest.push(entry);
+                // If this repetition is too old to be kept, so are those before it.
+                if newest.len() > OUTPUT_LINES_MAX && newest.pop() == Some(entry) {
                     break;
                 }
             }
         }
-        let mut lines: Vec<(SimTime, usize)> = newest.into_iter().map(|line| line.0).collect();
+
+        let mut lines: Vec<_> = newest.into_iter().map(|Reverse(entry)| entry).collect();
         lines.order();
         lines
             .into_iter()
-            .filter(|(at, _)| {
-                !self
-                    .pauses
-                    .iter()
-                    .any(|pause| pause.from < *at && pause.until.is_none_or(|until| *at < until))
-            })
+            .filter(|(at, _)| !self.pauses.iter().any(|pause| pause.silences(*at)))
             .map(|(at, index)| (at, output[index].line.clone()))
             .collect()
     }
@@ -541,9 +575,58 @@ impl Container {
             let repeats = now.since(first).checked_div(step_ns)?;
             Some(first + (repeats + 1) * step_ns)
         };
+
         let at = output.iter().filter_map(next).min()?;
         self.end.is_none_or(|(end, _)| at <= end).then_some(at)
     }
+}
+
+/// When and with which code a process exits according to the scenario's entry for its image. This
+/// draws whether it crashes.
+fn declared_end(
+    context: &mut Context,
+    task: TaskId,
+    spec: &TaskSpec,
+    started_at: SimTime,
+) -> Option<(SimTime, i32)> {
+    let behaviour = image_of(&context.settings, spec).map(|image| image.behaviour);
+    match behaviour.unwrap_or_default() {
+        Behaviour::Forever => None,
+        Behaviour::Exits { code, after } => Some((started_at + after.0, i32::from(code))),
+        Behaviour::Crashes {
+            probability,
+            code,
+            after,
+        } => {
+            let stored = context.store.task(task).cloned();
+            let subject = stored
+                .as_deref()
+                .map_or(ChoiceSubject::Swarm, ChoiceSubject::Task);
+            let (mut chooser, _) = context.chooser();
+            let crashes = chooser.crashes(subject, task.0, probability.0);
+            crashes.then(|| (started_at + after.0, i32::from(code)))
+        }
+    }
+}
+
+/// Which repetitions of a line are printed in a period, limits included. Repetition 0 is printed at
+/// `first_at`, and is the only one if `step_ns` is 0.
+fn repeats_between(
+    first_at: SimTime,
+    step_ns: u64,
+    from: SimTime,
+    until: SimTime,
+) -> Option<RangeInclusive<u64>> {
+    if first_at > until {
+        return None;
+    }
+    if step_ns == 0 {
+        return (from <= first_at).then_some(0..=0);
+    }
+
+    let earliest = from.since(first_at).div_ceil(step_ns);
+    let latest = until.since(first_at) / step_ns;
+    Some(earliest..=latest)
 }
 
 /// The hostname inside a container: set by the service, or the first twelve digits of the container

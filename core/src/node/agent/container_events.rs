@@ -64,40 +64,63 @@ impl Container {
         let Some(started_at) = self.started_at else {
             return past;
         };
+
         past.push((started_at, ContainerEvent::Started));
         for pause in &self.pauses {
             past.push((pause.from, ContainerEvent::Paused));
-            past.extend(pause.until.map(|at| (at, ContainerEvent::Unpaused)));
+            if let Some(until) = pause.until {
+                past.push((until, ContainerEvent::Unpaused));
+            }
         }
-        let end = self.end;
+        self.add_health_events(started_at, &mut past);
+        self.add_exit_events(started_at, &mut past);
+
+        past.retain(|(at, _)| *at <= now);
+        past.order_by_key(|(at, _)| *at);
+        past
+    }
+
+    /// Adds the changes of health that come before the exit.
+    fn add_health_events(&self, started_at: SimTime, events: &mut Vec<(SimTime, ContainerEvent)>) {
         let health = self.health.unwrap_or_default();
         for (age_ns, state) in [
             (health.healthy_ns, HealthState::Healthy),
             (health.unhealthy_ns, HealthState::Unhealthy),
         ] {
-            let at = age_ns.map(|age_ns| started_at + age_ns);
-            let at = at.filter(|at| end.is_none_or(|(end, _)| *at < end));
-            past.extend(at.map(|at| (at, ContainerEvent::Health(state))));
+            let Some(age_ns) = age_ns else {
+                continue;
+            };
+            let at = started_at + age_ns;
+            if self.end.is_none_or(|(ends_at, _)| at < ends_at) {
+                events.push((at, ContainerEvent::Health(state)));
+            }
         }
+    }
+
+    /// Adds the signals that reach the process, and its exit.
+    fn add_exit_events(&self, started_at: SimTime, events: &mut Vec<(SimTime, ContainerEvent)>) {
         let signalled = self
             .signalled
-            .filter(|it| end.is_none_or(|(end, _)| it.at <= end));
-        past.extend(signalled.map(|it| (it.at, ContainerEvent::Signalled(it.signal))));
-        if let Some((end, code)) = end {
-            if let Some(signalled) = signalled {
-                if code == KILLED && signalled.signal != KILL {
-                    past.push((end, ContainerEvent::Signalled(KILL)));
-                }
-                if signalled.is_stop {
-                    past.push((end, ContainerEvent::Stopped));
-                }
-            }
-            let ran_s = end.since(started_at) / SECOND;
-            past.push((end, ContainerEvent::Died { code, ran_s }));
+            .filter(|signalled| self.end.is_none_or(|(ends_at, _)| signalled.at <= ends_at));
+        if let Some(signalled) = signalled {
+            events.push((signalled.at, ContainerEvent::Signalled(signalled.signal)));
         }
-        past.retain(|(at, _)| *at <= now);
-        past.order_by_key(|(at, _)| *at);
-        past
+
+        let Some((ends_at, code)) = self.end else {
+            return;
+        };
+        if let Some(signalled) = signalled {
+            // The process has outlived the first signal.
+            if code == KILLED && signalled.signal != KILL {
+                events.push((ends_at, ContainerEvent::Signalled(KILL)));
+            }
+            if signalled.is_stop {
+                events.push((ends_at, ContainerEvent::Stopped));
+            }
+        }
+
+        let ran_s = ends_at.since(started_at) / SECOND;
+        events.push((ends_at, ContainerEvent::Died { code, ran_s }));
     }
 }
 
@@ -116,16 +139,17 @@ impl RemovedContainers {
         self.0.push_back((at, controller));
     }
 
-    /// Those whose removal is not complete.
+    /// The containers whose removal is not complete.
     pub(super) fn lingering(&self, now: SimTime) -> impl Iterator<Item = ContainerOf<'_>> {
         self.0
             .iter()
-            .filter(move |(_, it)| it.lingers_until > now)
-            .filter_map(|(_, it)| it.container_of())
+            .filter(move |(_, controller)| controller.lingers_until > now)
+            .filter_map(|(_, controller)| controller.container_of())
     }
 
     pub(super) fn iter(&self) -> impl Iterator<Item = (SimTime, ContainerOf<'_>)> {
-        let removed = self.0.iter();
-        removed.filter_map(|(at, controller)| Some((*at, controller.container_of()?)))
+        self.0
+            .iter()
+            .filter_map(|(at, controller)| Some((*at, controller.container_of()?)))
     }
 }

@@ -32,7 +32,7 @@ pub(super) const SYNC_TIMEOUT_NS: u64 = 30 * SECOND;
 const NETWORK_PAUSE_NS: u64 = 2 * SECOND;
 /// The exit code of a container that could not be started.
 const NOT_STARTED: i32 = 128;
-/// The same if its program does not exist.
+/// The exit code of a container whose program does not exist.
 pub(super) const NOT_FOUND: i32 = 127;
 
 /// The engine's side of a task.
@@ -88,36 +88,50 @@ impl TaskOwner {
     }
 }
 
-fn is_host(port: &PortConfig) -> bool {
+/// Why a container could not be started.
+struct StartRefusal {
+    reason: String,
+    exit_code: i32,
+}
+
+fn is_host_mode(port: &PortConfig) -> bool {
     port.publish_mode == PublishMode::Host
 }
 
 impl Controller {
     pub(super) fn new(context: &Context, node: NodeId, task: &Task) -> Self {
-        let ports = task.endpoint.iter().flat_map(|endpoint| &endpoint.ports);
-        let is_published = ports
-            .into_iter()
+        let is_published = task
+            .endpoint
+            .iter()
+            .flat_map(|endpoint| &endpoint.ports)
             .any(|port| port.publish_mode == PublishMode::Ingress);
-        let mut networks = task.networks.iter();
-        let is_attached = networks.any(|attachment| attachment.network.name() != "bridge");
+        let is_attached = task
+            .networks
+            .iter()
+            .any(|attachment| attachment.network.name() != "bridge");
+
         let machine = context
             .store
             .node(node)
-            .and_then(|it| it.description.clone())
+            .and_then(|node| node.description.clone())
             .unwrap_or_default();
-        let checked = engine::check_task(&task.spec, &machine);
-        let (spec, refusal) =
-            match checked.and_then(|()| template::expand_templates(context, node, task)) {
-                Ok(spec) => (spec, None),
-                Err(why) => (Arc::clone(&task.spec), Some(why)),
-            };
+        let expanded = engine::check_task(&task.spec, &machine)
+            .and_then(|()| template::expand_templates(context, node, task));
+        let (spec, refusal) = match expanded {
+            Ok(spec) => (spec, None),
+            Err(why) => (Arc::clone(&task.spec), Some(why)),
+        };
+
         Self {
             node,
             task: task.id,
             spec,
             refusal,
             undelivered: payload::undelivered(context, node, task),
-            failure: (context.observed.failure(task.service_id, &task.spec, node)).cloned(),
+            failure: context
+                .observed
+                .failure(task.service_id, &task.spec, node)
+                .cloned(),
             owner: TaskOwner::of(context, task),
             is_on_network: is_published || is_attached,
             networks_at: None,
@@ -157,36 +171,41 @@ impl Controller {
 
     /// Whether the node has an address in every network in which the task has one.
     pub(super) fn has_addresses(&self, context: &Context) -> bool {
-        let (task, node) = (context.store.task(self.task), context.store.node(self.node));
-        let (Some(task), Some(node)) = (task, node) else {
+        let Some(task) = context.store.task(self.task) else {
             return true;
         };
-        let mut given = task.networks.iter().filter(|it| it.address.is_some());
-        given.all(|it| {
-            let mut own = node.attachments.iter();
-            own.any(|own| own.network.id == it.network.id)
-        })
+        let Some(node) = context.store.node(self.node) else {
+            return true;
+        };
+
+        let is_attached = |network| node.attachments.iter().any(|it| it.network.id == network);
+        task.networks
+            .iter()
+            .filter(|attachment| attachment.address.is_some())
+            .all(|attachment| is_attached(attachment.network.id))
     }
 
     /// When the container can be created, or its image turns out to be missing.
     pub(super) fn prepare(&mut self, context: &mut Context) -> SimTime {
-        let image_at = pull::demand(
+        let pulled = pull::demand(
             context,
             &self.machine.hostname,
             &self.spec.container,
             &self.owner,
         );
-        match (timing::failure(context, self.task, false), image_at) {
-            (Some(failure), _) => context.now + failure.after_ns,
-            (None, Ok(at)) => {
-                let networks_at = self
-                    .networks_at
-                    .unwrap_or_else(|| context.now + self.sync_ns(context));
-                self.networks_at = Some(networks_at);
-                at.max(networks_at) + timing::create_ns(context, self.task)
-            }
-            (None, Err(at)) => at,
+        if let Some(failure) = timing::create_failure(context, self.task) {
+            return context.now + failure.after_ns;
         }
+        let image_at = match pulled {
+            Ok(at) => at,
+            Err(refused_at) => return refused_at,
+        };
+
+        let networks_at = self
+            .networks_at
+            .unwrap_or_else(|| context.now + self.sync_ns(context));
+        self.networks_at = Some(networks_at);
+        image_at.max(networks_at) + timing::create_ns(context, self.task)
     }
 
     /// How long the engine waits for the table of a network before it creates the container.
@@ -195,43 +214,54 @@ impl Controller {
             && EngineBug::GossipSyncWaits.is_on(&self.machine)
             && context.followed.is_none()
             && context.store.node_count() > 1;
-        let task = context.store.task(self.task).filter(|_| may_wait);
+        if !may_wait {
+            return 0;
+        }
+        let task = context.store.task(self.task);
         let Some(task) = task.filter(|it| it.has_overlay_address()).cloned() else {
             return 0;
         };
-        let (of, (mut chooser, _)) = (ChoiceSubject::Task(&task), context.chooser());
-        let waits = chooser.is_upset(&race::GOSSIP_SYNC, of, task.id.0, false);
-        // It only delays the task, which is news if it happens.
-        if waits {
-            chooser.note_deciding(&race::GOSSIP_SYNC, of, true);
+
+        let subject = ChoiceSubject::Task(&task);
+        let (mut chooser, _) = context.chooser();
+        let waits = chooser.is_upset(&race::GOSSIP_SYNC, subject, task.id.0, false);
+        if !waits {
+            return 0;
         }
-        u64::from(waits) * SYNC_TIMEOUT_NS
+
+        // The race only delays the task, so it counts as deciding only if the delay happens.
+        chooser.note_deciding(&race::GOSSIP_SYNC, subject, true);
+        SYNC_TIMEOUT_NS
     }
 
     /// Creates the container.
     pub(super) fn create(&mut self, context: &mut Context) -> Result<(), String> {
         self.check_subnets(context)?;
         engine::check_create(&self.spec, &self.machine)?;
-        if let Some(err) = timing::failure(context, self.task, false).and_then(|it| it.err.clone())
+        if let Some(failure) = timing::create_failure(context, self.task)
+            && let Some(err) = &failure.err
         {
-            return Err(err);
+            return Err(err.clone());
         }
         if let Some(failure) = self.failure_at(FailureStage::Create) {
             return Err(failure.error.clone());
         }
+
         // The engine verifies the mounts before it looks for the image (`daemon/create.go`).
         volume::check_binds(context, self.node, &self.spec)?;
         let image = use_image(context, &self.machine.hostname, &mut self.spec);
         if image.is_none() {
             return Err(pull::missing_image_error(&self.spec.container));
         }
+
         volume::mount(context, self.node, self.task, &self.spec);
         self.container = Some(Container {
             created_at: context.now,
             image,
             ..Container::default()
         });
-        // The container exists when it is connected to its networks, and stays.
+
+        // Conflicting networks fail only now, so the container stays.
         self.is_host_network?;
         Ok(())
     }
@@ -242,13 +272,13 @@ impl Controller {
 
     /// Lets the process end as those of its spec do in the real cluster.
     fn end_as_observed(&mut self) {
-        let failure = self
-            .failure
-            .as_ref()
-            .filter(|it| matches!(it.stage, FailureStage::Health | FailureStage::Run));
-        let Some((failure, container)) = failure.zip(self.container.as_mut()) else {
+        let (Some(failure), Some(container)) = (&self.failure, &mut self.container) else {
             return;
         };
+        if !matches!(failure.stage, FailureStage::Health | FailureStage::Run) {
+            return;
+        }
+
         if failure.stage == FailureStage::Health {
             container.health = Some(health::HealthPlan::default());
             container.is_probed = false;
@@ -265,30 +295,34 @@ impl Controller {
         pull::adopt(context, host, &self.spec.container);
         self.container = Some(Container {
             image: use_image(context, host, &mut self.spec),
-            ..Container::of_old(context, task, &self.spec)
+            ..Container::adopted(context, task, &self.spec)
         });
         if self.failure_at(FailureStage::Run).is_some() {
             self.end_as_observed();
         }
-        if task.status.state == TaskState::Running
-            && self
-                .container
-                .as_ref()
-                .is_some_and(|it| matches!(it.program, ContainerProgram::Image))
-        {
-            note_image_program(context, &self.owner.service_name, &self.spec);
+
+        if task.status.state == TaskState::Running {
+            if self.runs_image_program() {
+                note_image_program(context, &self.owner.service_name, &self.spec);
+            }
+
+            // A running task shows the runner that its command and its health check work.
+            let has_health_check = self.spec.container.healthcheck.is_some();
+            if has_health_check || script_of(&context.settings, &self.spec).is_some() {
+                context.container_news.tasks.push((self.task, self.node));
+            }
         }
-        // The runner learns from it that its command and its health check work.
-        if task.status.state == TaskState::Running
-            && (self.spec.container.healthcheck.is_some()
-                || script_of(&context.settings, &self.spec).is_some())
-        {
-            context.container_news.tasks.push((self.task, self.node));
-        }
+
         if self.has_host_ports() {
-            // It runs already, even if the scenario says that its port is taken.
+            // The container runs already, even if the scenario says that its port is taken.
             let _ = self.bind(context, &[]);
         }
+    }
+
+    fn runs_image_program(&self) -> bool {
+        self.container
+            .as_ref()
+            .is_some_and(|container| matches!(container.program, ContainerProgram::Image))
     }
 
     /// The container status in the task's report.
@@ -305,35 +339,46 @@ impl Controller {
     }
 
     pub(super) fn has_host_ports(&self) -> bool {
-        self.wanted_ports().iter().any(is_host)
+        self.wanted_ports().iter().any(is_host_mode)
     }
 
     /// The ports of the machine that the container holds.
     pub(super) fn bound_ports(&self, now: SimTime) -> impl Iterator<Item = BoundPort> {
         let runs = self.container.as_ref().is_some_and(|it| it.runs_at(now));
-        let ports = self.ports.as_deref().filter(|_| runs).into_iter().flatten();
-        ports.copied().filter(is_host).map(BoundPort::from)
+        let ports: &[PortConfig] = match &self.ports {
+            Some(ports) if runs => ports,
+            _ => &[],
+        };
+        ports
+            .iter()
+            .copied()
+            .filter(is_host_mode)
+            .map(BoundPort::from)
     }
 
     /// Binds the ports in host mode. The host network ignores them, and of several for one target
     /// only the last counts (`portBindings`).
     fn bind(&mut self, context: &mut Context, busy: &[BoundPort]) -> Result<(), String> {
-        let (mut ports, mut wanted) = (Vec::new(), Vec::<BoundPort>::new());
+        let mut ports = Vec::new();
+        let mut wanted: Vec<BoundPort> = Vec::new();
         for &port in self.wanted_ports() {
-            if !is_host(&port) {
+            if !is_host_mode(&port) {
                 ports.push(port);
             } else if self.is_host_network != Ok(true) {
-                wanted.retain(|it| {
-                    (it.port.target_port, it.port.protocol) != (port.target_port, port.protocol)
+                wanted.retain(|earlier| {
+                    earlier.port.target_port != port.target_port
+                        || earlier.port.protocol != port.protocol
                 });
                 wanted.push(port.into());
             }
         }
+
         let host = &self.machine.hostname;
         let bound = context.ports.allocate(host, &wanted, busy).map_err(|why| {
             let name = self.name(context);
             engine::endpoint_error(&name, &engine_id(context.settings.seed, &name), &why)
         })?;
+
         context.ports.advance(host, &bound);
         ports.extend(bound.iter().map(|it| it.port));
         self.ports = Some(Arc::new(ports));
@@ -353,44 +398,51 @@ impl Controller {
             container.end = Some((context.now, failure.exit_code));
             return Err(failure.error.clone());
         }
-        let bound = if self.has_host_ports() {
-            self.bind(context, busy)
-        } else {
-            Ok(())
-        };
-        let checked = bound
-            .and_then(|()| self.check_files(context))
-            .and_then(|()| engine::check_start(&self.spec, self.is_host_network == Ok(true)))
-            .map_err(|why| (why, NOT_STARTED));
-        let is_script = self
-            .container
-            .as_ref()
-            .is_some_and(|it| it.script().is_some());
-        let program = if is_script {
-            check_program(&context.settings, &self.spec)
-        } else {
-            super::check_installed(context, &self.spec)
-        };
-        if let (Err((why, code)), Some(container)) = (
-            checked.and(program.map_err(|why| (why, NOT_FOUND))),
-            &mut self.container,
-        ) {
+
+        if let Err(refusal) = self.set_up_process(context, busy)
+            && let Some(container) = &mut self.container
+        {
             container.started_at = None;
-            container.end = Some((context.now, code));
-            return Err(format!("starting container failed: {why}"));
+            container.end = Some((context.now, refusal.exit_code));
+            return Err(format!("starting container failed: {}", refusal.reason));
         }
-        if let Some(failure) = timing::failure(context, self.task, true) {
+        if let Some(failure) = timing::start_failure(context, self.task) {
             return Err(failure.err.clone().unwrap_or_default());
         }
-        if self
-            .container
-            .as_ref()
-            .is_some_and(|it| matches!(it.program, ContainerProgram::Image))
-        {
+
+        if self.runs_image_program() {
             note_image_program(context, &self.owner.service_name, &self.spec);
         }
         self.notify_runner(context);
         Ok(())
+    }
+
+    /// Binds the ports of the container, and checks its files, its options and its program.
+    fn set_up_process(
+        &mut self,
+        context: &mut Context,
+        busy: &[BoundPort],
+    ) -> Result<(), StartRefusal> {
+        let not_started = |reason| StartRefusal {
+            reason,
+            exit_code: NOT_STARTED,
+        };
+        if self.has_host_ports() {
+            self.bind(context, busy).map_err(not_started)?;
+        }
+        self.check_files(context).map_err(not_started)?;
+        engine::check_start(&self.spec, self.is_host_network == Ok(true)).map_err(not_started)?;
+
+        let script = self.container.as_ref().and_then(Container::script);
+        let program_check = if script.is_some() {
+            check_program(&context.settings, &self.spec)
+        } else {
+            super::check_installed(context, &self.spec)
+        };
+        program_check.map_err(|reason| StartRefusal {
+            reason,
+            exit_code: NOT_FOUND,
+        })
     }
 
     /// Reads the secrets and configs and expands their templates, as the engine does when it writes
@@ -399,12 +451,13 @@ impl Controller {
         if let Some(why) = &self.undelivered {
             return Err(why.clone());
         }
-        let Some(task) = payload::has_files(&self.spec)
-            .then(|| context.store.task(self.task))
-            .flatten()
-        else {
+        if !payload::has_files(&self.spec) {
+            return Ok(());
+        }
+        let Some(task) = context.store.task(self.task) else {
             return Ok(());
         };
+
         for file in payload::files_of(context, task) {
             match file.error {
                 Some(PayloadError::Invalid(why)) => return Err(why),
@@ -429,25 +482,27 @@ impl Controller {
 
     /// A node cannot create an overlay network whose subnet overlaps one of its bridge networks.
     fn check_subnets(&self, context: &Context) -> Result<(), String> {
-        let bridges = context
-            .hosts
-            .networks
-            .get(&self.machine.hostname)
-            .into_iter()
-            .flatten();
-        let mut subnets = bridges
-            .flat_map(|it| &it.spec.ipam)
-            .filter_map(|it| it.subnet.parse::<Cidr>().ok())
-            .chain((!context.observed.has_other_bridge).then_some(DEFAULT_BRIDGE));
-        let own = || {
-            context
-                .store
-                .task(self.task)
-                .into_iter()
-                .flat_map(|task| &task.networks)
-                .filter_map(|it| it.address)
+        let Some(task) = context.store.task(self.task) else {
+            return Ok(());
         };
-        if subnets.any(|subnet| own().any(|it| it.subnet().overlaps(subnet))) {
+        let overlaps_task = |subnet: Cidr| {
+            task.networks
+                .iter()
+                .filter_map(|attachment| attachment.address)
+                .any(|address| address.subnet().overlaps(subnet))
+        };
+
+        let bridges = context.hosts.networks.get(&self.machine.hostname);
+        let mut bridge_subnets = bridges
+            .into_iter()
+            .flatten()
+            .flat_map(|bridge| &bridge.spec.ipam)
+            .filter_map(|pool| pool.subnet.parse::<Cidr>().ok());
+        let has_default_bridge = !context.observed.has_other_bridge;
+
+        if bridge_subnets.any(overlaps_task)
+            || (has_default_bridge && overlaps_task(DEFAULT_BRIDGE))
+        {
             return Err(
                 "invalid pool request: Pool overlaps with other one on this address space"
                     .to_owned(),
@@ -456,22 +511,31 @@ impl Controller {
         Ok(())
     }
 
-    /// Starts the container. Returns when its process will be running, and whether it had already
-    /// been started.
-    pub(super) fn start(&mut self, context: &mut Context) -> (SimTime, bool) {
+    /// Whether the container has been started; its process may not be running yet.
+    pub(super) fn is_started(&self) -> bool {
+        self.container
+            .as_ref()
+            .is_some_and(|container| container.started_at.is_some())
+    }
+
+    /// Starts the container, unless it has been started. Returns when its process will be running.
+    pub(super) fn start(&mut self, context: &mut Context) -> SimTime {
         let container = self.container.get_or_insert_default();
         if let Some(at) = container.started_at {
-            return (at.max(context.now), true);
+            return at.max(context.now);
         }
-        if let Some(failure) = timing::failure(context, self.task, true) {
+
+        if let Some(failure) = timing::start_failure(context, self.task) {
             let at = context.now + failure.after_ns;
             container.end = Some((at, failure.code));
-            return (at, false);
+            return at;
         }
+
         let at = context.now + timing::start_ns(context, self.task, &self.spec);
         container.start(context, self.task, &self.spec, at);
-        let health = context.choice(self.task).and_then(|choice| choice.health);
-        if let Some(health) = health {
+
+        // What was recorded or observed in a real cluster takes precedence over the model.
+        if let Some(health) = context.choice(self.task).and_then(|choice| choice.health) {
             container.health = Some(health::plan_recorded(&self.spec, health));
             container.is_probed = false;
         }
@@ -479,7 +543,7 @@ impl Controller {
             container.end = Some((at + after_ns, code));
         }
         self.end_as_observed();
-        (at, false)
+        at
     }
 
     /// Stops the container. Returns when it will have stopped.
@@ -494,39 +558,40 @@ impl Controller {
             return stop_at;
         };
         container.leaves_at.get_or_insert(context.now);
-        let is_balanced =
-            (self.owner.endpoint.as_ref()).is_some_and(|it| it.spec.mode == EndpointMode::Vip);
-        if let Some(service) = self
-            .owner
-            .service
-            .filter(|_| self.is_on_network && is_balanced)
+
+        let endpoint = self.owner.endpoint.as_ref();
+        let is_balanced = endpoint.is_some_and(|it| it.spec.mode == EndpointMode::Vip);
+        if self.is_on_network
+            && is_balanced
+            && let Some(service) = self.owner.service
         {
             let name = &self.owner.service_name;
-            (context.incidents).note_trigger(EngineBug::GracePeriodDrops, service, name);
+            context
+                .incidents
+                .note_trigger(EngineBug::GracePeriodDrops, service, name);
         }
+
         // A process that is still starting is stopped once it is running.
         let stop_at = container.started_at.map_or(stop_at, |at| at.max(stop_at));
-        let choice = context.choice(self.task);
-        match choice.map(|choice| (choice.stop, choice.end)) {
+        let recorded = context.choice(self.task);
+        let has_recorded_exit = recorded.is_some_and(|it| it.end.is_some());
+        if let Some((after_ns, code)) = recorded.and_then(|it| it.stop) {
             // The recorded duration includes the network delay.
-            Some((Some((after_ns, code)), _)) => {
-                container.end_by(stop_at.max(context.now + after_ns), code);
-            }
-            // The recorded exit applies anyway.
-            Some((None, Some(_))) => {}
-            _ => {
-                let ending = StopRequest::of(&self.spec);
-                container.stop(&context.settings, &self.spec, stop_at, &ending);
-            }
+            container.end_by(stop_at.max(context.now + after_ns), code);
+        } else if !has_recorded_exit {
+            let request = StopRequest::of(&self.spec);
+            container.stop(&context.settings, &self.spec, stop_at, &request);
         }
+
         container.end.map_or(stop_at, |(at, _)| at.max(stop_at))
     }
 
-    /// Leaves the life of the container to its endpoint, which other nodes may list for longer.
+    /// Releases the task's endpoint. Other nodes may list that for longer, so it keeps the times of
+    /// the container.
     pub(super) fn release_endpoint(&self, context: &mut Context) {
         let now = context.now;
-        let past = self.container_of().and_then(|of| {
-            let container = of.container;
+        let times = self.container_of().and_then(|view| {
+            let container = view.container;
             Some(EndpointTimes {
                 started_at: container.started_at.filter(|at| *at <= now)?,
                 serves_at: container.serves_from(),
@@ -534,19 +599,21 @@ impl Controller {
                 ends_at: container.end.map_or(now, |(at, _)| at.min(now)),
             })
         });
+
         if let Some(service) = self.owner.service
-            && context.endpoints.release(service, self.task, past)
+            && context.endpoints.release(service, self.task, times)
         {
-            (context.endpoints).sweep(&context.store, &context.absences, now);
+            context
+                .endpoints
+                .sweep(&context.store, &context.absences, now);
         }
     }
 
     /// Removes the container. That begins with another shutdown, including its delay (`Remove`).
     pub(super) fn remove(&mut self, now: SimTime) {
-        let has_exited = self
-            .container
-            .as_ref()
-            .is_some_and(|it| it.started_at.is_none() || it.exit_code_at(now).is_some());
+        let has_exited = self.container.as_ref().is_some_and(|container| {
+            container.started_at.is_none() || container.exit_code_at(now).is_some()
+        });
         if self.is_on_network && has_exited {
             self.lingers_until = now + NETWORK_PAUSE_NS;
         }
@@ -556,11 +623,11 @@ impl Controller {
     pub(super) fn stop_now(
         &mut self,
         context: &Context,
-        ending: &StopRequest<'_>,
+        request: &StopRequest<'_>,
     ) -> Option<SimTime> {
         let container = self.container.as_mut()?;
         let settings = &context.settings;
-        container.stop(settings, &self.spec, context.now, ending);
+        container.stop(settings, &self.spec, context.now, request);
         container.end.map(|(at, _)| at)
     }
 
@@ -571,8 +638,8 @@ impl Controller {
         };
         container.forget_start(context.now);
         if how == EngineEnd::Stopped {
-            let ending = StopRequest::of(&self.spec);
-            container.stop(&context.settings, &self.spec, context.now, &ending);
+            let request = StopRequest::of(&self.spec);
+            container.stop(&context.settings, &self.spec, context.now, &request);
         }
     }
 

@@ -59,29 +59,29 @@ impl Container {
     /// precedence over the check's command.
     pub(super) fn plan_health(&mut self, settings: &Settings, task: TaskId, spec: &TaskSpec) {
         let image = registry::image_of(settings, spec);
-        let kind = spec
-            .container
-            .healthcheck
-            .as_ref()
-            .and_then(|config| config.test.first());
-        if let Some(health) = image
-            .and_then(|image| image.health)
-            .filter(|_| kind.is_none_or(|it| it != "NONE"))
+        let config = spec.container.healthcheck.as_ref();
+        let is_disabled = config
+            .and_then(|config| config.test.first())
+            .is_some_and(|kind| kind == "NONE");
+        if !is_disabled
+            && let Some(image) = image
+            && let Some(health) = image.health
         {
-            let takes_ns = image
-                .and_then(|image| image.probe)
-                .map_or(0, |takes| takes.0);
+            let takes_ns = image.probe.map_or(0, |takes| takes.0);
             self.health = Some(plan_with(spec, health, takes_ns));
-        } else if let Some(words) = health_command(spec) {
-            let hostname = hostname_of(spec, settings.seed, task);
-            let preview = Preview::of(words, first_shell(spec, &hostname), &hostname);
-            self.is_probed = preview.is_none();
-            self.health = Some(match preview.map(|it| it.end.unwrap_or((u64::MAX, 1))) {
-                Some((takes_ns, 0)) => plan_with(spec, Health::PassesAfter(Duration(0)), takes_ns),
-                Some((takes_ns, _)) => plan_with(spec, Health::Never, takes_ns),
-                None => HealthPlan::default(),
-            });
+            return;
         }
+
+        let Some(words) = health_command(spec) else {
+            return;
+        };
+        let hostname = hostname_of(spec, settings.seed, task);
+        let preview = Preview::of(words, first_shell(spec, &hostname), &hostname);
+        self.is_probed = preview.is_none();
+        self.health = Some(match preview {
+            Some(preview) => plan_previewed(spec, &preview),
+            None => HealthPlan::default(),
+        });
     }
 
     /// Records a change of its health that probes have found.
@@ -89,12 +89,12 @@ impl Container {
         if self.is_sick {
             return;
         }
-        let (age_ns, plan) = (
-            self.started_at.map(|at| now.since(at)),
-            self.health.get_or_insert_default(),
-        );
+
+        let age_ns = self.started_at.map(|at| now.since(at));
+        let plan = self.health.get_or_insert_default();
         if is_healthy {
-            (plan.healthy_ns, plan.unhealthy_ns) = (age_ns, None);
+            plan.healthy_ns = age_ns;
+            plan.unhealthy_ns = None;
         } else {
             plan.unhealthy_ns = age_ns;
         }
@@ -108,24 +108,25 @@ impl Container {
         now: SimTime,
     ) -> bool {
         let is_healthy = self.runs_at(now) && self.health_at(now) == Some(HealthState::Healthy);
-        let (Some(plan), Some(started_at), true) = (&mut self.health, self.started_at, is_healthy)
-        else {
+        if !is_healthy {
+            return false;
+        }
+        let (Some(plan), Some(started_at)) = (&mut self.health, self.started_at) else {
             return false;
         };
+
         let default = HealthConfig::default();
         let config = health_config(spec.container.healthcheck.as_ref().unwrap_or(&default));
         let probe = registry::image_of(settings, spec).and_then(|image| image.probe);
-        let step_ns = config
-            .interval_ns
-            .saturating_add(probe.map_or(0, |it| it.0));
+        let takes_ns = probe.map_or(0, |takes| takes.0);
+        let step_ns = config.interval_ns.saturating_add(takes_ns);
+
         // Probes follow the first one that passed at regular intervals.
         let healthy_ns = plan.healthy_ns.unwrap_or(0);
-        let passed = (now.since(started_at) - healthy_ns) / step_ns;
-        let age_ns = healthy_ns.saturating_add(
-            passed
-                .saturating_add(config.retries)
-                .saturating_mul(step_ns),
-        );
+        let passed_count = (now.since(started_at) - healthy_ns) / step_ns;
+        let probe_count = passed_count.saturating_add(config.retries);
+        let age_ns = healthy_ns.saturating_add(probe_count.saturating_mul(step_ns));
+
         plan.unhealthy_ns = Some(plan.unhealthy_ns.map_or(age_ns, |it| it.min(age_ns)));
         self.is_sick = true;
         true
@@ -133,10 +134,9 @@ impl Container {
 
     /// How its health check stops it before it becomes healthy, if it does.
     pub(crate) fn early_stop(&self, settings: &Settings, spec: &TaskSpec) -> Option<EarlyStop> {
-        let stopped_after_ns = self
-            .health
-            .filter(|it| it.healthy_ns.is_none())?
-            .unhealthy_ns?;
+        let plan = self.health.filter(|it| it.healthy_ns.is_none())?;
+        let stopped_after_ns = plan.unhealthy_ns?;
+
         let image = registry::image_of(settings, spec);
         let ready_after_ns = match image.and_then(|image| image.health) {
             Some(Health::PassesAfter(age)) => Some(age.0),
@@ -184,6 +184,17 @@ pub(super) fn plan_with(spec: &TaskSpec, health: Health, takes_ns: u64) -> Healt
     plan(config, health, takes_ns)
 }
 
+/// The health status changes for a check whose command does the same in every probe.
+fn plan_previewed(spec: &TaskSpec, preview: &Preview) -> HealthPlan {
+    match preview.end {
+        Some(exit) if exit.code == 0 => {
+            plan_with(spec, Health::PassesAfter(Duration(0)), exit.after_ns)
+        }
+        Some(exit) => plan_with(spec, Health::Never, exit.after_ns),
+        None => plan_with(spec, Health::Never, u64::MAX),
+    }
+}
+
 /// The health status changes of a recorded container, at exactly the recorded times, since its
 /// engine's probes were not aligned with those of the model.
 pub(super) fn plan_recorded(spec: &TaskSpec, health: Health) -> HealthPlan {
@@ -197,76 +208,124 @@ pub(super) fn plan_recorded(spec: &TaskSpec, health: Health) -> HealthPlan {
 }
 
 fn plan(config: &HealthConfig, health: Health, takes_ns: u64) -> HealthPlan {
-    let HealthConfig {
-        interval_ns,
-        start_interval_ns,
-        timeout_ns,
-        retries,
-        ..
-    } = health_config(config);
-    let more_failures = retries - 1;
+    let config = health_config(config);
     // A probe that exceeds its timeout fails at the timeout.
-    let (health, takes_ns) = if takes_ns > timeout_ns {
-        (Health::Never, timeout_ns)
-    } else {
-        (health, takes_ns)
-    };
-    let step_ns = interval_ns.saturating_add(takes_ns);
-    let start_step_ns = start_interval_ns.saturating_add(takes_ns);
-    // The number of probes in the start period, which come at shorter intervals.
-    let start_probes = config.start_period_ns.div_ceil(start_step_ns);
-    let last_of_start_ns = start_probes
-        .saturating_mul(start_step_ns)
-        .saturating_sub(takes_ns);
-    // The last of them may start after the start period and then counts as a normal probe.
-    let first_counted_ns = if start_probes > 0 && last_of_start_ns >= config.start_period_ns {
-        last_of_start_ns
-    } else {
-        start_probes
-            .saturating_mul(start_step_ns)
-            .saturating_add(interval_ns)
-    };
-    let first_ns = if start_probes == 0 {
-        interval_ns
-    } else {
-        start_interval_ns
-    };
-    // The first probe at or after an age, in a series that starts at `from_ns`.
-    let probe = |from_ns: u64, step_ns: u64, age_ns: u64| {
-        let steps = age_ns.saturating_sub(from_ns).div_ceil(step_ns);
-        from_ns.saturating_add(steps.saturating_mul(step_ns))
-    };
-    let ended = |probe_ns: u64| Some(probe_ns.saturating_add(takes_ns));
-    let gives_up_ns = first_counted_ns.saturating_add(more_failures.saturating_mul(step_ns));
-    let never = HealthPlan {
-        healthy_ns: None,
-        unhealthy_ns: ended(gives_up_ns),
-    };
-    match health {
-        Health::PassesAfter(age) => {
-            let passes_ns = if start_probes > 0 && age.0 <= last_of_start_ns {
-                probe(first_ns, start_step_ns, age.0)
-            } else {
-                probe(first_counted_ns, step_ns, age.0)
-            };
-            if passes_ns > gives_up_ns {
-                return never;
-            }
-            HealthPlan {
-                healthy_ns: ended(passes_ns),
-                unhealthy_ns: None,
-            }
-        }
-        Health::FailsAfter(age) if first_ns < age.0 => {
-            let fails_ns = probe(first_ns, step_ns, age.0);
-            let unhealthy_ns = fails_ns.saturating_add(more_failures.saturating_mul(step_ns));
-            HealthPlan {
-                healthy_ns: ended(first_ns),
-                unhealthy_ns: ended(unhealthy_ns),
-            }
-        }
-        Health::FailsAfter(_) | Health::Never => never,
+    if takes_ns > config.timeout_ns {
+        return ProbeSchedule::new(&config, config.timeout_ns).never_passing();
     }
+
+    let schedule = ProbeSchedule::new(&config, takes_ns);
+    match health {
+        Health::PassesAfter(age) => schedule.passing_from(age.0),
+        Health::FailsAfter(age) => schedule.failing_from(age.0),
+        Health::Never => schedule.never_passing(),
+    }
+}
+
+/// The ages of a container at which its probes start.
+struct ProbeSchedule {
+    /// The duration of a probe.
+    takes_ns: u64,
+    /// The time from the start of one probe to the start of the next.
+    step_ns: u64,
+    /// The step in the start period, which has an interval of its own.
+    start_step_ns: u64,
+    first_ns: u64,
+    /// The last probe that is scheduled in the start period, if there is such a period.
+    last_of_start_ns: Option<u64>,
+    /// The first probe whose failure counts.
+    first_counted_ns: u64,
+    /// The number of failures in a row that make the container unhealthy.
+    retries: u64,
+}
+
+impl ProbeSchedule {
+    /// `config` must have the engine's defaults filled in.
+    fn new(config: &HealthConfig, takes_ns: u64) -> Self {
+        let has_start_period = config.start_period_ns > 0;
+        let start_step_ns = config.start_interval_ns.saturating_add(takes_ns);
+        let start_probe_count = config.start_period_ns.div_ceil(start_step_ns);
+        let start_probes_end_ns = start_probe_count.saturating_mul(start_step_ns);
+        let last_of_start_ns =
+            has_start_period.then(|| start_probes_end_ns.saturating_sub(takes_ns));
+
+        let first_ns = if has_start_period {
+            config.start_interval_ns
+        } else {
+            config.interval_ns
+        };
+        let first_counted_ns = match last_of_start_ns {
+            // A probe that is scheduled in the start period counts if it starts after that period.
+            Some(last_ns) if last_ns >= config.start_period_ns => last_ns,
+            _ => start_probes_end_ns.saturating_add(config.interval_ns),
+        };
+
+        Self {
+            takes_ns,
+            step_ns: config.interval_ns.saturating_add(takes_ns),
+            start_step_ns,
+            first_ns,
+            last_of_start_ns,
+            first_counted_ns,
+            retries: config.retries,
+        }
+    }
+
+    fn never_passing(&self) -> HealthPlan {
+        HealthPlan {
+            healthy_ns: None,
+            unhealthy_ns: Some(self.end_ns(self.last_retry_ns(self.first_counted_ns))),
+        }
+    }
+
+    /// The plan for probes that fail before an age, and pass from then on.
+    fn passing_from(&self, age_ns: u64) -> HealthPlan {
+        let passes_ns = match self.last_of_start_ns {
+            Some(last_ns) if age_ns <= last_ns => {
+                next_probe_ns(self.first_ns, self.start_step_ns, age_ns)
+            }
+            _ => next_probe_ns(self.first_counted_ns, self.step_ns, age_ns),
+        };
+        if passes_ns > self.last_retry_ns(self.first_counted_ns) {
+            return self.never_passing();
+        }
+
+        HealthPlan {
+            healthy_ns: Some(self.end_ns(passes_ns)),
+            unhealthy_ns: None,
+        }
+    }
+
+    /// The plan for probes that pass before an age, and fail from then on.
+    fn failing_from(&self, age_ns: u64) -> HealthPlan {
+        if age_ns <= self.first_ns {
+            return self.never_passing();
+        }
+
+        // The first probe passes, which ends the start period.
+        let fails_ns = next_probe_ns(self.first_ns, self.step_ns, age_ns);
+        HealthPlan {
+            healthy_ns: Some(self.end_ns(self.first_ns)),
+            unhealthy_ns: Some(self.end_ns(self.last_retry_ns(fails_ns))),
+        }
+    }
+
+    /// The probe that makes the container unhealthy, if all probes fail from the given one on.
+    fn last_retry_ns(&self, first_failure_ns: u64) -> u64 {
+        let more_failures = self.retries - 1;
+        first_failure_ns.saturating_add(more_failures.saturating_mul(self.step_ns))
+    }
+
+    /// The age at which the result of a probe is known.
+    fn end_ns(&self, probe_ns: u64) -> u64 {
+        probe_ns.saturating_add(self.takes_ns)
+    }
+}
+
+/// The first probe at or after an age, in a series that starts at `from_ns`.
+fn next_probe_ns(from_ns: u64, step_ns: u64, age_ns: u64) -> u64 {
+    let steps = age_ns.saturating_sub(from_ns).div_ceil(step_ns);
+    from_ns.saturating_add(steps.saturating_mul(step_ns))
 }
 
 #[cfg(test)]

@@ -20,7 +20,7 @@ const APART_NS: u64 = 101 * MILLISECOND;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum ExitRace {
     None,
-    /// There is one if the process exits before this time.
+    /// There is a race if the process exits before this time.
     Open {
         until: SimTime,
     },
@@ -33,7 +33,7 @@ pub(super) enum ExitRace {
 }
 
 impl ExitRace {
-    /// For a task that is running from now. In a recording, the recorded times decide.
+    /// Opens the race of a task that is running from now. In a recording, the recorded times decide.
     pub(super) fn begin(context: &Context) -> Self {
         match context.followed {
             Some(_) => Self::None,
@@ -48,20 +48,20 @@ impl ExitRace {
         let Self::Open { until } = self else {
             return self;
         };
-        let container = controller.container.as_ref();
-        let end = container
-            .filter(|it| !it.is_signalled())
-            .and_then(|it| it.end);
-        let task = context.store.task(controller.task);
-        let Some(task) = task
-            .filter(|_| end.is_some_and(|(at, _)| at < until))
-            .cloned()
-        else {
+        let exits_at_once = controller.container.as_ref().is_some_and(|container| {
+            !container.is_signalled() && container.end.is_some_and(|(at, _)| at < until)
+        });
+        if !exits_at_once {
+            return self;
+        }
+        let Some(task) = context.store.task(controller.task).cloned() else {
             return self;
         };
+
         let decides = decides_update(&context.store, &task) == Some(true);
-        let (of, (mut chooser, _)) = (ChoiceSubject::Task(&task), context.chooser());
-        if chooser.is_upset(&race::INSTANT_EXIT, of, task.id.0, decides) {
+        let subject = ChoiceSubject::Task(&task);
+        let (mut chooser, _) = context.chooser();
+        if chooser.is_upset(&race::INSTANT_EXIT, subject, task.id.0, decides) {
             Self::Missed
         } else {
             Self::Seen { until }
@@ -70,26 +70,32 @@ impl ExitRace {
 }
 
 /// Whether an update stops an old task that it would spare if it did not see this new one running.
+/// None if no update waits for the task.
 fn decides_update(store: &Store, task: &Task) -> Option<bool> {
     let service = store.service(task.service_id?)?;
-    let config = match service.update_status.as_ref()?.state {
+    let state = service.update_status.as_ref()?.state;
+    let config = match state {
         UpdateState::Updating | UpdateState::Paused => service.spec.update,
         UpdateState::RollbackStarted | UpdateState::RollbackPaused => service.spec.rollback,
         UpdateState::Completed | UpdateState::RollbackCompleted => return None,
     };
     let config = config.unwrap_or_default();
+
     let in_slot = || store.tasks_of_slot(service.id, task.slot_key());
     // The update does not wait for the replacements of its task.
     if in_slot().any(|it| it.id < task.id && it.spec_version == task.spec_version) {
         return None;
     }
-    let is_old =
-        |it: &Task| it.spec_version != task.spec_version && it.desired_state <= TaskState::Running;
-    let takes_next_slot = service.update_status.as_ref()?.state != UpdateState::Paused
+
+    let is_old = |other: &Task| {
+        other.spec_version != task.spec_version && other.desired_state <= TaskState::Running
+    };
+    if config.order == UpdateOrder::StartFirst && in_slot().any(|it| is_old(it)) {
+        return Some(true);
+    }
+
+    let takes_next_slot = state != UpdateState::Paused
         && config.failure_action != FailureAction::Continue
         && config.delay_ns < APART_NS;
-    Some(
-        config.order == UpdateOrder::StartFirst && in_slot().any(|it| is_old(it))
-            || takes_next_slot && store.tasks_of_service(service.id).any(|it| is_old(it)),
-    )
+    Some(takes_next_slot && store.tasks_of_service(service.id).any(|it| is_old(it)))
 }

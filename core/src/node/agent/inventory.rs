@@ -19,66 +19,83 @@ pub(super) fn is_unknown_image(context: &Context, reference: &str) -> bool {
     context.lesson_programs.is_some()
         && declared_image(&context.settings, reference).is_none()
         && WellKnownImage::of(reference)
-            .is_none_or(|it| !it.may_have_tag(split_name(&familiar(reference)).1))
+            .is_none_or(|image| !image.may_have_tag(split_name(&familiar(reference)).1))
 }
 
 /// Whether an image has a program. None outside of a closed lesson, and where that depends on an
 /// unknown build.
 pub(crate) fn is_installed(context: &Context, spec: &TaskSpec, word: &str) -> Option<bool> {
     let programs = context.lesson_programs.as_ref()?;
-    let (image, name) = (familiar(spec.container.origin()), word.rsplit('/').next()?);
+    let image = familiar(spec.container.origin());
+    let name = word.rsplit('/').next()?;
+
     let listed = programs
         .get(&image)
         .or_else(|| programs.get(split_name(&image).0));
-    let own = ContainerArgv::of_image(&context.settings, &image);
-    let mut known = listed
+    let argv = ContainerArgv::of_image(&context.settings, &image);
+    let mut paths = listed
         .into_iter()
         .flatten()
-        .chain(&own.entrypoint)
-        .chain(own.command.first());
-    if known.any(|it| it.rsplit('/').next() == Some(name)) || may_be_mounted(spec, word) {
+        .chain(&argv.entrypoint)
+        .chain(argv.command.first());
+    if paths.any(|path| path.rsplit('/').next() == Some(name)) || may_be_mounted(spec, word) {
         return Some(true);
     }
+
     let popular = WellKnownImage::of(&image);
     if CLIENTS.contains(&name) {
-        return popular.map_or(Some(false), |_| {
-            WellKnownImage::has_program(&spec.container, name)
-        });
+        return match popular {
+            Some(_) => WellKnownImage::has_program(&spec.container, name),
+            None => Some(false),
+        };
     }
-    let has = shell::find(word).is_some()
-        || is_base_program(name)
-        || popular.is_some_and(|it| it.has_tool(name));
-    (!is_base_image(&context.settings, spec)).then_some(has)
+
+    if is_base_image(&context.settings, spec) {
+        return None;
+    }
+    let is_common = shell::find(word).is_some() || is_base_program(name);
+    Some(is_common || popular.is_some_and(|it| it.has_tool(name)))
 }
 
-/// If the command of a container names no program of its image: that word, and the entrypoint that
-/// tries to run it.
-fn absent_program<'s>(
-    context: &Context,
-    spec: &'s TaskSpec,
-) -> Option<(&'s str, Option<&'static str>)> {
+/// A program that the command of a container names, and that its image lacks.
+struct AbsentProgram<'s> {
+    word: &'s str,
+    /// The entrypoint of the image that tries to run it. None if the runtime does.
+    entrypoint: Option<&'static str>,
+}
+
+fn absent_program<'s>(context: &Context, spec: &'s TaskSpec) -> Option<AbsentProgram<'s>> {
     let container = &spec.container;
     let word = container.command.first().or(container.args.first())?;
     if is_installed(context, spec, word)? || script_of(&context.settings, spec).is_some() {
         return None;
     }
-    let image = WellKnownImage::of(container.origin()).filter(|_| container.command.is_empty());
-    match image.and_then(|it| Some((it, *it.entrypoint.first()?))) {
-        Some((image, entrypoint)) => image.executes(word).then_some((word, Some(entrypoint))),
-        None => Some((word, None)),
+
+    if container.command.is_empty()
+        && let Some(image) = WellKnownImage::of(container.origin())
+        && let Some(&entrypoint) = image.entrypoint.first()
+    {
+        return image.executes(word).then_some(AbsentProgram {
+            word,
+            entrypoint: Some(entrypoint),
+        });
     }
+    Some(AbsentProgram {
+        word,
+        entrypoint: None,
+    })
 }
 
 /// The error of the runtime if the first program of a container is not installed.
 pub(crate) fn check_installed(context: &Context, spec: &TaskSpec) -> Result<(), String> {
     match absent_program(context, spec) {
-        Some((word, None)) => Err(runtime_error(word)),
+        Some(absent) if absent.entrypoint.is_none() => Err(runtime_error(absent.word)),
         _ => Ok(()),
     }
 }
 
 /// What the entrypoint script of an image prints before it gives up on the command.
 pub(super) fn entrypoint_error(context: &Context, spec: &TaskSpec) -> Option<String> {
-    let (word, entrypoint) = absent_program(context, spec)?;
+    let AbsentProgram { word, entrypoint } = absent_program(context, spec)?;
     Some(format!("{}: exec: {word}: not found", entrypoint?))
 }

@@ -49,16 +49,20 @@ impl ContainerLog {
 
     /// The lines of a period, limits included.
     pub(crate) fn between(&self, from: SimTime, until: SimTime) -> Vec<LogLine> {
-        let later = self
-            .lines
-            .range(self.lines.partition_point(|line| line.at < from)..);
-        later.take_while(|line| line.at <= until).cloned().collect()
+        let first = self.lines.partition_point(|line| line.at < from);
+        self.lines
+            .range(first..)
+            .take_while(|line| line.at <= until)
+            .cloned()
+            .collect()
     }
 
     /// The lines after the first `seen`.
     pub(crate) fn after(&self, seen: u64) -> impl Iterator<Item = &LogLine> {
-        let new = usize::try_from(self.count.saturating_sub(seen)).unwrap_or(usize::MAX);
-        self.lines.iter().skip(self.lines.len().saturating_sub(new))
+        let new_count = usize::try_from(self.count.saturating_sub(seen)).unwrap_or(usize::MAX);
+        self.lines
+            .iter()
+            .skip(self.lines.len().saturating_sub(new_count))
     }
 }
 
@@ -88,7 +92,7 @@ impl Container {
         from: SimTime,
         until: SimTime,
     ) -> Vec<LogLine> {
-        let mut lines = self.own_lines(settings, spec, from, until);
+        let mut lines = self.program_lines(settings, spec, from, until);
         if let Some(log) = &self.access_log {
             lines.extend(log.between(from, until));
             lines.order_by_key(|it| it.at);
@@ -96,8 +100,8 @@ impl Container {
         lines
     }
 
-    /// The same without the lines about requests.
-    fn own_lines(
+    /// The output of a period without the lines about requests.
+    fn program_lines(
         &self,
         settings: &Settings,
         spec: &TaskSpec,
@@ -107,10 +111,9 @@ impl Container {
         if let Some(script) = self.script() {
             return script.log.between(from, until);
         }
-        let lines = self
-            .output_between(self.known_output(settings, spec), from, until)
-            .into_iter();
-        lines
+
+        self.output_between(self.known_output(settings, spec), from, until)
+            .into_iter()
             .map(|(at, line)| LogLine {
                 at,
                 is_error: false,
@@ -124,7 +127,7 @@ impl Container {
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct LogCursor {
     pub(crate) at: SimTime,
-    /// The number of lines of that moment.
+    /// The number of lines that were printed at `at` and have been seen.
     count: usize,
 }
 

@@ -18,8 +18,10 @@ const DAEMONS: [&str; 11] = [
     "crond", "dnsd", "httpd", "inetd", "nc", "ntpd", "syslogd", "tcpsvd", "telnetd", "udpsvd",
     "yes",
 ];
-/// Their other programs and builtins, as far as the simulated shell lacks them.
+/// The other programs and builtins of base images, as far as the simulated shell lacks them.
 const BASE_PROGRAMS: &str = include_str!("base_programs.txt");
+/// The `PATH` that the engine gives to every container.
+const DEFAULT_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 /// What a name is that the simulated shell cannot run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -46,14 +48,17 @@ impl ForeignProgram {
 }
 
 pub(super) fn is_base_program(name: &str) -> bool {
-    BASE_PROGRAMS.split_whitespace().any(|known| known == name)
+    BASE_PROGRAMS
+        .split_whitespace()
+        .any(|program| program == name)
 }
 
 /// Whether an image has only a shell and basic tools. A `port` in the scenario says that it has a
 /// server.
 pub(crate) fn is_base_image(settings: &Settings, spec: &TaskSpec) -> bool {
     let name = spec.container.origin();
-    matches!(well_known(name), Some((_, [program])) if program.ends_with("sh"))
+    well_known(name)
+        .is_some_and(|argv| matches!(argv.command, [program] if program.ends_with("sh")))
         && !name.contains("golang")
         && !has_declared_port(settings, spec)
 }
@@ -80,57 +85,59 @@ pub(crate) fn script_of(settings: &Settings, spec: &TaskSpec) -> Option<Vec<Stri
     let container = &spec.container;
     let mut words = [&container.command[..], &container.args[..]].concat();
     if words.is_empty() {
-        words = match well_known(container.origin())?.1 {
+        words = match well_known(container.origin())?.command {
             ["/hello"] => vec!["echo".to_owned(), HELLO.to_owned()],
             [program] => vec![(*program).to_owned()],
             _ => return None,
         };
     }
+
     // The entrypoint of the image `bash` passes options to its shell.
-    if words[0].starts_with('-') && matches!(well_known(container.origin()), Some(([_], ["bash"])))
+    if words[0].starts_with('-')
+        && let Some(argv) = well_known(container.origin())
+        && argv.entrypoint.len() == 1
+        && argv.command == ["bash"]
     {
         words.insert(0, "bash".to_owned());
     }
-    if matches!(&words[..], [name] if INTERPRETERS.contains(&name.as_str()))
-        && !has_input(spec)
-        && !is_base_image(settings, spec)
-    {
+
+    // An interpreter without a script or input exits at once.
+    let is_bare_interpreter = matches!(&words[..], [name] if INTERPRETERS.contains(&name.as_str()));
+    if is_bare_interpreter && !has_input(spec) && !is_base_image(settings, spec) {
         words = vec!["true".to_owned()];
     }
-    let runs = shell::find(&words[0]).is_some()
+
+    let is_runnable = shell::find(&words[0]).is_some()
         || is_base_image(settings, spec)
         || may_be_mounted(spec, &words[0]);
-    (runs && !is_declared(settings, spec)).then_some(words)
+    (is_runnable && !is_declared(settings, spec)).then_some(words)
 }
 
 /// Whether a program may be a file that is not from the image.
 pub(super) fn may_be_mounted(spec: &TaskSpec, word: &str) -> bool {
-    let (container, runtime) = (&spec.container, &spec.container.runtime);
-    let targets = container
+    let runtime = &spec.container.runtime;
+    let mounts = spec
+        .container
         .mounts
         .iter()
-        .map(|it| shell::absolute("/", &it.target));
-    let targets = targets.chain(
-        runtime
-            .configs
-            .iter()
-            .map(|it| shell::absolute("/", &it.target)),
-    );
-    let mut targets = targets.chain(
-        runtime
-            .secrets
-            .iter()
-            .map(|it| shell::absolute("/run/secrets", &it.target)),
-    );
-    targets.any(|target| {
+        .map(|mount| shell::absolute("/", &mount.target));
+    let configs = runtime
+        .configs
+        .iter()
+        .map(|config| shell::absolute("/", &config.target));
+    let secrets = runtime
+        .secrets
+        .iter()
+        .map(|secret| shell::absolute("/run/secrets", &secret.target));
+
+    mounts.chain(configs).chain(secrets).any(|target| {
         if word.contains('/') {
             shell::below(&shell::absolute(&runtime.dir, word), &target).is_some()
         } else {
-            target
-                .strip_suffix(word)
-                .unwrap_or(&target)
-                .trim_end_matches('/')
-                .ends_with("bin")
+            // A bare name is looked up in `PATH`: the target is a `bin` directory, or this program
+            // in one.
+            let directory = target.strip_suffix(word).unwrap_or(&target);
+            directory.trim_end_matches('/').ends_with("bin")
         }
     })
 }
@@ -145,10 +152,8 @@ fn is_absent_bash(settings: &Settings, spec: &TaskSpec, word: &str) -> bool {
     word.rsplit('/').next() == Some("bash")
         && is_base_image(settings, spec)
         && !may_be_mounted(spec, word)
-        && matches!(
-            well_known(spec.container.origin()),
-            Some((_, ["sh" | "/bin/sh"]))
-        )
+        && well_known(spec.container.origin())
+            .is_some_and(|argv| matches!(argv.command, ["sh" | "/bin/sh"]))
 }
 
 /// The end of the runtime's error if the image lacks a program.
@@ -170,15 +175,23 @@ fn exec_error(word: &str) -> String {
 /// The error of the runtime if the first program of a container does not exist.
 pub(crate) fn check_program(settings: &Settings, spec: &TaskSpec) -> Result<(), String> {
     // With `--init`, the runtime starts another program, which then reports the mistake.
-    let words = script_of(settings, spec).filter(|_| spec.container.runtime.init != Some(true));
-    let missing = words.filter(|words| missing_program(settings, spec, &words[0]).is_some());
-    missing.map_or(Ok(()), |words| Err(runtime_error(&words[0])))
+    if spec.container.runtime.init == Some(true) {
+        return Ok(());
+    }
+
+    if let Some(words) = script_of(settings, spec)
+        && missing_program(settings, spec, &words[0]).is_some()
+    {
+        return Err(runtime_error(&words[0]));
+    }
+    Ok(())
 }
 
 pub(super) fn runtime_error(program: &str) -> String {
     format!(
-        "failed to create task for container: failed to create shim task: OCI runtime create failed: runc \
-         create failed: unable to start container process: error during container init: {}",
+        "failed to create task for container: failed to create shim task: OCI runtime create \
+         failed: runc create failed: unable to start container process: error during container \
+         init: {}",
         exec_error(program)
     )
 }
@@ -189,46 +202,47 @@ pub(super) fn runtime_error(program: &str) -> String {
 /// The first process of a container ignores SIGTERM unless it has a handler (`pid_namespaces(7)`).
 pub(crate) fn first_shell(spec: &TaskSpec, hostname: &str) -> Shell {
     let mut shell = Shell::default();
-    let own = spec
+    let variables = spec
         .container
         .env
         .iter()
         .filter_map(|entry| entry.split_once('='));
-    let path = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
-    for (name, value) in [("PATH", path), ("HOSTNAME", hostname), ("HOME", "/root")]
-        .into_iter()
-        .chain(own)
-    {
+    let defaults = [
+        ("PATH", DEFAULT_PATH),
+        ("HOSTNAME", hostname),
+        ("HOME", "/root"),
+    ];
+    for (name, value) in defaults.into_iter().chain(variables) {
         shell.set(name, value);
         shell.export(name);
     }
+
     let runtime = &spec.container.runtime;
     if !runtime.dir.is_empty() {
         shell.directory = runtime.dir.as_str().into();
     }
-    shell.user = Some(runtime.user.as_str())
-        .filter(|it| !it.is_empty())
-        .map(Into::into);
+    shell.user = match runtime.user.as_str() {
+        "" => None,
+        user => Some(user.into()),
+    };
     shell.hears_sigterm = runtime.init == Some(true);
     shell
 }
 
 /// Notes the assumption that a command which is not run starts a server.
 pub(crate) fn note_image_program(context: &mut Context, subject: &str, spec: &TaskSpec) {
-    let (settings, container) = (&context.settings, &spec.container);
-    let Some(word) = container
-        .command
-        .first()
-        .or(container.args.first())
-        .map(String::as_str)
-    else {
+    let settings = &context.settings;
+    let container = &spec.container;
+    let first_word = container.command.first().or(container.args.first());
+    let Some(word) = first_word.map(String::as_str) else {
         return;
     };
+
     let is_usual =
-        well_known(container.origin()).is_some_and(|(_, usual)| usual.first() == Some(&word));
-    let is_own_server =
-        word.starts_with('-') || is_usual && !INTERPRETERS.contains(&word) && !word.ends_with("sh");
-    if !is_own_server && !is_declared(settings, spec) && !has_declared_port(settings, spec) {
+        well_known(container.origin()).is_some_and(|argv| argv.command.first() == Some(&word));
+    let runs_scripts = INTERPRETERS.contains(&word) || word.ends_with("sh");
+    let is_image_server = word.starts_with('-') || (is_usual && !runs_scripts);
+    if !is_image_server && !is_declared(settings, spec) && !has_declared_port(settings, spec) {
         context
             .gaps
             .note(context.now, GapKind::Server, subject, word);

@@ -100,7 +100,8 @@ pub struct Agents {
     pub(crate) standalones: Standalones,
     /// The containers that may have changed.
     pub(crate) touched: TouchedContainers,
-    /// The same for expectations, which take them at other times. None until they first do.
+    /// The containers that may have changed since expectations last looked, which they do at other
+    /// times than the readers of `touched`. None until their first look.
     unjudged: Option<TouchedContainers>,
 }
 
@@ -116,16 +117,16 @@ impl Agents {
         if let Some(unjudged) = &mut self.unjudged {
             unjudged.add_node(node);
         }
-        self.own(node)
+        self.get_or_create(node)
     }
 
-    /// The same for a change that concerns only the container of one task.
+    /// Like [`Self::get_mut`], for a change that concerns only the container of one task.
     pub(crate) fn get_mut_for(&mut self, node: NodeId, task: TaskId) -> &mut Agent {
         self.touched.add_task(task);
         if let Some(unjudged) = &mut self.unjudged {
             unjudged.add_task(task);
         }
-        self.own(node)
+        self.get_or_create(node)
     }
 
     /// The containers that may have changed since the last call. The first call only starts the
@@ -134,7 +135,7 @@ impl Agents {
         std::mem::take(self.unjudged.get_or_insert_default())
     }
 
-    fn own(&mut self, node: NodeId) -> &mut Agent {
+    fn get_or_create(&mut self, node: NodeId) -> &mut Agent {
         let index = node.index();
         if index >= self.by_node.len() {
             self.by_node.resize_with(index + 1, Arc::default);
@@ -227,6 +228,7 @@ impl Agent {
         self.stalled_joins
             .delay(context, task, &mut manager.controller);
         manager.assign(context, task.desired_state, &mut reports);
+
         if task.desired_state >= TaskState::Shutdown && !context.settings.images.is_empty() {
             let name = familiar(task.spec.container.origin());
             self.cancel_pulls(context, |image| {
@@ -253,18 +255,17 @@ impl Agent {
         status
     }
 
-    /// Cancels the pulls of some images.
-    fn cancel_pulls(&self, context: &mut Context, is_meant: impl Fn(&str) -> bool) {
+    /// Cancels the pulls of the images whose names `should_cancel` selects.
+    fn cancel_pulls(&self, context: &mut Context, should_cancel: impl Fn(&str) -> bool) {
         let Some(manager) = self.tasks.values().next() else {
             return;
         };
-        let (host, now) = (&manager.controller.machine.hostname, context.now);
+        let host = &manager.controller.machine.hostname;
+        let now = context.now;
+
         if !context.images.of(host, now).pulls.is_empty() {
-            context
-                .images
-                .of_mut(host, now)
-                .pulls
-                .retain(|(_, image)| !is_meant(&image.content.origin));
+            let pulls = &mut context.images.of_mut(host, now).pulls;
+            pulls.retain(|(_, image)| !should_cancel(&image.content.origin));
         }
     }
 
@@ -289,9 +290,9 @@ impl Agent {
         let mut reports = Vec::new();
         match self.tasks.get_mut(&task) {
             Some(manager) if manager.binds_ports() => {
-                let busy = self.bound_ports(context.now);
+                let busy_ports = self.bound_ports(context.now);
                 if let Some(manager) = self.tasks.get_mut(&task) {
-                    manager.on_step(context, &busy, &mut reports);
+                    manager.on_step(context, &busy_ports, &mut reports);
                 }
             }
             Some(manager) => manager.on_step(context, &[], &mut reports),
@@ -302,8 +303,8 @@ impl Agent {
 
     /// The status of all tasks, which an agent reports at the start of a session.
     pub(crate) fn report_all(&self, node: NodeId) -> Vec<StatusReport> {
-        let tasks = self.tasks.iter();
-        tasks
+        self.tasks
+            .iter()
             .map(|(&task, manager)| StatusReport {
                 node,
                 task,
@@ -327,14 +328,13 @@ impl Agent {
 
     /// Whether it has a task whose container runs, or may still start.
     pub(crate) fn is_at_work_on(&self, task: TaskId, now: SimTime) -> bool {
-        let has_exited = self
-            .container(task)
-            .is_some_and(|it| it.exit_code_at(now).is_some());
-        !has_exited
-            && self
-                .tasks
-                .get(&task)
-                .is_some_and(|it| it.status.state <= TaskState::Running)
+        let container = self.container(task);
+        if container.is_some_and(|it| it.exit_code_at(now).is_some()) {
+            return false;
+        }
+        self.tasks
+            .get(&task)
+            .is_some_and(|manager| manager.status.state <= TaskState::Running)
     }
 
     /// All containers, in task order.
@@ -364,7 +364,7 @@ impl Agent {
     pub fn bound_ports(&self, now: SimTime) -> Vec<BoundPort> {
         self.tasks
             .values()
-            .flat_map(|it| it.controller.bound_ports(now))
+            .flat_map(|manager| manager.controller.bound_ports(now))
             .collect()
     }
 
@@ -412,12 +412,14 @@ impl Agent {
         if !self.is_up() {
             return false;
         }
+
         self.power = Power::WithoutEngine;
         self.engine_end = Some(how);
         self.cancel_pulls(context, |_| true);
         for manager in self.tasks.values_mut() {
             manager.end_engine(context, how);
         }
+
         let now = context.now;
         match how {
             EngineEnd::Killed => context.absences.fall_silent(node, now),
@@ -432,6 +434,7 @@ impl Agent {
         if matches!(self.power, Power::Off | Power::Left) {
             return None;
         }
+
         let was_up = self.is_up();
         self.power = Power::Off;
         if self.engine_end.take() == Some(EngineEnd::Stopped) {
@@ -440,6 +443,7 @@ impl Agent {
         if let Some(boot) = self.boot.take() {
             context.queue.cancel(boot);
         }
+
         self.cancel_pulls(context, |_| true);
         for manager in self.tasks.values_mut() {
             manager.crash(context);
@@ -482,16 +486,17 @@ impl Agent {
         context: &mut Context,
     ) -> Option<(TaskId, Box<TaskManager>)> {
         let store = &context.store;
-        let unheard = self.tasks.iter().filter(|(id, it)| {
-            it.status.state > TaskState::Running
+        let unreported = self.tasks.iter().filter(|(id, manager)| {
+            manager.status.state > TaskState::Running
                 && store
                     .task(**id)
                     .is_some_and(|task| task.status.state <= TaskState::Running)
                 && store
-                    .node(it.controller.node)
+                    .node(manager.controller.node)
                     .is_some_and(|node| node.status.state == NodeState::Ready)
         });
-        let (&id, _) = unheard.min_by_key(|(_, it)| it.status.timestamp)?;
+        let (&id, _) = unreported.min_by_key(|(_, manager)| manager.status.timestamp)?;
+
         let mut manager = self.tasks.remove(&id)?;
         manager.controller.release_endpoint(context);
         manager.controller.container = None;
@@ -500,27 +505,42 @@ impl Agent {
 
     /// The tasks whose containers the engine failed to remove as it stopped. The agent finds them
     /// with their exit codes.
-    fn take_left_containers(&mut self, context: &mut Context) -> Vec<(TaskId, Box<TaskManager>)> {
-        let running = self.tasks.iter();
-        let running = running.filter(|(_, it)| it.status.state == TaskState::Running);
-        let tasks = running.filter_map(|(id, _)| context.store.task(*id).cloned());
-        let tasks: Vec<_> = tasks.filter(|it| it.has_overlay_address()).collect();
-        let left = tasks.iter().filter(|task| {
-            let condition = task.spec.restart.map(|it| it.condition);
-            let container = self
-                .tasks
-                .get(&task.id)
-                .and_then(|it| it.controller.container.as_ref());
-            let decides = condition == Some(RestartCondition::OnFailure)
-                && container.is_some_and(|it| matches!(it.end, Some((_, 0))))
-                && task.desired_state == TaskState::Running;
-            let (of, (mut chooser, _)) = (ChoiceSubject::Task(task), context.chooser());
-            chooser.is_upset(&race::ENGINE_STOP, of, task.id.0, decides)
-        });
-        let left: Vec<TaskId> = left.map(|task| task.id).collect();
-        let left = left.into_iter();
-        left.filter_map(|id| Some((id, self.tasks.remove(&id)?)))
-            .collect()
+    fn take_leftover_containers(
+        &mut self,
+        context: &mut Context,
+    ) -> Vec<(TaskId, Box<TaskManager>)> {
+        let candidates: Vec<_> = self
+            .tasks
+            .iter()
+            .filter(|(_, manager)| manager.status.state == TaskState::Running)
+            .filter_map(|(id, _)| context.store.task(*id).cloned())
+            .filter(|task| task.has_overlay_address())
+            .collect();
+
+        let mut leftovers = Vec::new();
+        for task in &candidates {
+            let decides = self.exit_code_prevents_restart(task);
+            let subject = ChoiceSubject::Task(task);
+            let (mut chooser, _) = context.chooser();
+            let is_left_over = chooser.is_upset(&race::ENGINE_STOP, subject, task.id.0, decides);
+            if is_left_over && let Some(manager) = self.tasks.remove(&task.id) {
+                leftovers.push((task.id, manager));
+            }
+        }
+        leftovers
+    }
+
+    /// Whether a task that should run would not be replaced if the agent found its exit code: the
+    /// code is 0, and the task only restarts on failure.
+    fn exit_code_prevents_restart(&self, task: &Task) -> bool {
+        let condition = task.spec.restart.map(|it| it.condition);
+        let container = self
+            .tasks
+            .get(&task.id)
+            .and_then(|manager| manager.controller.container.as_ref());
+        condition == Some(RestartCondition::OnFailure)
+            && container.is_some_and(|it| matches!(it.end, Some((_, 0))))
+            && task.desired_state == TaskState::Running
     }
 
     /// Drops all tasks and removes their containers.
@@ -554,23 +574,26 @@ impl Agent {
         self.power_on();
         match self.engine_end.take() {
             Some(EngineEnd::Stopped) => {
-                let sent = self.take_report_in_flight(context);
-                let left = self.take_left_containers(context);
+                let unreported = self.take_report_in_flight(context);
+                let leftovers = self.take_leftover_containers(context);
                 self.forget_all(context);
-                self.tasks.extend(left);
-                for manager in self.tasks.values_mut() {
-                    manager.proceed(context, &mut Vec::new());
-                }
-                return self.tasks.extend(sent);
+
+                self.tasks.extend(leftovers);
+                self.resume_tasks(context);
+                self.tasks.extend(unreported);
             }
             // The engine no longer controls the containers that survived it, and ends them.
             Some(EngineEnd::Killed) => {
                 for manager in self.tasks.values_mut() {
                     manager.crash(context);
                 }
+                self.resume_tasks(context);
             }
-            None => {}
+            None => self.resume_tasks(context),
         }
+    }
+
+    fn resume_tasks(&mut self, context: &mut Context) {
         for manager in self.tasks.values_mut() {
             manager.proceed(context, &mut Vec::new());
         }
@@ -585,8 +608,8 @@ impl Agent {
         signal: &str,
         grace_ns: Option<u64>,
     ) -> Option<SimTime> {
-        let ending = StopRequest { signal, grace_ns };
-        self.tasks.get_mut(&task)?.stop(context, &ending)
+        let request = StopRequest { signal, grace_ns };
+        self.tasks.get_mut(&task)?.stop(context, &request)
     }
 
     /// Kills the process of a task's container after a delay. Returns when it will have exited.
@@ -636,6 +659,7 @@ impl Agent {
         let Some(manager) = self.tasks.get_mut(&task) else {
             return false;
         };
+
         let controller = &mut manager.controller;
         let container = controller.container.as_mut();
         let end = container.and_then(|it| it.note_request(done_at));
@@ -651,6 +675,7 @@ impl Agent {
         let Some(manager) = self.tasks.get_mut(&task) else {
             return false;
         };
+
         let controller = &mut manager.controller;
         let container = controller.container.as_mut();
         let is_sick = container

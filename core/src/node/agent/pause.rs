@@ -15,6 +15,13 @@ pub(super) struct Pause {
     end: Option<(SimTime, i32)>,
 }
 
+impl Pause {
+    /// Whether it suppresses a line of output. A line at the very moment of the freeze is printed.
+    pub(super) fn silences(&self, at: SimTime) -> bool {
+        self.from < at && self.until.is_none_or(|until| at < until)
+    }
+}
+
 impl Container {
     /// Whether its process is frozen at a time.
     pub fn is_paused_at(&self, at: SimTime) -> bool {
@@ -26,7 +33,7 @@ impl Container {
     pub(crate) fn pause(&mut self, now: SimTime) {
         // A stop that has begun goes on.
         let is_stopping = self.signalled.is_some_and(|it| it.is_stop);
-        let end = self.end.take_if(|_| !is_stopping);
+        let end = if is_stopping { None } else { self.end.take() };
         self.pauses.push(Pause {
             from: now,
             until: None,

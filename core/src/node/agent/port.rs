@@ -7,7 +7,7 @@
 use super::{Container, ContainerProgram};
 use crate::state::context::Settings;
 use crate::state::engine::{Serving, WellKnownImage};
-use crate::state::model::TaskSpec;
+use crate::state::model::{ContainerSpec, TaskSpec};
 use crate::state::registry;
 
 /// Where a process listens.
@@ -31,35 +31,43 @@ impl Listening {
         if declared.is_some_and(|serving| *serving != Serving::default()) {
             return Self::Anywhere;
         }
+
         let container = &spec.container;
         if !container.command.is_empty() || !container.args.is_empty() {
             // A script that runs step by step may start a server: `Container::reception` says when.
-            let is_understood =
+            let is_previewed =
                 running.is_some_and(|it| matches!(it.program, ContainerProgram::Previewed(_)));
-            return if is_understood {
+            return if is_previewed {
                 Self::Nowhere
             } else {
                 Self::Anywhere
             };
         }
+
         // A proxy with a configuration of its own listens where that says.
-        let files = container.runtime.configs.iter().map(|it| &it.target);
-        let mut targets = files.chain(container.mounts.iter().map(|it| &it.target));
-        if targets.any(|it| it.starts_with("/etc/nginx") || it.contains("traefik"))
-            || container.env.iter().any(|it| it.starts_with("TRAEFIK_"))
-        {
+        if has_proxy_config(container) {
             return Self::Anywhere;
         }
-        let known = WellKnownImage::of(container.origin()).and_then(|image| image.port);
-        known.map_or(Self::Anywhere, Self::On)
+        let usual_port = WellKnownImage::of(container.origin()).and_then(|image| image.port);
+        usual_port.map_or(Self::Anywhere, Self::On)
     }
 
     /// Whether it listens on a port.
     pub(crate) fn includes(self, port: u32) -> bool {
         match self {
             Self::Anywhere => true,
-            Self::On(own) => own == port,
+            Self::On(listening_port) => listening_port == port,
             Self::Nowhere => false,
         }
     }
+}
+
+/// Whether files or variables configure nginx or Traefik in a container.
+fn has_proxy_config(container: &ContainerSpec) -> bool {
+    let configs = container.runtime.configs.iter().map(|it| &it.target);
+    let mounts = container.mounts.iter().map(|it| &it.target);
+    let has_file = configs
+        .chain(mounts)
+        .any(|target| target.starts_with("/etc/nginx") || target.contains("traefik"));
+    has_file || container.env.iter().any(|it| it.starts_with("TRAEFIK_"))
 }

@@ -16,9 +16,24 @@ const SLEEPS_MAX: usize = 32;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Preview {
     pub(super) output: Vec<OutputLine>,
-    /// If it exits by itself: after how many nanoseconds, and the exit code.
-    pub(super) end: Option<(u64, u8)>,
+    /// None unless it exits by itself.
+    pub(super) end: Option<PreviewedExit>,
     pub(super) hears_sigterm: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct PreviewedExit {
+    pub(super) after_ns: u64,
+    pub(super) code: u8,
+}
+
+/// The state of a script in one of its pauses.
+struct PausedScript {
+    process: Process,
+    /// The age of the script at the end of the pause.
+    age_ns: u64,
+    /// The number of lines that it has printed before.
+    line_count: usize,
 }
 
 impl Preview {
@@ -30,7 +45,7 @@ impl Preview {
                 after: Duration(0),
                 every: None,
             }],
-            end: Some((after_ns, 1)),
+            end: Some(PreviewedExit { after_ns, code: 1 }),
             hears_sigterm: true,
         }
     }
@@ -40,56 +55,75 @@ impl Preview {
     pub(super) fn of(words: Vec<String>, shell: Shell, hostname: &str) -> Option<Self> {
         let mut files = Files::default();
         files.write("/etc/hostname", format!("{hostname}\n"));
-        let (mut process, mut preview, mut age_ns) =
-            (Process::of_words(words, shell), Self::default(), 0);
-        // The state in each pause, with the age at its end and the number of lines.
-        let mut pauses: Vec<(Process, u64, usize)> = Vec::new();
+        let mut process = Process::of_words(words, shell);
         let mut meter = Meter::new(Budget::PREVIEW);
+
+        let mut preview = Self::default();
+        let mut age_ns = 0;
+        let mut pauses: Vec<PausedScript> = Vec::new();
         while pauses.len() < SLEEPS_MAX {
             let step = process.advance(&mut files, age_ns, &mut meter).ok()?;
             if process.take_reads() != Reads::default() {
                 return None;
             }
-            for (is_error, text) in process.take_printed() {
-                let lines = text.strip_suffix('\n').filter(|_| !is_error)?.split('\n');
-                preview.output.extend(lines.map(|line| OutputLine {
-                    line: line.to_owned(),
-                    after: Duration(age_ns),
-                    every: None,
-                }));
-            }
+            preview.take_output(&mut process, age_ns)?;
+
             let pause_ns = match step {
                 ProcessStep::Ended => {
-                    return Some(Self {
-                        end: Some((age_ns, process.shell().status)),
-                        ..preview
+                    preview.end = Some(PreviewedExit {
+                        after_ns: age_ns,
+                        code: process.shell().status,
                     });
+                    return Some(preview);
                 }
                 ProcessStep::Run(_) => return None,
                 ProcessStep::Sleep(ns) => ns,
                 ProcessStep::Watch(ns) => Some(ns),
             };
+
+            // A preview has one reaction to SIGTERM, which must hold in every pause.
             let hears_sigterm = process.shell().hears_sigterm;
-            if std::mem::replace(&mut preview.hears_sigterm, hears_sigterm) != hears_sigterm
-                && !pauses.is_empty()
-            {
+            if !pauses.is_empty() && hears_sigterm != preview.hears_sigterm {
                 return None;
             }
+            preview.hears_sigterm = hears_sigterm;
+
+            // A pause without a length lasts forever.
             let Some(pause_ns) = pause_ns else {
                 return Some(preview);
             };
             age_ns = age_ns.checked_add(pause_ns)?;
-            if let Some((_, then_ns, lines)) =
-                pauses.iter().find(|(then, ..)| then.is_like(&process))
-            {
-                for line in &mut preview.output[*lines..] {
-                    line.every = Some(Duration(age_ns - then_ns));
+
+            // Back in an earlier state, the script repeats what it has printed since.
+            if let Some(earlier) = pauses.iter().find(|it| it.process.is_like(&process)) {
+                for line in &mut preview.output[earlier.line_count..] {
+                    line.every = Some(Duration(age_ns - earlier.age_ns));
                 }
                 return Some(preview);
             }
-            pauses.push((process.clone(), age_ns, preview.output.len()));
+            pauses.push(PausedScript {
+                process: process.clone(),
+                age_ns,
+                line_count: preview.output.len(),
+            });
         }
         None
+    }
+
+    /// Adds what a process has printed. None unless that is whole lines on standard output.
+    fn take_output(&mut self, process: &mut Process, age_ns: u64) -> Option<()> {
+        for (is_error, text) in process.take_printed() {
+            if is_error {
+                return None;
+            }
+            let lines = text.strip_suffix('\n')?.split('\n');
+            self.output.extend(lines.map(|line| OutputLine {
+                line: line.to_owned(),
+                after: Duration(age_ns),
+                every: None,
+            }));
+        }
+        Some(())
     }
 }
 
@@ -119,8 +153,8 @@ mod tests {
                     let _ = writeln!(text, "{}", every.unwrap_or_default());
                 }
                 match program.end {
-                    Some((age, code)) => {
-                        let _ = write!(text, "exit {code} at {}", Duration(age));
+                    Some(PreviewedExit { after_ns, code }) => {
+                        let _ = write!(text, "exit {code} at {}", Duration(after_ns));
                     }
                     None => text.push_str("for ever"),
                 }

@@ -43,27 +43,22 @@ pub(crate) fn resolve(
     if let Some(content) = context.images.pushed(&local_name(reference)) {
         return Ok(content.clone());
     }
+
     let is_misspelled =
         uses_well_known(&context.settings) && misspelling(&context.settings, reference).is_some();
     if is_misspelled || context.images.is_unpushed(&local_name(reference)) {
         return Err(PullError::Denied);
     }
     if super::inventory::is_unknown_image(context, reference) {
-        let name = familiar(reference);
-        let has_repository = WellKnownImage::of(reference).is_some()
-            || context
-                .settings
-                .images
-                .keys()
-                .any(|it| split_name(it).0 == split_name(&name).0);
-        return Err(if has_repository {
+        return Err(if has_repository(context, reference) {
             PullError::UnknownManifest
         } else {
             PullError::Denied
         });
     }
+
     if !is_missing(&context.settings, reference) {
-        return Ok(initial(reference));
+        return Ok(initial_content(reference));
     }
     Err(if image.is_some_and(|it| it.missing) {
         PullError::Denied
@@ -72,8 +67,22 @@ pub(crate) fn resolve(
     })
 }
 
+/// Whether an image is well known, or the scenario declares it with any tag.
+fn has_repository(context: &Context, reference: &str) -> bool {
+    if WellKnownImage::of(reference).is_some() {
+        return true;
+    }
+
+    let name = familiar(reference);
+    let (repository, _) = split_name(&name);
+    context.settings.images.keys().any(|declared| {
+        let (declared_repository, _) = split_name(declared);
+        declared_repository == repository
+    })
+}
+
 /// What a reference stands for at the start of a run.
-fn initial(reference: &str) -> Content {
+fn initial_content(reference: &str) -> Content {
     let name = familiar(reference);
     match reference.split_once('@') {
         Some((_, digest)) => Content {
@@ -93,29 +102,40 @@ pub(crate) fn pull(
     has_login: bool,
 ) -> Result<(Content, SimTime), PullError> {
     let content = resolve(context, reference, has_login)?;
-    let (settings, now) = (&context.settings, context.now);
+    let settings = &context.settings;
+    let now = context.now;
     let image = declared_image(settings, &content.origin);
     let local = LocalImage::pulled(&local_name(reference), content.clone(), image);
     let store = context.images.of_mut(host, now);
-    let is_there = store.with_digest(&content.digest).is_some()
-        || content.created_at == SimTime::ZERO && image.is_some_and(|it| it.preloaded);
-    let Some(size) = image.and_then(|it| it.size).filter(|_| !is_there) else {
+
+    let is_preloaded = content.created_at == SimTime::ZERO && image.is_some_and(|it| it.preloaded);
+    let is_present = store.with_digest(&content.digest).is_some() || is_preloaded;
+    let download_size = if is_present {
+        None
+    } else {
+        image.and_then(|it| it.size)
+    };
+    let Some(size) = download_size else {
         store.add(local);
         return Ok((content, now));
     };
-    if let Some((at, running)) = store
+
+    // Pulls of the same image share a download.
+    let same_pull = store
         .pulls
         .iter_mut()
-        .find(|(_, it)| it.content.digest == content.digest)
-    {
+        .find(|(_, running)| running.content.digest == content.digest);
+    if let Some((at, running)) = same_pull {
         running.names.extend(local.names);
         return Ok((content, *at));
     }
+
     let at = now + timing::pull_ns(settings, size.0);
     store.pulls.push((at, local));
     Ok((content, at))
 }
 
+/// The machine's image for a container: by digest if the spec is pinned, otherwise by name.
 pub(super) fn find<'s>(store: &'s ImageStore, container: &ContainerSpec) -> Option<&'s LocalImage> {
     match &container.pull.digest {
         Some(digest) => store.with_digest(digest),
@@ -131,21 +151,21 @@ pub(super) fn demand(
     owner: &TaskOwner,
 ) -> Result<SimTime, SimTime> {
     let now = context.now;
-    let is_there = find(&context.images.of(host, now), container).is_some();
-    if is_there && container.pull.digest.is_some() {
+    let is_present = find(&context.images.of(host, now), container).is_some();
+    if is_present && container.pull.digest.is_some() {
         return Ok(now);
     }
+
     let refused_at = now + timing::refuse_ns(&context.settings);
-    match pull(
-        context,
-        host,
-        &container.reference(),
-        container.pull.has_login,
-    ) {
+    let reference = container.reference();
+    match pull(context, host, &reference, container.pull.has_login) {
         Ok((_, at)) => Ok(at),
-        Err(why) if is_there => {
-            if let (PullError::Denied, Some(service)) = (why, owner.service) {
-                (context.incidents).note_trigger(
+        // The agent falls back on the image that the machine has.
+        Err(why) if is_present => {
+            if why == PullError::Denied
+                && let Some(service) = owner.service
+            {
+                context.incidents.note_trigger(
                     EngineBug::DeniedPullRejects,
                     service,
                     &owner.service_name,
@@ -177,7 +197,7 @@ pub(crate) fn lacked_login(context: &Context, container: &ContainerSpec, error: 
 pub(super) fn adopt(context: &mut Context, host: &str, container: &ContainerSpec) {
     let reference = container.reference();
     let image = declared_image(&context.settings, &reference);
-    let local = LocalImage::pulled(&local_name(&reference), initial(&reference), image);
+    let local = LocalImage::pulled(&local_name(&reference), initial_content(&reference), image);
     context.images.of_mut(host, context.now).add(local);
 }
 

@@ -32,9 +32,9 @@ const STABLE_NS: u64 = 10 * SECOND;
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Standalones {
     present: FlatMap<TaskId, Arc<Standalone>>,
-    /// Those by `HOST/NAME`.
+    /// The present containers by `HOST/NAME`.
     by_name: FlatMap<Arc<str>, TaskId>,
-    /// Those by the ID that users see.
+    /// The present containers by the ID that users see.
     by_id: FlatMap<Arc<str>, TaskId>,
     /// The containers that were changed since the supervisor last took them.
     pub(crate) touched: FlatSet<TaskId>,
@@ -86,8 +86,9 @@ impl Standalones {
         &'s self,
         prefix: &str,
     ) -> impl Iterator<Item = &'s Standalone> {
-        let from = self.by_id.range(Arc::<str>::from(prefix)..);
-        from.take_while(move |(id, _)| id.starts_with(prefix))
+        self.by_id
+            .range(Arc::<str>::from(prefix)..)
+            .take_while(move |(id, _)| id.starts_with(prefix))
             .filter_map(|(_, &id)| self.get(id))
     }
 
@@ -110,25 +111,27 @@ impl Standalones {
     }
 
     pub(crate) fn rename(&mut self, id: TaskId, name: String) {
-        if let Some(it) = self.take(id) {
+        if let Some(container) = self.take(id) {
             self.insert(Standalone {
                 name,
-                ..Arc::unwrap_or_clone(it)
+                ..Arc::unwrap_or_clone(container)
             });
         }
     }
 
     fn take(&mut self, id: TaskId) -> Option<Arc<Standalone>> {
         self.touch(id);
-        let it = self.present.remove(&id)?;
-        self.by_name.remove(&name_key(&it.host, &it.name));
-        self.by_id.remove(&it.id);
-        Some(it)
+        let container = self.present.remove(&id)?;
+        self.by_name
+            .remove(&name_key(&container.host, &container.name));
+        self.by_id.remove(&container.id);
+        Some(container)
     }
 
     pub(crate) fn remove(&mut self, id: TaskId, now: SimTime) {
-        let taken = self.take(id);
-        self.removed.extend(taken.map(|it| (now, it)));
+        if let Some(container) = self.take(id) {
+            self.removed.push_back((now, container));
+        }
         if self.removed.len() > REMOVED_COUNT_MAX {
             self.removed.pop_front();
         }
@@ -180,9 +183,9 @@ pub(crate) struct Standalone {
 pub(crate) enum Phase {
     /// Nothing: it is created or has exited.
     Idle,
-    /// It waits for the process to exit.
+    /// The engine waits for the process to exit.
     Started,
-    /// The same for `docker restart`, which starts it again.
+    /// The engine waits for the process to exit, and then starts it again for `docker restart`.
     Replacing,
     /// Its restart policy starts it at this time.
     Backoff(SimTime),
@@ -242,19 +245,13 @@ impl Standalone {
 
     /// The names under which other containers of a user-defined network find it.
     pub(crate) fn dns_names(&self, seed: u64, network: &str) -> Vec<String> {
-        let aliases = self
-            .settings
-            .networks
-            .get(network)
-            .into_iter()
-            .flat_map(|it| it.aliases.clone());
-        let id = self.task.id;
-        let own = [
-            self.id[..12].to_owned(),
-            hostname_of(&self.task.spec, seed, id),
-        ];
+        let endpoint = self.settings.networks.get(network);
+        let aliases = endpoint.into_iter().flat_map(|it| it.aliases.clone());
+        let short_id = self.id[..12].to_owned();
+        let hostname = hostname_of(&self.task.spec, seed, self.task.id);
+
         let mut names = vec![self.name.clone()];
-        for name in aliases.chain(own) {
+        for name in aliases.chain([short_id, hostname]) {
             if !names.contains(&name) {
                 names.push(name);
             }
@@ -270,10 +267,12 @@ impl Standalone {
     /// Begins a new run, whose process is running at `at`. A script decides its end as it runs;
     /// otherwise the image does.
     pub(crate) fn start(&mut self, context: &mut Context, at: SimTime, is_script: bool) {
-        for (at, what) in self.container.past(context.now).into_iter().skip(1) {
-            self.note(at, what);
+        // Keep the events of the last run, except the creation, which every run lists first.
+        for (at, event) in self.container.past(context.now).into_iter().skip(1) {
+            self.note(at, event);
         }
-        let (settings, spec) = (&context.settings, &self.task.spec);
+
+        let spec = &self.task.spec;
         self.container = Container {
             created_at: self.container.created_at,
             image: self.container.image.take(),
@@ -281,12 +280,14 @@ impl Standalone {
         };
         if is_script {
             self.container
-                .start_script(settings, self.task.id, spec, at);
+                .start_script(&context.settings, self.task.id, spec, at);
         } else {
             // Each run draws its own crash.
-            let draw = TaskId(self.task.id.0 ^ (self.exits.0 << 16));
+            let (exit_count, _) = self.exits;
+            let draw = TaskId(self.task.id.0 ^ (exit_count << 16));
             self.container.start(context, draw, spec, at);
         }
+
         self.phase = Phase::Started;
         self.is_stopped_by_hand = false;
         self.error.clear();
@@ -301,9 +302,9 @@ impl Standalone {
             .started_at
             .unwrap_or_default()
             .max(context.now);
-        let ending = StopRequest { signal, grace_ns };
+        let request = StopRequest { signal, grace_ns };
         self.container
-            .stop(&context.settings, &self.task.spec, at, &ending);
+            .stop(&context.settings, &self.task.spec, at, &request);
     }
 
     /// Ends the process at a time, unless it ends earlier.
@@ -315,16 +316,20 @@ impl Standalone {
 
     /// Whether its policy restarts it after its last exit.
     pub(crate) fn should_restart(&self) -> bool {
+        if self.is_stopped_by_hand {
+            return false;
+        }
+
         let policy = &self.settings.host.restart_policy;
-        let limit = policy.maximum_retry_count;
-        !self.is_stopped_by_hand
-            && match policy.name.as_str() {
-                "always" | "unless-stopped" => true,
-                "on-failure" => {
-                    self.exits.1 != 0 && (limit == 0 || i64::from(self.restart_count) < limit)
-                }
-                _ => false,
+        match policy.name.as_str() {
+            "always" | "unless-stopped" => true,
+            "on-failure" => {
+                let (_, exit_code) = self.exits;
+                let limit = policy.maximum_retry_count;
+                exit_code != 0 && (limit == 0 || i64::from(self.restart_count) < limit)
             }
+            _ => false,
+        }
     }
 
     /// Schedules a restart by its policy.
@@ -346,11 +351,11 @@ impl Standalone {
     }
 
     /// Records an event that does not follow from the current run.
-    pub(crate) fn note(&mut self, at: SimTime, what: ContainerEvent) {
+    pub(crate) fn note(&mut self, at: SimTime, event: ContainerEvent) {
         if self.past.len() == PAST_COUNT_MAX {
             self.past.remove(0);
         }
-        self.past.push((at, what));
+        self.past.push((at, event));
     }
 }
 
@@ -358,18 +363,20 @@ impl ContainerOf<'_> {
     /// The events of all its runs up to a time.
     pub fn past(&self, now: SimTime) -> Vec<(SimTime, ContainerEvent)> {
         let mut past = self.container.past(now);
-        let earlier = self.standalone.iter().flat_map(|it| &it.past);
-        let (last, first): (Vec<_>, Vec<_>) =
-            earlier
-                .filter(|(at, _)| *at <= now)
-                .partition(|(at, what)| {
-                    *what == ContainerEvent::Restarted && Some(*at) == self.container.started_at
-                });
-        // The current run begins with its creation and its start.
-        for (index, events) in [(2, last), (1, first)] {
-            let index = past.len().min(index);
-            past.splice(index..index, events);
-        }
+        let (latest_restart, earlier): (Vec<_>, Vec<_>) = self
+            .standalone
+            .iter()
+            .flat_map(|standalone| &standalone.past)
+            .filter(|(at, _)| *at <= now)
+            .partition(|(at, event)| {
+                *event == ContainerEvent::Restarted && Some(*at) == self.container.started_at
+            });
+
+        // The events of the current run begin with its creation and its start.
+        let after_start = past.len().min(2);
+        past.splice(after_start..after_start, latest_restart);
+        let after_creation = past.len().min(1);
+        past.splice(after_creation..after_creation, earlier);
         past
     }
 }

@@ -8,7 +8,7 @@
 //! timeout, instead of ten times a second.
 
 use super::EngineEnd;
-use super::container::StopRequest;
+use super::container::{Container, KILLED, StopRequest};
 use super::controller::Controller;
 use super::instant_exit::ExitRace;
 use crate::base::ids::NodeId;
@@ -57,6 +57,13 @@ enum TaskOperation {
     Pause,
 }
 
+impl TaskOperation {
+    /// Whether it waits for the container to exit or to change its health.
+    const fn watches_container(self) -> bool {
+        matches!(self, Self::AwaitHealth | Self::Wait)
+    }
+}
+
 impl TaskManager {
     pub(super) fn new(context: &Context, node: NodeId, task: &Task) -> Self {
         Self {
@@ -90,6 +97,7 @@ impl TaskManager {
         // The desired state never moves backwards.
         let has_changed = desired_state > self.desired_state;
         self.desired_state = self.desired_state.max(desired_state);
+
         // Each change makes the agent inspect the container, even if the task has ended.
         if has_changed
             && self.controller.is_restarted
@@ -98,6 +106,7 @@ impl TaskManager {
             status.exit_code = 0;
             self.report(reports);
         }
+
         match self.operation {
             // Stopping and starting a container are never interrupted.
             Some(TaskOperation::Shutdown | TaskOperation::Start | TaskOperation::StartAgain) => {}
@@ -116,7 +125,7 @@ impl TaskManager {
                     });
                     self.report(reports);
                 }
-                self.begin(context, TaskOperation::Pause, context.now + RETRY_PAUSE_NS);
+                self.pause(context);
             }
         }
     }
@@ -150,7 +159,8 @@ impl TaskManager {
         self.controller
     }
 
-    /// Handles the end of an operation or a change of the container.
+    /// Handles the end of an operation or a change of the container. `busy` are the ports of the
+    /// machine that other tasks hold.
     pub(super) fn on_step(
         &mut self,
         context: &mut Context,
@@ -158,6 +168,8 @@ impl TaskManager {
         reports: &mut Vec<StatusReport>,
     ) {
         self.timer = None;
+
+        // An arm returns if it has begun the next operation. Otherwise `proceed` chooses one.
         match self.operation.take() {
             Some(TaskOperation::AwaitAddress) if !self.controller.has_addresses(context) => {
                 let err = "node is missing network attachments, ip addresses may be exhausted";
@@ -179,18 +191,12 @@ impl TaskManager {
                 if self.has_health_check() && self.desired_state >= TaskState::Shutdown =>
             {
                 // The task should no longer run, so its health check does not matter.
-                return self.begin(context, TaskOperation::Pause, context.now + RETRY_PAUSE_NS);
+                return self.pause(context);
             }
             Some(TaskOperation::Start) if self.has_health_check() => {
                 return self.watch(context, TaskOperation::AwaitHealth, reports);
             }
-            Some(TaskOperation::Start) => {
-                self.reach(context, TaskState::Running, "started", reports);
-                self.exit_race = ExitRace::begin(context).decided(context, &self.controller);
-                if self.exit_race == ExitRace::Missed {
-                    reports.pop();
-                }
-            }
+            Some(TaskOperation::Start) => self.on_started(context, reports),
             Some(TaskOperation::StartAgain) => {
                 self.reach(context, TaskState::Running, "started", reports);
             }
@@ -210,9 +216,19 @@ impl TaskManager {
             }
             Some(TaskOperation::Pause) | None => {}
         }
+
         self.proceed(context, reports);
         if self.status.state > TaskState::Running {
             self.controller.notify_runner(context);
+        }
+    }
+
+    /// Enters RUNNING. The managers may miss that state if the process exits at once.
+    fn on_started(&mut self, context: &mut Context, reports: &mut Vec<StatusReport>) {
+        self.reach(context, TaskState::Running, "started", reports);
+        self.exit_race = ExitRace::begin(context).decided(context, &self.controller);
+        if self.exit_race == ExitRace::Missed {
+            reports.pop();
         }
     }
 
@@ -234,43 +250,42 @@ impl TaskManager {
         let Some(container) = &mut self.controller.container else {
             return;
         };
-        let is_awaited = operation == TaskOperation::AwaitHealth;
+        let awaits_health = operation == TaskOperation::AwaitHealth;
+
         if let Some(code) = container.exit_code_at(now) {
+            // The report of the exit waits until the managers have seen the task running.
             if let ExitRace::Seen { until } = self.exit_race
                 && now < until
             {
                 return self.begin(context, operation, until);
             }
-            let is_unhealthy = container.is_unhealthy;
+
             self.operation = None;
             if code != 0 {
-                let cause = if is_unhealthy {
-                    ": dockerexec: unhealthy container"
-                } else {
-                    ""
-                };
-                let err = format!("task: non-zero exit ({code}){cause}");
+                let err = exit_error(container, code);
                 self.fail(context, TaskState::Failed, err, reports);
-            } else if is_awaited {
+            } else if awaits_health {
                 self.reach(context, TaskState::Running, "started", reports);
             } else {
                 self.reach(context, TaskState::Complete, "finished", reports);
             }
             return;
         }
-        let has_come = |age_ns: Option<u64>| {
-            let at = container.started_at.zip(age_ns);
-            at.is_some_and(|(started_at, age_ns)| started_at + age_ns <= now)
+
+        let has_reached = |age_ns: Option<u64>| match (container.started_at, age_ns) {
+            (Some(started_at), Some(age_ns)) => started_at + age_ns <= now,
+            _ => false,
         };
         let health = container.health.unwrap_or_default();
-        if is_awaited && has_come(health.healthy_ns) {
+        if awaits_health && has_reached(health.healthy_ns) {
             self.operation = None;
             return self.reach(context, TaskState::Running, "started", reports);
         }
-        if has_come(health.unhealthy_ns) && !container.is_unhealthy {
+        if has_reached(health.unhealthy_ns) && !container.is_unhealthy {
             container.is_unhealthy = true;
             self.controller.shutdown(context);
         }
+
         let container = self.controller.container.as_ref();
         match container.and_then(|container| container.next_change(now)) {
             Some(at) => self.begin(context, operation, at),
@@ -285,9 +300,10 @@ impl TaskManager {
         let Some(container) = container.filter(|container| container.runs_at(now)) else {
             return false;
         };
-        container.end_by(now, super::container::KILLED);
+
+        container.end_by(now, KILLED);
         if let Some(operation) = self.operation
-            && matches!(operation, TaskOperation::AwaitHealth | TaskOperation::Wait)
+            && operation.watches_container()
         {
             self.begin(context, operation, now);
         }
@@ -298,9 +314,9 @@ impl TaskManager {
     pub(super) fn stop(
         &mut self,
         context: &mut Context,
-        ending: &StopRequest<'_>,
+        request: &StopRequest<'_>,
     ) -> Option<SimTime> {
-        let end = self.controller.stop_now(context, ending);
+        let end = self.controller.stop_now(context, request);
         self.watch_anew(context);
         end
     }
@@ -308,7 +324,7 @@ impl TaskManager {
     /// Kills the process after a delay. Returns when it will have exited.
     pub(super) fn kill_after(&mut self, context: &mut Context, grace_ns: u64) -> Option<SimTime> {
         let container = self.controller.container.as_mut()?;
-        container.end_by(context.now + grace_ns, super::container::KILLED);
+        container.end_by(context.now + grace_ns, KILLED);
         let end = container.end.map(|(at, _)| at);
         self.watch_anew(context);
         end
@@ -317,33 +333,36 @@ impl TaskManager {
     /// Updates the timer after a change to the container.
     pub(super) fn watch_anew(&mut self, context: &mut Context) {
         self.controller.notify_runner(context);
+
+        let Some(operation) = self.operation.filter(|it| it.watches_container()) else {
+            return;
+        };
+        let Some(container) = &self.controller.container else {
+            return;
+        };
+
         let now = context.now;
-        if let Some(operation) = self.operation
-            && matches!(operation, TaskOperation::AwaitHealth | TaskOperation::Wait)
-        {
-            let container = self.controller.container.as_ref();
-            let has_ended = container.is_some_and(|it| it.exit_code_at(now).is_some());
-            let next = container.and_then(|container| container.next_change(now));
-            if let Some(at) = has_ended.then_some(now).or(next) {
-                self.begin(context, operation, at);
-            }
+        if container.exit_code_at(now).is_some() {
+            self.begin(context, operation, now);
+        } else if let Some(at) = container.next_change(now) {
+            self.begin(context, operation, at);
         }
     }
 
     /// Handles an exit or a change of health that was not known before.
     pub(super) fn notice(&mut self, context: &mut Context) {
-        let container = self.controller.container.as_ref();
-        match (
-            self.operation,
-            container.and_then(|it| it.end.zip(it.signalled)),
-        ) {
-            (Some(operation @ (TaskOperation::AwaitHealth | TaskOperation::Wait)), _) => {
-                self.begin(context, operation, context.now);
-            }
-            (Some(TaskOperation::Shutdown), Some(((end, _), signalled))) => {
-                self.begin(context, TaskOperation::Shutdown, end.max(signalled.at));
-            }
-            _ => {}
+        let Some(operation) = self.operation else {
+            return;
+        };
+
+        if operation.watches_container() {
+            self.begin(context, operation, context.now);
+        } else if operation == TaskOperation::Shutdown
+            && let Some(container) = &self.controller.container
+            && let Some((ends_at, _)) = container.end
+            && let Some(signalled) = container.signalled
+        {
+            self.begin(context, operation, ends_at.max(signalled.at));
         }
     }
 
@@ -370,7 +389,8 @@ impl TaskManager {
     /// Starts the next operation, as upstream's `exec.Do`.
     pub(super) fn proceed(&mut self, context: &mut Context, reports: &mut Vec<StatusReport>) {
         loop {
-            let (state, desired) = (self.status.state, self.desired_state);
+            let state = self.status.state;
+            let desired = self.desired_state;
             if desired >= TaskState::Shutdown {
                 if state < TaskState::Complete {
                     let done_at = self.controller.shutdown(context);
@@ -381,6 +401,7 @@ impl TaskManager {
             if state > desired {
                 return;
             }
+
             match state {
                 TaskState::Preparing if !self.controller.has_addresses(context) => {
                     let until = context.now + ADDRESS_WAIT_NS;
@@ -392,21 +413,15 @@ impl TaskManager {
                     let err = format!("No such container: {}", self.controller.name(context));
                     return self.fail(context, TaskState::Failed, err, reports);
                 }
-                TaskState::Starting => {
-                    let (at, again) = self.controller.start(context);
-                    let operation = if again {
-                        TaskOperation::StartAgain
-                    } else {
-                        TaskOperation::Start
-                    };
-                    return self.begin(context, operation, at);
-                }
+                TaskState::Starting => return self.start(context),
                 TaskState::Running => {
                     self.watch(context, TaskOperation::Wait, reports);
                     if self.operation.is_some() {
                         return;
                     }
                 }
+                // The states above finish their work. Those below are left only for a later desired
+                // state.
                 _ if state >= desired => return,
                 TaskState::New | TaskState::Pending | TaskState::Assigned => {
                     if let Some(why) = self.controller.refusal.take() {
@@ -431,6 +446,21 @@ impl TaskManager {
         self.begin(context, TaskOperation::Prepare, at);
     }
 
+    fn start(&mut self, context: &mut Context) {
+        let operation = if self.controller.is_started() {
+            TaskOperation::StartAgain
+        } else {
+            TaskOperation::Start
+        };
+        let at = self.controller.start(context);
+        self.begin(context, operation, at);
+    }
+
+    fn pause(&mut self, context: &mut Context) {
+        self.begin(context, TaskOperation::Pause, context.now + RETRY_PAUSE_NS);
+    }
+
+    /// Replaces the current operation. [`Self::on_step`] is called at `until`.
     fn begin(&mut self, context: &mut Context, operation: TaskOperation, until: SimTime) {
         self.abandon(&mut context.queue);
         self.operation = Some(operation);
@@ -441,6 +471,7 @@ impl TaskManager {
         self.timer = Some(context.queue.push(until, event));
     }
 
+    /// Enters a state without an error.
     fn reach(
         &mut self,
         context: &Context,
@@ -486,4 +517,14 @@ impl TaskManager {
             status: self.status.clone(),
         });
     }
+}
+
+/// The error of a task whose process has exited with a code other than 0.
+fn exit_error(container: &Container, code: i32) -> String {
+    let cause = if container.is_unhealthy {
+        ": dockerexec: unhealthy container"
+    } else {
+        ""
+    };
+    format!("task: non-zero exit ({code}){cause}")
 }

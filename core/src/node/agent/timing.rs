@@ -14,10 +14,16 @@ pub(super) fn create_ns(context: &Context, task: TaskId) -> u64 {
     recorded.unwrap_or(context.settings.timing.container_create_ns)
 }
 
-/// The recorded failure to create or start the container of a task.
-pub(super) fn failure(context: &Context, task: TaskId, is_start: bool) -> Option<&StartFailure> {
-    let failure = context.choice(task)?.failure.as_ref()?;
-    (failure.is_start == is_start).then_some(failure)
+/// The recorded failure to create the container of a task.
+pub(super) fn create_failure(context: &Context, task: TaskId) -> Option<&StartFailure> {
+    let failure = context.choice(task)?.failure.as_ref();
+    failure.filter(|it| !it.is_start)
+}
+
+/// The recorded failure to start the container of a task.
+pub(super) fn start_failure(context: &Context, task: TaskId) -> Option<&StartFailure> {
+    let failure = context.choice(task)?.failure.as_ref();
+    failure.filter(|it| it.is_start)
 }
 
 /// Starting the container of a task until its process is running.
@@ -28,16 +34,16 @@ pub(super) fn start_ns(context: &Context, task: TaskId, spec: &TaskSpec) -> u64 
     })
 }
 
-/// The same for any other start.
+/// The time until the process of a container is running, if no recording or delay applies.
 pub(super) fn usual_start_ns(settings: &Settings, spec: &TaskSpec) -> u64 {
-    let own = registry::image_of(settings, spec).and_then(|image| image.start);
-    own.map_or(settings.timing.container_start_ns, |start| start.0)
+    let declared = registry::image_of(settings, spec).and_then(|image| image.start);
+    declared.map_or(settings.timing.container_start_ns, |start| start.0)
 }
 
 /// The time from the stop signal until the process of a task exits, if it does not ignore it.
 pub(super) fn stop_ns(settings: &Settings, spec: &TaskSpec) -> u64 {
-    let own = registry::image_of(settings, spec).and_then(|image| image.stop);
-    own.map_or(settings.timing.container_stop_ns, |stop| stop.0)
+    let declared = registry::image_of(settings, spec).and_then(|image| image.stop);
+    declared.map_or(settings.timing.container_stop_ns, |stop| stop.0)
 }
 
 /// The time until a registry reports that it does not have an image.
@@ -57,19 +63,23 @@ pub(super) fn pull_ns(settings: &Settings, size_bytes: u64) -> u64 {
 /// The time from a machine's recovery until its engine is running. In a recording, that is before
 /// the node reconnected.
 pub(super) fn boot_ns(context: &Context, node: NodeId) -> u64 {
-    let recorded = context.recorded_session(node);
-    // The agent of a manager has to wait until that has heard from the leader.
+    let usual_ns = context.settings.timing.node_boot_ns;
+    let Some(reconnected_at) = context.recorded_session(node) else {
+        return usual_ns;
+    };
+
+    // The agent of a manager has to wait until its manager has heard from the leader.
     let is_manager = context
         .store
         .node(node)
-        .is_some_and(|it| it.role == NodeRole::Manager);
-    let before_ns = if is_manager && context.raft.leader().is_some() {
+        .is_some_and(|node| node.role == NodeRole::Manager);
+    let reconnect_ns = if is_manager && context.raft.leader().is_some() {
         HEARTBEAT_WITHIN_NS
     } else {
         1
     };
-    let recorded_ns = recorded.map_or(u64::MAX, |at| {
-        at.since(context.now).saturating_sub(before_ns)
-    });
-    context.settings.timing.node_boot_ns.min(recorded_ns)
+    let recorded_ns = reconnected_at
+        .since(context.now)
+        .saturating_sub(reconnect_ns);
+    usual_ns.min(recorded_ns)
 }

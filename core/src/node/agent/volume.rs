@@ -18,17 +18,18 @@ pub const LOCAL: &str = "local";
 
 /// Returns an error if the source of a bind mount does not exist on the node.
 pub(super) fn check_binds(context: &Context, node: NodeId, spec: &TaskSpec) -> Result<(), String> {
-    let mounts = spec.container.mounts.iter();
-    mounts
-        .filter(|it| it.kind == MountType::Bind)
-        .try_for_each(|it| check_path(context, node, &it.source))
+    spec.container
+        .mounts
+        .iter()
+        .filter(|mount| mount.kind == MountType::Bind)
+        .try_for_each(|mount| check_path(context, node, &mount.source))
 }
 
 /// Creates the missing volumes of a new container.
 pub(super) fn mount(context: &mut Context, node: NodeId, task: TaskId, spec: &TaskSpec) {
     for mount in &spec.container.mounts {
         if mount.kind == MountType::Volume && !mount.source.is_empty() {
-            make(context, node, Some(task), mount);
+            ensure_volume(context, node, Some(task), mount);
         }
     }
 }
@@ -38,7 +39,7 @@ pub(crate) fn adopt_volumes(context: &mut Context, node: NodeId, task: &Task) {
     let spec = expand_templates(context, node, task).unwrap_or_else(|_| Arc::clone(&task.spec));
     for mount in &spec.container.mounts {
         if mount.kind == MountType::Volume && !mount.source.is_empty() {
-            make(context, node, None, mount);
+            ensure_volume(context, node, None, mount);
         }
     }
 }
@@ -63,8 +64,9 @@ pub(crate) fn stays_on_node(volume: &LocalVolume) -> bool {
 }
 
 /// Creates a volume unless the node has it. `task` is the new task that needs it.
-fn make(context: &mut Context, node: NodeId, task: Option<TaskId>, mount: &Mount) {
-    let (name, now) = (&mount.source, context.now);
+fn ensure_volume(context: &mut Context, node: NodeId, task: Option<TaskId>, mount: &Mount) {
+    let name = &mount.source;
+    let now = context.now;
     let host = context.machine(node).hostname.clone();
     let volumes = context.volumes.entry(host).or_default();
     let is_empty = !volumes.contains_key(name);
@@ -77,8 +79,11 @@ fn make(context: &mut Context, node: NodeId, task: Option<TaskId>, mount: &Mount
         options: mount.options.volume_driver_opts.clone(),
         created_at: now,
     });
-    let task = task.filter(|_| stays_on_node(volume));
-    if let Some(left) = task.and_then(|task| left_behind(context, node, task, name, is_empty)) {
+
+    if stays_on_node(volume)
+        && let Some(task) = task
+        && let Some(left) = left_behind(context, node, task, name, is_empty)
+    {
         if is_empty {
             let what = left.message();
             let fault = RecordKind::Fault { what, lost: None };
@@ -88,7 +93,9 @@ fn make(context: &mut Context, node: NodeId, task: Option<TaskId>, mount: &Mount
     }
 }
 
-/// The move of a task, if an earlier one in the same slot used this volume on another node.
+/// The data that a task leaves behind, if an earlier one in the same slot used the volume `name` on
+/// another node. `is_empty` says that the volume on `node` was just created; otherwise it may be an
+/// old copy.
 fn left_behind(
     context: &Context,
     node: NodeId,
@@ -102,29 +109,28 @@ fn left_behind(
     let SlotKey::Slot(slot) = task.slot_key() else {
         return None;
     };
-    let has_it = |other: &NodeId| {
-        let volumes = store
-            .node(*other)
-            .and_then(|other| context.volumes.get(other.hostname()));
-        *other != node && volumes.is_some_and(|volumes| volumes.contains_key(name))
-    };
-    let before = store.tasks_of_slot(service.id, task.slot_key());
-    let before = before.filter(|other| other.id < task.id);
+
+    let has_other_copy = |other: &NodeId| *other != node && has_volume(context, *other, name);
+    let predecessors = store
+        .tasks_of_slot(service.id, task.slot_key())
+        .filter(|other| other.id < task.id);
     let old_node = if is_empty {
-        before
+        predecessors
             .filter_map(|other| other.node_id)
-            .filter(has_it)
+            .filter(has_other_copy)
             .last()?
     } else {
-        let uses_it = |it: &Task| it.spec.container.mounts.iter().any(|it| it.source == name);
-        let last = before.filter(|it| it.status.container.is_some() && uses_it(it));
-        let old_node = last.last()?.node_id.filter(has_it)?;
-        // A volume that another task keeps up to date is not an old copy.
-        let mut others = store.tasks_of_node(node);
-        let is_kept =
-            |it: &Arc<Task>| it.status.state == TaskState::Running && it.is_wanted() && uses_it(it);
-        (!others.any(is_kept)).then_some(old_node)?
+        let last_user = predecessors
+            .filter(|other| other.status.container.is_some() && mounts_volume(other, name))
+            .last()?;
+        last_user.node_id.filter(has_other_copy)?
     };
+
+    // A volume that another task keeps up to date is not an old copy.
+    if !is_empty && is_in_use(context, node, name) {
+        return None;
+    }
+
     let host = |id: NodeId| store.node(id).map_or("?", |node| node.hostname());
     Some(LeftData {
         service: service.name().to_owned(),
@@ -133,5 +139,25 @@ fn left_behind(
         new: host(node).to_owned(),
         old: host(old_node).to_owned(),
         is_empty,
+    })
+}
+
+fn has_volume(context: &Context, node: NodeId, name: &str) -> bool {
+    context
+        .store
+        .node(node)
+        .and_then(|node| context.volumes.get(node.hostname()))
+        .is_some_and(|volumes| volumes.contains_key(name))
+}
+
+fn mounts_volume(task: &Task, name: &str) -> bool {
+    let mounts = &task.spec.container.mounts;
+    mounts.iter().any(|mount| mount.source == name)
+}
+
+/// Whether a task that runs on a node, and should keep running, mounts a volume.
+fn is_in_use(context: &Context, node: NodeId, name: &str) -> bool {
+    context.store.tasks_of_node(node).any(|task| {
+        task.status.state == TaskState::Running && task.is_wanted() && mounts_volume(task, name)
     })
 }
