@@ -28,27 +28,85 @@ const GUESS_SLACK: usize = 8;
 /// A queue with this many pending draws takes no more, to bound its memory. It can then only give a
 /// sample.
 const OPEN_COUNT_MAX: usize = 1 << 20;
+/// The estimated number of draws from one state is at most 2 to this power.
+const GUESS_LOG_MAX: usize = 30;
 
-/// The sort key of a pending draw: the lowest priority among the decisions that it changes, and
-/// their number.
-type DrawRank = (DrawPriority, u32);
+/// The sort key of a pending draw.
+#[derive(Clone, Copy, Debug)]
+struct DrawRank {
+    /// The lowest priority among the decisions that the draw changes.
+    priority: DrawPriority,
+    /// The number of decisions that the draw changes.
+    change_count: u32,
+}
+
+impl DrawRank {
+    /// Returns a number that orders ranks by their priority, and then by their number of changes.
+    fn class(self) -> u64 {
+        (self.priority as u64) << 32 | u64::from(self.change_count)
+    }
+}
+
+/// A draw that has yet to run.
+struct PendingDraw {
+    /// The index of the state to start from.
+    start: usize,
+    rank: DrawRank,
+    script: DrawScript,
+}
 
 /// A decision of a finished draw, whose other options are pending draws.
 #[derive(Clone, Debug)]
 struct Fork {
+    /// The index of the state from which the finished draw has started.
     start: usize,
-    from: DrawScript,
+    /// All decisions of the finished draw.
+    script: DrawScript,
+    /// The index of this decision in `script`.
     position: usize,
     rank: DrawRank,
-    /// The number of other options, the one to begin with, and how many of them were tried.
+    /// The number of options that the finished draw did not take.
     other_count: u32,
+    /// Which of the other options is tried first.
     offset: u32,
     tried_count: u32,
 }
 
-/// Forks in the order of a class and then of a random lot. The third number is the index of the
-/// fork.
-type ForkHeap = BinaryHeap<Reverse<(u64, u64, usize)>>;
+impl Fork {
+    /// Returns the draw that takes the next untried option, and counts that option as tried.
+    fn next_draw(&mut self) -> PendingDraw {
+        let other = permuted_index(
+            self.other_count.into(),
+            self.offset.into(),
+            self.tried_count.into(),
+        );
+        self.tried_count += 1;
+
+        // Skip the option that the finished draw has taken.
+        let mut option = u32::try_from(other).unwrap_or(0);
+        if option >= self.script[self.position] {
+            option += 1;
+        }
+
+        let earlier = self.script[..self.position].iter().copied();
+        PendingDraw {
+            start: self.start,
+            rank: self.rank,
+            script: earlier.chain([option]).collect(),
+        }
+    }
+}
+
+/// A fork in a [`ForkHeap`], ordered by its class and then by a random lot.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct QueuedFork {
+    class: u64,
+    lot: u64,
+    /// The index in [`DrawQueue::forks`].
+    index: usize,
+}
+
+type ForkHeap = BinaryHeap<Reverse<QueuedFork>>;
 
 /// The combinations of choices that have yet to run. A queue that has stopped at a limit can go on
 /// with a higher one.
@@ -62,14 +120,17 @@ pub(crate) struct DrawQueue {
     /// For each state that the draws can start from, the number of draws after which it goes before
     /// other ties and timings. The list is ascending, and may grow.
     pub(crate) due_counts: Arc<[usize]>,
+    /// How many of the states have had their first draw.
     started_count: usize,
     forks: Vec<Fork>,
-    /// The forks by rank, and by how likely a random run is to reach them. The draws take turns
-    /// between the two. By rank alone, all early draws would begin like the first one.
-    heaps: [ForkHeap; 2],
+    by_rank: ForkHeap,
+    /// The forks by how likely a random run is to reach them. The draws take turns between this and
+    /// `by_rank`. By rank alone, all early draws would begin like the first one.
+    by_likelihood: ForkHeap,
     /// Hashes of the effects that the choices of earlier runs have had.
     seen: BTreeSet<u64>,
     count: usize,
+    /// The number of untried options in all forks.
     open_count: usize,
     /// The sum of the binary logarithms of the [guesses](guess) of all draws so far.
     log_sum: usize,
@@ -88,7 +149,8 @@ impl DrawQueue {
             due_counts: Arc::new([0]),
             started_count: 0,
             forks: Vec::new(),
-            heaps: Default::default(),
+            by_rank: ForkHeap::new(),
+            by_likelihood: ForkHeap::new(),
             seen: BTreeSet::new(),
             count: 0,
             open_count: 0,
@@ -107,23 +169,33 @@ impl DrawQueue {
         play: &mut dyn FnMut(usize, Tape) -> Option<Tape>,
     ) {
         while self.count < count_max
-            && let Some((start, rank, script)) = self.next()
+            && let Some(PendingDraw {
+                start,
+                rank,
+                script,
+            }) = self.next()
         {
             let first_new = script.len();
             let lots = (self.count > 0).then(|| Stream::new(self.lots.next_u64(), "draw"));
             let mut tape = Tape::new(script, lots);
             tape.spare_count = self.spare_count;
             self.count += 1;
+
             let Some(played) = play(start, tape) else {
-                (self.open_count, self.has_gaps) = (0, true);
+                self.open_count = 0;
+                self.has_gaps = true;
                 self.started_count = self.due_counts.len();
                 break;
             };
             self.log_sum += guess(&played).max(1).ilog2() as usize;
-            self.add(&played, start, rank, first_new);
+            self.add_forks(&played, start, rank, first_new);
         }
+
         if self.open_count == 0 {
-            (self.forks, self.heaps) = Default::default();
+            // Free the memory of the forks.
+            self.forks = Vec::new();
+            self.by_rank = ForkHeap::new();
+            self.by_likelihood = ForkHeap::new();
         }
     }
 
@@ -145,9 +217,9 @@ impl DrawQueue {
     /// Estimates how many draws the queue has in all, from those that have run.
     pub(crate) fn estimate(&self) -> usize {
         // Use the geometric mean, because a few draws guess far too much.
-        let guess = 1_usize << (self.log_sum / self.count.max(1)).min(30);
-        let guess = guess.saturating_mul(self.due_counts.len()) / GUESS_SLACK;
-        guess.max(self.count + self.open_count)
+        let per_state = 1_usize << (self.log_sum / self.count.max(1)).min(GUESS_LOG_MAX);
+        let total = per_state.saturating_mul(self.due_counts.len()) / GUESS_SLACK;
+        total.max(self.count + self.open_count)
     }
 
     pub(crate) fn need(&self) -> LaneNeed {
@@ -158,71 +230,81 @@ impl DrawQueue {
         }
     }
 
-    /// Removes the next pending draw, and returns its start, its rank and its script.
-    fn next(&mut self) -> Option<(usize, DrawRank, DrawScript)> {
-        match self.due_counts.get(self.started_count) {
-            Some(&due_count) if due_count <= self.count || self.open_count == 0 => {
-                let start = self.started_count;
-                self.started_count += 1;
-                let rank = (DrawPriority::Usual, u32::from(start > 0));
-                Some((start, rank, DrawScript::default()))
-            }
-            _ if self.open_count == 0 => None,
-            _ => self.take(),
+    /// Removes the next pending draw, which is the first one from a new state if such a state is
+    /// due.
+    fn next(&mut self) -> Option<PendingDraw> {
+        if let Some(&due_count) = self.due_counts.get(self.started_count)
+            && (due_count <= self.count || self.open_count == 0)
+        {
+            let start = self.started_count;
+            self.started_count += 1;
+            let rank = DrawRank {
+                priority: DrawPriority::Usual,
+                // Any state but the first counts as one changed decision.
+                change_count: u32::from(start > 0),
+            };
+            return Some(PendingDraw {
+                start,
+                rank,
+                script: DrawScript::default(),
+            });
         }
+
+        if self.open_count == 0 {
+            return None;
+        }
+        self.take_from_fork()
     }
 
-    fn take(&mut self) -> Option<(usize, DrawRank, DrawScript)> {
-        let heap = &mut self.heaps[usize::from(!self.is_scripted && self.count.is_multiple_of(2))];
+    fn take_from_fork(&mut self) -> Option<PendingDraw> {
+        let heap = if !self.is_scripted && self.count.is_multiple_of(2) {
+            &mut self.by_likelihood
+        } else {
+            &mut self.by_rank
+        };
+
         loop {
-            let Reverse((class, lot, index)) = heap.pop()?;
-            let fork = &mut self.forks[index];
+            let Reverse(mut queued) = heap.pop()?;
+            let fork = &mut self.forks[queued.index];
             if fork.tried_count == fork.other_count {
                 continue;
             }
-            let other = permuted_index(
-                fork.other_count.into(),
-                fork.offset.into(),
-                fork.tried_count.into(),
-            );
-            let other = u32::try_from(other).unwrap_or(0);
-            let option = other + u32::from(other >= fork.from[fork.position]);
-            fork.tried_count += 1;
+
             self.open_count -= 1;
-            heap.push(Reverse((class, lot + lot_step(fork.other_count), index)));
-            let script = fork.from[..fork.position].iter().copied().chain([option]);
-            return Some((fork.start, fork.rank, script.collect()));
+            queued.lot += lot_step(fork.other_count);
+            heap.push(Reverse(queued));
+            return Some(fork.next_draw());
         }
     }
 
     /// Queues the options that a finished draw did not take, from decision `first_new` on.
-    fn add(&mut self, played: &Tape, start: usize, rank: DrawRank, first_new: usize) {
+    fn add_forks(&mut self, played: &Tape, start: usize, played_rank: DrawRank, first_new: usize) {
         if self.open_count >= OPEN_COUNT_MAX {
             self.has_gaps = true;
             return;
         }
+
         // Queue no alternatives beyond the first state that an earlier run also reached. That run
         // covers the later decisions.
-        let mut marks = played.marks.iter().filter(|it| it.position >= first_new);
-        let known = marks.find(|it| !self.seen.insert(it.effect));
-        let end = known.map_or(played.taken.len(), |it| it.position);
-        let (from, mut rarity) = (played.script(), 1_u64);
+        let end = self.note_effects(played, first_new);
+        let script = played.script();
+        // One in so many random runs makes the same decisions as this draw so far.
+        let mut rarity = 1_u64;
         for (position, &(_, option_count)) in played.taken[..end].iter().enumerate() {
             rarity = rarity.saturating_mul(option_count.into());
             if position < first_new {
                 continue;
             }
-            let rank = (played.priorities[position].max(rank.0), rank.1 + 1);
+
+            let rank = DrawRank {
+                priority: played.priorities[position].max(played_rank.priority),
+                change_count: played_rank.change_count + 1,
+            };
             let other_count = option_count - 1;
-            let classes = [(rank.0 as u64) << 32 | u64::from(rank.1), rarity];
-            for (heap, class) in self.heaps.iter_mut().zip(classes) {
-                let lot = self.lots.below(lot_step(other_count));
-                heap.push(Reverse((class, lot, self.forks.len())));
-            }
-            self.open_count += other_count as usize;
+            self.queue_next_fork(rank, rarity, other_count);
             self.forks.push(Fork {
                 start,
-                from: from.clone(),
+                script: script.clone(),
                 position,
                 rank,
                 other_count,
@@ -230,6 +312,31 @@ impl DrawQueue {
                 tried_count: 0,
             });
         }
+    }
+
+    /// Notes the effects of a draw from decision `first_new` on, up to one that was seen before.
+    /// Returns the number of decisions before that one, or of all if every effect is new.
+    fn note_effects(&mut self, played: &Tape, first_new: usize) -> usize {
+        for mark in &played.marks {
+            if mark.position >= first_new && !self.seen.insert(mark.effect) {
+                return mark.position;
+            }
+        }
+        played.taken.len()
+    }
+
+    /// Enters the fork that is about to be pushed into both heaps, each with a lot of its own.
+    fn queue_next_fork(&mut self, rank: DrawRank, rarity: u64, other_count: u32) {
+        let mut entry = |class| {
+            Reverse(QueuedFork {
+                class,
+                lot: self.lots.below(lot_step(other_count)),
+                index: self.forks.len(),
+            })
+        };
+        self.by_rank.push(entry(rank.class()));
+        self.by_likelihood.push(entry(rarity));
+        self.open_count += other_count as usize;
     }
 }
 
@@ -244,35 +351,44 @@ fn lot_step(other_count: u32) -> u64 {
 /// once. Numbers that follow each other are far apart, so that any beginning of the sequence is an
 /// even sample.
 pub(crate) fn permuted_index(count: u64, offset: u64, index: u64) -> u64 {
-    let is_coprime = |&stride: &u64| {
-        let (mut a, mut b) = (count, stride);
-        while b > 0 {
-            (a, b) = (b, a % b);
-        }
-        a == 1
-    };
     // The golden ratio leaves the most even gaps.
     let golden = u64::try_from(u128::from(count) * 618_034 / 1_000_000).unwrap_or(1);
-    let stride = (golden..count).find(is_coprime).unwrap_or(1);
+    let stride = (golden..count)
+        .find(|&stride| greatest_common_divisor(count, stride) == 1)
+        .unwrap_or(1);
+
     let number = u128::from(offset) + u128::from(index) * u128::from(stride);
     u64::try_from(number % u128::from(count)).unwrap_or(0)
+}
+
+const fn greatest_common_divisor(mut a: u64, mut b: u64) -> u64 {
+    while b > 0 {
+        (a, b) = (b, a % b);
+    }
+    a
 }
 
 /// Estimates how many runs cover the search's choices, assuming that each run meets as many options
 /// as the one that `tape` recorded (Knuth's estimate).
 fn guess(tape: &Tape) -> u64 {
-    let rests = tape
+    let idle_positions = tape
         .marks
         .iter()
-        .filter(|it| it.is_rest)
-        .map(|it| it.position);
+        .filter(|mark| mark.is_rest)
+        .map(|mark| mark.position);
+
+    // Equal idle states are searched once, so the options only multiply between two of them.
+    let mut total = 0_u64;
     let mut from = 0;
-    let parts = rests.chain([tape.taken.len()]).map(|to| {
-        let part = &tape.taken[std::mem::replace(&mut from, to)..to];
-        part.iter()
-            .fold(1_u64, |all, it| all.saturating_mul(it.1.into()))
-    });
-    parts.fold(0, u64::saturating_add)
+    for to in idle_positions.chain([tape.taken.len()]) {
+        let combination_count = tape.taken[from..to]
+            .iter()
+            .map(|&(_, option_count)| u64::from(option_count))
+            .fold(1, u64::saturating_mul);
+        total = total.saturating_add(combination_count);
+        from = to;
+    }
+    total
 }
 
 /// Returns how often a search repeats a run of this cluster: [`REPEAT_COUNT`] times, or a tenth of
@@ -288,20 +404,20 @@ pub(crate) fn repeat_count(run: &Simulation) -> usize {
 /// Returns the ties and timings that a run has recorded. A delay at either end of its range becomes
 /// `Earliest` or `Latest`.
 pub(crate) fn choices_of(run: &Simulation) -> Vec<Choice> {
-    let made = run.choices_made().iter().map(|made| {
+    let choices = run.choices_made().iter().map(|made| {
         let mut choice = made.choice.clone();
-        if let (&ChoiceValue::Delay(ns), &ChoiceOptions::Between(least_ns, most_ns)) =
-            (&choice.is, &made.options)
+        if let ChoiceValue::Delay(delay_ns) = choice.is
+            && let ChoiceOptions::Between(least_ns, most_ns) = made.options
         {
-            if ns == most_ns {
+            if delay_ns == most_ns {
                 choice.is = ChoiceValue::Latest;
-            } else if ns == least_ns {
+            } else if delay_ns == least_ns {
                 choice.is = ChoiceValue::Earliest;
             }
         }
         choice
     });
-    made.collect()
+    choices.collect()
 }
 
 #[cfg(test)]

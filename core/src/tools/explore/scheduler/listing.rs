@@ -15,17 +15,19 @@ pub(crate) fn listed_count_max(budget: Budget) -> u64 {
 
 /// Refuses a search that would have too many runs, or choose them from too many cases.
 pub(crate) fn admit(run_count: u64, listed_count: u64, budget: Budget) -> Result<(), Diagnostics> {
-    let (count, most) = (listed_count.max(run_count), listed_count_max(budget));
-    let (message, remedy) = if run_count > RUN_COUNT_MAX as u64 {
-        let message = format!("the search has {run_count} runs, and the limit is {RUN_COUNT_MAX}");
-        (message, String::new())
-    } else if count > most {
-        let message = format!("the search has {count} cases, and the limit is {most}");
-        (message, budget.remedy())
+    const ADVICE: &str = "ask for fewer seeds or runs";
+
+    let count = listed_count.max(run_count);
+    let count_max = listed_count_max(budget);
+    let message = if run_count > RUN_COUNT_MAX as u64 {
+        format!("the search has {run_count} runs, and the limit is {RUN_COUNT_MAX}: {ADVICE}")
+    } else if count > count_max {
+        let remedy = budget.remedy();
+        format!("the search has {count} cases, and the limit is {count_max}: {ADVICE}{remedy}")
     } else {
         return Ok(());
     };
-    let message = format!("{message}: ask for fewer seeds or runs{remedy}");
+
     let start = Span {
         line: 1,
         column: 1,

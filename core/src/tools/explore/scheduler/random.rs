@@ -20,7 +20,7 @@ pub(crate) struct RandomBudget {
     pub(crate) reserved_count: usize,
 }
 
-/// How soon a subject gets its random runs if they do not reach for all.
+/// How soon a subject gets its random runs if there are too few for all.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum SubjectTier {
     Single,
@@ -39,11 +39,15 @@ impl RandomBudget {
         run_count: usize,
     ) -> Self {
         let wanted_count = subject_count.saturating_mul(RANDOM_RUN_COUNT);
-        let part = (run_count - first_count.min(run_count / 2)) / 2;
+        let available_count = (run_count - first_count.min(run_count / 2)) / 2;
+        let reserved_count = match asked {
+            Some(_) => 0,
+            None => wanted_count.min(available_count),
+        };
         Self {
             asked,
             wanted_count,
-            reserved_count: asked.map_or(wanted_count.min(part), |_| 0),
+            reserved_count,
         }
     }
 
@@ -51,23 +55,40 @@ impl RandomBudget {
     /// `left_count` runs. A greater total gives no subject fewer.
     pub(crate) fn shares(self, tiers: &[SubjectTier], left_count: usize) -> Vec<usize> {
         let by_default = self.wanted_count.min(self.reserved_count.max(left_count));
-        let (mut counts, mut left) = (vec![0; tiers.len()], self.asked.unwrap_or(by_default));
-        let order = [
+        let mut unshared_count = self.asked.unwrap_or(by_default);
+        let mut counts = vec![0; tiers.len()];
+
+        for tier in [
             SubjectTier::Single,
             SubjectTier::Sequence,
             SubjectTier::Unrelated,
-        ];
-        let order = order.map(|it| (Some(it), RANDOM_RUN_COUNT));
-        for (tier, most) in order.into_iter().chain([(None, usize::MAX)]) {
-            let own = (0..tiers.len()).filter(|&it| tier.is_none_or(|tier| tier == tiers[it]));
-            let own: Vec<usize> = own.collect();
-            let given = left.min(own.len().saturating_mul(most));
-            for (position, &index) in own.iter().enumerate() {
-                counts[index] += given / own.len() + usize::from(position < given % own.len());
+        ] {
+            let subjects: Vec<usize> = (0..tiers.len())
+                .filter(|&subject| tiers[subject] == tier)
+                .collect();
+            let tier_count = unshared_count.min(subjects.len().saturating_mul(RANDOM_RUN_COUNT));
+            for (position, &subject) in subjects.iter().enumerate() {
+                counts[subject] += even_share(tier_count, subjects.len(), position);
             }
-            left -= given;
+            unshared_count -= tier_count;
+        }
+
+        // Once every subject has its usual number, the tiers no longer matter.
+        for (position, count) in counts.iter_mut().enumerate() {
+            *count += even_share(unshared_count, tiers.len(), position);
         }
         counts
+    }
+}
+
+/// Returns how many of `total` runs the subject at `position` gets. The first subjects share the
+/// remainder.
+const fn even_share(total: usize, subject_count: usize, position: usize) -> usize {
+    let share = total / subject_count;
+    if position < total % subject_count {
+        share + 1
+    } else {
+        share
     }
 }
 

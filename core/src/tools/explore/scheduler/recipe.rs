@@ -71,7 +71,7 @@ pub(crate) trait RecipeRunner {
     fn repeat_count(&self) -> usize;
 
     /// Plays the draws of the search's run with this number again.
-    fn each_draw(&mut self, number: usize, see: DrawVisitor<'_>);
+    fn each_draw(&mut self, number: usize, visit: DrawVisitor<'_>);
 
     /// Plays a recipe that is not [directed](RecipeDraw::Directed), and returns whether it breaks a
     /// requirement.
@@ -127,8 +127,8 @@ impl RunRecipe {
 
     /// Gives a scenario the seed, the ties and the timings of the recipe.
     pub(crate) fn apply_choices_to(&self, scenario: &mut ParsedScenario) {
-        let own = scenario.choices.entries().iter();
-        scenario.choices = own.chain(&self.choices).cloned().collect();
+        let user_choices = scenario.choices.entries().iter();
+        scenario.choices = user_choices.chain(&self.choices).cloned().collect();
         scenario.seed = self.seed;
         if self.draw == RecipeDraw::Random {
             scenario.set_tie_rule(scenario.tie_rule_for_odds());
@@ -137,8 +137,6 @@ impl RunRecipe {
 
     /// Yields `None` for the set-up, and then the index of each operation.
     pub(crate) fn steps(&self) -> impl Iterator<Item = Option<usize>> {
-        [None]
-            .into_iter()
-            .chain(self.operations.iter().copied().map(Some))
+        std::iter::once(None).chain(self.operations.iter().copied().map(Some))
     }
 }

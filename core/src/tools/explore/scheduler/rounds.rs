@@ -21,6 +21,8 @@ pub(crate) const RANK_STEP: u32 = 2;
 pub(crate) const FINISH_FACTOR: usize = 20;
 /// A search that needs more draws than this for every choice leaves its last level to the batch.
 const FINISH_COUNT_MAX: usize = 100_000;
+/// A search that has broken every requirement goes on at least until this round.
+const LAST_ROUND_MIN: u32 = 3 * RANK_STEP;
 
 /// A sequence of draws that differ only in their ties, timings and failures.
 #[derive(Clone, Copy, Debug)]
@@ -51,7 +53,7 @@ pub(crate) enum LaneNeed {
 pub(crate) struct LaneOutlook {
     /// The number of levels that still get draws.
     pub(crate) level_count: usize,
-    /// Whether every requirement is broken, so that only a shorter counterexample can be news.
+    /// Whether every requirement is broken, so that only a shorter counterexample can be found.
     pub(crate) is_decided: bool,
     /// Whether each sequence of operations has a lane.
     pub(crate) is_covered: bool,
@@ -85,25 +87,33 @@ pub(crate) struct DrawBudget {
     pub(crate) played_count: usize,
 }
 
+/// The draws that a lane is to get in the current round.
+#[derive(Clone, Copy, Debug)]
+struct LaneGrant {
+    lane: usize,
+    /// The number of draws that the lane is raised to, including those that it already has.
+    target_count: usize,
+}
+
 /// Decides which lanes get the next draws.
 #[derive(Clone, Debug)]
 pub(crate) struct RunScheduler {
     pub(crate) budget: DrawBudget,
     lanes: Vec<Lane>,
     last_level: usize,
-    /// The round, and the level that it visits next.
     round: u32,
+    /// The level that the round visits next.
     level: usize,
     /// The round after which a decided search stops.
     last_round: Option<u32>,
-    /// The lanes that the current level has yet to serve, each with the number of draws that it is
-    /// raised to.
-    grants: VecDeque<(usize, usize)>,
-    /// The lanes that have to be played before the scheduler can go on, and the number of turns
-    /// before them.
+    /// The grants that the current level has yet to serve.
+    grants: VecDeque<LaneGrant>,
+    /// The lanes that have to be played before the scheduler can go on.
     turns: Vec<usize>,
+    /// The number of turns before those in `turns`.
     turn_count: usize,
     spent_count: usize,
+    /// How many of the spent draws [cover](Lane::covers) a new sequence.
     cover_count: usize,
     /// Whether the current level may go beyond the size of a sample.
     exceeds_sample: bool,
@@ -125,8 +135,10 @@ impl Lane {
 
     /// Returns the number of draws that the lane is raised to in a round.
     fn target(&self, round: u32) -> usize {
+        if round < self.first_round {
+            return 0;
+        }
         match round.checked_sub(self.rank) {
-            _ if round < self.first_round => 0,
             Some(exponent) => 2_usize.saturating_pow(exponent),
             None => 1,
         }
@@ -200,10 +212,12 @@ impl RunScheduler {
         let lane = &mut self.lanes[index];
         let unused_count = lane.granted_count - count;
         if unused_count > 0 || need == LaneNeed::Done {
-            self.grants.pop_front_if(|it| it.0 == index);
+            self.grants.pop_front_if(|grant| grant.lane == index);
         }
+
         self.spent_count -= unused_count;
-        (lane.granted_count, lane.need) = (count, need);
+        lane.granted_count = count;
+        lane.need = need;
     }
 
     /// Grants draws until some have to be played, or until the search stops. With a higher budget,
@@ -229,23 +243,35 @@ impl RunScheduler {
         self.advance(source);
     }
 
-    /// Hands out the grants of the level, in their order. Returns false if the draws did not reach.
+    /// Returns how many draws the search may have spent by now.
+    fn draw_limit(&self) -> usize {
+        if self.exceeds_sample {
+            return self.budget.count_max;
+        }
+        let sample_count = self.budget.sample_count.saturating_add(self.cover_count);
+        self.budget.count_max.min(sample_count)
+    }
+
+    /// Hands out the grants of the level, in their order. Returns false if the draws run out.
     fn serve(&mut self) -> bool {
         let is_deferred = self.is_deferring && self.level > self.last_level;
-        while let Some(&(index, target)) = self.grants.front() {
-            let mut limit = self.budget.count_max;
-            if !self.exceeds_sample {
-                limit = limit.min(self.budget.sample_count.saturating_add(self.cover_count));
-            }
-            let lane = &mut self.lanes[index];
-            let count = (target - lane.granted_count).min(limit.saturating_sub(self.spent_count));
+        while let Some(&grant) = self.grants.front() {
+            let left_count = self.draw_limit().saturating_sub(self.spent_count);
+            let lane = &mut self.lanes[grant.lane];
+            let count = (grant.target_count - lane.granted_count).min(left_count);
+
             if count > 0 {
-                self.cover_count += usize::from(lane.covers && lane.granted_count == 0);
+                if lane.covers && lane.granted_count == 0 {
+                    self.cover_count += 1;
+                }
                 self.spent_count += count;
                 lane.granted_count += count;
-                self.turns.extend((!is_deferred).then_some(index));
+                if !is_deferred {
+                    self.turns.push(grant.lane);
+                }
             }
-            if lane.granted_count < target {
+
+            if lane.granted_count < grant.target_count {
                 return false;
             }
             self.grants.pop_front();
@@ -258,50 +284,70 @@ impl RunScheduler {
     fn begin_level(&mut self, source: &mut dyn LaneSource) -> bool {
         let outlook = source.outlook(self.round);
         let estimate = self.estimate(source, outlook);
-        if outlook.is_decided {
+        if outlook.is_decided && self.last_round.is_none() {
             // The shorter sequences get one more round, or several if the counterexample was found
             // early.
-            (self.last_round).get_or_insert((self.round + 1).max(3 * RANK_STEP));
+            self.last_round = Some((self.round + 1).max(LAST_ROUND_MIN));
         }
-        if self.level >= outlook.level_count {
-            let is_open = |(index, it): (usize, &Lane)| {
-                it.level < outlook.level_count
-                    && it.need != LaneNeed::Done
-                    && (it.granted_count == 0 || source.needs_draws(index))
-            };
-            let is_over = self.last_round.is_some_and(|it| it <= self.round)
+
+        let is_round_over = self.level >= outlook.level_count;
+        if is_round_over {
+            let is_search_over = self.last_round.is_some_and(|last| last <= self.round)
                 && estimate > self.budget.sample_count;
-            if is_over || outlook.waiting_count == 0 && !self.lanes.iter().enumerate().any(is_open)
-            {
+            if is_search_over || !self.has_open_lanes(source, outlook) {
                 return false;
             }
-            (self.round, self.level) = (self.round + 1, 0);
+            self.round += 1;
+            self.level = 0;
         }
-        let (round, level) = (self.round, self.level);
+
+        let level = self.level;
         self.level += 1;
-        self.lanes.extend(source.admit(round, level));
+        self.lanes.extend(source.admit(self.round, level));
+        let wanted_count = self.queue_grants(source, level);
+
+        let expects_to_finish = !outlook.is_decided && estimate <= self.budget.count_max;
+        self.exceeds_sample = !outlook.is_covered || expects_to_finish;
+
+        let is_too_large = estimate > FINISH_COUNT_MAX && wanted_count > self.budget.played_count;
+        self.is_deferring |= level == self.last_level && level > 0 && is_too_large;
+        true
+    }
+
+    /// Whether any lane waits to be admitted, or can use more draws.
+    fn has_open_lanes(&self, source: &dyn LaneSource, outlook: LaneOutlook) -> bool {
+        if outlook.waiting_count > 0 {
+            return true;
+        }
+        self.lanes.iter().enumerate().any(|(index, lane)| {
+            lane.level < outlook.level_count
+                && lane.need != LaneNeed::Done
+                && (lane.granted_count == 0 || source.needs_draws(index))
+        })
+    }
+
+    /// Queues a grant for each lane of a level that is below its target for this round. Returns how
+    /// many draws the search will have spent once all are served.
+    fn queue_grants(&mut self, source: &dyn LaneSource, level: usize) -> usize {
         let mut wanted_count = self.spent_count;
         for (index, lane) in self.lanes.iter().enumerate() {
-            if lane.level == level && lane.need != LaneNeed::Done {
-                let most = if source.needs_draws(index) {
-                    usize::MAX
-                } else {
-                    1
-                };
-                let target = lane.target(round).min(most);
-                if target > lane.granted_count {
-                    wanted_count = wanted_count.saturating_add(target - lane.granted_count);
-                    self.grants.push_back((index, target));
-                }
+            if lane.level != level || lane.need == LaneNeed::Done {
+                continue;
+            }
+
+            let mut target_count = lane.target(self.round);
+            if !source.needs_draws(index) {
+                target_count = target_count.min(1);
+            }
+            if target_count > lane.granted_count {
+                wanted_count = wanted_count.saturating_add(target_count - lane.granted_count);
+                self.grants.push_back(LaneGrant {
+                    lane: index,
+                    target_count,
+                });
             }
         }
-        self.exceeds_sample =
-            !outlook.is_covered || !outlook.is_decided && estimate <= self.budget.count_max;
-        self.is_deferring |= level == self.last_level
-            && level > 0
-            && estimate > FINISH_COUNT_MAX
-            && wanted_count > self.budget.played_count;
-        true
+        wanted_count
     }
 
     /// Estimates how many draws try every choice. A lane that has no estimate yet counts as an
@@ -310,10 +356,15 @@ impl RunScheduler {
         if outlook.is_sample || self.is_deferring {
             return usize::MAX;
         }
-        let (mut sum, mut known_count, mut unknown_count) = (0_usize, 0, outlook.waiting_count);
+
+        let mut sum = 0_usize;
+        let mut known_count = 0;
+        let mut unknown_count = outlook.waiting_count;
         for (index, lane) in self.lanes.iter().enumerate() {
+            if lane.level >= outlook.level_count || !source.needs_draws(index) {
+                continue;
+            }
             let count = match lane.need {
-                _ if lane.level >= outlook.level_count || !source.needs_draws(index) => continue,
                 LaneNeed::Unknown => {
                     unknown_count += 1;
                     continue;
@@ -321,8 +372,11 @@ impl RunScheduler {
                 LaneNeed::Estimated(count) => count,
                 LaneNeed::Done => lane.granted_count,
             };
-            (sum, known_count) = (sum.saturating_add(count), known_count + 1);
+            sum = sum.saturating_add(count);
+            known_count += 1;
         }
-        sum.saturating_add((sum / known_count.max(1)).saturating_mul(unknown_count))
+
+        let average = sum / known_count.max(1);
+        sum.saturating_add(average.saturating_mul(unknown_count))
     }
 }
