@@ -23,36 +23,44 @@ pub(crate) fn judge(
         ..options.clone()
     };
     let outcome = Outcome::of_run(scenario, &untraced)?;
+
     for problem in outcome.problems {
         let text = problem.to_string();
-        // Such a step comes from `--set`, and is what the user has asked about.
-        if problem.line() == Some(0)
-            && problem.severity() == ProblemSeverity::Warning
-            && !verdict.is_aborted()
+        // A step without a line comes from `--set`, and is what the user has asked about.
+        let is_added_step = problem.line() == Some(0);
+        if is_added_step && problem.severity() == ProblemSeverity::Warning && !verdict.is_aborted()
         {
             verdict.cut_short.push(format!(
                 "an added step had no effect, so it was not tested ({text})"
             ));
         }
+
         let is_known = problems.iter().any(|it| it.to_string() == text);
         if problem.severity() == ProblemSeverity::Error && !is_known {
             problems.push(problem);
         }
     }
+
     if outcome.end == End::TooManyEvents && !verdict.is_aborted() {
-        outcome
-            .verdict
-            .cut_short
-            .into_iter()
-            .for_each(|it| verdict.abort(it));
+        for reason in outcome.verdict.cut_short {
+            verdict.abort(reason);
+        }
     }
+    note_momentary_expectations(scenario, verdict);
+    Ok(())
+}
+
+fn note_momentary_expectations(scenario: &ParsedScenario, verdict: &mut Verdict) {
     let momentary = scenario.expectations.iter().filter(|it| !is_lasting(it));
     let lines: Vec<String> = momentary.map(|it| it.span.line.to_string()).collect();
-    if !lines.is_empty() {
-        let (plural, lines) = (if lines.len() == 1 { "" } else { "s" }, listed(&lines));
-        verdict.cut_short.push(format!(
-            "failures were not tested against the expectation{plural} in line{plural} {lines}. Only `always` and `at: end` are checked under failures"
-        ));
+    if lines.is_empty() {
+        return;
     }
-    Ok(())
+
+    let plural = if lines.len() == 1 { "" } else { "s" };
+    let lines = listed(&lines);
+    verdict.cut_short.push(format!(
+        "failures were not tested against the expectation{plural} in line{plural} {lines}. Only \
+         `always` and `at: end` are checked under failures"
+    ));
 }

@@ -34,6 +34,23 @@ pub(crate) struct FaultMoment {
     pub(crate) domains: Vec<FailureDomain>,
 }
 
+impl FaultMoment {
+    /// Advances `simulation` to `at`, and notes what can fail then.
+    fn reach(simulation: &mut Simulation, at: SimTime) -> Self {
+        simulation.run_until(at);
+
+        let store = &simulation.swarm().kernel.store;
+        let running = store
+            .tasks()
+            .filter(|task| task.status.state == TaskState::Running && task.is_wanted());
+        Self {
+            at,
+            running: running.map(|task| store.task_name(task)).collect(),
+            domains: FailureDomain::of(simulation.swarm()),
+        }
+    }
+}
+
 /// The run without failures, and what a search derives from it.
 pub(crate) struct BaselineRun {
     pub(crate) outcome: Outcome,
@@ -67,95 +84,53 @@ impl BaselineRun {
         // Drop the expectations, so that they cannot excuse a service that lacks tasks or change
         // the built-in requirements.
         let scenario = &scenario.edited(|it| it.expectations.clear());
-        let mut changes: Vec<SimTime> = Vec::new();
-        let (mut outcome, _) = Outcome::watched(
-            scenario,
-            &Prepared::new(scenario),
-            options,
-            AvailabilityWatch::default(),
-            |record| {
-                if let RecordKind::Change(Change::Task(_)) = record.what {
-                    let at = just_after(record.at);
-                    if changes.last() != Some(&at) {
-                        changes.push(at);
-                    }
-                }
-            },
-        )?;
-        // Skip the changes before the first service has all its tasks running, because a fault then
-        // affects no client.
-        let served_at = first_served(&outcome);
-        changes.retain(|&at| at >= served_at);
-        let mut simulation = Simulation::start(
-            scenario,
-            &RunOptions {
-                forget_past: true,
-                untraced: true,
-                ..options.clone()
-            },
-        )?;
+        let (mut outcome, task_changes) = watch_task_changes(scenario, options)?;
+
+        let untraced = RunOptions {
+            forget_past: true,
+            untraced: true,
+            ..options.clone()
+        };
+        let mut simulation = Simulation::start(scenario, &untraced)?;
         let mut ended = simulation.fork();
         let end = ended.run_to_end();
-        let restart_loops = RestartLoops::of(scenario, &ended, end).filter(|_| limits.is_current);
-        if limits.is_current && !changes.is_empty() {
-            // A step that changes no task, such as the pause of a node, can still change the effect
-            // of a failure.
-            let steps = scenario.steps.iter().map(|it| just_after(it.at));
-            changes.extend(
-                steps.filter(|at| (served_at..=just_after(outcome.ended_at_ns)).contains(at)),
-            );
-            changes.order();
-            changes.dedup();
-        }
-        if let Some(restart_loops) = &restart_loops {
-            changes.retain(|&at| at <= restart_loops.rests_at.max(served_at) + GRID_NS);
-            outcome.verdict.cut_short.push(restart_loops.gap());
-        }
+        let restart_loops = if limits.is_current {
+            RestartLoops::of(scenario, &ended, end)
+        } else {
+            None
+        };
         let warm = warmed_up(&ended);
         let available_since = available_since(&warm);
-        // Delay the last failure until the services have warmed up, because a failure only tests an
-        // available service.
-        let warm_at = available_since
-            .values()
-            .max()
-            .filter(|_| restart_loops.is_none());
-        let warm_at = just_after(warm_at.copied().unwrap_or_default());
-        changes.extend(
-            changes
-                .last()
-                .map(|&last| (last + SETTLED_AFTER_NS).max(warm_at)),
+
+        let changes = moments_after_changes(
+            task_changes,
+            scenario,
+            &outcome,
+            restart_loops.as_ref(),
+            &available_since,
+            limits,
         );
-        if limits.is_current && scenario.steps.iter().all(|it| it.at > SimTime::ZERO) {
-            changes.retain(|&at| at > SimTime::ZERO);
-        }
         let mut between = limits.between(scenario, &warm, expectations);
-        between.retain(|&at| restart_loops.as_ref().is_none_or(|it| at <= it.rests_at));
+        if let Some(loops) = &restart_loops {
+            between.retain(|&at| at <= loops.rests_at);
+        }
         let (mut chosen, dropped_moments) = limits.choose(&changes, between, expectations);
         limits.fill(&mut chosen, scenario);
-        outcome
-            .verdict
-            .cut_short
-            .extend(unfinished_jobs(ended.swarm(), None));
-        let services = ended.swarm().kernel.store.services();
-        let stateful =
-            services.filter(|it| !it.spec.mode.is_of_nodes() && has_local_volume(&it.spec.task));
-        let moments = chosen.into_iter().map(|at| {
-            simulation.run_until(at);
-            let store = &simulation.swarm().kernel.store;
-            let running = store
-                .tasks()
-                .filter(|task| task.status.state == TaskState::Running && task.is_wanted());
-            FaultMoment {
-                at,
-                running: running.map(|task| store.task_name(task)).collect(),
-                domains: FailureDomain::of(simulation.swarm()),
-            }
-        });
+        let moments = chosen
+            .into_iter()
+            .map(|at| FaultMoment::reach(&mut simulation, at));
+
+        let cut_short = &mut outcome.verdict.cut_short;
+        if let Some(loops) = &restart_loops {
+            cut_short.push(loops.gap());
+        }
+        cut_short.extend(unfinished_jobs(ended.swarm(), None));
+
         Ok(Self {
             moments: moments.collect(),
             settled_at: changes.last().copied(),
             findings: explained_findings(&ended, end, &outcome),
-            stateful: stateful.map(|it| it.name().to_owned()).collect(),
+            stateful: stateful_services(&ended),
             available_since,
             outcome,
             restart_loops,
@@ -165,19 +140,100 @@ impl BaselineRun {
     }
 }
 
+/// Runs a scenario with a trace. Returns its outcome, and the moments just after a task changed.
+fn watch_task_changes(
+    scenario: &ParsedScenario,
+    options: &RunOptions,
+) -> Result<(Outcome, Vec<SimTime>), Diagnostics> {
+    let mut changes: Vec<SimTime> = Vec::new();
+    let (outcome, _) = Outcome::watched(
+        scenario,
+        &Prepared::new(scenario),
+        options,
+        AvailabilityWatch::default(),
+        |record| {
+            if let RecordKind::Change(Change::Task(_)) = record.what {
+                let at = just_after(record.at);
+                if changes.last() != Some(&at) {
+                    changes.push(at);
+                }
+            }
+        },
+    )?;
+    Ok((outcome, changes))
+}
+
+/// Returns the moments after changes of tasks and after steps at which a failure is worth trying,
+/// and as the last one the moment at which the swarm has settled.
+fn moments_after_changes(
+    task_changes: Vec<SimTime>,
+    scenario: &ParsedScenario,
+    outcome: &Outcome,
+    restart_loops: Option<&RestartLoops>,
+    available_since: &FlatMap<ServiceId, SimTime>,
+    limits: MomentLimits,
+) -> Vec<SimTime> {
+    // Skip the changes before the first service has all its tasks running, because a fault then
+    // affects no client.
+    let served_at = first_served(outcome);
+    let mut moments = task_changes;
+    moments.retain(|&at| at >= served_at);
+
+    // A step that changes no task, such as the pause of a node, can still change the effect of a
+    // failure.
+    if limits.is_current && !moments.is_empty() {
+        let period = served_at..=just_after(outcome.ended_at_ns);
+        let steps = scenario.steps.iter().map(|step| just_after(step.at));
+        moments.extend(steps.filter(|at| period.contains(at)));
+        moments.order();
+        moments.dedup();
+    }
+
+    if let Some(loops) = restart_loops {
+        moments.retain(|&at| at <= loops.rests_at.max(served_at) + GRID_NS);
+    }
+
+    if let Some(&last) = moments.last() {
+        let mut settled_at = last + SETTLED_AFTER_NS;
+        // Delay the last failure until the services have warmed up, because a failure only tests an
+        // available service.
+        if restart_loops.is_none()
+            && let Some(&warm_at) = available_since.values().max()
+        {
+            settled_at = settled_at.max(just_after(warm_at));
+        }
+        moments.push(settled_at);
+    }
+
+    // Without a step at time zero, the changes at that time are the initial tasks of an import.
+    if limits.is_current && scenario.steps.iter().all(|step| step.at > SimTime::ZERO) {
+        moments.retain(|&at| at > SimTime::ZERO);
+    }
+    moments
+}
+
+fn stateful_services(ended: &Simulation) -> Vec<String> {
+    let store = &ended.swarm().kernel.store;
+    store
+        .services()
+        .filter(|service| !service.spec.mode.is_of_nodes() && has_local_volume(&service.spec.task))
+        .map(|service| service.name().to_owned())
+        .collect()
+}
+
 /// Returns the problems of the run without faults. These are the failed steps, and the missing
 /// tasks and restart loops that are also among the run's findings.
 pub(crate) fn problems(run: &BaselineRun, only_expected: bool) -> Vec<Problem> {
-    let is_found = |service: &String| {
+    let has_finding = |service: &String| {
         let mut findings = run.findings.iter();
         !only_expected && findings.any(|it| it.kind.is_shortage() && it.subject.name == *service)
     };
-    let problems = run.outcome.problems.iter();
-    let problems = problems.filter(|problem| match problem {
+
+    let problems = run.outcome.problems.iter().filter(|problem| match problem {
         Problem::Line(_) | Problem::Fault(_) => true,
         Problem::Expectation(_) => false,
-        Problem::Short(short) => is_found(&short.service),
-        Problem::Loop(endless) => is_found(&endless.service),
+        Problem::Short(short) => has_finding(&short.service),
+        Problem::Loop(endless) => has_finding(&endless.service),
     });
     problems.cloned().collect()
 }
@@ -195,6 +251,7 @@ fn explained_findings(ended: &Simulation, end: End, traced: &Outcome) -> Vec<Swa
     findings
 }
 
+/// Returns a copy of a run that has gone on until no task is warming up.
 fn warmed_up(ended: &Simulation) -> Simulation {
     let mut warm = ended.fork();
     let limit = RunLimit::until(ended.moment().time + PATIENCE_NS);
@@ -210,6 +267,7 @@ fn available_since(warm: &Simulation) -> FlatMap<ServiceId, SimTime> {
         .collect()
 }
 
+/// Returns when the first service had all its tasks running.
 fn first_served(outcome: &Outcome) -> SimTime {
     let served = outcome.services.iter().filter_map(|service| {
         let mut points = service.series.iter();

@@ -40,10 +40,36 @@ pub(crate) enum CoverageGap {
     LaterStep,
 }
 
+impl CoverageGap {
+    /// Returns the verdict's note on this gap in the requirements with these `titles`. None if the
+    /// verdict's certainty already says it.
+    fn note(self, titles: &str) -> Option<String> {
+        Some(match self {
+            Self::Choices => return None,
+            Self::Moments => {
+                "failures were tested only at some moments. Raise `--moments` to test more"
+                    .to_owned()
+            }
+            Self::SplitVotes => {
+                format!("whether an election with split votes exceeds the time limit of {titles}")
+            }
+            Self::Margin => format!(
+                "whether a failure at another moment exceeds the time limit of {titles}, which a \
+                 run has almost reached"
+            ),
+            Self::LaterStep => format!(
+                "whether a failure whose effect lasts into a later step exceeds the time limit of \
+                 {titles}"
+            ),
+        })
+    }
+}
+
 impl SearchEvidence {
     /// Returns [`Self::Holds`] with each [`CoverageGap`] whose flag is true.
     pub(crate) fn holds(gaps: &[(CoverageGap, bool)]) -> Self {
-        Self::Holds(gaps.iter().filter(|it| it.1).map(|it| it.0).collect())
+        let present = gaps.iter().filter(|&&(_, is_present)| is_present);
+        Self::Holds(present.map(|&(gap, _)| gap).collect())
     }
 
     /// Returns how much was tried against the requirement. None if it is broken.
@@ -58,21 +84,22 @@ impl SearchEvidence {
 }
 
 /// Gives a verdict the certainty of its least certain unbroken requirement, and notes what the
-/// search has left out. If no requirement holds, `of_runs` is used unchanged.
+/// search has left out. If no requirement holds, `certainty` is used unchanged.
 pub(crate) fn assign_certainty<'r>(
     verdict: &mut Verdict,
-    mut of_runs: Certainty,
-    all: impl Iterator<Item = (&'r Requirement, &'r SearchEvidence)>,
+    mut certainty: Certainty,
+    requirements: impl Iterator<Item = (&'r Requirement, &'r SearchEvidence)>,
 ) {
-    let mut gaps = FlatMap::<CoverageGap, Vec<String>>::new();
+    let mut titles_by_gap = FlatMap::<CoverageGap, Vec<String>>::new();
     let mut unbroken = Vec::new();
-    for (requirement, evidence) in all {
-        let SearchEvidence::Holds(own) = evidence else {
+    for (requirement, evidence) in requirements {
+        let SearchEvidence::Holds(gaps) = evidence else {
             continue;
         };
         unbroken.push(requirement);
-        for &gap in own {
-            gaps.entry(gap)
+        for &gap in gaps {
+            titles_by_gap
+                .entry(gap)
                 .or_default()
                 .push(format!("`{}`", requirement.title()));
         }
@@ -81,22 +108,16 @@ pub(crate) fn assign_certainty<'r>(
     verdict.held = describe_held(&unbroken, verdict);
 
     if !unbroken.is_empty() {
-        of_runs.kind = if gaps.is_empty() {
+        certainty.kind = if titles_by_gap.is_empty() {
             CertaintyKind::EveryChoice
         } else {
             CertaintyKind::Sample
         };
     }
-    verdict.set_certainty(of_runs, gaps.contains_key(&CoverageGap::Choices));
-    for (gap, titles) in gaps {
-        let titles = listed(&titles);
-        verdict.cut_short.push(match gap {
-            CoverageGap::Choices => continue,
-            CoverageGap::Moments => "failures were tested only at some moments. Raise `--moments` to test more".to_owned(),
-            CoverageGap::SplitVotes => format!("whether an election with split votes exceeds the time limit of {titles}"),
-            CoverageGap::Margin => format!("whether a failure at another moment exceeds the time limit of {titles}, which a run has almost reached"),
-            CoverageGap::LaterStep => format!("whether a failure whose effect lasts into a later step exceeds the time limit of {titles}"),
-        });
+    verdict.set_certainty(certainty, titles_by_gap.contains_key(&CoverageGap::Choices));
+
+    for (gap, titles) in titles_by_gap {
+        verdict.cut_short.extend(gap.note(&listed(&titles)));
     }
 }
 
@@ -152,10 +173,10 @@ fn describe_held(unbroken: &[&Requirement], verdict: &Verdict) -> Vec<String> {
     sentences
 }
 
-/// Adds to `known` the requirements whose time limit could be exceeded in a run much like `run`.
-/// Keeps `known` sorted and free of duplicates.
-pub(crate) fn note_doubts(known: &mut Vec<(usize, ToleranceDoubt)>, run: &Simulation) {
-    known.extend(run.tolerance_doubts());
-    known.order();
-    known.dedup();
+/// Adds to `doubts` the requirements whose time limit could be exceeded in a run much like `run`.
+/// Keeps `doubts` sorted and free of duplicates.
+pub(crate) fn note_doubts(doubts: &mut Vec<(usize, ToleranceDoubt)>, run: &Simulation) {
+    doubts.extend(run.tolerance_doubts());
+    doubts.order();
+    doubts.dedup();
 }

@@ -13,6 +13,7 @@ use crate::run::scenario::Step;
 use crate::state::message::{AnyOf, Message};
 
 pub use crate::run::scenario::{FaultKind as Kind, FaultTarget as Target};
+
 /// A fault that lasts for a while.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -64,11 +65,12 @@ impl Case {
     /// Orders the cases of a check. Of two with equal effects, a report shows the first. That
     /// should be the one with fewer faults, and then the one whose faults do not overlap.
     pub(crate) fn report_order(&self, other: &Self) -> Ordering {
-        let kind = |it: &Self| {
-            let overlaps = matches!(&it.faults[..], [a, b, ..] if b.at_ns <= a.until_ns);
-            (it.faults.len(), overlaps)
-        };
-        (kind(self), self).cmp(&(kind(other), other))
+        let rank = |case: &Self| (case.faults.len(), case.has_overlapping_faults());
+        rank(self).cmp(&rank(other)).then_with(|| self.cmp(other))
+    }
+
+    fn has_overlapping_faults(&self) -> bool {
+        matches!(&self.faults[..], [first, second, ..] if second.at_ns <= first.until_ns)
     }
 }
 

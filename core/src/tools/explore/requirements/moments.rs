@@ -49,9 +49,9 @@ pub(crate) fn seconds_before(
         .saturating_sub(lasting_ns.saturating_add(RECOVERY_NS));
     let gaps = moments.windows(2).filter(|it| it[1].since(it[0]) > SECOND);
     gaps.flat_map(move |gap| {
-        let seconds =
-            gap[0].0.max(earliest_ns) / SECOND + 1..gap[1].min(step_at).0.div_ceil(SECOND);
-        seconds.map(SimTime::from_secs)
+        let first_second = gap[0].0.max(earliest_ns) / SECOND + 1;
+        let end_second = gap[1].min(step_at).0.div_ceil(SECOND);
+        (first_second..end_second).map(SimTime::from_secs)
     })
 }
 
@@ -68,27 +68,32 @@ impl MomentLimits {
         if !self.is_current {
             return FlatSet::new();
         }
+
         // Take moments from the history of availability too. A task can become available before the
         // managers hear of it, or without their knowledge.
         let periods = ended.swarm().degraded_periods();
         let changes = periods
             .availability
             .services()
-            .flat_map(|it| it.1.changes())
-            .map(|it| just_before(it.0));
+            .flat_map(|(_, history)| history.changes())
+            .map(|&(changed_at, _)| just_before(changed_at));
+
         // Fail just before each step, and half a failure's duration before it. The second failure
         // may have been noticed by the step's time, but is not yet repaired.
-        let steps = scenario.steps.iter().flat_map(|it| {
+        let steps = scenario.steps.iter().flat_map(|step| {
             [
-                SimTime(it.at.0.saturating_sub(self.lasting_ns / 2)),
-                just_before(it.at),
+                SimTime(step.at.0.saturating_sub(self.lasting_ns / 2)),
+                just_before(step.at),
             ]
         });
-        let periods = expectations.iter().filter_map(|it| match it.when {
-            When::Always { from, to: Some(_) } => Some(from),
-            _ => None,
-        });
-        changes.chain(steps).chain(periods).collect()
+
+        let period_starts = expectations
+            .iter()
+            .filter_map(|expectation| match expectation.when {
+                When::Always { from, to: Some(_) } => Some(from),
+                _ => None,
+            });
+        changes.chain(steps).chain(period_starts).collect()
     }
 
     /// Returns the chosen moments and the dropped ones. Moments `after` changes are preferred to
@@ -100,58 +105,77 @@ impl MomentLimits {
         between: FlatSet<SimTime>,
         expectations: &[Expectation],
     ) -> (FlatSet<SimTime>, Vec<SimTime>) {
-        let is_inside = |at: &SimTime| {
-            after.first().is_some_and(|it| it < at) && after.last().is_some_and(|it| at < it)
-        };
         let relevant = &after[after.partition_point(|&at| at < self.from)..];
-        let mut all: FlatSet<SimTime> = relevant.iter().copied().collect();
-        let mut others = Vec::new();
-        for at in between
-            .into_iter()
-            .filter(|at| is_inside(at) && *at >= self.from)
-        {
-            if all
-                .range(SimTime(at.0.saturating_sub(GRID_NS))..=at)
-                .next()
-                .is_none()
-            {
-                all.insert(at);
-                others.push(at);
+        let mut candidates: FlatSet<SimTime> = relevant.iter().copied().collect();
+        let mut extra_moments = Vec::new();
+        for at in between {
+            if lies_within(after, at) && at >= self.from && !closely_follows(&candidates, at) {
+                candidates.insert(at);
+                extra_moments.push(at);
             }
         }
+
         let mut chosen: FlatSet<SimTime> = spread(relevant, self.count_max).collect();
-        chosen.extend(spread(&others, self.count_max - chosen.len()));
-        let added = expectations.iter().filter_map(|it| {
-            let When::Always { from, to } = it.when else {
-                return None;
-            };
-            let period = from..to.unwrap_or(SimTime::MAX);
-            (!chosen.iter().any(|at| period.contains(at))).then_some(from)
-        });
-        chosen.extend(added.collect::<Vec<_>>());
-        let dropped = all.into_iter().filter(|at| !chosen.contains(at)).collect();
+        chosen.extend(spread(&extra_moments, self.count_max - chosen.len()));
+        chosen.extend(untested_period_starts(expectations, &chosen));
+
+        let dropped = candidates
+            .into_iter()
+            .filter(|at| !chosen.contains(at))
+            .collect();
         (chosen, dropped)
     }
 
     /// Adds [each second before the steps](seconds_before) to the chosen moments, if all of them
     /// fit. Only some would cost runs without covering every choice.
     pub(crate) fn fill(self, chosen: &mut FlatSet<SimTime>, scenario: &Scenario) {
+        if !self.is_current {
+            return;
+        }
+
         let moments: Vec<SimTime> = chosen.iter().copied().collect();
-        let mut all = chosen.clone();
-        for step in scenario.steps.iter().filter(|_| self.is_current) {
+        let mut filled = chosen.clone();
+        for step in &scenario.steps {
             for at in seconds_before(&moments, step.at, self.lasting_ns) {
-                all.insert(at);
-                if all.len() > self.count_max {
+                filled.insert(at);
+                if filled.len() > self.count_max {
                     return;
                 }
             }
         }
-        *chosen = all;
+        *chosen = filled;
     }
 }
 
+/// Whether `at` is after the first and before the last of the ascending `moments`.
+fn lies_within(moments: &[SimTime], at: SimTime) -> bool {
+    moments.first().is_some_and(|&first| first < at)
+        && moments.last().is_some_and(|&last| at < last)
+}
+
+/// Whether `at` is at most [`GRID_NS`] after one of the `moments`.
+fn closely_follows(moments: &FlatSet<SimTime>, at: SimTime) -> bool {
+    let earliest = SimTime(at.0.saturating_sub(GRID_NS));
+    moments.range(earliest..=at).next().is_some()
+}
+
+/// Returns the start of each `always` period that contains none of the `chosen` moments.
+fn untested_period_starts(expectations: &[Expectation], chosen: &FlatSet<SimTime>) -> Vec<SimTime> {
+    let mut starts = Vec::new();
+    for expectation in expectations {
+        let When::Always { from, to } = expectation.when else {
+            continue;
+        };
+        let period = from..to.unwrap_or(SimTime::MAX);
+        if !chosen.iter().any(|at| period.contains(at)) {
+            starts.push(from);
+        }
+    }
+    starts
+}
+
 /// At most `count_max` of the moments, evenly spaced, always including the last.
-fn spread(all: &[SimTime], count_max: usize) -> impl Iterator<Item = SimTime> {
-    let count = all.len().min(count_max);
-    (1..=count).map(move |number| all[number * all.len() / count - 1])
+fn spread(moments: &[SimTime], count_max: usize) -> impl Iterator<Item = SimTime> {
+    let count = moments.len().min(count_max);
+    (1..=count).map(move |number| moments[number * moments.len() / count - 1])
 }

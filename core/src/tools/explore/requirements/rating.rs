@@ -13,9 +13,13 @@ use crate::state::message::finding;
 /// Returns the findings in `seen` that are new or worse compared with the run without failures and
 /// operations.
 pub(crate) fn beyond(baseline: &[SwarmFinding], mut seen: Vec<SwarmFinding>) -> Vec<SwarmFinding> {
-    seen.retain(|it| {
-        let mut known = baseline.iter().filter(|known| known.is_like(it));
-        known.all(|known| known.harm() < it.harm() || known.failed_count < it.failed_count)
+    seen.retain(|finding| {
+        baseline
+            .iter()
+            .filter(|before| before.is_like(finding))
+            .all(|before| {
+                before.harm() < finding.harm() || before.failed_count < finding.failed_count
+            })
     });
     seen
 }
@@ -23,10 +27,12 @@ pub(crate) fn beyond(baseline: &[SwarmFinding], mut seen: Vec<SwarmFinding>) -> 
 /// Collects the worst finding of each kind and subject.
 pub(crate) fn worst_of<'f>(seen: impl Iterator<Item = &'f SwarmFinding>) -> Vec<SwarmFinding> {
     let mut worst: FlatMap<_, &SwarmFinding> = FlatMap::new();
-    for one in seen {
-        let known = worst.entry((one.kind, &one.subject)).or_insert(one);
-        if known.harm() < one.harm() {
-            *known = one;
+    for finding in seen {
+        let worst_so_far = worst
+            .entry((finding.kind, &finding.subject))
+            .or_insert(finding);
+        if worst_so_far.harm() < finding.harm() {
+            *worst_so_far = finding;
         }
     }
     worst_first(worst.into_values().cloned().collect())
@@ -40,63 +46,104 @@ pub(crate) fn rated(
     worst: &[&SwarmFinding],
     violated: &[(&MonitoredRequirement, Cost)],
 ) -> Vec<RatedFinding> {
-    let all = worst_of(worst.iter().copied().chain(baseline));
-    let of_requirement = |monitored: &MonitoredRequirement, cost: &Cost| {
-        let (requirement, (word, kinds)) = (&monitored.requirement, monitored.requirement.kinds());
-        let is_own = |it: &&SwarmFinding| requirement.is_about(it) && !it.needs_slow_node;
-        let former = former_severity(requirement, cost);
-        let mut own: Vec<SwarmFinding> = all.iter().filter(is_own).cloned().collect();
-        if own.is_empty() {
-            // Create a finding for the violation, since the runs reported none. `SwarmObserver`
-            // does not evaluate expectations, and a run may have been stopped, or stored by an
-            // earlier version.
-            let message = finding::violated(requirement.title(), cost.message.clone());
-            let mut one = SwarmFinding::new(kinds[0], requirement.subject(), message).rated(former);
-            one.remedy.clone_from(&cost.remedy);
-            own.push(one);
-        }
-        let own = own.into_iter().enumerate().map(|(index, it)| match index {
-            0 => RatedFinding::from(it).of_requirement(word),
-            _ => it.into(),
-        });
-        own.map(|it| it.with_former_rating(word, former))
-            .collect::<Vec<_>>()
-    };
-    let mut found: Vec<RatedFinding> = Vec::new();
+    let observed = worst_of(worst.iter().copied().chain(baseline));
+    let mut rated: Vec<RatedFinding> = Vec::new();
+
     for (monitored, cost) in violated {
-        let twin = violated.iter().find(|(other, _)| monitored.repeats(other));
-        let twin = twin.and_then(|(other, cost)| of_requirement(other, cost).into_iter().next());
-        let mut own = of_requirement(monitored, cost);
-        own[0].repeats = twin.map(|it| (it.kind, it.subject));
-        found.append(&mut own);
+        let mut findings = rate_violation(&monitored.requirement, cost, &observed);
+        if let Some((built_in, built_in_cost)) =
+            violated.iter().find(|(other, _)| monitored.repeats(other))
+        {
+            let repeated =
+                rate_violation(&built_in.requirement, built_in_cost, &observed).remove(0);
+            findings[0].repeats = Some((repeated.kind, repeated.subject));
+        }
+        rated.append(&mut findings);
     }
-    for one in baseline.iter().filter(|it| it.kind.is_shortage()) {
-        let (word, former) = match one.kind {
-            FindingKind::Loop => ("loop", FindingSeverity::High),
-            _ => ("short", one.severity),
-        };
-        let one = RatedFinding::from(one.clone()).called(word);
-        found.push(one.with_former_rating(word, former).failing(true));
-    }
-    for one in all {
-        let is_reported = |it: &RatedFinding| {
-            (it.kind, &it.subject) == (one.kind, &one.subject) && it.severity >= one.severity
-        };
-        // An expectation of the user's own counts in every run, so it may have reported a marked
-        // outage already.
-        let is_expected = |(it, _): &(&MonitoredRequirement, Cost)| {
-            one.needs_slow_node && it.counts_tasks() && it.services().contains(&&*one.subject.name)
-        };
-        if !found.iter().any(is_reported) && !violated.iter().any(is_expected) {
-            let fails = one.kind == FindingKind::DataLeftBehind;
-            // A marked finding has the ID of its requirement, under which files of version 0.4
-            // accept it.
-            let word = slow_nodes::requirement_word(one.kind).filter(|_| one.needs_slow_node);
-            let word = word.unwrap_or(one.kind.as_str());
-            found.push(RatedFinding::from(one).called(word).failing(fails));
+
+    let shortages = baseline.iter().filter(|finding| finding.kind.is_shortage());
+    rated.extend(shortages.map(rate_baseline_shortage));
+
+    for finding in observed {
+        if !is_reported(&finding, &rated) && !is_covered_by_expectation(&finding, violated) {
+            rated.push(rate_without_requirement(finding));
         }
     }
-    found
+    rated
+}
+
+/// Returns the findings that violate a requirement. There is at least one, and the first carries
+/// the requirement's ID.
+fn rate_violation(
+    requirement: &Requirement,
+    cost: &Cost,
+    observed: &[SwarmFinding],
+) -> Vec<RatedFinding> {
+    let (word, kinds) = requirement.kinds();
+    let former = former_severity(requirement, cost);
+    let mut findings = observed
+        .iter()
+        .filter(|finding| requirement.is_about(finding) && !finding.needs_slow_node)
+        .cloned();
+
+    let main_finding = findings.next().unwrap_or_else(|| {
+        // Create a finding for the violation, since the runs reported none. `SwarmObserver` does
+        // not evaluate expectations, and a run may have been stopped, or stored by an earlier
+        // version.
+        let message = finding::violated(requirement.title(), cost.message.clone());
+        let mut created = SwarmFinding::new(kinds[0], requirement.subject(), message).rated(former);
+        created.remedy.clone_from(&cost.remedy);
+        created
+    });
+
+    std::iter::once(RatedFinding::from(main_finding).of_requirement(word))
+        .chain(findings.map(RatedFinding::from))
+        .map(|finding| finding.with_former_rating(word, former))
+        .collect()
+}
+
+fn rate_baseline_shortage(finding: &SwarmFinding) -> RatedFinding {
+    let (word, former) = match finding.kind {
+        FindingKind::Loop => ("loop", FindingSeverity::High),
+        _ => ("short", finding.severity),
+    };
+    RatedFinding::from(finding.clone())
+        .called(word)
+        .with_former_rating(word, former)
+        .failing(true)
+}
+
+fn rate_without_requirement(finding: SwarmFinding) -> RatedFinding {
+    // A finding that needs a slow node has the ID of its requirement, under which files of version
+    // 0.4 accept it.
+    let word = match slow_nodes::requirement_word(finding.kind) {
+        Some(word) if finding.needs_slow_node => word,
+        _ => finding.kind.as_str(),
+    };
+    let fails = finding.kind == FindingKind::DataLeftBehind;
+    RatedFinding::from(finding).called(word).failing(fails)
+}
+
+/// Whether `rated` has a finding of the same kind and subject that is at least as severe.
+fn is_reported(finding: &SwarmFinding, rated: &[RatedFinding]) -> bool {
+    rated.iter().any(|other| {
+        other.kind == finding.kind
+            && other.subject == finding.subject
+            && other.severity >= finding.severity
+    })
+}
+
+/// Whether a violated expectation already reports a finding that needs a slow node. Unlike a
+/// built-in requirement, an expectation of the user counts in every run.
+fn is_covered_by_expectation(
+    finding: &SwarmFinding,
+    violated: &[(&MonitoredRequirement, Cost)],
+) -> bool {
+    let service: &str = &finding.subject.name;
+    finding.needs_slow_node
+        && violated.iter().any(|(monitored, _)| {
+            monitored.counts_tasks() && monitored.services().contains(&service)
+        })
 }
 
 /// How version 0.2 rated a violation.
@@ -114,7 +161,10 @@ const fn former_severity(requirement: &Requirement, cost: &Cost) -> FindingSever
 /// Notes in the verdict that `count` runs were only checked against the requirements, as in a
 /// resumed older search.
 pub(crate) fn note_unobserved(verdict: &mut Verdict, count: usize) {
-    verdict.cut_short.extend((count > 0).then(|| {
-        format!("{count} of the runs were checked only for their requirements, and not for other problems such as lost data")
-    }));
+    if count > 0 {
+        verdict.cut_short.push(format!(
+            "{count} of the runs were checked only for their requirements, and not for other \
+             problems such as lost data"
+        ));
+    }
 }

@@ -126,36 +126,50 @@ pub(crate) fn requirements(
     options: &RunOptions,
     only_expected: bool,
 ) -> Result<Vec<MonitoredRequirement>, Diagnostics> {
-    let own = own(scenario);
-    let mut requirements = Vec::new();
-    if !only_expected {
-        let mut implied = implied(run);
-        implied.retain(|one| {
-            !run.restart_loops
-                .as_ref()
-                .is_some_and(|it| it.is_met_by_coincidence(one))
-        });
-        let mut prolonged = scenario.clone();
-        prolonged.until = scenario.until.max(longest);
-        prolonged.expectations = expectations(&implied);
-        let options = RunOptions {
-            until: None,
-            forget_past: true,
-            untraced: true,
-            ..options.clone()
-        };
-        let mut run = Simulation::start(&prolonged, &options)?;
-        run.run_to_end();
-        let both = implied.into_iter().enumerate();
+    let mut requirements = if only_expected {
+        Vec::new()
+    } else {
+        holding_built_in_requirements(scenario, run, longest, options)?
+    };
+    requirements.extend(user_requirements(scenario));
 
-        let holding = both.filter(|(number, monitored)| monitored.cost(*number, &run).is_none());
-        requirements.extend(holding.map(|(_, monitored)| monitored));
-    }
-    requirements.extend(own);
     // Requirements without an expectation come last, so that the others have the same indexes in
     // the records of all versions.
     requirements.order_by_key(|it| it.expectation.is_none());
     Ok(requirements)
+}
+
+/// Returns the built-in requirements that hold in a run without failures that lasts until
+/// `longest`.
+fn holding_built_in_requirements(
+    scenario: &ParsedScenario,
+    baseline: &BaselineRun,
+    longest: Option<SimTime>,
+    options: &RunOptions,
+) -> Result<Vec<MonitoredRequirement>, Diagnostics> {
+    let mut built_in = built_in_requirements(baseline);
+    if let Some(loops) = &baseline.restart_loops {
+        built_in.retain(|monitored| !loops.is_met_by_coincidence(monitored));
+    }
+
+    let mut prolonged = scenario.clone();
+    prolonged.until = scenario.until.max(longest);
+    prolonged.expectations = expectations(&built_in);
+    let options = RunOptions {
+        until: None,
+        forget_past: true,
+        untraced: true,
+        ..options.clone()
+    };
+    let mut run = Simulation::start(&prolonged, &options)?;
+    run.run_to_end();
+
+    Ok(built_in
+        .into_iter()
+        .enumerate()
+        .filter(|(number, monitored)| monitored.cost(*number, &run).is_none())
+        .map(|(_, monitored)| monitored)
+        .collect())
 }
 
 /// Says why [`requirements`] has returned none.
@@ -168,8 +182,11 @@ pub(crate) const fn why_no_requirement(only_expected: bool) -> &'static str {
 }
 
 /// Returns the expectations of the requirements. Each has the same index as its requirement.
-pub(crate) fn expectations(all: &[MonitoredRequirement]) -> Vec<Expectation> {
-    all.iter().filter_map(|it| it.expectation.clone()).collect()
+pub(crate) fn expectations(requirements: &[MonitoredRequirement]) -> Vec<Expectation> {
+    requirements
+        .iter()
+        .filter_map(|it| it.expectation.clone())
+        .collect()
 }
 
 /// Whether an expectation is checked under failures, which holds for `always` and `at: end`. Any
@@ -180,7 +197,7 @@ pub(crate) const fn is_lasting(expectation: &Expectation) -> bool {
 
 /// Returns the first moment at which a failure counts for an expectation of the scenario.
 pub(crate) fn first_monitored_at(scenario: &ParsedScenario) -> SimTime {
-    own(scenario)
+    user_requirements(scenario)
         .iter()
         .map(|it| it.from)
         .min()
@@ -188,42 +205,47 @@ pub(crate) fn first_monitored_at(scenario: &ParsedScenario) -> SimTime {
 }
 
 /// Returns the scenario's `always` and `at: end` expectations as requirements.
-fn own(scenario: &ParsedScenario) -> Vec<MonitoredRequirement> {
-    let own = scenario.expectations.iter().filter(|it| is_lasting(it));
-    let own = own.map(|it| (it, it.claim.message().masked(&scenario.mask)));
-    own.map(|(expectation, message)| MonitoredRequirement {
-        requirement: Requirement::Expected {
-            line: expectation.span.line,
-            claim: message.to_string(),
-            message,
-        },
-        expectation: Some(expectation.clone()),
-        from: match expectation.when {
-            When::Always { from, .. } => from,
-            _ => SimTime::ZERO,
-        },
-    })
-    .collect()
+fn user_requirements(scenario: &ParsedScenario) -> Vec<MonitoredRequirement> {
+    let mut requirements = Vec::new();
+    for expectation in scenario.expectations.iter().filter(|it| is_lasting(it)) {
+        let message = expectation.claim.message().masked(&scenario.mask);
+        requirements.push(MonitoredRequirement {
+            requirement: Requirement::Expected {
+                line: expectation.span.line,
+                claim: message.to_string(),
+                message,
+            },
+            expectation: Some(expectation.clone()),
+            from: applies_from(expectation.when),
+        });
+    }
+    requirements
+}
+
+const fn applies_from(when: When) -> SimTime {
+    match when {
+        When::Always { from, .. } => from,
+        _ => SimTime::ZERO,
+    }
 }
 
 /// Derives the built-in requirements from the run without failures.
-fn implied(run: &BaselineRun) -> Vec<MonitoredRequirement> {
-    let services = run.outcome.services.iter();
-    let mut requirements: Vec<MonitoredRequirement> =
-        services.flat_map(|it| of_service(it, run)).collect();
+fn built_in_requirements(run: &BaselineRun) -> Vec<MonitoredRequirement> {
+    let mut requirements = Vec::new();
+    for service in &run.outcome.services {
+        requirements.extend(service_requirements(service, run));
+    }
+
     for update in &run.outcome.updates {
         if update.took_ns.is_some() {
             requirements.push(update_ends(&update.service, update.state));
         }
     }
+
     for client in &run.outcome.traffic {
-        let most = Count::Between {
-            at_least: None,
-            at_most: Some(client.counts.failed()),
-        };
         let claim = TrafficClaim {
             client: client.client.clone(),
-            failed: Some(most),
+            failed: Some(at_most(client.counts.failed())),
             ..TrafficClaim::default()
         };
         let requirement = Requirement::Answered {
@@ -231,6 +253,7 @@ fn implied(run: &BaselineRun) -> Vec<MonitoredRequirement> {
         };
         requirements.push(monitored(requirement, When::End, Claim::Traffic(claim)));
     }
+
     requirements.extend(run.stateful.iter().map(|service| MonitoredRequirement {
         requirement: Requirement::KeepsData {
             service: service.clone(),
@@ -243,16 +266,17 @@ fn implied(run: &BaselineRun) -> Vec<MonitoredRequirement> {
 
 /// Returns the built-in requirements of a service that runs at the end: it stays available, it
 /// recovers, and a single replica never runs twice.
-fn of_service(service: &Availability, run: &BaselineRun) -> Vec<MonitoredRequirement> {
+fn service_requirements(service: &Availability, run: &BaselineRun) -> Vec<MonitoredRequirement> {
     let (Some(from), Some(last)) = (running_since(service), service.series.last()) else {
         return Vec::new();
     };
+
     let is_one = |point: &Point| point.running.max(point.desired) <= 1;
     let is_single = service.series.iter().all(is_one);
-    let since = run
-        .available_since
-        .get(&service.id)
-        .map_or(from, |&since| since.max(from));
+    let since = match run.available_since.get(&service.id) {
+        Some(&since) => since.max(from),
+        None => from,
+    };
     of_serving(
         &service.service,
         [from, since],
@@ -278,19 +302,33 @@ pub(crate) fn of_serving(
         };
         monitored(requirement, when, Claim::Service(claim))
     };
-    let between = |at_least, at_most| Count::Between { at_least, at_most };
     let always = |from| When::Always { from, to: None };
+
     let served = Requirement::Served { service: name() };
     let recovers = Requirement::Recovers { service: name() };
     let mut requirements = vec![
-        serving(always(available_from), served, between(Some(1), None)),
+        serving(always(available_from), served, at_least(1)),
         serving(When::End, recovers, last),
     ];
     if is_single {
         let alone = Requirement::Alone { service: name() };
-        requirements.push(serving(always(runs_from), alone, between(None, Some(1))));
+        requirements.push(serving(always(runs_from), alone, at_most(1)));
     }
     requirements
+}
+
+pub(crate) const fn at_least(count: u64) -> Count {
+    Count::Between {
+        at_least: Some(count),
+        at_most: None,
+    }
+}
+
+const fn at_most(count: u64) -> Count {
+    Count::Between {
+        at_least: None,
+        at_most: Some(count),
+    }
 }
 
 /// Returns the requirement that the update of a service ends in `state`.
@@ -317,10 +355,6 @@ pub(crate) fn updates_finish(service: &str) -> MonitoredRequirement {
 }
 
 fn monitored(requirement: Requirement, when: When, claim: Claim) -> MonitoredRequirement {
-    let from = match when {
-        When::Always { from, .. } => from,
-        _ => SimTime::ZERO,
-    };
     let expectation = Expectation {
         when,
         claim,
@@ -333,7 +367,7 @@ fn monitored(requirement: Requirement, when: When, claim: Claim) -> MonitoredReq
     MonitoredRequirement {
         requirement,
         expectation: Some(expectation),
-        from,
+        from: applies_from(when),
     }
 }
 
@@ -344,11 +378,13 @@ impl MonitoredRequirement {
 
     /// Returns when the requirement applies.
     pub(crate) fn when(&self) -> When {
-        let always = When::Always {
-            from: self.from,
-            to: None,
-        };
-        self.expectation.as_ref().map_or(always, |it| it.when)
+        match &self.expectation {
+            Some(expectation) => expectation.when,
+            None => When::Always {
+                from: self.from,
+                to: None,
+            },
+        }
     }
 
     /// Returns the services that the requirement names.
@@ -362,40 +398,33 @@ impl MonitoredRequirement {
     /// Returns the services that the requirement names, or singles out in this swarm by a pattern
     /// or a label.
     pub(crate) fn main_services<'s>(&'s self, swarm: &'s Swarm) -> Vec<&'s str> {
-        (self.claim()).map_or_else(
-            || self.services(),
-            |it| it.main_services(&swarm.kernel.store),
-        )
+        match self.claim() {
+            Some(claim) => claim.main_services(&swarm.kernel.store),
+            None => self.services(),
+        }
     }
 
     /// Whether `self` is an expectation of the scenario that says the same as the built-in
     /// requirement `other`.
     pub(crate) fn repeats(&self, other: &Self) -> bool {
-        let is_own = |it: &Self| matches!(it.requirement, Requirement::Expected { .. });
-        let is_at_end = |it: &Self| it.when() == When::End;
-        let is_same = match (self.claim(), other.claim()) {
+        if !self.requirement.is_expectation() || other.requirement.is_expectation() {
+            return false;
+        }
+
+        match (self.claim(), other.claim()) {
             // The count of failed requests only grows, so `always` and `at: end` are equivalent.
-            (Some(Claim::Traffic(own)), Some(Claim::Traffic(other))) => {
-                let at_most = |at_most| Count::Between {
-                    at_least: None,
-                    at_most,
-                };
-                let failed = own.failed.map(|it| {
-                    if it == Count::Exactly(0) {
-                        at_most(Some(0))
-                    } else {
-                        it
-                    }
-                });
-                *other
-                    == TrafficClaim {
-                        failed,
-                        ..own.clone()
-                    }
+            (Some(Claim::Traffic(expected)), Some(Claim::Traffic(built_in))) => {
+                let mut expected = expected.clone();
+                if expected.failed == Some(Count::Exactly(0)) {
+                    expected.failed = Some(at_most(0));
+                }
+                expected == *built_in
             }
-            (own, claim) => own == claim && is_at_end(self) == is_at_end(other),
-        };
-        is_own(self) && !is_own(other) && is_same
+            (expected, built_in) => {
+                let is_at_end = |monitored: &Self| monitored.when() == When::End;
+                expected == built_in && is_at_end(self) == is_at_end(other)
+            }
+        }
     }
 
     /// Whether a run has a failure while the requirement applies.
@@ -414,28 +443,22 @@ impl MonitoredRequirement {
     /// differ from the first run, which set the limits. In that run a service started a little
     /// sooner, or fewer requests failed. `number` is the index of the expectation.
     pub(crate) fn is_baseline_variation(&self, number: usize, run: &Simulation) -> bool {
-        let judgement = || &run.judgements()[number];
         match (&self.requirement, self.claim()) {
             (Requirement::Served { service }, _) => {
-                let store = &run.swarm().kernel.store;
-                let tasks = store
-                    .service_by_name(service)
-                    .map(|it| store.tasks_of_service(it.id));
-                judgement().outcome == ExpectationOutcome::Fails
-                    && judgement().at == Some(self.from)
-                    && tasks
-                        .into_iter()
-                        .flatten()
-                        .any(|it| run.swarm().is_available(it))
+                let judgement = &run.judgements()[number];
+                let fails_at_first = judgement.outcome == ExpectationOutcome::Fails
+                    && judgement.at == Some(self.from);
+                fails_at_first && has_available_task(run.swarm(), service)
             }
             (Requirement::Answered { .. }, Some(claim @ Claim::Traffic(traffic))) => {
-                !matches!(
+                let allows_no_failure = matches!(
                     traffic.failed,
                     Some(Count::Between {
                         at_most: Some(0),
                         ..
                     })
-                ) && !run.holds(claim)
+                );
+                !allows_no_failure && !run.holds(claim)
             }
             _ => false,
         }
@@ -451,26 +474,41 @@ impl MonitoredRequirement {
     /// Returns the effect of the violation, if the run violates the requirement. `number` is the
     /// index of the expectation.
     pub(crate) fn cost(&self, number: usize, run: &Simulation) -> Option<Cost> {
-        if let Requirement::KeepsData { service } = &self.requirement {
-            let mut left = run.swarm().kernel.incidents.left_data(self.from);
-            let message = left.find(|it| it.service == *service)?.message();
-            return Some(Cost::new(0, message, self.requirement.remedy()));
+        match &self.requirement {
+            Requirement::KeepsData { service } => self.cost_of_left_data(service, run),
+            Requirement::Updated { service } if self.expectation.is_none() => {
+                self.cost_of_unfinished_update(service, run)
+            }
+            _ => self.cost_of_failed_expectation(number, run),
         }
-        if let (Requirement::Updated { service }, None) = (&self.requirement, &self.expectation) {
-            let service = run.swarm().kernel.store.service_by_name(service)?;
-            let state = service.update_status.as_ref()?.state;
-            let troubles = SwarmObserver::of(run).after_waiting(true).troubles(service);
-            let is_broken = troubles
-                .iter()
-                .any(|it| self.requirement.kinds().1.contains(&it.kind));
-            return is_broken
-                .then(|| Cost::new(0, message::update_state(&state.to_string()), None));
-        }
+    }
+
+    fn cost_of_left_data(&self, service: &str, run: &Simulation) -> Option<Cost> {
+        let incidents = &run.swarm().kernel.incidents;
+        let left = incidents
+            .left_data(self.from)
+            .find(|left| left.service == service)?;
+        Some(Cost::new(0, left.message(), self.requirement.remedy()))
+    }
+
+    fn cost_of_unfinished_update(&self, service: &str, run: &Simulation) -> Option<Cost> {
+        let service = run.swarm().kernel.store.service_by_name(service)?;
+        let state = service.update_status.as_ref()?.state;
+
+        let troubles = SwarmObserver::of(run).after_waiting(true).troubles(service);
+        let is_broken = troubles
+            .iter()
+            .any(|trouble| self.requirement.kinds().1.contains(&trouble.kind));
+        is_broken.then(|| Cost::new(0, message::update_state(&state.to_string()), None))
+    }
+
+    fn cost_of_failed_expectation(&self, number: usize, run: &Simulation) -> Option<Cost> {
         let judgement = &run.judgements()[number];
         if judgement.outcome != ExpectationOutcome::Fails {
             return None;
         }
-        let seen = judgement.observed.masked(run.mask());
+
+        let observed = judgement.observed.masked(run.mask());
         let failing_ns = judgement.failing_ns;
         let lasting = Duration(briefly(failing_ns));
         let (size, message) = match &self.requirement {
@@ -480,16 +518,16 @@ impl MonitoredRequirement {
             Requirement::Served { .. } => (failing_ns, message::nobody_serves(lasting)),
             Requirement::Expected { .. } | Requirement::Alone { .. } if failing_ns > 0 => {
                 if self.is_still_broken(run) {
-                    (failing_ns, message::seen_to_end(seen, lasting))
+                    (failing_ns, message::seen_to_end(observed, lasting))
                 } else {
-                    (failing_ns, message::seen_for(seen, lasting))
+                    (failing_ns, message::seen_for(observed, lasting))
                 }
             }
             Requirement::Updated { service } => {
                 let service = run.swarm().kernel.store.service_by_name(service);
                 let status = service.and_then(|service| service.update_status.as_ref());
                 let state = status.map(|status| message::update_state(&status.state.to_string()));
-                (0, state.unwrap_or(seen))
+                (0, state.unwrap_or(observed))
             }
             Requirement::Expected { .. }
             | Requirement::Alone { .. }
@@ -497,7 +535,7 @@ impl MonitoredRequirement {
             | Requirement::KeepsData { .. }
             | Requirement::Recovers { .. } => match self.failed_requests(run) {
                 Some((failed, sent)) => (failed, message::requests_fail(failed, sent)),
-                None => (0, seen),
+                None => (0, observed),
             },
         };
         Some(Cost::new(size, message, self.remedy(run)))
@@ -511,8 +549,8 @@ impl MonitoredRequirement {
 
     /// Whether this is an expectation about the number of available tasks.
     pub(crate) fn counts_tasks(&self) -> bool {
-        matches!((&self.requirement, self.claim()),
-            (Requirement::Expected { .. }, Some(Claim::Service(it))) if it.serving.is_some())
+        self.requirement.is_expectation()
+            && matches!(self.claim(), Some(Claim::Service(claim)) if claim.serving.is_some())
     }
 
     /// Returns advice for a violation in this run, unless the service or the client already follows
@@ -541,9 +579,11 @@ impl MonitoredRequirement {
             Some(Claim::Service(claim)) if claim.running.is_some() => &claim.service,
             _ => return false,
         };
-        let tasks = store.service_by_name(service).into_iter();
-        let mut tasks = tasks.flat_map(|service| store.tasks_of_service(service.id));
-        tasks.any(|task| {
+        let Some(service) = store.service_by_name(service) else {
+            return false;
+        };
+
+        store.tasks_of_service(service.id).any(|task| {
             let node = task.node_id.and_then(|node| store.node(node));
             let is_lost = node.is_some_and(|node| node.status.state == NodeState::Down);
             is_lost && task.status.state == TaskState::Running
@@ -552,16 +592,31 @@ impl MonitoredRequirement {
 
     /// The numbers of failed and of sent requests, if the requirement is about failed requests.
     fn failed_requests(&self, run: &Simulation) -> Option<(u64, u64)> {
-        let Claim::Traffic(claim) = self.claim()? else {
-            return None;
+        let claim = match self.claim()? {
+            Claim::Traffic(claim) if claim.failed.is_some() => claim,
+            _ => return None,
         };
-        claim.failed?;
-        let own = run.swarm().traffic.sums_of(&claim.client)?;
-        Some((own.counts.failed(), own.counts.sent))
+        let sums = run.swarm().traffic.sums_of(&claim.client)?;
+        Some((sums.counts.failed(), sums.counts.sent))
     }
 }
 
+fn has_available_task(swarm: &Swarm, service: &str) -> bool {
+    let store = &swarm.kernel.store;
+    let Some(service) = store.service_by_name(service) else {
+        return false;
+    };
+    store
+        .tasks_of_service(service.id)
+        .any(|task| swarm.is_available(task))
+}
+
 impl Requirement {
+    /// Whether the requirement is an expectation of the scenario, and not a built-in one.
+    pub(crate) const fn is_expectation(&self) -> bool {
+        matches!(self, Self::Expected { .. })
+    }
+
     /// The requirement in words.
     pub fn message(&self) -> Message {
         match self {

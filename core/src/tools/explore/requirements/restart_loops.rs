@@ -27,16 +27,21 @@ impl RestartLoops {
     /// Finds the restart loops of a run. None if the run ended by itself, or kept going for another
     /// reason.
     pub(crate) fn of(scenario: &Scenario, ended: &Simulation, end: End) -> Option<Self> {
-        let ids = (end == End::Overtime)
-            .then(|| restarting_services(ended))
-            .filter(|it| !it.is_empty())?;
+        if end != End::Overtime {
+            return None;
+        }
+        let ids = restarting_services(ended);
+        if ids.is_empty() {
+            return None;
+        }
+
         let store = &ended.swarm().kernel.store;
-        let others = store
+        let other_tasks = store
             .tasks()
-            .filter(|it| it.service_id.is_none_or(|id| !ids.contains(&id)));
-        let changes = others
-            .map(|it| it.status.timestamp)
-            .chain(scenario.steps.iter().map(|it| it.at));
+            .filter(|task| task.service_id.is_none_or(|id| !ids.contains(&id)));
+        let changes = other_tasks
+            .map(|task| task.status.timestamp)
+            .chain(scenario.steps.iter().map(|step| step.at));
         Some(Self {
             rests_at: changes.max().unwrap_or_default(),
             services: ids

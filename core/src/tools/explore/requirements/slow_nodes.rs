@@ -25,14 +25,17 @@ pub(crate) fn exempts_requirement(requirement: &Requirement, run: &Simulation) -
     run.swarm().kernel.incidents.has_slow_node(service)
         && WAIVED
             .iter()
-            .any(|it| it(service.to_owned()) == *requirement)
+            .any(|requirement_for| requirement_for(service.to_owned()) == *requirement)
 }
 
 /// Returns the word in the ID of the requirement that a finding of this kind would break, if
 /// [`exempts_requirement`] can lift that.
 pub(crate) fn requirement_word(kind: FindingKind) -> Option<&'static str> {
-    let mut all = WAIVED.iter().map(|it| it(String::new()).kinds());
-    all.find(|(_, kinds)| kinds.contains(&kind)).map(|it| it.0)
+    WAIVED
+        .iter()
+        .map(|requirement_for| requirement_for(String::new()).kinds())
+        .find(|(_, kinds)| kinds.contains(&kind))
+        .map(|(word, _)| word)
 }
 
 /// Marks the findings of a run whose requirements are lifted in it.
@@ -41,8 +44,9 @@ pub(crate) fn marked(mut findings: Vec<SwarmFinding>, run: &Simulation) -> Vec<S
     for finding in &mut findings {
         finding.needs_slow_node = incidents.has_slow_node(&finding.subject.name)
             && requirement_word(finding.kind).is_some();
-        // The advice against these guards against a node that has failed, and the slow node has
-        // not.
+
+        // The advice for these two kinds guards against a node that has failed, and the slow node
+        // has not failed.
         if finding.needs_slow_node
             && matches!(finding.kind, FindingKind::Outage | FindingKind::RunsTwice)
         {

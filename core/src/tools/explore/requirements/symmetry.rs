@@ -51,43 +51,176 @@ struct CommandReferences {
     /// The commands as they are written, and their words as the shell expands them.
     texts: Vec<String>,
     /// Whether a word or an input is only known in a run, so that it may name any node.
-    is_open: bool,
+    may_name_any_node: bool,
     /// Whether a service may be scaled down. Slot numbers then decide which tasks are removed.
     may_scale: bool,
 }
 
 impl CommandReferences {
     fn of(scenario: &ParsedScenario) -> Self {
-        let lines = scenario.steps.iter().filter_map(|it| match &it.action {
+        let lines = scenario.steps.iter().filter_map(|step| match &step.action {
             Action::Run { line, .. } => Some(line.as_str()),
             _ => None,
         });
         // Read all steps as one script, because a variable lasts into the later ones.
         let text = lines.collect::<Vec<_>>().join("\n");
+
         let has_stack = Cell::new(!scenario.existing.services.is_empty());
         let may_scale = Cell::new(false);
-        let note = |call: &Call| {
-            let scales = Invocation::of_call(call).is_some_and(|it| match it.path[..] {
-                ["service", "scale"] => true,
-                ["service", "update"] => it.matches.changed("replicas"),
-                ["stack", "deploy"] => has_stack.replace(true),
-                _ => false,
-            });
-            may_scale.set(may_scale.get() || scales);
+        let note_scaling = |call: &Call| {
+            if Invocation::of_call(call).is_some_and(|it| scales(&it, &has_stack)) {
+                may_scale.set(true);
+            }
+            // Match no call, so that `may_call` only reports the calls that cannot be foreseen.
             false
         };
-        let (line, client) = (Line::from(text.as_str()), scenario.client());
-        let mut forecast = line.forecast((client.shell(), client.files()), false, &note);
-        let is_open = line.script().is_err()
+        let line = Line::from(text.as_str());
+        let client = scenario.client();
+        let mut forecast = line.forecast((client.shell(), client.files()), false, &note_scaling);
+
+        let may_name_any_node = line.script().is_err()
             || forecast.may_call
             || forecast.texts.iter().any(|it| it.contains(UNKNOWN));
         forecast.texts.push(text);
         Self {
             texts: forecast.texts,
-            is_open,
+            may_name_any_node,
             may_scale: may_scale.get(),
         }
     }
+}
+
+/// Whether a command may change the replicas of a service. A deployment only does if a stack may
+/// exist already, which `has_stack` tracks.
+fn scales(invocation: &Invocation, has_stack: &Cell<bool>) -> bool {
+    match invocation.path[..] {
+        ["service", "scale"] => true,
+        ["service", "update"] => invocation.matches.changed("replicas"),
+        ["stack", "deploy"] => has_stack.replace(true),
+        _ => false,
+    }
+}
+
+/// The nodes and slots that a scenario can tell apart from others.
+#[derive(Default)]
+struct ScenarioMentions {
+    /// The words that may be the name or the address of a node, in lower case.
+    words: FlatSet<String>,
+    /// Whether the scenario may refer to any node or slot without naming it.
+    may_name_anything: bool,
+    names_slots: bool,
+}
+
+impl ScenarioMentions {
+    fn new(scenario: &ParsedScenario) -> Self {
+        let mut mentions = Self {
+            may_name_anything: scenario.operations.commands().next().is_some()
+                || !scenario.traffic.is_empty()
+                || !scenario.choices.is_empty(),
+            ..Self::default()
+        };
+
+        let mut texts = setup_texts(scenario);
+        mentions.read_commands(scenario, &mut texts);
+        mentions.read_files(scenario, &mut texts);
+        mentions.read_steps(scenario, &mut texts);
+        mentions.read_expectations(scenario, &mut texts);
+        mentions.set_words(&texts);
+        mentions
+    }
+
+    fn read_commands(&mut self, scenario: &ParsedScenario, texts: &mut Vec<String>) {
+        let commands = CommandReferences::of(scenario);
+        // The forecast does not look into a command that another machine runs.
+        let has_remote_command = commands
+            .texts
+            .iter()
+            .any(|text| text == "ssh" || text.starts_with('@'));
+
+        self.may_name_anything |= commands.may_name_any_node || has_remote_command;
+        self.names_slots |= commands.may_scale;
+        texts.extend(commands.texts);
+    }
+
+    fn read_files(&mut self, scenario: &ParsedScenario, texts: &mut Vec<String>) {
+        let files = interpolated_files(scenario);
+        let has_variable_hostname = files
+            .iter()
+            .flat_map(|file| file.lines())
+            .any(|line| line.contains("node.hostname") && line.contains('$'));
+
+        self.may_name_anything |= has_variable_hostname;
+        texts.extend(files);
+    }
+
+    fn read_steps(&mut self, scenario: &ParsedScenario, texts: &mut Vec<String>) {
+        for step in &scenario.steps {
+            texts.extend(step.action.nodes());
+            let words = step.action.node_words().into_iter();
+            texts
+                .extend(words.filter(|word| Constraint::parse(word).is_ok() || word.contains('+')));
+
+            match &step.action {
+                Action::Run { on, .. } => texts.push(on.clone()),
+                Action::Kill { .. } | Action::Unhealthy { .. } => self.names_slots = true,
+                _ => {}
+            }
+        }
+    }
+
+    fn read_expectations(&mut self, scenario: &ParsedScenario, texts: &mut Vec<String>) {
+        for expectation in &scenario.expectations {
+            match expectation.claim.strict() {
+                Claim::Service(claim) => texts.extend(claim.node.clone()),
+                Claim::Node(claim) => texts.push(claim.node.clone()),
+                Claim::Placement(claim) => self.names_slots |= claim.stays,
+                Claim::Quorum(_) => {}
+                Claim::Task(_)
+                | Claim::Output(_)
+                | Claim::Page(_)
+                | Claim::Traffic(_)
+                | Claim::Tolerant(_) => self.may_name_anything = true,
+            }
+        }
+    }
+
+    /// Splits the texts into words, and notes the words that refer to slots or to unnamed nodes.
+    fn set_words(&mut self, texts: &[String]) {
+        let is_separator = |c: char| !c.is_alphanumeric() && !"._-".contains(c);
+        self.words = texts
+            .iter()
+            .flat_map(|text| text.split(is_separator))
+            .map(str::to_lowercase)
+            .collect();
+
+        self.names_slots |= self.words.iter().any(|word| {
+            word.contains("task.slot") || word.contains("task.name") || word == "node-of"
+        });
+        self.may_name_anything |= self.words.contains("node.id") || self.words.contains("node.ip");
+    }
+
+    fn may_name(&self, node: &NodeSetup) -> bool {
+        self.may_name_anything
+            || self.words.contains(&node.name.to_lowercase())
+            || self.words.contains(&node.address)
+    }
+}
+
+/// Returns the texts that may name a node, apart from steps, files and expectations.
+fn setup_texts(scenario: &ParsedScenario) -> Vec<String> {
+    let mut texts: Vec<String> = edit_flags(scenario).collect();
+    texts.extend(scenario.environment.values().cloned());
+    texts.extend(scenario.operations.subjects().map(str::to_owned));
+
+    for image in scenario.images.values() {
+        texts.extend(image.preloaded_on.iter().cloned());
+    }
+    for service in &scenario.existing.services {
+        let task = service.what.to_model().task;
+        texts.extend(task.container.mounts.iter().map(|it| it.source.clone()));
+        texts.extend(task.placement.constraints.iter().cloned());
+    }
+    texts
 }
 
 /// Returns the scenario's files with the values of its variables, as a stack file gets them.
@@ -121,97 +254,17 @@ pub(crate) fn of(
     lasting_ns: u64,
     unrelated: &Unrelated,
 ) -> Arc<Symmetry> {
-    let (commands, files) = (
-        CommandReferences::of(scenario),
-        interpolated_files(scenario),
-    );
-    let mut sees_all = commands.is_open
-        || (files.iter().flat_map(|it| it.lines()))
-            .any(|it| it.contains("node.hostname") && it.contains('$'))
-        || scenario.operations.commands().next().is_some()
-        || !scenario.traffic.is_empty()
-        || !scenario.choices.is_empty();
-    let mut names: Vec<String> = scenario.operations.subjects().map(str::to_owned).collect();
-    let mut names_slots = commands.may_scale;
-    for step in &scenario.steps {
-        names.extend(step.action.nodes());
-        let words = step.action.node_words().into_iter();
-        names.extend(words.filter(|word| Constraint::parse(word).is_ok() || word.contains('+')));
-        match &step.action {
-            Action::Run { on, .. } => names.push(on.clone()),
-            action => {
-                names_slots |= matches!(action, Action::Kill { .. } | Action::Unhealthy { .. });
-            }
-        }
-    }
-    for claim in scenario.expectations.iter().map(|it| it.claim.strict()) {
-        match claim {
-            Claim::Service(it) => names.extend(it.node.clone()),
-            Claim::Node(it) => names.push(it.node.clone()),
-            Claim::Placement(it) => names_slots |= it.stays,
-            Claim::Quorum(_) => {}
-            Claim::Task(_)
-            | Claim::Output(_)
-            | Claim::Page(_)
-            | Claim::Traffic(_)
-            | Claim::Tolerant(_) => sees_all = true,
-        }
-    }
-    names.extend(
-        scenario
-            .images
-            .values()
-            .flat_map(|it| it.preloaded_on.iter().cloned()),
-    );
-    let edits = edit_flags(scenario);
-    let files = (files.into_iter()).chain(scenario.environment.values().cloned());
-    let existing = scenario
-        .existing
-        .services
-        .iter()
-        .map(|it| it.what.to_model().task);
-    let existing = existing.flat_map(|it| {
-        let sources = it.container.mounts.iter().map(|it| it.source.clone());
-        sources
-            .chain(it.placement.constraints.iter().cloned())
-            .collect::<Vec<_>>()
-    });
-    let texts: Vec<String> = edits.chain(files).chain(existing).chain(names).collect();
-    let texts = texts.iter().chain(&commands.texts);
-    let words = texts.flat_map(|it| it.split(|c: char| !c.is_alphanumeric() && !"._-".contains(c)));
-    let words: FlatSet<String> = words.map(str::to_lowercase).collect();
-    names_slots |= words
-        .iter()
-        .any(|it| it.contains("task.slot") || it.contains("task.name") || it == "node-of");
-    // The forecast does not look into a command that another machine runs.
-    sees_all |= commands
-        .texts
-        .iter()
-        .any(|it| it == "ssh" || it.starts_with('@'));
-    sees_all |= words.contains("node.id") || words.contains("node.ip");
-    let is_named = |it: &NodeSetup| {
-        sees_all || words.contains(&it.name.to_lowercase()) || words.contains(&it.address)
-    };
-    let kinds = kinds(scenario, &is_named);
-    let managers = scenario
-        .nodes
-        .iter()
-        .zip(&kinds)
-        .filter(|(it, _)| it.role == NodeRole::Manager);
-    let managers: Vec<(&NodeSetup, usize)> = managers.map(|(it, kind)| (it, kind.1)).collect();
-    // Skip the first manager: it is the leader and receives the commands, so it differs anyway.
-    let followers = managers.get(1..).unwrap_or_default();
+    let mentions = ScenarioMentions::new(scenario);
+    let kinds = node_kinds(scenario, &mentions);
     Arc::new(Symmetry {
-        managers_differ: !followers.is_empty()
-            && managers
-                .iter()
-                .any(|it| it.0.availability != Availability::Drain)
-            || followers.windows(2).any(|it| it[0].1 != it[1].1),
+        managers_differ: managers_differ(scenario, &kinds),
         kinds: kinds.into_iter().collect(),
-        names_slots: sees_all || names_slots,
+        names_slots: mentions.may_name_anything || mentions.names_slots,
         scalable: scaled,
         unrelated: unrelated.services.clone(),
-        has_time_limit: (scenario.expectations.iter())
+        has_time_limit: scenario
+            .expectations
+            .iter()
             .any(|it| matches!(it.claim, Claim::Tolerant(_))),
         lasting_ns,
         counts_stopping_tasks: placements(scenario).any(PlacementClaim::counts_stopping_tasks),
@@ -219,11 +272,30 @@ pub(crate) fn of(
     })
 }
 
+/// Whether it matters which manager wins an election. `kinds` comes from [`node_kinds`].
+fn managers_differ(scenario: &ParsedScenario, kinds: &[(String, usize)]) -> bool {
+    let mut manager_kinds = Vec::new();
+    let mut may_have_tasks = false;
+    for (node, &(_, kind)) in scenario.nodes.iter().zip(kinds) {
+        if node.role == NodeRole::Manager {
+            manager_kinds.push(kind);
+            may_have_tasks |= node.availability != Availability::Drain;
+        }
+    }
+
+    // Skip the first manager: it is the leader and receives the commands, so it differs anyway.
+    let followers = manager_kinds.get(1..).unwrap_or_default();
+    if followers.is_empty() {
+        return false;
+    }
+    may_have_tasks || followers.windows(2).any(|pair| pair[0] != pair[1])
+}
+
 fn placements(scenario: &ParsedScenario) -> impl Iterator<Item = &PlacementClaim> {
     scenario
         .expectations
         .iter()
-        .filter_map(|it| match it.claim.strict() {
+        .filter_map(|expectation| match expectation.claim.strict() {
             Claim::Placement(claim) => Some(claim),
             _ => None,
         })
@@ -231,55 +303,61 @@ fn placements(scenario: &ParsedScenario) -> impl Iterator<Item = &PlacementClaim
 
 /// Returns each node's name with a number that interchangeable nodes share. A node that the
 /// scenario mentions gets a number of its own.
-fn kinds(scenario: &ParsedScenario, is_named: &dyn Fn(&NodeSetup) -> bool) -> Vec<(String, usize)> {
-    let mut firsts: Vec<&NodeSetup> = Vec::new();
-    let kinds = scenario.nodes.iter().enumerate().map(|(index, node)| {
-        let version = |it: &NodeSetup| scenario.engine_versions.get(&it.name);
-        let is_twin = |it: &&NodeSetup| {
-            is_like(it, node)
-                && version(it) == version(node)
-                && !placements(scenario).any(|claim| claim.distinguishes(it, node))
+fn node_kinds(scenario: &ParsedScenario, mentions: &ScenarioMentions) -> Vec<(String, usize)> {
+    let mut first_of_each_kind: Vec<&NodeSetup> = Vec::new();
+    let mut kinds = Vec::new();
+    for (index, node) in scenario.nodes.iter().enumerate() {
+        let is_twin = |other: &&NodeSetup| are_interchangeable(scenario, other, node);
+        let kind = if mentions.may_name(node) {
+            // The shared numbers are all below the number of nodes.
+            scenario.nodes.len() + index
+        } else if let Some(kind) = first_of_each_kind.iter().position(is_twin) {
+            kind
+        } else {
+            first_of_each_kind.push(node);
+            first_of_each_kind.len() - 1
         };
-        let kind = (!is_named(node)).then(|| {
-            firsts.iter().position(is_twin).unwrap_or_else(|| {
-                firsts.push(node);
-                firsts.len() - 1
-            })
-        });
-        (
-            node.name.clone(),
-            kind.unwrap_or(scenario.nodes.len() + index),
-        )
-    });
-    kinds.collect()
+        kinds.push((node.name.clone(), kind));
+    }
+    kinds
+}
+
+fn are_interchangeable(scenario: &ParsedScenario, one: &NodeSetup, other: &NodeSetup) -> bool {
+    let versions = &scenario.engine_versions;
+    is_like(one, other)
+        && versions.get(&one.name) == versions.get(&other.name)
+        && !placements(scenario).any(|claim| claim.distinguishes(one, other))
 }
 
 /// Maps the node `name` in `from` to an equivalent node in `to` that runs tasks of the same
 /// services. The two runs may have placed these tasks differently. Returns `name` if there is no
 /// such node.
 pub(crate) fn counterpart(symmetry: &Symmetry, name: &str, from: &Swarm, to: &Swarm) -> String {
-    let part = |swarm: &Swarm, node: &Node| {
-        let tasks = swarm
-            .kernel
-            .store
-            .tasks_of_node(node.id)
-            .filter(|it| it.is_wanted());
-        let kind = (
-            symmetry.kinds.get(node.hostname()),
-            &node.spec.annotations.labels,
-            node.role as u8,
-        );
-        digest((kind, digest_all(tasks.map(|it| it.service_id))))
+    let Some(original) = live_nodes(from).find(|node| node.hostname() == name) else {
+        return name.to_owned();
     };
-    let wanted = live_nodes(from)
-        .find(|it| it.hostname() == name)
-        .map(|it| part(from, it));
-    let same: Vec<&str> = live_nodes(to)
-        .filter(|it| Some(part(to, it)) == wanted)
+
+    let wanted = node_digest(symmetry, from, original);
+    let equivalents: Vec<&str> = live_nodes(to)
+        .filter(|node| node_digest(symmetry, to, node) == wanted)
         .map(Node::hostname)
         .collect();
-    let own = same.iter().find(|it| **it == name).or(same.first());
-    own.map_or(name, |it| it).to_owned()
+    match equivalents.first() {
+        Some(&first) if !equivalents.contains(&name) => first.to_owned(),
+        _ => name.to_owned(),
+    }
+}
+
+/// Hashes the kind of a node, and the services whose tasks it runs.
+fn node_digest(symmetry: &Symmetry, swarm: &Swarm, node: &Node) -> u64 {
+    let store = &swarm.kernel.store;
+    let tasks = store.tasks_of_node(node.id).filter(|task| task.is_wanted());
+    let kind = (
+        symmetry.kinds.get(node.hostname()),
+        &node.spec.annotations.labels,
+        node.role as u8,
+    );
+    digest((kind, digest_all(tasks.map(|task| task.service_id))))
 }
 
 /// Whether two machines differ only in name and address, once both have joined.
@@ -301,19 +379,16 @@ fn is_like(one: &NodeSetup, other: &NodeSetup) -> bool {
         joined: _,
         span: _,
     } = one;
-    (role, labels, engine_labels, availability)
-        == (
-            &other.role,
-            &other.labels,
-            &other.engine_labels,
-            &other.availability,
-        )
-        && (cpu_nano, memory_bytes, generic, platform)
-            == (
-                &other.cpu_nano,
-                &other.memory_bytes,
-                &other.generic,
-                &other.platform,
-            )
-        && (plugins, paths, ports_taken) == (&other.plugins, &other.paths, &other.ports_taken)
+
+    *role == other.role
+        && *labels == other.labels
+        && *engine_labels == other.engine_labels
+        && *availability == other.availability
+        && *cpu_nano == other.cpu_nano
+        && *memory_bytes == other.memory_bytes
+        && *generic == other.generic
+        && *platform == other.platform
+        && *plugins == other.plugins
+        && *paths == other.paths
+        && *ports_taken == other.ports_taken
 }

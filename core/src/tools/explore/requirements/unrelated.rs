@@ -33,49 +33,68 @@ pub(crate) fn eligible_nodes<'s>(swarm: &'s Swarm, service: &Service) -> Vec<&'s
         .collect()
 }
 
+/// Returns the services that the requirements name. None unless there are requirements, and each is
+/// about services of this swarm.
+fn named_services<'s>(
+    swarm: &'s Swarm,
+    requirements: &'s [MonitoredRequirement],
+) -> Option<FlatSet<&'s str>> {
+    let store = &swarm.kernel.store;
+    let mut named = FlatSet::new();
+    for monitored in requirements {
+        let services = monitored.main_services(swarm);
+        let is_unknown = |name: &&str| store.service_by_name(name).is_none();
+        if services.is_empty() || services.iter().any(is_unknown) {
+            return None;
+        }
+        named.extend(services);
+    }
+    (!named.is_empty()).then_some(named)
+}
+
 impl Unrelated {
     /// Finds the unrelated services and workers. There are none if a requirement is about anything
     /// but services of this swarm.
     pub(crate) fn of(swarm: &Swarm, requirements: &[MonitoredRequirement]) -> Self {
-        let store = &swarm.kernel.store;
-        let named: FlatSet<&str> = requirements
-            .iter()
-            .flat_map(|it| it.main_services(swarm))
-            .collect();
-        if named.is_empty()
-            || requirements
-                .iter()
-                .any(|it| it.main_services(swarm).is_empty())
-            || named.iter().any(|it| store.service_by_name(it).is_none())
-        {
+        let Some(named) = named_services(swarm, requirements) else {
             return Self::default();
-        }
-        let mut others: Vec<_> = store
+        };
+
+        // Begin with all services, and take out the related ones until none is left.
+        let store = &swarm.kernel.store;
+        let mut unrelated: Vec<_> = store
             .services()
-            .map(|it| (it, eligible_nodes(swarm, it)))
+            .map(|service| (service, eligible_nodes(swarm, service)))
             .collect();
-        let (mut used, mut neighbours) = (FlatSet::<NodeId>::new(), FlatSet::new());
-        while let Some(index) = others.iter().position(|(service, nodes)| {
-            named.contains(&service.name()) || nodes.iter().any(|it| used.contains(&it.id))
+        let mut related_nodes = FlatSet::<NodeId>::new();
+        let mut neighbours = FlatSet::new();
+        while let Some(index) = unrelated.iter().position(|(service, nodes)| {
+            named.contains(&service.name())
+                || nodes.iter().any(|node| related_nodes.contains(&node.id))
         }) {
-            let (service, nodes) = others.swap_remove(index);
-            if !named.contains(&service.name()) {
+            let (service, nodes) = unrelated.swap_remove(index);
+            let is_named = named.contains(&service.name());
+            if !is_named {
                 neighbours.insert(service.name().to_owned());
             }
             // Related services make their nodes related. A global service that no requirement names
             // does not, because its tasks never move between nodes.
-            if named.contains(&service.name()) || !service.spec.mode.is_of_nodes() {
-                used.extend(nodes.iter().map(|it| it.id));
+            if is_named || !service.spec.mode.is_of_nodes() {
+                related_nodes.extend(nodes.iter().map(|node| node.id));
             }
         }
-        let workers = live_nodes(swarm).filter(|it| {
-            it.role != NodeRole::Manager
-                && it.spec.availability == Availability::Active
-                && !used.contains(&it.id)
+
+        let workers = live_nodes(swarm).filter(|node| {
+            node.role != NodeRole::Manager
+                && node.spec.availability == Availability::Active
+                && !related_nodes.contains(&node.id)
         });
         Self {
-            services: others.iter().map(|it| it.0.name().to_owned()).collect(),
-            workers: workers.map(|it| it.hostname().to_owned()).collect(),
+            services: unrelated
+                .iter()
+                .map(|(service, _)| service.name().to_owned())
+                .collect(),
+            workers: workers.map(|node| node.hostname().to_owned()).collect(),
             neighbours,
         }
     }
@@ -93,10 +112,10 @@ impl Unrelated {
     fn placement(&self, swarm: &Swarm, ignored: &FlatSet<String>) -> u64 {
         let store = &swarm.kernel.store;
         let mut on_node = FlatMap::<NodeId, Vec<&str>>::new();
-        for service in store
-            .services()
-            .filter(|it| !self.services.contains(it.name()) && !ignored.contains(it.name()))
-        {
+        for service in store.services() {
+            if self.services.contains(service.name()) || ignored.contains(service.name()) {
+                continue;
+            }
             let tasks = store
                 .tasks_of_service(service.id)
                 .filter(|it| it.is_wanted());
@@ -104,6 +123,7 @@ impl Unrelated {
                 on_node.entry(node).or_default().push(service.name());
             }
         }
+
         digest_all(on_node.iter().filter_map(|(&id, services)| {
             let node = store.node(id)?;
             let labels: Vec<_> = node.spec.annotations.labels.iter().collect();
