@@ -118,11 +118,10 @@ impl CaseBatch {
         first_record: &str,
         budget: Budget,
     ) -> Result<Self, Diagnostics> {
-        let (list, options) = (
-            CaseList::continuing(first_record),
-            input.run_options(budget),
-        );
+        let list = CaseList::continuing(first_record);
+        let options = input.run_options(budget);
         let check = Check::begin(scenario, &options, search, list, random_run_count)?;
+
         // The default is left out, so that stored batches keep their IDs.
         let parameters = match random_run_count {
             None => json!({ "check": search }),
@@ -238,13 +237,8 @@ impl CaseBatch {
             } else {
                 faults.join(", ")
             };
-            (
-                index,
-                format!(
-                    "{} ({faults})",
-                    self.check.requirements[index].requirement.violation()
-                ),
-            )
+            let violation = self.check.requirements[index].requirement.violation();
+            (index, format!("{violation} ({faults})"))
         })
     }
 
@@ -279,32 +273,30 @@ impl CaseBatch {
         &'c self,
         broken: &'c Violations,
     ) -> Vec<StoredViolation<&'c Requirement, &'c Message>> {
-        let all = broken.iter().map(|(index, cost)| StoredViolation {
+        let violations = broken.iter().map(|(index, cost)| StoredViolation {
             index: *index,
             requirement: &self.check.requirements[*index].requirement,
             size: cost.size,
             message: &cost.message,
             remedy: cost.remedy.as_ref(),
         });
-        all.collect()
+        violations.collect()
     }
 
     fn restored(&self, broken: Vec<StoredViolation<Value, Message>>) -> Result<Violations, String> {
-        let broken = broken.into_iter().map(|one| {
+        let mut violations = Vec::new();
+        for stored in broken {
             // Search upwards from the stored index. Earlier versions had fewer requirements, so it
             // may be too low.
-            let index = (one.index..self.check.requirements.len()).find(|&index| {
-                self.mask.matches(
-                    &json!(self.check.requirements[index].requirement),
-                    &one.requirement,
-                )
-            });
-            Ok((
-                index.ok_or_else(|| format!("there is no requirement {}", one.index))?,
-                Cost::new(one.size, one.message, one.remedy),
-            ))
-        });
-        broken.collect()
+            let index = (stored.index..self.check.requirements.len())
+                .find(|&index| {
+                    let requirement = json!(self.check.requirements[index].requirement);
+                    self.mask.matches(&requirement, &stored.requirement)
+                })
+                .ok_or_else(|| format!("there is no requirement {}", stored.index))?;
+            violations.push((index, Cost::new(stored.size, stored.message, stored.remedy)));
+        }
+        Ok(violations)
     }
 }
 
@@ -335,7 +327,7 @@ impl Batch for CaseBatch {
         records: Option<&mut String>,
     ) -> Result<CaseResult, Invalid> {
         let case = self.case(number);
-        let verdict = match self.block(number) {
+        let result = match self.block(number) {
             Some(block) => player.observe_block(&self.check, block),
             None if self.blocks.is_empty() => player.observe(&self.check, case),
             None => player.observe_up_to(&self.check, case, BLOCK_RUN_COUNT),
@@ -346,13 +338,13 @@ impl Batch for CaseBatch {
                 header: Header::of(self, number),
                 job: self.job_id(),
                 case,
-                broken: self.stored(&verdict.broken),
-                broken_by_fewer: self.stored(&verdict.broken_by_fewer),
-                findings: &verdict.findings,
-                draws: &verdict.draws,
+                broken: self.stored(&result.broken),
+                broken_by_fewer: self.stored(&result.broken_by_fewer),
+                findings: &result.findings,
+                draws: &result.draws,
             }));
         }
-        Ok(verdict)
+        Ok(result)
     }
 
     fn read(&self, record: &str) -> Result<CaseResult, String> {
@@ -365,6 +357,7 @@ impl Batch for CaseBatch {
             mut draws,
             batch,
         } = from_line(record)?;
+
         if let Some(draws) = &mut draws {
             // A record from another version cannot count as having tried every choice, because that
             // version may have tried other ties and timings.
@@ -375,6 +368,7 @@ impl Batch for CaseBatch {
                 "run {run} has other faults in this check: start a new file"
             ));
         }
+
         Ok(CaseResult {
             broken: self.restored(broken)?,
             broken_by_fewer: self.restored(broken_by_fewer)?,

@@ -1,6 +1,8 @@
 //! Chooses which faults a check injects in each run: single faults, or a sample of them, and random
 //! combinations.
 
+use std::ops::RangeInclusive;
+
 use super::check::Search;
 use crate::base::collections::{BTreeSet, FlatMap, FlatSet, StableSort as _};
 use crate::base::rng::Stream;
@@ -8,7 +10,7 @@ use crate::base::time::{MINUTE, SimTime};
 use crate::run::scenario::{Action, ParsedScenario, Scenario};
 use crate::state::message::listed;
 use crate::tools::batch::from_line;
-use crate::tools::explore::requirements::baseline;
+use crate::tools::explore::requirements::baseline::{BaselineRun, FaultMoment};
 use crate::tools::explore::requirements::fault::{Case, Mishap, Target, TimedFault};
 use crate::tools::explore::requirements::unrelated::Unrelated;
 use crate::tools::explore::scheduler::draws::permuted_index;
@@ -44,8 +46,8 @@ impl CaseList {
     /// means a new batch.
     pub(crate) fn continuing(first_record: &str) -> Self {
         match from_line::<serde_json::Value>(first_record) {
-            Ok(it) if it.get("job").is_none() => Self::FirstVersion,
-            Ok(it) if it.get("findings").is_none() => Self::SecondVersion,
+            Ok(record) if record.get("job").is_none() => Self::FirstVersion,
+            Ok(record) if record.get("findings").is_none() => Self::SecondVersion,
             _ => Self::Current,
         }
     }
@@ -60,107 +62,180 @@ impl CaseList {
     }
 }
 
-/// Returns all single faults in order of time. Skips a fault if the scenario runs a command on its
-/// node before the repair. Also returns the moments with skipped faults, and a note for the report
-/// that names their nodes and zones.
-pub(crate) fn single_faults(
-    scenario: &Scenario,
-    run: &baseline::BaselineRun,
-    search: &Search,
-    list: CaseList,
-) -> (Vec<TimedFault>, Vec<SimTime>, Option<String>) {
-    let mut faults = Vec::new();
-    let kinds = |target: Target| {
-        let kinds = search.kinds.iter().copied();
-        kinds.filter(move |kind| kind.target() == target)
-    };
-    let first = FailureDomain::among(scenario.nodes.iter().map(|it| (&*it.name, &it.labels)));
-    let (mut spared, mut spared_moments) = (FlatSet::<&str>::new(), Vec::new());
-    for moment in &run.moments {
-        let until_ns = moment.at + search.lasting_ns;
-        let typed_at = scenario.steps.iter().filter_map(|step| match &step.action {
-            Action::Run { on, .. } if (moment.at..=until_ns).contains(&step.at) => Some(on),
-            _ => None,
-        });
-        let typed_at: FlatSet<&String> = typed_at.collect();
-        let nodes = scenario.nodes.iter().map(|node| &node.name);
-        let nodes = nodes.map(|name| (Target::Node, name, std::slice::from_ref(name)));
-        let domains = if list == CaseList::Current {
-            &moment.domains
-        } else {
-            &first
+/// The single faults that a check can inject. A fault is skipped if the scenario runs a command on
+/// its node before the repair.
+#[derive(Default)]
+pub(super) struct SingleFaults {
+    /// The faults in order of time.
+    pub(super) faults: Vec<TimedFault>,
+    /// The moments at which some fault was skipped.
+    pub(super) spared_moments: Vec<SimTime>,
+    /// A note for the report that names the nodes and zones of the skipped faults.
+    pub(super) note: Option<String>,
+}
+
+/// A node, a zone or a task that can fail.
+struct FaultCandidate<'s> {
+    target: Target,
+    subject: &'s str,
+    /// The hostnames of the nodes that fail with it.
+    nodes: &'s [String],
+}
+
+impl FaultCandidate<'_> {
+    /// Returns a fault of each kind that the search has for this candidate.
+    fn faults(&self, at_ns: SimTime, search: &Search) -> impl Iterator<Item = TimedFault> {
+        let until_ns = match self.target {
+            Target::Task => at_ns,
+            Target::Node | Target::Zone => at_ns + search.lasting_ns,
         };
-        // If several labels select the same nodes, only the first label counts as a zone.
-        let mut seen = FlatSet::new();
-        let zones = domains
-            .iter()
-            .filter(|it| it.is_part && seen.insert(&it.nodes));
-        let zones = zones.map(|it| (Target::Zone, &it.label, &it.nodes[..]));
-        let tasks = moment
-            .running
-            .iter()
-            .map(|name| (Target::Task, name, &[][..]));
-        let mut spares = false;
-        for (target, subject, nodes) in nodes.chain(zones).chain(tasks) {
-            for kind in kinds(target) {
-                if nodes.iter().any(|it| typed_at.contains(&it)) {
-                    spared.insert(subject);
-                    spares = true;
-                    continue;
+        let kinds = search.kinds.iter().filter(|it| it.target() == self.target);
+        kinds.map(move |&kind| TimedFault {
+            at_ns,
+            until_ns,
+            mishap: Mishap {
+                kind,
+                subject: self.subject.to_owned(),
+            },
+        })
+    }
+}
+
+impl SingleFaults {
+    pub(super) fn new(
+        scenario: &Scenario,
+        run: &BaselineRun,
+        search: &Search,
+        list: CaseList,
+    ) -> Self {
+        let initial_domains =
+            FailureDomain::among(scenario.nodes.iter().map(|it| (&*it.name, &it.labels)));
+        let mut listed = Self::default();
+        let mut spared_subjects = FlatSet::<&str>::new();
+
+        for moment in &run.moments {
+            let domains = if list == CaseList::Current {
+                &moment.domains
+            } else {
+                &initial_domains
+            };
+            let busy_nodes =
+                nodes_with_commands(scenario, moment.at..=moment.at + search.lasting_ns);
+
+            let mut has_spared = false;
+            for candidate in fault_candidates(scenario, domains, moment) {
+                let mut faults = candidate.faults(moment.at, search);
+                if !candidate
+                    .nodes
+                    .iter()
+                    .any(|node| busy_nodes.contains(&node))
+                {
+                    listed.faults.extend(faults);
+                } else if faults.next().is_some() {
+                    spared_subjects.insert(candidate.subject);
+                    has_spared = true;
                 }
-                faults.push(TimedFault {
-                    at_ns: moment.at,
-                    until_ns: if target == Target::Task {
-                        moment.at
-                    } else {
-                        until_ns
-                    },
-                    mishap: Mishap {
-                        kind,
-                        subject: subject.clone(),
-                    },
-                });
+            }
+            if has_spared {
+                listed.spared_moments.push(moment.at);
             }
         }
-        spared_moments.extend(spares.then_some(moment.at));
+
+        let spared_count = listed.spared_moments.len();
+        if spared_count > 0 && search.fault_count_max > 0 {
+            listed.note = Some(describe_spared(
+                spared_subjects,
+                spared_count,
+                run.moments.len(),
+            ));
+        }
+        listed
     }
-    let spared_count = spared_moments.len();
-    let spared: Vec<&str> = spared.into_iter().collect();
-    let unknown = (spared_count > 0 && search.fault_count_max > 0).then(|| {
-        format!(
-            "a failure of {} was not tested at {spared_count} of {} moments, because a command runs on that node before it would be back",
-            listed(&spared),
-            run.moments.len()
-        )
+}
+
+fn describe_spared(subjects: FlatSet<&str>, spared_count: usize, moment_count: usize) -> String {
+    let subjects: Vec<&str> = subjects.into_iter().collect();
+    format!(
+        "a failure of {} was not tested at {spared_count} of {moment_count} moments, because a \
+         command runs on that node before it would be back",
+        listed(&subjects)
+    )
+}
+
+/// Returns the nodes on which the scenario runs a command during a period.
+fn nodes_with_commands(scenario: &Scenario, period: RangeInclusive<SimTime>) -> FlatSet<&String> {
+    let nodes = scenario.steps.iter().filter_map(|step| match &step.action {
+        Action::Run { on, .. } if period.contains(&step.at) => Some(on),
+        _ => None,
     });
-    (faults, spared_moments, unknown)
+    nodes.collect()
+}
+
+/// Returns the nodes, the zones and then the tasks that can fail at a moment.
+fn fault_candidates<'s>(
+    scenario: &'s Scenario,
+    domains: &'s [FailureDomain],
+    moment: &'s FaultMoment,
+) -> impl Iterator<Item = FaultCandidate<'s>> {
+    let nodes = scenario.nodes.iter().map(|node| FaultCandidate {
+        target: Target::Node,
+        subject: &node.name,
+        nodes: std::slice::from_ref(&node.name),
+    });
+
+    // If several labels select the same nodes, only the first label counts as a zone.
+    let mut seen = FlatSet::new();
+    let zones = domains
+        .iter()
+        .filter(move |&domain| domain.is_part && seen.insert(&domain.nodes))
+        .map(|domain| FaultCandidate {
+            target: Target::Zone,
+            subject: &domain.label,
+            nodes: &domain.nodes,
+        });
+
+    let tasks = moment.running.iter().map(|name| FaultCandidate {
+        target: Target::Task,
+        subject: name,
+        nodes: &[],
+    });
+    nodes.chain(zones).chain(tasks)
 }
 
 /// Estimates how many cases [`cases`] returns, and how many single-fault cases it has to list to
 /// choose them.
 pub(crate) fn counts(single_faults: &[TimedFault], search: &Search) -> (u64, u64) {
-    let most = search.run_count_max as u64;
-    let seeds = search.seed_count.max(1).min(most);
-    if search.fault_count_max == 0 || seeds == most {
-        return (seeds, 0);
+    let run_count_max = search.run_count_max as u64;
+    let seed_count = search.seed_count.max(1).min(run_count_max);
+    if search.fault_count_max == 0 || seed_count == run_count_max {
+        return (seed_count, 0);
     }
-    let mut each = 1 + single_faults.len() as u64;
-    if search.fault_count_max > 1 {
-        let last_at = single_faults.last().map(|it| it.at_ns);
-        let last = single_faults.iter().filter(|it| Some(it.at_ns) == last_at);
-        each = each.saturating_add((last.count() as u64).saturating_pow(2));
+
+    let case_count =
+        seed_count.saturating_mul(case_count_per_seed(single_faults, search.fault_count_max));
+    let listed_count = seed_count.saturating_mul(single_faults.len() as u64);
+    (case_count.min(run_count_max), listed_count)
+}
+
+/// Counts the cases with no fault, with one, with two in a row, and with several at once.
+fn case_count_per_seed(single_faults: &[TimedFault], fault_count_max: usize) -> u64 {
+    let mut count = 1 + single_faults.len() as u64;
+    if fault_count_max > 1 {
+        let pair_count = (latest(single_faults).len() as u64).saturating_pow(2);
+        count = count.saturating_add(pair_count);
     }
+
     for (index, first) in single_faults.iter().enumerate() {
         let overlapping =
             single_faults[index + 1..].partition_point(|it| it.at_ns <= first.until_ns);
-        let mut ways = 1_u64;
-        for others in 1..search.fault_count_max.min(overlapping + 1) {
-            ways = ways.saturating_mul((overlapping + 1 - others) as u64) / others as u64;
-            each = each.saturating_add(ways);
+        // The number of ways to choose `others` of the overlapping faults.
+        let mut binomial = 1_u64;
+        for others in 1..fault_count_max.min(overlapping + 1) {
+            binomial = binomial.saturating_mul((overlapping + 1 - others) as u64) / others as u64;
+            count = count.saturating_add(binomial);
         }
     }
-    let alone = seeds.saturating_mul(single_faults.len() as u64);
-    (seeds.saturating_mul(each).min(most), alone)
+    count
 }
 
 /// Lists the runs of a check whose seeds decide ties and timing: first no fault, then every single
@@ -174,136 +249,188 @@ pub(crate) fn cases(
     unrelated: &Unrelated,
 ) -> Vec<Case> {
     let mut lots = Stream::new(seeds.first().copied().unwrap_or_default(), "explore");
-    let case = |seed, faults| Case { seed, faults };
-    let mut cases: Vec<Case> = seeds.iter().map(|&seed| case(seed, Vec::new())).collect();
-    let left = search.run_count_max - cases.len();
-    if search.fault_count_max == 0 || left == 0 {
+    let mut cases: Vec<Case> = seeds.iter().copied().map(Case::without_faults).collect();
+    let left_count = search.run_count_max - cases.len();
+    if search.fault_count_max == 0 || left_count == 0 {
         return cases;
     }
-    let alone = single_faults
+
+    let mut singles: Vec<(u64, &TimedFault)> = single_faults
         .iter()
-        .flat_map(|fault| seeds.iter().map(move |&seed| (seed, fault)));
-    let mut alone: Vec<(u64, &TimedFault)> = alone.collect();
-    let is_sampled = alone.len() > left;
+        .flat_map(|fault| seeds.iter().map(move |&seed| (seed, fault)))
+        .collect();
+    let is_sampled = singles.len() > left_count;
     if is_sampled {
-        lots.shuffle(&mut alone);
-        alone = order_by_diversity(alone);
-        alone.order_by_key(|it| unrelated.has_failure(&it.1.mishap));
-        alone.truncate(left);
+        lots.shuffle(&mut singles);
+        singles = order_by_diversity(singles);
+        singles.order_by_key(|(_, fault)| unrelated.has_failure(&fault.mishap));
+        singles.truncate(left_count);
     }
-    cases.extend(
-        alone
-            .into_iter()
-            .map(|(seed, fault)| case(seed, vec![fault.clone()])),
-    );
+    cases.extend(singles.into_iter().map(|(seed, fault)| Case {
+        seed,
+        faults: vec![fault.clone()],
+    }));
+
     if is_sampled {
         cases.order();
         return cases;
     }
-    let left = search.run_count_max - cases.len();
-    cases.extend(match list {
-        _ if search.fault_count_max == 1 => Vec::new(),
-        CaseList::Current => {
-            let mut several = combinations(single_faults, seeds, search.fault_count_max, left);
-            several.order_by(Case::report_order);
-            several
-        }
-        _ => stored_combinations(single_faults, seeds, search, (list, left), &mut lots),
-    });
+    if search.fault_count_max == 1 {
+        return cases;
+    }
+
+    let left_count = search.run_count_max - cases.len();
+    if list == CaseList::Current {
+        let mut combined = combinations(single_faults, seeds, search.fault_count_max, left_count);
+        combined.order_by(Case::report_order);
+        cases.extend(combined);
+    } else {
+        cases.extend(stored_combinations(
+            single_faults,
+            seeds,
+            search,
+            list,
+            left_count,
+            &mut lots,
+        ));
+    }
     cases
 }
 
-/// Returns up to `most` cases with several faults. Each number of faults at once and pairs in a row
+/// Returns up to `count_max` cases with several faults. Each number of faults at once and pairs in a row
 /// take turns, so that a longer list contains a shorter one.
 pub(crate) fn combinations(
     single_faults: &[TimedFault],
     seeds: &[u64],
     fault_count_max: usize,
-    most: usize,
+    count_max: usize,
 ) -> Vec<Case> {
     if fault_count_max < 2 {
         return Vec::new();
     }
-    let (by_subject, last) = (&by_subject(single_faults), latest(single_faults));
-    let lots = |count: usize| Stream::new(seeds[0], &format!("{count} faults"));
-    let pair_count = pair_count(last, seeds);
-    let offset = lots(1).below(pair_count);
-    let pairs = (0..pair_count)
-        .map(|it| consecutive_fault_case(last, seeds, permuted_index(pair_count, offset, it)));
+
+    let by_subject = by_subject(single_faults);
     let mut sources: Vec<Box<dyn Iterator<Item = Case>>> = Vec::new();
-    for count in 2..=fault_count_max.min(by_subject.len()) {
-        let (mut lots, mut known) = (lots(count), BTreeSet::new());
-        let next = move || {
-            let miss_count =
-                MISS_COUNT_MAX.min((known.len() + single_faults.len()) * MISS_COUNT_PER_CASE);
-            (0..miss_count).find_map(|_| {
-                let seed = seeds[pick(&mut lots, seeds.len())];
-                let faults = together(single_faults, by_subject, count, &mut lots)?;
-                Some(Case { seed, faults }).filter(|it| known.insert(it.clone()))
-            })
-        };
-        sources.push(Box::new(std::iter::from_fn(next)));
+    for fault_count in 2..=fault_count_max.min(by_subject.len()) {
+        sources.push(Box::new(overlapping_cases(
+            single_faults,
+            &by_subject,
+            seeds,
+            fault_count,
+        )));
     }
-    sources.push(Box::new(pairs));
+    sources.push(Box::new(consecutive_cases(latest(single_faults), seeds)));
+
     let mut cases = Vec::new();
-    while cases.len() < most && !sources.is_empty() {
-        sources.retain_mut(|it| it.next().map(|case| cases.push(case)).is_some());
+    while cases.len() < count_max && !sources.is_empty() {
+        // Take one case from each source, and drop the sources that have none left.
+        sources.retain_mut(|source| {
+            let Some(case) = source.next() else {
+                return false;
+            };
+            cases.push(case);
+            true
+        });
     }
-    cases.truncate(most);
+    cases.truncate(count_max);
     cases
 }
 
-/// Returns the up to `most` cases with several faults that an earlier version has listed.
+/// Yields distinct random cases with `fault_count` faults at once, until no new one turns up.
+fn overlapping_cases(
+    single_faults: &[TimedFault],
+    by_subject: &FlatMap<&str, Vec<usize>>,
+    seeds: &[u64],
+    fault_count: usize,
+) -> impl Iterator<Item = Case> {
+    let mut lots = combination_lots(seeds[0], fault_count);
+    let mut seen = BTreeSet::new();
+    std::iter::from_fn(move || {
+        let attempt_count =
+            MISS_COUNT_MAX.min((seen.len() + single_faults.len()) * MISS_COUNT_PER_CASE);
+        (0..attempt_count).find_map(|_| {
+            let seed = seeds[pick(&mut lots, seeds.len())];
+            let faults = pick_overlapping(single_faults, by_subject, fault_count, &mut lots)?;
+            let case = Case { seed, faults };
+            seen.insert(case.clone()).then_some(case)
+        })
+    })
+}
+
+/// Yields every case with two of the faults in `last` in a row, in a scattered order.
+fn consecutive_cases(last: &[TimedFault], seeds: &[u64]) -> impl Iterator<Item = Case> {
+    let pair_count = pair_count(last, seeds);
+    let offset = combination_lots(seeds[0], 1).below(pair_count);
+    (0..pair_count).map(move |index| {
+        consecutive_fault_case(last, seeds, permuted_index(pair_count, offset, index))
+    })
+}
+
+/// Returns the stream that picks the combinations with `fault_count` faults at once.
+fn combination_lots(seed: u64, fault_count: usize) -> Stream {
+    Stream::new(seed, &format!("{fault_count} faults"))
+}
+
+/// Returns the up to `count_max` cases with several faults that an earlier version has listed.
 fn stored_combinations(
     single_faults: &[TimedFault],
     seeds: &[u64],
     search: &Search,
-    (list, most): (CaseList, usize),
+    list: CaseList,
+    count_max: usize,
     lots: &mut Stream,
 ) -> Vec<Case> {
-    let (by_subject, last) = (by_subject(single_faults), latest(single_faults));
-    // Pick distinct pairs in a row at random, with Floyd's algorithm.
-    let (pair_count, mut numbers) = (pair_count(last, seeds), BTreeSet::new());
-    let wanted = if list == CaseList::FirstVersion {
-        0
-    } else {
-        most / search.fault_count_max
-    };
-    for bound in pair_count.saturating_sub(wanted as u64)..pair_count {
-        if !numbers.insert(lots.below(bound + 1)) {
-            numbers.insert(bound);
+    let mut cases = Vec::new();
+    if list != CaseList::FirstVersion {
+        let last = latest(single_faults);
+        let wanted_count = count_max / search.fault_count_max;
+        for number in pick_distinct(wanted_count as u64, pair_count(last, seeds), lots) {
+            cases.push(consecutive_fault_case(last, seeds, number));
         }
     }
-    let mut cases: Vec<Case> = numbers
-        .into_iter()
-        .map(|it| consecutive_fault_case(last, seeds, it))
-        .collect();
-    for count in 2..=search.fault_count_max {
-        let left = (most - cases.len()) / (search.fault_count_max + 1 - count);
-        let mut known: BTreeSet<Case> = BTreeSet::new();
+
+    let by_subject = by_subject(single_faults);
+    for fault_count in 2..=search.fault_count_max {
+        // The remaining numbers of faults share the remaining cases evenly.
+        let wanted_count = (count_max - cases.len()) / (search.fault_count_max + 1 - fault_count);
+        let mut picked: BTreeSet<Case> = BTreeSet::new();
         let mut miss_count = 0;
         // Allow twice as many attempts as needed, because some combinations come up more than once.
-        for _ in 0..left.saturating_mul(2) {
-            if known.len() >= left || miss_count >= MISS_COUNT_MAX {
+        for _ in 0..wanted_count.saturating_mul(2) {
+            if picked.len() >= wanted_count || miss_count >= MISS_COUNT_MAX {
                 break;
             }
             let seed = seeds[pick(lots, seeds.len())];
-            let faults = together(single_faults, &by_subject, count, lots);
-            let is_new = faults.is_some_and(|faults| known.insert(Case { seed, faults }));
+            let faults = pick_overlapping(single_faults, &by_subject, fault_count, lots);
+            let is_new = faults.is_some_and(|faults| picked.insert(Case { seed, faults }));
             miss_count = if is_new { 0 } else { miss_count + 1 };
         }
-        cases.extend(known);
+        cases.extend(picked);
     }
     cases
 }
 
+/// Picks up to `count` distinct numbers below `end` at random, with Floyd's algorithm.
+fn pick_distinct(count: u64, end: u64, lots: &mut Stream) -> BTreeSet<u64> {
+    let mut numbers = BTreeSet::new();
+    for bound in end.saturating_sub(count)..end {
+        if !numbers.insert(lots.below(bound + 1)) {
+            numbers.insert(bound);
+        }
+    }
+    numbers
+}
+
 /// Maps each target to the indexes of its faults in `single_faults`.
 fn by_subject(single_faults: &[TimedFault]) -> FlatMap<&str, Vec<usize>> {
-    let mut all: FlatMap<&str, Vec<usize>> = FlatMap::new();
+    let mut indexes: FlatMap<&str, Vec<usize>> = FlatMap::new();
     for (index, fault) in single_faults.iter().enumerate() {
-        all.entry(&fault.mishap.subject).or_default().push(index);
+        indexes
+            .entry(&fault.mishap.subject)
+            .or_default()
+            .push(index);
     }
-    all
+    indexes
 }
 
 /// Returns the faults of the latest moment.
@@ -322,16 +449,15 @@ fn pair_count(last: &[TimedFault], seeds: &[u64]) -> u64 {
 /// Returns the case with this number among those with two of the faults in `last`, the second after
 /// the repair of the first.
 fn consecutive_fault_case(last: &[TimedFault], seeds: &[u64], mut number: u64) -> Case {
-    let mut digit = |base: usize| {
+    let mut next_digit = |base: usize| {
         let digit = number % base as u64;
         number /= base as u64;
         usize::try_from(digit).unwrap_or(0)
     };
-    let (second, first, seed) = (
-        &last[digit(last.len())],
-        &last[digit(last.len())],
-        seeds[digit(seeds.len())],
-    );
+    let second = &last[next_digit(last.len())];
+    let first = &last[next_digit(last.len())];
+    let seed = seeds[next_digit(seeds.len())];
+
     let at_ns = first.until_ns + PAUSE_NS;
     let second = TimedFault {
         at_ns,
@@ -355,13 +481,14 @@ fn order_by_diversity(cases: Vec<(u64, &TimedFault)>) -> Vec<(u64, &TimedFault)>
         rounds.push(((*count, !is_zone), (seed, fault)));
         *count += 1;
     }
+
     rounds.order_by_key(|(round, _)| *round);
     rounds.into_iter().map(|(_, case)| case).collect()
 }
 
 /// Picks `count` random faults that overlap in time and have different targets. None if too few
 /// overlap with the first pick.
-fn together(
+fn pick_overlapping(
     single_faults: &[TimedFault],
     by_subject: &FlatMap<&str, Vec<usize>>,
     count: usize,
@@ -370,18 +497,28 @@ fn together(
     let first = single_faults.get(pick(lots, single_faults.len()))?;
     let start = single_faults.partition_point(|other| other.at_ns < first.at_ns);
     let overlapping = start..single_faults.partition_point(|other| other.at_ns <= first.until_ns);
+
     let mut faults = vec![first.clone()];
     let mut excluded: Vec<usize> = Vec::new();
     for _ in 1..count {
-        let same = by_subject.get(faults.last()?.mishap.subject.as_str())?;
-        excluded.extend(same.iter().filter(|index| overlapping.contains(index)));
+        let same_subject = by_subject.get(faults.last()?.mishap.subject.as_str())?;
+        excluded.extend(
+            same_subject
+                .iter()
+                .filter(|index| overlapping.contains(index)),
+        );
         excluded.order();
+
+        // Pick among the faults that are not excluded, and then step over the excluded ones.
         let mut index = start + pick(lots, overlapping.len() - excluded.len());
         for &skipped in &excluded {
-            index += usize::from(skipped <= index);
+            if skipped <= index {
+                index += 1;
+            }
         }
         faults.push(single_faults[..overlapping.end].get(index)?.clone());
     }
+
     faults.order();
     Some(faults)
 }

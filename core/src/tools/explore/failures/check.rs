@@ -8,8 +8,9 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::cases::{CaseList, cases, counts, single_faults};
+use super::cases::{CaseList, SingleFaults, cases, counts};
 use super::client_groups::ClientGroups;
+use super::clients;
 use super::lanes::CaseLanes;
 use super::player::CheckPlayer;
 use crate::base::collections::StableSort as _;
@@ -19,11 +20,11 @@ use crate::run::report::finding::{RatedFinding, SwarmFinding};
 use crate::run::report::problems::{Problem, ProblemSeverity};
 use crate::run::report::verdict::never_placed;
 use crate::run::report::verdict::{self, Assumption};
-use crate::run::scenario::{ParsedScenario, Step};
+use crate::run::scenario::{Expectation, ParsedScenario, Step};
 use crate::run::simulation::{End, Prepared, RunOptions, Simulation, ToleranceDoubt};
 use crate::state::chance::{Explorer, TieRule};
 use crate::state::context::Ties;
-use crate::tools::explore::requirements::baseline::{self, problems};
+use crate::tools::explore::requirements::baseline::{self, BaselineRun};
 use crate::tools::explore::requirements::fault::{Case, Kind, TimedFault};
 use crate::tools::explore::requirements::moments::{MomentLimits, RECOVERY_NS};
 use crate::tools::explore::requirements::requirement::{
@@ -93,9 +94,9 @@ pub struct Check {
     pub(crate) moments: Vec<SimTime>,
     /// The moments at which no failure is tried, because there are too many.
     pub(crate) dropped_moments: Vec<SimTime>,
-    /// Those of `moments` at which some failure can strike.
+    /// The `moments` at which some failure can strike.
     fault_moments: Vec<SimTime>,
-    /// Those at which a node is spared, because a command runs on it.
+    /// The `moments` at which a node is spared, because a command runs on it.
     spared_moments: Vec<SimTime>,
     pub(crate) unrelated: Unrelated,
     /// The result of [`draws::repeat_count`] for the cluster.
@@ -188,6 +189,79 @@ fn failure_period_ns(search: &Search) -> u64 {
         .saturating_mul(rounds)
 }
 
+/// Whether the check skips failures before the first expectation applies, and gives low priority to
+/// those with no visible bearing on one. Without `--only-expected`, any failure may lead to a
+/// finding.
+fn is_narrow(search: &Search, list: CaseList) -> bool {
+    search.only_expected && list == CaseList::Current
+}
+
+/// Runs the scenario without faults. `client_period` is the period in which all generated clients
+/// run.
+fn play_baseline(
+    scenario: &ParsedScenario,
+    options: &RunOptions,
+    search: &Search,
+    list: CaseList,
+    client_period: Option<Expectation>,
+) -> Result<BaselineRun, Diagnostics> {
+    let mut periods = Vec::from_iter(client_period);
+    if list > CaseList::FirstVersion {
+        periods.extend(scenario.expectations.iter().cloned());
+    }
+
+    let from = if is_narrow(search, list) {
+        first_monitored_at(scenario)
+    } else {
+        SimTime::ZERO
+    };
+    let limits = MomentLimits {
+        count_max: search.moment_count_max,
+        from,
+        lasting_ns: search.lasting_ns,
+        is_current: list == CaseList::Current,
+    };
+
+    let mut run = BaselineRun::play(scenario, options, limits, &periods)?;
+    if search.fault_count_max == 0 {
+        run.dropped_moments.clear();
+    }
+    Ok(run)
+}
+
+/// Returns the verdict on the user's scenario without faults, and its problems. `notes` say what
+/// the check leaves untested.
+fn evaluate_baseline(
+    written: &ParsedScenario,
+    options: &RunOptions,
+    search: &Search,
+    run: &BaselineRun,
+    notes: impl Iterator<Item = String>,
+) -> Result<(verdict::Verdict, Vec<Problem>), Diagnostics> {
+    let mut problems = baseline::problems(run, search.only_expected);
+    let mut verdict = run.outcome.verdict.without_failures();
+    verdict.cut_short.extend(notes);
+    as_written::judge(written, options, &mut problems, &mut verdict)?;
+    verdict.note_engine_bugs(written);
+
+    let unplaced = never_placed::services(&run.ended, &written.expectations);
+    verdict.note_never_placed(&run.ended, &unplaced);
+    Ok((verdict, problems))
+}
+
+/// Returns the options for the runs of the cases. Several seeds also have to decide the ties.
+fn case_options(options: &RunOptions, given: &ParsedScenario, search: &Search) -> RunOptions {
+    let mut options = options.clone();
+    if search.seed_count > 1 && given.tie_rule() != TieRule::Realistic {
+        options.ties = Some(Ties::Seeded);
+    }
+    options
+}
+
+fn seed_count(search: &Search) -> usize {
+    usize::try_from(search.seed_count.max(1)).unwrap_or(usize::MAX)
+}
+
 impl Check {
     /// Runs a scenario without faults and lists the cases.
     pub fn prepare(
@@ -220,89 +294,48 @@ impl Check {
     /// Returns the results of all cases, in their order.
     pub(crate) fn play_all(&self) -> Vec<Option<CaseResult>> {
         let mut player = CheckPlayer::default();
-        let mut verdicts = vec![None; self.cases.len()];
+        let mut results = vec![None; self.cases.len()];
         for number in self.play_order() {
-            verdicts[number] = Some(player.observe(self, &self.cases[number]));
+            results[number] = Some(player.observe(self, &self.cases[number]));
         }
-        verdicts
+        results
     }
 
     /// Runs a scenario without faults. The cases are listed once the check has no
     /// [turns](Self::turns) left.
     pub(crate) fn begin(
-        scenario: &ParsedScenario,
+        written: &ParsedScenario,
         options: &RunOptions,
         search: &Search,
         list: CaseList,
         random_run_count: Option<usize>,
     ) -> Result<Self, Diagnostics> {
-        let (written, mut scenario) = (scenario, list.scenario(scenario));
-        let (mut clients, mut periods, mut unknown) =
-            (ClientGroups::default(), Vec::new(), Vec::new());
-        if list > CaseList::FirstVersion {
-            (clients, periods, unknown) =
-                super::clients::add(&mut scenario, options, search, list)?;
-            periods.extend(scenario.expectations.iter().cloned());
-        }
-        // With `--only-expected`, skip failures before the first expectation applies, and give low
-        // priority to those with no visible bearing on one. Without that flag, any failure may lead
-        // to a finding.
-        let is_narrow = search.only_expected && list == CaseList::Current;
-        let limits = MomentLimits {
-            count_max: search.moment_count_max,
-            from: if is_narrow {
-                first_monitored_at(&scenario)
-            } else {
-                SimTime::ZERO
-            },
-            lasting_ns: search.lasting_ns,
-            is_current: list == CaseList::Current,
-        };
-        let mut run = baseline::BaselineRun::play(&scenario, options, limits, &periods)?;
-        run.dropped_moments.retain(|_| search.fault_count_max > 0);
+        let mut scenario = list.scenario(written);
+        let clients = clients::add(&mut scenario, options, search, list)?;
+        let run = play_baseline(&scenario, options, search, list, clients.period)?;
 
         let longest = run.settled_at.map(|last| last + failure_period_ns(search));
         let requirements = requirements(&scenario, &run, longest, options, search.only_expected)?;
-        let mut problems = problems(&run, search.only_expected);
         scenario.expectations = expectations(&requirements);
-        let seed = options.seed.unwrap_or(scenario.seed);
-        let (single_faults, spared_moments, spared) = single_faults(&scenario, &run, search, list);
-        let (run_count, listed_count) = counts(&single_faults, search);
+
+        let singles = SingleFaults::new(&scenario, &run, search, list);
+        let (run_count, listed_count) = counts(&singles.faults, search);
         let run_count = run_count.saturating_add(random_run_count.unwrap_or(0) as u64);
         listing::admit(run_count, listed_count, options.budget)?;
 
-        let mut baseline_verdict = run.outcome.verdict.without_failures();
-        baseline_verdict
-            .cut_short
-            .extend(unknown.into_iter().chain(spared));
-        as_written::judge(written, options, &mut problems, &mut baseline_verdict)?;
-        baseline_verdict.note_engine_bugs(written);
-        let unplaced = never_placed::services(&run.ended, &written.expectations);
-        baseline_verdict.note_never_placed(&run.ended, &unplaced);
-
-        let seed_count = usize::try_from(search.seed_count.max(1)).unwrap_or(usize::MAX);
-        let single_count = single_faults.len().saturating_mul(seed_count);
-        let seeds = (0..seed_count.min(search.run_count_max))
-            .map(|number| seed.wrapping_add(number as u64));
-        let seeds: Vec<u64> = seeds.collect();
-        let enumerates_choices = list == CaseList::Current
-            && symmetry::enumerates_choices(written, options, search.seed_count);
+        let notes = clients.notes.into_iter().chain(singles.note);
+        let (baseline_verdict, problems) =
+            evaluate_baseline(written, options, search, &run, notes)?;
         let given = written.with_options(options);
-        let options = match search.seed_count {
-            0 | 1 => options.clone(),
-            _ if given.tie_rule() == TieRule::Realistic => options.clone(),
-            _ => RunOptions {
-                ties: Some(Ties::Seeded),
-                ..options.clone()
-            },
-        };
-        let unrelated = if is_narrow {
+        let unrelated = if is_narrow(search, list) {
             Unrelated::of(run.ended.swarm(), &requirements)
         } else {
             Unrelated::default()
         };
+
         let mut check = Self {
-            dead_routes: super::clients::dead_routes(written, search.only_expected, &run.ended),
+            dead_routes: clients::dead_routes(written, search.only_expected, &run.ended),
+            options: case_options(options, &given, search),
             given,
             search: search.clone(),
             draws: None,
@@ -312,31 +345,38 @@ impl Check {
             repeat_count: draws::repeat_count(&run.ended),
             moments: run.moments.iter().map(|it| it.at).collect(),
             dropped_moments: run.dropped_moments,
-            fault_moments: moments_of(&single_faults),
-            spared_moments,
+            fault_moments: moments_of(&singles.faults),
+            spared_moments: singles.spared_moments,
             has_faults: search.fault_count_max > 0,
             scenario,
-            options,
             requirements,
             problems,
-            single_count,
+            single_count: singles.faults.len().saturating_mul(seed_count(search)),
             lasting_ns: search.lasting_ns,
             baseline_verdict,
-            clients,
+            clients: clients.groups,
             restart_loops: run.restart_loops,
             baseline_findings: (!search.only_expected).then_some(run.findings),
         };
-        if enumerates_choices {
-            let single_faults = if check.has_faults {
-                &single_faults[..]
-            } else {
-                &[]
-            };
-            check.schedule(single_faults, random_run_count);
+
+        if list == CaseList::Current
+            && symmetry::enumerates_choices(written, options, search.seed_count)
+        {
+            check.schedule(&singles.faults, random_run_count);
         } else {
-            check.cases = cases(&single_faults, &seeds, search, list, &check.unrelated);
+            check.cases = check.seeded_cases(&singles.faults);
         }
         Ok(check)
+    }
+
+    /// Returns the cases of a check whose seeds decide ties and timing.
+    fn seeded_cases(&self, single_faults: &[TimedFault]) -> Vec<Case> {
+        let search = &self.search;
+        let first_seed = self.options.seed.unwrap_or(self.scenario.seed);
+        let seeds: Vec<u64> = (0..seed_count(search).min(search.run_count_max))
+            .map(|number| first_seed.wrapping_add(number as u64))
+            .collect();
+        cases(single_faults, &seeds, search, self.list, &self.unrelated)
     }
 
     /// Returns the time of the latest single failure, at which the cluster is taken to be idle.
@@ -380,9 +420,9 @@ impl Check {
     }
 
     fn without_case(&self) -> impl Iterator<Item = &MonitoredRequirement> {
-        self.requirements
-            .iter()
-            .filter(|it| self.has_faults && !self.cases.iter().any(|case| it.is_tested_by(case)))
+        self.requirements.iter().filter(|monitored| {
+            self.has_faults && !self.cases.iter().any(|case| monitored.is_tested_by(case))
+        })
     }
 
     /// Fails a verdict because no run has put a requirement to the test, and says what has kept the
@@ -407,6 +447,7 @@ impl Check {
         } else {
             "the run has no moment for a failure in that period"
         };
+
         verdict.abort(format!(
             "{}: no run has a failure while it applies, because {why}",
             monitored.requirement
@@ -453,23 +494,25 @@ impl Check {
     /// A warning if the limit of runs excludes seeds, or all combinations of faults, that `search`
     /// asks for.
     pub fn shortfall(&self, search: &Search) -> Option<String> {
-        let (limit, seeds) = (search.run_count_max as u64, search.seed_count.max(1));
-        let needed = seeds.saturating_add(self.single_count as u64);
-        if seeds > limit {
-            Some(format!(
-                "only {limit} of {seeds} seeds are tried: allow more runs"
-            ))
-        } else if (self.draws.as_ref()).map_or(
-            search.fault_count_max > 1 && needed >= limit,
-            CaseLanes::lacks_combinations,
-        ) {
-            Some(format!(
+        let limit = search.run_count_max as u64;
+        let seed_count = search.seed_count.max(1);
+        if seed_count > limit {
+            return Some(format!(
+                "only {limit} of {seed_count} seeds are tried: allow more runs"
+            ));
+        }
+
+        let needed = seed_count.saturating_add(self.single_count as u64);
+        let lacks_combinations = match &self.draws {
+            Some(draws) => draws.lacks_combinations(),
+            None => search.fault_count_max > 1 && needed >= limit,
+        };
+        lacks_combinations.then(|| {
+            format!(
                 "no run is left for several failures at once: allow more than {} runs",
                 needed.max(limit)
-            ))
-        } else {
-            None
-        }
+            )
+        })
     }
 
     /// The numbers of the cases in the order that is fastest for a [`CheckPlayer`].
@@ -500,12 +543,9 @@ impl Check {
     /// Returns the scenario's fixed end, if it has one, postponed as needed to leave time for
     /// recovery from the faults.
     fn until(&self, case: &Case) -> Option<SimTime> {
-        let until = self.options.until.or(self.scenario.until);
-        let mended = case.faults.iter().map(|fault| fault.until_ns).max();
-        until.map(|until| {
-            let recovered = mended.map_or(until, |mended| mended + RECOVERY_NS);
-            until.max(recovered)
-        })
+        let until = self.options.until.or(self.scenario.until)?;
+        let recoveries = case.faults.iter().map(|fault| fault.until_ns + RECOVERY_NS);
+        Some(recoveries.fold(until, SimTime::max))
     }
 
     /// Starts the run without faults, after `edit` has adjusted its scenario and its options.
@@ -526,6 +566,7 @@ impl Check {
         };
         let mut scenario = self.scenario(&baseline);
         edit(&mut scenario, &mut options);
+
         let run = Simulation::explored(&scenario, &Prepared::new(&scenario), &options, explorer);
         run.expect("the scenario has been played")
     }
@@ -547,9 +588,9 @@ impl Check {
         fork: &dyn Fn() -> Simulation,
     ) -> (Simulation, End) {
         let mut run = fork();
-        let resting = self.clients.rest(&mut run, case);
+        let stopped = self.clients.stop_unaffected(&mut run, case);
         let mut end = self.finish(&mut run, case);
-        if resting.has_missed_change(&run) {
+        if stopped.has_missed_change(&run) {
             run = fork();
             end = self.finish(&mut run, case);
         }
@@ -562,9 +603,11 @@ impl Check {
         steps.order_by_key(|step| step.at);
         let until = self.until(case);
         run.add_steps(steps, until);
+
         if let Some(restart_loops) = &self.restart_loops {
             return restart_loops.end(run, RECOVERY_NS);
         }
+
         // Stopped clients queue no events, so advance to the time at which their traffic would have
         // ended.
         if until.is_none() && run.swarm().traffic.has_resting_clients() {
@@ -581,21 +624,22 @@ fn moments_of(faults: &[TimedFault]) -> Vec<SimTime> {
 
 /// The requirements that the run of a case violates.
 pub(crate) fn violations(check: &Check, case: &Case, run: &Simulation) -> Violations {
-    let requirements = check.requirements.iter().enumerate();
-    let requirements = requirements.filter(|(_, monitored)| {
-        monitored.is_about(case) && !slow_nodes::exempts_requirement(&monitored.requirement, run)
-    });
-    // A run that was stopped at its budget has shown nothing, so it counts as violating every
-    // requirement that applies.
-    let stopped = || run.excess().map(|limit| Cost::new(0, limit, None));
-    requirements
-        .filter_map(|(number, monitored)| {
-            if let Some(cost) = stopped() {
-                return Some((number, cost));
-            }
-            let cost = monitored.cost(number, run)?;
-            (!network_waits::exempts_requirement(&monitored.requirement, run))
-                .then_some((number, cost))
-        })
-        .collect()
+    let mut violations = Vec::new();
+    for (number, monitored) in check.requirements.iter().enumerate() {
+        let requirement = &monitored.requirement;
+        if !monitored.is_about(case) || slow_nodes::exempts_requirement(requirement, run) {
+            continue;
+        }
+
+        if let Some(limit) = run.excess() {
+            // A run that was stopped at its budget has shown nothing, so it counts as violating
+            // every requirement that applies.
+            violations.push((number, Cost::new(0, limit, None)));
+        } else if let Some(cost) = monitored.cost(number, run)
+            && !network_waits::exempts_requirement(requirement, run)
+        {
+            violations.push((number, cost));
+        }
+    }
+    violations
 }

@@ -48,9 +48,9 @@ impl ClientGroups {
             services: names.collect(),
             uses_mesh: entrance.port.publish_mode == PublishMode::Ingress,
         };
+
         for old in std::mem::take(&mut self.0) {
-            if new.services.iter().any(|it| old.services.contains(it)) || old.ports.contains(&port)
-            {
+            if !new.services.is_disjoint(&old.services) || old.ports.contains(&port) {
                 new.ports.extend(old.ports);
                 new.clients.extend(old.clients);
                 new.services.extend(old.services);
@@ -64,37 +64,35 @@ impl ClientGroups {
 
     /// Stops the clients that the failures of a case do not affect. `run` must be just before the
     /// first failure.
-    pub(crate) fn rest(&self, run: &mut Simulation, case: &Case) -> StoppedClients {
+    pub(crate) fn stop_unaffected(&self, run: &mut Simulation, case: &Case) -> StoppedClients {
         if self.0.is_empty() || case.faults.is_empty() || !run.is_settled() {
             return StoppedClients::default();
         }
         let store = &run.swarm().kernel.store;
-        let (mut clients, mut stamps) = (FlatSet::new(), Vec::new());
-        let touched: Option<Vec<_>> = case
-            .faults
-            .iter()
-            .map(|it| touched(store, &it.mishap))
-            .collect();
-        let is_of_nodes = case
-            .faults
-            .iter()
-            .any(|it| it.mishap.kind.target() != Target::Task);
-        let Some(touched) = touched else {
+        let Some(affected) = affected_services(store, case) else {
             return StoppedClients::default();
         };
-        for group in self.0.iter().filter(|it| !(it.uses_mesh && is_of_nodes)) {
+        let has_node_failure = case
+            .faults
+            .iter()
+            .any(|fault| fault.mishap.kind.target() != Target::Task);
+
+        let mut clients = FlatSet::new();
+        let mut stamps = Vec::new();
+        for group in &self.0 {
+            if group.uses_mesh && has_node_failure {
+                continue;
+            }
             let ids = group
                 .services
                 .iter()
-                .filter_map(|it| Some(store.service_by_name(it)?.id));
-            if !ids
-                .clone()
-                .any(|id| touched.iter().any(|it| it.contains(&id)))
-            {
+                .filter_map(|name| Some(store.service_by_name(name)?.id));
+            if !ids.clone().any(|id| affected.contains(&id)) {
                 clients.extend(&group.clients);
                 stamps.extend(ids.map(|id| (id, store.tasks_stamp(id))));
             }
         }
+
         run.stop_clients(&clients);
         StoppedClients(stamps)
     }
@@ -111,23 +109,24 @@ impl StoppedClients {
     }
 }
 
-/// Returns the services that have a task which the failure hits. None if a manager fails, since
-/// that can affect any service without a change in the store.
-fn touched(store: &Store, failure: &Mishap) -> Option<FlatSet<ServiceId>> {
+/// Returns the services that have a task which a failure of the case hits. None if a manager fails,
+/// since that can affect any service without a change in the store.
+fn affected_services(store: &Store, case: &Case) -> Option<FlatSet<ServiceId>> {
     let mut services = FlatSet::new();
-    if failure.kind.target() == Target::Task {
-        services.insert(
-            store
-                .service_by_name(TaskName::parse(&failure.subject).service)?
-                .id,
-        );
-        return Some(services);
-    }
-    for node in store.nodes().filter(|it| is_meant(it, &failure.subject)) {
-        if node.role == NodeRole::Manager {
-            return None;
+    for fault in &case.faults {
+        let Mishap { kind, subject } = &fault.mishap;
+        if kind.target() == Target::Task {
+            let service = store.service_by_name(TaskName::parse(subject).service)?;
+            services.insert(service.id);
+            continue;
         }
-        services.extend(store.tasks_of_node(node.id).filter_map(|it| it.service_id));
+
+        for node in store.nodes().filter(|node| is_meant(node, subject)) {
+            if node.role == NodeRole::Manager {
+                return None;
+            }
+            services.extend(store.tasks_of_node(node.id).filter_map(|it| it.service_id));
+        }
     }
     Some(services)
 }
@@ -174,9 +173,9 @@ steps:
                 "{case:?}"
             );
             let mut run = player
-                .before(&check, (RecipeDraw::Own, case.seed), case.first_at())
+                .before(&check, RecipeDraw::Own, case.seed, case.first_at())
                 .fork();
-            let resting = check.clients.rest(&mut run, case);
+            let resting = check.clients.stop_unaffected(&mut run, case);
             check.finish(&mut run, case);
             rested += usize::from(!resting.0.is_empty());
             missed += usize::from(resting.has_missed_change(&run));

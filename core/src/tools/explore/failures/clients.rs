@@ -8,13 +8,14 @@ use super::cases::CaseList;
 use super::check::Search;
 use super::client_groups::ClientGroups;
 use crate::base::diagnostic::{Diagnostics, Span};
-use crate::base::time::{MINUTE, SECOND};
+use crate::base::time::{MINUTE, SECOND, SimTime};
 use crate::base::yaml::ScalarPlace;
 use crate::run::report::finding::RatedFinding;
 use crate::run::scenario::{
     CLIENT_COUNT_MAX, Claim, Expectation, ParsedScenario, TrafficClaim, Translated, When,
 };
 use crate::run::simulation::{RunOptions, Simulation};
+use crate::swarm::{Entrance, Swarm};
 use crate::tools::explore::requirements::restart_loops::RestartLoops;
 use crate::tools::rehearse::{
     ClientProfile, complete_entrances, dead_route_findings, open_entrances, proxy_wait_ns,
@@ -24,6 +25,18 @@ use crate::tools::rehearse::{
 const POLL_COUNT_MAX: u64 = 1_000;
 /// The maximum number of clients that version 0.2 generated.
 const CLIENT_COUNT_EARLIER: usize = 64;
+/// How long the clients go on after the repair of a fault.
+const AFTER_REPAIR_NS: u64 = 2 * MINUTE;
+
+/// What a check needs to know about the clients that [`add`] has generated.
+#[derive(Default)]
+pub(super) struct GeneratedClients {
+    pub(super) groups: ClientGroups,
+    /// An open-ended expectation that gets a fault tried while all clients run.
+    pub(super) period: Option<Expectation>,
+    /// Notes on the ports and routes that got no client.
+    pub(super) notes: Vec<String>,
+}
 
 /// Returns a finding for each route that is dead at the end of a run without faults. A scenario
 /// with clients of its own says which routes matter, so it gets none.
@@ -38,18 +51,18 @@ pub(crate) fn dead_routes(
     dead_route_findings(ended.swarm())
 }
 
-/// Adds generated clients, unless the scenario has its own or `only_expected` is set. Returns their
-/// groups, an open-ended [`Expectation`] that gets a fault tried while all clients run, and notes
-/// on the ports and routes that got no client.
-pub(crate) fn add(
+/// Adds generated clients, unless the scenario has its own or `only_expected` is set. Each starts
+/// just after its port or route begins to work.
+pub(super) fn add(
     scenario: &mut ParsedScenario,
     options: &RunOptions,
     search: &Search,
     list: CaseList,
-) -> Result<(ClientGroups, Vec<Expectation>, Vec<String>), Diagnostics> {
-    if !scenario.traffic.is_empty() || search.only_expected {
-        return Ok(Default::default());
+) -> Result<GeneratedClients, Diagnostics> {
+    if list == CaseList::FirstVersion || !scenario.traffic.is_empty() || search.only_expected {
+        return Ok(GeneratedClients::default());
     }
+
     let options = RunOptions {
         forget_past: true,
         untraced: true,
@@ -58,62 +71,81 @@ pub(crate) fn add(
     let mut run = Simulation::start(scenario, &options)?;
     let mut ended = run.fork();
     let end = ended.run_to_end();
-    let restart_loops =
-        RestartLoops::of(scenario, &ended, end).filter(|_| list == CaseList::Current);
-    let (rests_at, mut groups) = (
-        restart_loops.map_or(ended.moment().time, |it| it.rests_at),
-        ClientGroups::default(),
-    );
-    let (mut wanted, mut unknown) = open_entrances(ended.swarm(), true);
-    wanted.retain(|it| !it.is_plain());
-    let most = if list == CaseList::Current {
+    let idle_at = match RestartLoops::of(scenario, &ended, end) {
+        Some(loops) if list == CaseList::Current => loops.rests_at,
+        _ => ended.moment().time,
+    };
+    let (mut waiting, mut notes) = entrances_to_test(ended.swarm(), list);
+
+    // Wait until the proxies have discovered their routes, which show the services behind them.
+    let discovered_at = idle_at + proxy_wait_ns(ended.swarm()) + SECOND;
+    ended.run_until(discovered_at.max(ended.moment().time));
+
+    // Play the set-up again, to see when each port or route begins to work.
+    let until = traffic_end(discovered_at, search);
+    let poll_ns = (discovered_at.0 / POLL_COUNT_MAX)
+        .max(1)
+        .next_multiple_of(SECOND);
+    let mut groups = ClientGroups::default();
+    let mut now = run.moment().time;
+    while !waiting.is_empty() && now < discovered_at {
+        now = now + poll_ns;
+        run.run_until(now);
+
+        let working = complete_entrances(run.swarm());
+        let works = |entrance: &mut Entrance| working.iter().any(|it| it.name == entrance.name);
+        for entrance in waiting.extract_if(.., works) {
+            groups.add(scenario.traffic.len(), &entrance, ended.swarm());
+            let client = ClientProfile::PATIENT.client(&entrance, now + SECOND, until);
+            scenario.traffic.push(client);
+        }
+    }
+
+    for entrance in waiting {
+        notes.push(format!(
+            "{} was not tested, because its services never have all their tasks",
+            entrance.name
+        ));
+    }
+    Ok(GeneratedClients {
+        groups,
+        period: period_with_all_clients(scenario),
+        notes,
+    })
+}
+
+/// Returns the ports and routes that are to get a client, and notes on those that are left out.
+fn entrances_to_test(swarm: &Swarm, list: CaseList) -> (Vec<Entrance>, Vec<String>) {
+    let (mut entrances, mut notes) = open_entrances(swarm, true);
+    entrances.retain(|it| !it.is_plain());
+
+    let count_max = if list == CaseList::Current {
         CLIENT_COUNT_MAX
     } else {
         CLIENT_COUNT_EARLIER
     };
-    let left_out = wanted.split_off(wanted.len().min(most));
-    unknown.extend(left_out.first().map(|first| {
-        format!("{} routes, from {} on, were not tested, because only {most} get a client. Choose others under `traffic`", left_out.len(), first.name)
-    }));
-    let last = rests_at + proxy_wait_ns(ended.swarm()) + SECOND;
-    let rounds = search.fault_count_max.clamp(1, 2) as u64;
-    let until = last
-        + search
-            .lasting_ns
-            .saturating_add(2 * MINUTE)
-            .saturating_mul(rounds);
-    let step_ns = (last.0 / POLL_COUNT_MAX).max(1).next_multiple_of(SECOND);
-    // Wait until the proxies have discovered their routes, which show the services behind them.
-    let mut at_rest = ended;
-    at_rest.run_until(last.max(at_rest.moment().time));
-    let mut now = run.moment().time;
-    while !wanted.is_empty() && now < last {
-        now = now + step_ns;
-        run.run_until(now);
-        let open = complete_entrances(run.swarm());
-        wanted.retain(|entrance| {
-            let works = open.iter().any(|it| it.name == entrance.name);
-            if works {
-                groups.add(scenario.traffic.len(), entrance, at_rest.swarm());
-                scenario
-                    .traffic
-                    .push(ClientProfile::PATIENT.client(entrance, now + SECOND, until));
-            }
-            !works
-        });
+    if entrances.len() > count_max {
+        let left_out = entrances.split_off(count_max);
+        notes.push(format!(
+            "{} routes, from {} on, were not tested, because only {count_max} get a client. \
+             Choose others under `traffic`",
+            left_out.len(),
+            left_out[0].name
+        ));
     }
-    unknown.extend(wanted.iter().map(|it| {
-        format!(
-            "{} was not tested, because its services never have all their tasks",
-            it.name
-        )
-    }));
-    let latest = scenario
-        .traffic
-        .iter()
-        .map(|client| client.from + SECOND)
-        .max();
-    let period = latest.map(|from| Expectation {
+    (entrances, notes)
+}
+
+/// Returns when the clients stop, which leaves time for up to two faults in a row after `from`.
+fn traffic_end(from: SimTime, search: &Search) -> SimTime {
+    let fault_count = search.fault_count_max.clamp(1, 2) as u64;
+    let per_fault_ns = search.lasting_ns.saturating_add(AFTER_REPAIR_NS);
+    from + per_fault_ns.saturating_mul(fault_count)
+}
+
+fn period_with_all_clients(scenario: &ParsedScenario) -> Option<Expectation> {
+    let from = scenario.traffic.iter().map(|client| client.from).max()? + SECOND;
+    Some(Expectation {
         when: When::Always { from, to: None },
         claim: Claim::Traffic(TrafficClaim::default()),
         why: None,
@@ -121,6 +153,5 @@ pub(crate) fn add(
         translations: Translated::default(),
         span: Span::default(),
         place: ScalarPlace::default(),
-    });
-    Ok((groups, period.into_iter().collect(), unknown))
+    })
 }

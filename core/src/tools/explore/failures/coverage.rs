@@ -37,7 +37,7 @@ impl Check {
     pub fn outlook(&self) -> String {
         let what = match &self.draws {
             None => "with the ties and the timing that the seed gives".to_owned(),
-            Some(it) => format!("and {} random runs", grouped(it.random.total() as u64)),
+            Some(draws) => format!("and {} random runs", grouped(draws.random.total() as u64)),
         };
         format!("trying {} cases {what}", grouped(self.cases.len() as u64))
     }
@@ -56,9 +56,13 @@ impl Check {
 
     /// Whether the check has every failure at the chosen moments.
     fn has_all_failures(&self) -> bool {
-        let single_faults = self.cases.iter().filter(|it| it.faults.len() == 1).count();
-        self.search.fault_count_max == 0
-            || self.search.fault_count_max == 1 && single_faults == self.single_count
+        let tried_count = self.cases.iter().filter(|it| it.faults.len() == 1).count();
+        match self.search.fault_count_max {
+            0 => true,
+            1 => tried_count == self.single_count,
+            // Combinations of faults are always a sample.
+            _ => false,
+        }
     }
 
     /// Whether the check has every failure at the chosen moments, and every initial state.
@@ -70,19 +74,21 @@ impl Check {
     /// Returns how many runs the results rest on, and whether the directed ones have tried every
     /// choice or a sample.
     pub fn certainty(&self, tally: DrawTally) -> Certainty {
-        let seeds = self
+        let seed_count = self
             .cases
             .iter()
             .filter(|it| it.faults.is_empty())
             .count()
             .max(1);
+        let has_every_choice = self.has_all_cases()
+            && !self.lacks_choices()
+            && !tally.is_sample
+            && !self.has_untried_moments();
+
         Certainty::new(
-            self.has_all_cases()
-                && !self.lacks_choices()
-                && !tally.is_sample
-                && !self.has_untried_moments(),
+            has_every_choice,
             [tally.count, tally.random_count],
-            self.draws.is_none().then_some(seeds),
+            self.draws.is_none().then_some(seed_count),
         )
     }
 
@@ -101,10 +107,11 @@ impl Check {
     /// Whether the requirement has a time limit, which the effects of a failure and of a later step
     /// can use up together.
     fn has_later_step(&self, requirement: usize) -> bool {
-        matches!(
+        let has_time_limit = matches!(
             self.requirements[requirement].claim(),
             Some(Claim::Tolerant(_))
-        ) && self.later_steps(requirement).next().is_some()
+        );
+        has_time_limit && self.later_steps(requirement).next().is_some()
     }
 
     /// Whether a moment was left out at which a failure could break the requirement.
@@ -124,28 +131,33 @@ impl Check {
     /// still violate it.
     pub(crate) fn evidence(&self, requirement: usize, results: &[CaseResult]) -> SearchEvidence {
         let monitored = &self.requirements[requirement];
-        let own = self
+        let draws = self
             .cases
             .iter()
             .zip(results)
-            .filter(|it| monitored.is_about(it.0));
-        let draws = own.map(|it| it.1.draws.as_ref());
+            .filter(|(case, _)| monitored.is_about(case))
+            .map(|(_, result)| result.draws.as_ref());
+
+        let depends_on_seed = monitored
+            .claim()
+            .is_some_and(symmetry::depends_on_unenumerable_randomness);
         let is_whole = self.has_all_cases()
-            && !monitored
-                .claim()
-                .is_some_and(symmetry::depends_on_unenumerable_randomness)
-            && draws.clone().all(|it| it.is_some_and(|it| it.is_whole));
-        let has = |doubt| {
+            && !depends_on_seed
+            && draws
+                .clone()
+                .all(|of_case| of_case.is_some_and(|it| it.is_whole));
+        let has_doubt = |doubt| {
             draws
                 .clone()
                 .flatten()
                 .any(|it| it.doubts.contains(&(requirement, doubt)))
         };
+
         SearchEvidence::holds(&[
             (CoverageGap::Choices, !is_whole),
             (CoverageGap::Moments, self.lacks_moments(requirement)),
-            (CoverageGap::SplitVotes, has(ToleranceDoubt::Election)),
-            (CoverageGap::Margin, has(ToleranceDoubt::Margin)),
+            (CoverageGap::SplitVotes, has_doubt(ToleranceDoubt::Election)),
+            (CoverageGap::Margin, has_doubt(ToleranceDoubt::Margin)),
             (CoverageGap::LaterStep, self.has_later_step(requirement)),
         ])
     }

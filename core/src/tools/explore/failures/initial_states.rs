@@ -12,6 +12,9 @@ use crate::tools::explore::requirements::symmetry;
 use crate::tools::explore::scheduler::draws::DrawQueue;
 use crate::tools::explore::scheduler::rounds::LaneNeed;
 
+/// A check has at most this many initial states for each repetition that measures odds.
+const STATES_PER_REPEAT: usize = 3;
+
 /// The initial states that are known so far, and the draws of the set-up that look for more.
 #[derive(Clone, Debug)]
 pub(crate) struct InitialStates {
@@ -30,7 +33,7 @@ pub(crate) struct InitialStates {
 #[derive(Clone, Debug)]
 pub(crate) struct InitialState {
     pub(crate) script: DrawScript,
-    /// The result of [`Check::excused`] for this state.
+    /// The result of [`Check::exempt_requirements`] for this state.
     pub(crate) excused: Vec<usize>,
 }
 
@@ -45,12 +48,12 @@ impl InitialStates {
         if check.search.fault_count_max > 1 {
             // Make every node distinct. Combinations of faults are sampled by node name, so no node
             // can stand for another.
-            let own = Arc::make_mut(&mut symmetry);
-            own.kinds
-                .values_mut()
-                .zip(0..)
-                .for_each(|(kind, index)| *kind = index);
+            let kinds = &mut Arc::make_mut(&mut symmetry).kinds;
+            for (index, kind) in kinds.values_mut().enumerate() {
+                *kind = index;
+            }
         }
+
         Self {
             symmetry,
             list: Vec::new(),
@@ -64,22 +67,26 @@ impl InitialStates {
     /// outcomes. Returns the number of draws so far, and how many there are in all.
     pub(crate) fn find(&mut self, check: &Check, count_max: usize) -> (usize, LaneNeed) {
         let baseline = Case::without_faults(check.given.seed);
-        let (mut due_counts, mut count) = (self.due_counts.to_vec(), self.queue.count());
+        let mut due_counts = self.due_counts.to_vec();
+        let mut draw_count = self.queue.count();
+
         self.queue.each(count_max, &mut |_, tape| {
             let explorer = explorer(&self.symmetry, check, tape);
             let mut run = check.start_baseline(baseline.seed, Some(explorer), |_, _| {});
             check.finish(&mut run, &baseline);
+
             let tape = std::mem::take(&mut run.explorer()?.tape);
             if self.seen.insert(tape.effect()) {
                 self.list.push(InitialState {
                     script: tape.script(),
                     excused: check.exempt_requirements(&run),
                 });
-                due_counts.push(count);
+                due_counts.push(draw_count);
             }
-            count += 1;
+            draw_count += 1;
             (self.list.len() < check.start_count_max()).then_some(tape)
         });
+
         self.due_counts = due_counts.into();
         (self.queue.count(), self.queue.need())
     }
@@ -108,14 +115,14 @@ impl Check {
     /// without faults. Their limits come from the first such run, and this one misses them only
     /// because its ties or timing differ.
     pub(crate) fn exempt_requirements(&self, ended: &Simulation) -> Vec<usize> {
-        let all = self.requirements.iter().enumerate();
-        let excused = all.filter(|(index, it)| it.is_baseline_variation(*index, ended));
-        excused.map(|it| it.0).collect()
+        (0..self.requirements.len())
+            .filter(|&index| self.requirements[index].is_baseline_variation(index, ended))
+            .collect()
     }
 
     /// Returns the most initial states that a check has. Each thread keeps a simulation of every
     /// one.
     pub(crate) const fn start_count_max(&self) -> usize {
-        3 * self.repeat_count
+        STATES_PER_REPEAT * self.repeat_count
     }
 }

@@ -21,18 +21,45 @@ use crate::tools::explore::scheduler::rounds::{
     DrawBudget, Lane, LaneOutlook, LaneSource, RANK_STEP, RunScheduler, rank_of,
 };
 
-/// The state of a check that tries ties and timings. Lane 0 is the set-up, and the others are cases
-/// with faults.
+/// The lane of the run without faults. All other lanes are cases with faults.
+const SETUP_LANE: usize = 0;
+const SETUP_LEVEL: usize = 0;
+const FAULT_LEVEL: usize = 1;
+/// A failure with no visible bearing on a requirement begins this many rounds later.
+const UNRELATED_DELAY: u32 = 2 * RANK_STEP;
+/// The rank of the first combinations of faults. The first draw of a combination comes up to this
+/// many rounds before its rank.
+const COMBINATION_RANK: u32 = 2 * RANK_STEP;
+/// A check that goes on to try every choice has room for this many random runs for each repetition
+/// that measures odds.
+const RANDOM_RUNS_PER_REPEAT: usize = 10;
+
+/// The state of a check that tries ties and timings.
 #[derive(Clone, Debug)]
 pub(crate) struct CaseLanes {
     pub(crate) states: InitialStates,
     pub(crate) random: RandomCases,
     scheduler: RunScheduler,
-    /// The case of each lane, with what its turns have played.
-    lanes: Vec<(Case, Option<Box<CaseProgress>>)>,
+    lanes: Vec<CaseLane>,
+    /// The index in `lanes` of each case.
     numbers: BTreeMap<Case, usize>,
     /// If the user has set no limit on the runs, the most that may be spent on trying every choice.
     finish_count: Option<usize>,
+}
+
+#[derive(Clone, Debug)]
+struct CaseLane {
+    case: Case,
+    /// What the turns of the case have played. None before its first turn.
+    progress: Option<Box<CaseProgress>>,
+}
+
+/// A single fault, with its place in the order of first draws.
+struct RankedFault<'f> {
+    fault: &'f TimedFault,
+    first_round: u32,
+    /// How many other moments of the same failure come before this one.
+    position: usize,
 }
 
 /// Gives the [`RunScheduler`] all lanes of a check at once.
@@ -48,7 +75,7 @@ impl LaneSource for CaseSource {
 
     fn outlook(&self, _: u32) -> LaneOutlook {
         LaneOutlook {
-            level_count: 2,
+            level_count: FAULT_LEVEL + 1,
             is_decided: false,
             is_covered: true,
             is_sample: self.is_sample,
@@ -61,89 +88,151 @@ impl CaseLanes {
     /// Returns the number of directed runs that a case has been granted. A case that is not listed
     /// gets none.
     pub(crate) fn draw_count(&self, case: &Case) -> usize {
+        if case.faults.is_empty() {
+            return self.states.list.len();
+        }
         match self.numbers.get(case) {
-            _ if case.faults.is_empty() => self.states.list.len(),
             Some(&lane) => self.scheduler.granted_count(lane),
             None => 0,
         }
     }
 
-    /// Whether the runs have not reached for any of the cases with several faults.
+    /// Whether the runs were too few for any of the cases with several faults.
     pub(crate) fn lacks_combinations(&self) -> bool {
-        let first = self.lanes.iter().position(|it| it.0.faults.len() > 1);
+        let first = self
+            .lanes
+            .iter()
+            .position(|lane| lane.case.faults.len() > 1);
         first.is_some_and(|it| self.scheduler.granted_count(it) == 0)
     }
 
     /// Returns what the turns of a case have played.
     pub(crate) fn progress(&self, case: &Case) -> Option<&CaseProgress> {
-        self.lanes[*self.numbers.get(case)?].1.as_deref()
+        self.lanes[*self.numbers.get(case)?].progress.as_deref()
+    }
+
+    /// Whether a turn has broken the requirement with this index.
+    fn breaks(&self, requirement: usize) -> bool {
+        self.lanes
+            .iter()
+            .filter_map(|lane| lane.progress.as_ref())
+            .any(|progress| progress.breaks(requirement))
+    }
+
+    /// Plays the turn of the set-up, which looks for further initial states.
+    fn play_setup_turn(&mut self, check: &Check) {
+        self.scheduler.take_turns();
+        let granted_count = self.scheduler.granted_count(SETUP_LANE);
+        let (count, need) = self.states.find(check, granted_count);
+        self.scheduler.note(SETUP_LANE, count, need);
+    }
+}
+
+/// Ranks the loss of a zone before that of a node, and that before any other failure.
+fn kind_rank(kind: Kind) -> u32 {
+    match kind.target() {
+        Target::Zone => 0,
+        _ if kind == Kind::Power => RANK_STEP,
+        _ => 2 * RANK_STEP,
     }
 }
 
 impl Check {
     /// Returns the cases in the order of their first draws, as far as `--runs` can reach.
     fn ranked(&self, single_faults: &[TimedFault]) -> Vec<(Case, Lane)> {
-        let (seed, search) = (self.given.seed, &self.search);
-        let kind_rank = |kind: Kind| match kind.target() {
-            Target::Zone => 0,
-            _ if kind == Kind::Power => RANK_STEP,
-            _ => 2 * RANK_STEP,
-        };
-        let mut all: Vec<&TimedFault> = single_faults.iter().collect();
-        Stream::new(seed, "explore").shuffle(&mut all);
-        all.order_by_key(|it| match kind_rank(it.mishap.kind) {
-            rank if rank <= RANK_STEP => (rank, Some(it.at_ns) != self.idle_at()),
-            rank => (rank, true),
-        });
-        let mut counts = FlatMap::<&Mishap, usize>::new();
-        let all = all.into_iter().map(|fault| {
-            let count = counts.entry(&fault.mishap).or_default();
-            let position = std::mem::replace(count, *count + 1);
-            let delay = u32::from(self.unrelated.has_failure(&fault.mishap)) * 2 * RANK_STEP;
-            ((rank_of(position) + delay, position), fault)
-        });
-        let mut all: Vec<_> = all.collect();
-        all.order_by_key(|it| it.0);
-        all.truncate(search.run_count_max.saturating_sub(1));
-        let mut ranked = vec![(Case::without_faults(seed), Lane::new(0, 0, 0, false))];
-        ranked.extend(all.into_iter().map(|((round, _), fault)| {
-            let (faults, rank) = (vec![fault.clone()], round + kind_rank(fault.mishap.kind));
-            (Case { seed, faults }, Lane::new(1, rank, round, false))
-        }));
-        let several = combinations(
+        let seed = self.given.seed;
+        let search = &self.search;
+        let mut ranked = vec![(
+            Case::without_faults(seed),
+            Lane::new(SETUP_LEVEL, 0, 0, false),
+        )];
+
+        let mut singles = self.ranked_faults(single_faults);
+        singles.truncate(search.run_count_max.saturating_sub(1));
+        for single in singles {
+            let rank = single.first_round + kind_rank(single.fault.mishap.kind);
+            let lane = Lane::new(FAULT_LEVEL, rank, single.first_round, false);
+            let faults = vec![single.fault.clone()];
+            ranked.push((Case { seed, faults }, lane));
+        }
+
+        let combined = combinations(
             single_faults,
             &[seed],
             search.fault_count_max,
             search.run_count_max,
         );
-        ranked.extend(several.into_iter().enumerate().map(|(index, case)| {
+        for (index, case) in combined.into_iter().enumerate() {
+            let rank = rank_of(index).max(COMBINATION_RANK);
             // Combinations begin once each failure was tried alone.
-            let rank = rank_of(index).max(2 * RANK_STEP);
-            (
-                case,
-                Lane::new(1, rank, (rank - 2 * RANK_STEP).max(1), false),
-            )
-        }));
+            let first_round = (rank - COMBINATION_RANK).max(1);
+            ranked.push((case, Lane::new(FAULT_LEVEL, rank, first_round, false)));
+        }
+        ranked
+    }
+
+    /// Orders the single faults so that each failure comes at one moment before any comes at a
+    /// second. The loss of a zone or a node strikes the idle cluster first, and all other moments
+    /// are in random order.
+    fn ranked_faults<'f>(&self, single_faults: &'f [TimedFault]) -> Vec<RankedFault<'f>> {
+        let mut faults: Vec<&TimedFault> = single_faults.iter().collect();
+        Stream::new(self.given.seed, "explore").shuffle(&mut faults);
+        faults.order_by_key(|fault| {
+            let rank = kind_rank(fault.mishap.kind);
+            let is_loss_when_idle = rank <= RANK_STEP && Some(fault.at_ns) == self.idle_at();
+            (rank, !is_loss_when_idle)
+        });
+
+        let mut moment_counts = FlatMap::<&Mishap, usize>::new();
+        let mut ranked = Vec::with_capacity(faults.len());
+        for fault in faults {
+            let moment_count = moment_counts.entry(&fault.mishap).or_default();
+            let position = *moment_count;
+            *moment_count += 1;
+
+            let mut first_round = rank_of(position);
+            if self.unrelated.has_failure(&fault.mishap) {
+                first_round += UNRELATED_DELAY;
+            }
+            ranked.push(RankedFault {
+                fault,
+                first_round,
+                position,
+            });
+        }
+
+        ranked.order_by_key(|it| (it.first_round, it.position));
         ranked
     }
 
     /// Begins to share the runs among the cases. [`Self::turns`] then has what must be played
     /// before they are listed.
     pub(crate) fn schedule(&mut self, single_faults: &[TimedFault], random_count: Option<usize>) {
+        let single_faults = if self.search.fault_count_max > 0 {
+            single_faults
+        } else {
+            &[]
+        };
         let random = RandomCases::new(self, single_faults, random_count);
         let (cases, lanes): (Vec<Case>, Vec<Lane>) = self.ranked(single_faults).into_iter().unzip();
+
         let count_max = self.search.run_count_max.max(1) - random.budget.reserved_count;
         let budget = DrawBudget {
             count_max,
             sample_count: count_max,
             played_count: 0,
         };
+        let unplayed = cases.iter().map(|case| CaseLane {
+            case: case.clone(),
+            progress: None,
+        });
+
         self.draws = Some(CaseLanes {
             states: InitialStates::new(self),
             random,
-            scheduler: RunScheduler::new(1, budget),
+            scheduler: RunScheduler::new(FAULT_LEVEL, budget),
             numbers: cases.iter().cloned().zip(0..).collect_tree(),
-            lanes: cases.iter().map(|it| (it.clone(), None)).collect(),
+            lanes: unplayed.collect(),
             finish_count: None,
         });
         self.cases = cases;
@@ -156,57 +245,68 @@ impl Check {
         let Some(mut draws) = self.draws.take() else {
             return;
         };
-        let (scheduler, states) = (&mut draws.scheduler, &mut draws.states);
+
+        // Play the turns of the set-up here, so that callers only get turns of cases.
         let mut source = CaseSource { lanes, is_sample };
-        let is_broken = |index| {
-            let mut played = draws.lanes.iter().filter_map(|it| it.1.as_ref());
-            played.any(|it| it.breaks(index))
-        };
         loop {
-            source.is_sample |= !states.may_be_exhaustive();
-            scheduler.advance(&mut source);
-            // A check goes on only with the cases that it has listed, so that a caller's numbers
-            // stay valid.
+            source.is_sample |= !draws.states.may_be_exhaustive();
+            draws.scheduler.advance(&mut source);
             if let Some(count_max) = draws.finish_count
                 && count_max > self.search.run_count_max
-                && !self.has_untried_moments()
-                && scheduler.turns().is_none()
-                && (0..draws.lanes.len()).all(|it| scheduler.granted_count(it) > 0)
-                // Further runs could not change the verdict on any requirement.
-                && !(0..self.requirements.len()).all(is_broken)
+                && self.is_worth_extending(&draws)
             {
-                scheduler.extend(count_max, &mut source);
+                draws.scheduler.extend(count_max, &mut source);
             }
-            if *scheduler.turn_lanes() != [0] {
+
+            if *draws.scheduler.turn_lanes() != [SETUP_LANE] {
                 break;
             }
-            scheduler.take_turns();
-            let (count, need) = states.find(self, scheduler.granted_count(0));
-            scheduler.note(0, count, need);
+            draws.play_setup_turn(self);
         }
+
         // A player is fastest if the times of the failures ascend.
-        (scheduler.turn_lanes()).order_by_key(|&it| draws.lanes[it].0.first_at());
-        let is_listed = scheduler.turns().is_none();
+        let turn_lanes = draws.scheduler.turn_lanes();
+        turn_lanes.order_by_key(|&lane| draws.lanes[lane].case.first_at());
+
+        let is_listed = draws.scheduler.turns().is_none();
         self.draws = Some(draws);
         if is_listed {
             self.list_cases();
         }
     }
 
+    /// Whether the check has stopped at its limit, and further runs could cover every choice for
+    /// some requirement.
+    fn is_worth_extending(&self, draws: &CaseLanes) -> bool {
+        if self.has_untried_moments() || draws.scheduler.turns().is_some() {
+            return false;
+        }
+
+        // A check goes on only with the cases that it has listed, so that a caller's numbers stay
+        // valid.
+        let has_every_case =
+            (0..draws.lanes.len()).all(|lane| draws.scheduler.granted_count(lane) > 0);
+        // Further runs cannot change the verdict on a broken requirement.
+        has_every_case && (0..self.requirements.len()).any(|index| !draws.breaks(index))
+    }
+
+    /// Keeps the cases that have draws, and shares the random runs among them.
     fn list_cases(&mut self) {
         let Some(draws) = &mut self.draws else {
             return;
         };
         let granted = (0..draws.lanes.len()).filter(|&it| draws.scheduler.granted_count(it) > 0);
-        self.cases = granted.map(|it| draws.lanes[it].0.clone()).collect();
+        self.cases = granted.map(|it| draws.lanes[it].case.clone()).collect();
         self.cases.order_by(Case::report_order);
-        let mut left = (self.search.run_count_max).saturating_sub(draws.scheduler.spent_count());
+
+        let spent_count = draws.scheduler.spent_count();
+        let mut left_count = self.search.run_count_max.saturating_sub(spent_count);
         // A sample keeps to its limit. Only a check that may go on to try every choice has more
         // room.
         if draws.finish_count.is_some() && draws.scheduler.exceeds_sample() {
-            left = left.max(10 * self.repeat_count);
+            left_count = left_count.max(RANDOM_RUNS_PER_REPEAT * self.repeat_count);
         }
-        draws.random.share(&self.cases, left);
+        draws.random.share(&self.cases, left_count);
     }
 
     /// Returns the numbers of the turns that must be played before the cases are listed. None once
@@ -217,7 +317,7 @@ impl Check {
 
     pub(crate) fn play_turn(&self, player: &mut CheckPlayer, number: usize) -> CaseProgress {
         let draws = self.draws.as_ref().expect("only a scheduler has turns");
-        let case = &draws.lanes[draws.scheduler.lane_of(number)].0;
+        let case = &draws.lanes[draws.scheduler.lane_of(number)].case;
         player.directed(self, case, draws.draw_count(case))
     }
 
@@ -232,8 +332,9 @@ impl Check {
         for (lane, progress) in lanes.into_iter().zip(played) {
             let (count, need) = progress.need(&draws.states);
             draws.scheduler.note(lane, count, need);
-            draws.lanes[lane].1 = Some(Box::new(progress));
+            draws.lanes[lane].progress = Some(Box::new(progress));
         }
+
         if is_interrupted {
             self.list_cases();
         } else {
@@ -255,10 +356,14 @@ impl Check {
     /// managers do. So if the user has set no limit, the new check may only take twice the runs of
     /// this one to try them all.
     pub(crate) fn begin_with_fix(&self, scenario: &ParsedScenario) -> Result<Self, Diagnostics> {
-        let (options, draws) = (self.options.budget.into(), self.draws.as_ref());
+        let options = self.options.budget.into();
+        let draws = self.draws.as_ref();
         let asked = draws.and_then(|it| it.random.budget.asked);
         let mut check = Self::begin(scenario, &options, &self.search, CaseList::Current, asked)?;
-        if let Some(draws) = draws.filter(|it| it.finish_count.is_some()) {
+
+        if let Some(draws) = draws
+            && draws.finish_count.is_some()
+        {
             check.lift_limit(2 * draws.scheduler.spent_count());
         }
         Ok(check)

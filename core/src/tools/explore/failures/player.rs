@@ -25,7 +25,7 @@ pub struct CheckPlayer {
     baseline: FlatMap<(RecipeDraw, u64), BranchPoint>,
     /// Caches the requirements that a combination of faults violates with one fault removed, in so
     /// many draws. Many combinations share such a subset.
-    parts: FlatMap<(Case, usize), Vec<usize>>,
+    broken_by_subset: FlatMap<(Case, usize), Vec<usize>>,
     is_traced: bool,
 }
 
@@ -34,11 +34,11 @@ pub struct CheckPlayer {
 struct BranchPoint {
     before: SimTime,
     run: Box<Simulation>,
-    /// The result of [`Check::excused`], once a random run has needed it.
+    /// The result of [`Check::exempt_requirements`], once a random run has needed it.
     excused: Option<Vec<usize>>,
 }
 
-/// Which of the runs of a case it is.
+/// Identifies a run among those of its case.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum CaseDraw {
     /// The run is directed, and starts from the initial state with this index.
@@ -69,18 +69,26 @@ pub struct CaseProgress {
 
 #[derive(Clone, Debug, Default)]
 struct CaseTally {
-    /// For each violated requirement: its worst effect, the run that had it, and the number of
-    /// violating runs.
-    worst: FlatMap<usize, (Cost, CaseDraw, usize)>,
+    /// The worst violation of each violated requirement, by the requirement's index.
+    worst: FlatMap<usize, WorstViolation>,
     findings: Vec<SwarmFinding>,
     draws: CaseDraws,
 }
 
+#[derive(Clone, Debug)]
+struct WorstViolation {
+    cost: Cost,
+    /// The run that had `cost`.
+    draw: CaseDraw,
+    /// The number of runs that violated the requirement, however badly.
+    run_count: usize,
+}
+
 impl CaseRun<'_> {
     pub(crate) fn violations(&self, check: &Check) -> Violations {
-        let mut all = violations(check, self.case, &self.run);
-        all.retain(|it| !self.excused.contains(&it.0));
-        all
+        let mut broken = violations(check, self.case, &self.run);
+        broken.retain(|(requirement, _)| !self.excused.contains(requirement));
+        broken
     }
 
     /// Returns the findings that are new or worse compared with the run without faults.
@@ -89,18 +97,24 @@ impl CaseRun<'_> {
             return Vec::new();
         };
         let observer = SwarmObserver::of(&self.run).after_waiting(self.end == End::Overtime);
-        let mut all = slow_nodes::marked(rating::beyond(baseline, observer.findings()), &self.run);
-        all.retain(|finding| {
-            let is_about = |&it: &usize| check.requirements[it].requirement.is_about(finding);
-            !self.excused.iter().any(is_about)
-                && !(check.restart_loops.as_ref()).is_some_and(|it| it.explains(finding))
-        });
-        all
+        let mut findings =
+            slow_nodes::marked(rating::beyond(baseline, observer.findings()), &self.run);
+
+        for &index in self.excused {
+            let excused = &check.requirements[index].requirement;
+            findings.retain(|finding| !excused.is_about(finding));
+        }
+        if let Some(loops) = &check.restart_loops {
+            findings.retain(|finding| !loops.explains(finding));
+        }
+        findings
     }
 
     pub(crate) fn recipe(&mut self, check: &Check) -> RunRecipe {
         let mut draw = check.start_of(self.draw);
-        if let (RecipeDraw::Directed(scripts), Some(explorer)) = (&mut draw, self.run.explorer()) {
+        if let RecipeDraw::Directed(scripts) = &mut draw
+            && let Some(explorer) = self.run.explorer()
+        {
             scripts.push(explorer.tape.script());
         }
         RunRecipe::of_case(self.case, draw)
@@ -109,12 +123,12 @@ impl CaseRun<'_> {
 
 impl CaseProgress {
     fn new(case: &Case) -> Self {
-        let faults = case.faults.iter().map(|it| {
+        let faults = case.faults.iter().map(|fault| {
             format!(
                 "{} {} {}",
-                it.at_ns.0,
-                it.mishap.kind.as_str(),
-                it.mishap.subject
+                fault.at_ns.0,
+                fault.mishap.kind.as_str(),
+                fault.mishap.subject
             )
         });
         Self {
@@ -143,48 +157,75 @@ impl CaseProgress {
             findings,
             mut draws,
         } = self.tally;
-        (draws.count, draws.is_whole) = (self.queue.count(), self.queue.is_whole());
-        for (&requirement, &(_, draw, count)) in &worst {
-            match draw {
+        draws.count = self.queue.count();
+        draws.is_whole = self.queue.is_whole();
+
+        let mut broken = Vec::new();
+        for (requirement, violation) in worst {
+            match violation.draw {
                 CaseDraw::Directed(0) => {}
                 CaseDraw::Directed(state) => draws.worst_initial_states.push((requirement, state)),
                 CaseDraw::Random(number) => draws.worst_random_runs.push((requirement, number)),
             }
-            if count < draws.count + draws.random_count {
+            if violation.run_count < draws.count + draws.random_count {
                 draws.by_chance.push(requirement);
             }
+            broken.push((requirement, violation.cost));
         }
+
         CaseResult {
-            broken: worst.into_iter().map(|(index, it)| (index, it.0)).collect(),
+            broken,
             broken_by_fewer: Vec::new(),
             findings: Some(findings),
-            draws: check.draws.as_ref().map(|_| draws),
+            draws: check.draws.is_some().then_some(draws),
         }
     }
 }
 
 impl CaseTally {
     /// Adds a run, and keeps the worst effect on each requirement.
-    fn add(&mut self, check: &Check, played: &mut CaseRun<'_>) -> bool {
+    fn add(&mut self, check: &Check, played: &mut CaseRun<'_>) {
         for (requirement, cost) in played.violations(check) {
-            let known = self.worst.entry(requirement);
-            let known = known.or_insert_with(|| (cost.clone(), played.draw, 0));
-            known.2 += 1;
-            if cost.size > known.0.size {
-                (known.0, known.1) = (cost, played.draw);
+            let worst = self
+                .worst
+                .entry(requirement)
+                .or_insert_with(|| WorstViolation {
+                    cost: cost.clone(),
+                    draw: played.draw,
+                    run_count: 0,
+                });
+            worst.run_count += 1;
+            if cost.size > worst.cost.size {
+                worst.cost = cost;
+                worst.draw = played.draw;
             }
         }
-        let seen = played.findings(check);
-        if !seen.is_empty() {
-            self.findings = rating::worst_of(self.findings.iter().chain(&seen));
+
+        let findings = played.findings(check);
+        if !findings.is_empty() {
+            self.findings = rating::worst_of(self.findings.iter().chain(&findings));
         }
+
         match played.draw {
             CaseDraw::Directed(_) => coverage::note_doubts(&mut self.draws.doubts, &played.run),
             CaseDraw::Random(_) => self.draws.random_count += 1,
         }
         let explorer = played.run.explorer();
         self.draws.has_bystander |= explorer.is_some_and(|it| it.pace.has_bystander);
-        true
+    }
+}
+
+impl CaseDraws {
+    /// Notes that the worst run for a requirement is one of the random runs in `block`.
+    fn take_worst_run(&mut self, requirement: usize, block: &Self) {
+        let is_for_requirement = |&(index, _): &(usize, usize)| index == requirement;
+        self.worst_initial_states
+            .retain(|it| !is_for_requirement(it));
+        self.worst_random_runs.retain(|it| !is_for_requirement(it));
+
+        let mut worst_runs = block.worst_random_runs.iter().copied();
+        self.worst_random_runs
+            .extend(worst_runs.find(is_for_requirement));
     }
 }
 
@@ -203,7 +244,7 @@ impl CaseResult {
         // A violation is certain only if every run on both sides has it.
         draws.by_chance.extend(&block_draws.by_chance);
         for &(requirement, _) in self.broken.iter().chain(&block.broken) {
-            let is_in = |broken: &Violations| broken.iter().any(|it| it.0 == requirement);
+            let is_in = |broken: &Violations| broken.iter().any(|&(index, _)| index == requirement);
             if !is_in(&self.broken) || !is_in(&block.broken) {
                 draws.by_chance.push(requirement);
             }
@@ -212,19 +253,16 @@ impl CaseResult {
         draws.by_chance.dedup();
 
         for (requirement, cost) in &block.broken {
-            match self.broken.iter_mut().find(|it| it.0 == *requirement) {
+            let earlier = self
+                .broken
+                .iter_mut()
+                .find(|(index, _)| index == requirement);
+            match earlier {
                 Some((_, worst)) if worst.size >= cost.size => continue,
                 Some((_, worst)) => worst.clone_from(cost),
                 None => self.broken.push((*requirement, cost.clone())),
             }
-
-            let worst_run = block_draws
-                .worst_random_runs
-                .iter()
-                .find(|it| it.0 == *requirement);
-            draws.worst_initial_states.retain(|it| it.0 != *requirement);
-            draws.worst_random_runs.retain(|it| it.0 != *requirement);
-            draws.worst_random_runs.extend(worst_run);
+            draws.take_worst_run(*requirement, block_draws);
         }
 
         let earlier = self.findings.take().unwrap_or_default();
@@ -241,8 +279,8 @@ impl Check {
         match (&self.draws, draw) {
             (None, _) => RecipeDraw::Own,
             (Some(_), CaseDraw::Random(_)) => RecipeDraw::Random,
-            (Some(it), CaseDraw::Directed(index)) => {
-                RecipeDraw::Directed(vec![it.states.list[index].script.clone()])
+            (Some(draws), CaseDraw::Directed(index)) => {
+                RecipeDraw::Directed(vec![draws.states.list[index].script.clone()])
             }
         }
     }
@@ -261,9 +299,11 @@ impl Check {
             }
             _ => None,
         };
+
         self.start_baseline(recipe.seed, explorer, |scenario, options| {
             recipe.apply_choices_to(scenario);
-            (options.untraced, options.notes_choices) = (!is_traced, notes_choices);
+            options.untraced = !is_traced;
+            options.notes_choices = notes_choices;
         })
     }
 
@@ -300,7 +340,8 @@ impl CheckPlayer {
         let case = &check.cases[block.case];
         let mut progress = CaseProgress::new(case);
         self.for_each_random_run(check, case, block.numbers.clone(), &mut |played| {
-            progress.tally.add(check, played)
+            progress.tally.add(check, played);
+            true
         });
         progress.into_result(check)
     }
@@ -318,90 +359,116 @@ impl CheckPlayer {
         let random_count = check.draws.as_ref().map_or(0, |it| it.random.count(case));
         let numbers = 0..random_count.min(random_count_max);
         self.for_each_random_run(check, case, numbers, &mut |played| {
-            progress.tally.add(check, played)
+            progress.tally.add(check, played);
+            true
         });
 
         let mut result = progress.into_result(check);
-        for without in (0..case.faults.len()).filter(|_| case.faults.len() > 1) {
-            if result.broken.is_empty() {
-                break;
-            }
-            let mut fewer = case.clone();
-            fewer.faults.remove(without);
-            let count = count.max(check.draw_count(&fewer));
-            let key = (fewer, count);
-            let known = self.parts.remove(&key).unwrap_or_else(|| {
-                // Run the subset on a copy of this player. It may advance the run without faults
-                // past the time that the next case needs.
-                let mut own = Self {
-                    baseline: self.baseline.clone(),
-                    ..Self::default()
-                };
-                let progress = own.directed(check, &key.0, count);
-                progress.tally.worst.into_keys().collect()
-            });
-            let explained = result.broken.extract_if(.., |it| known.contains(&it.0));
-            result.broken_by_fewer.extend(explained);
-            self.parts.insert(key, known);
+        if case.faults.len() > 1 {
+            self.set_aside_broken_by_fewer(check, case, count, &mut result);
         }
         result
     }
 
-    /// Plays the directed runs of a case that its turns have not played, up to `count` in all.
-    pub(crate) fn directed(&mut self, check: &Check, case: &Case, count: usize) -> CaseProgress {
-        let known = check.draws.as_ref().and_then(|it| it.progress(case));
-        let mut progress = known.map_or_else(|| CaseProgress::new(case), Clone::clone);
-        let CaseProgress { queue, tally } = &mut progress;
-        self.for_each_directed_run(check, case, (queue, count), &mut |it| tally.add(check, it));
-        progress
-    }
+    /// Moves the violations that also occur without one of the faults to `result.broken_by_fewer`.
+    /// The case itself has had `draw_count` directed runs.
+    fn set_aside_broken_by_fewer(
+        &mut self,
+        check: &Check,
+        case: &Case,
+        draw_count: usize,
+        result: &mut CaseResult,
+    ) {
+        for without in 0..case.faults.len() {
+            if result.broken.is_empty() {
+                break;
+            }
 
-    /// Plays the directed and then the random runs of a case, until `see` returns false.
-    pub(crate) fn for_each_run(&mut self, check: &Check, case: &Case, see: RunVisitor<'_>) {
-        let (mut queue, mut goes_on) = (CaseProgress::new(case).queue, true);
-        self.for_each_directed_run(
-            check,
-            case,
-            (&mut queue, check.draw_count(case)),
-            &mut |it| {
-                goes_on = see(it);
-                goes_on
-            },
-        );
-        if goes_on && let Some(draws) = &check.draws {
-            self.for_each_random_run(check, case, draws.random.runs_to_repeat(case), see);
+            let mut fewer = case.clone();
+            fewer.faults.remove(without);
+            let count = draw_count.max(check.draw_count(&fewer));
+            let also_broken = self.broken_by_subset(check, &fewer, count);
+            let explained = result
+                .broken
+                .extract_if(.., |(index, _)| also_broken.contains(index));
+            result.broken_by_fewer.extend(explained);
         }
     }
 
+    /// Returns the requirements that a part of a combination of faults violates in `count` draws.
+    fn broken_by_subset(&mut self, check: &Check, subset: &Case, count: usize) -> &[usize] {
+        let cached = self.broken_by_subset.entry((subset.clone(), count));
+        cached.or_insert_with(|| {
+            // Run the subset on a copy of this player. It may advance the run without faults past
+            // the time that the next case needs.
+            let mut player = Self {
+                baseline: self.baseline.clone(),
+                ..Self::default()
+            };
+            let progress = player.directed(check, subset, count);
+            progress.tally.worst.into_keys().collect()
+        })
+    }
+
+    /// Plays the directed runs of a case that its turns have not played, up to `count` in all.
+    pub(crate) fn directed(&mut self, check: &Check, case: &Case, count: usize) -> CaseProgress {
+        let earlier = check.draws.as_ref().and_then(|it| it.progress(case));
+        let mut progress = earlier.cloned().unwrap_or_else(|| CaseProgress::new(case));
+
+        self.for_each_directed_run(check, case, &mut progress.queue, count, &mut |played| {
+            progress.tally.add(check, played);
+            true
+        });
+        progress
+    }
+
+    /// Plays the directed and then the random runs of a case, until `visit` returns false.
+    pub(crate) fn for_each_run(&mut self, check: &Check, case: &Case, visit: RunVisitor<'_>) {
+        let mut queue = CaseProgress::new(case).queue;
+        let count = check.draw_count(case);
+        let mut goes_on = true;
+        self.for_each_directed_run(check, case, &mut queue, count, &mut |played| {
+            goes_on = visit(played);
+            goes_on
+        });
+
+        if goes_on && let Some(draws) = &check.draws {
+            self.for_each_random_run(check, case, draws.random.runs_to_repeat(case), visit);
+        }
+    }
+
+    /// Plays the draws of `queue` until it has had `count`, or until `visit` returns false.
     fn for_each_directed_run(
         &mut self,
         check: &Check,
         case: &Case,
-        (queue, count): (&mut DrawQueue, usize),
-        see: RunVisitor<'_>,
+        queue: &mut DrawQueue,
+        count: usize,
+        visit: RunVisitor<'_>,
     ) {
         let states = check.draws.as_ref().map(|it| &it.states);
         if let Some(states) = states {
             queue.due_counts = states.due_counts.clone();
         }
-        queue.each(count, &mut |index, tape| {
-            let draw = CaseDraw::Directed(index);
-            let before = self.before(check, (check.start_of(draw), case.seed), case.first_at());
-            // Only vary ties and timing after a fault. A run without faults keeps those of its
-            // initial state to the end.
-            let is_drawn = !case.faults.is_empty();
+        // Only vary ties and timing after a fault. A run without faults keeps those of its initial
+        // state to the end.
+        let uses_tape = !case.faults.is_empty();
+
+        queue.each(count, &mut |state, tape| {
+            let draw = CaseDraw::Directed(state);
+            let before = self.before(check, check.start_of(draw), case.seed, case.first_at());
             let (run, end) = check.finish_fork(case, &|| {
-                let mut run = before.fork();
-                if let Some(explorer) = run.explorer().filter(|_| is_drawn) {
-                    let mut own = tape.clone();
-                    // Record the state before the failure, so that initial states that agree up to
-                    // here are searched only once.
-                    own.note_rest(explorer.tape.effect());
-                    explorer.begin(own);
+                if uses_tape {
+                    fork_with_tape(before, &tape)
+                } else {
+                    before.fork()
                 }
-                run
             });
-            let excused = states.map_or(&[][..], |it| &it.list[index].excused);
+
+            let excused: &[usize] = match states {
+                Some(states) => &states.list[state].excused,
+                None => &[],
+            };
             let mut played = CaseRun {
                 run,
                 end,
@@ -409,10 +476,14 @@ impl CheckPlayer {
                 draw,
                 excused,
             };
-            let goes_on = see(&mut played);
-            let own = played.run.explorer().filter(|_| is_drawn);
-            let own = own.map(|it| std::mem::take(&mut it.tape));
-            goes_on.then(|| own.unwrap_or(tape))
+            if !visit(&mut played) {
+                return None;
+            }
+
+            match played.run.explorer() {
+                Some(explorer) if uses_tape => Some(std::mem::take(&mut explorer.tape)),
+                _ => Some(tape),
+            }
         });
     }
 
@@ -421,29 +492,30 @@ impl CheckPlayer {
         check: &Check,
         owner: &Case,
         numbers: impl IntoIterator<Item = usize>,
-        see: RunVisitor<'_>,
+        visit: RunVisitor<'_>,
     ) {
         let Some(random) = check.draws.as_ref().map(|it| &it.random) else {
             return;
         };
         for number in numbers {
             let (case, from) = random.case(check, owner, number);
-            if !self.play_random(check, &case, (from, number), see) {
+            if !self.play_random(check, &case, from, number, visit) {
                 return;
             }
         }
     }
 
-    /// Plays a case with the odds of a real swarm, and returns what `see` does. Later cases are
+    /// Plays a case with the odds of a real swarm, and returns what `visit` does. Later cases are
     /// fast if their first fault is not before `from`.
     pub(crate) fn play_random(
         &mut self,
         check: &Check,
         case: &Case,
-        (from, number): (SimTime, usize),
-        see: RunVisitor<'_>,
+        from: SimTime,
+        number: usize,
+        visit: RunVisitor<'_>,
     ) -> bool {
-        let point = self.branch_point(check, (RecipeDraw::Random, case.seed), from);
+        let point = self.branch_point(check, RecipeDraw::Random, case.seed, from);
         let excused = point.excused.get_or_insert_with(|| {
             if check.search.only_expected {
                 return Vec::new();
@@ -452,13 +524,14 @@ impl CheckPlayer {
             check.finish(&mut ended, &Case::without_faults(case.seed));
             check.exempt_requirements(&ended)
         });
+
         let (run, end) = check.finish_fork(case, &|| {
             let mut run = point.run.fork();
             run.run_up_to(case.first_at());
             run
         });
         let draw = CaseDraw::Random(number);
-        see(&mut CaseRun {
+        visit(&mut CaseRun {
             run,
             end,
             case,
@@ -472,38 +545,60 @@ impl CheckPlayer {
     pub(crate) fn before(
         &mut self,
         check: &Check,
-        start: (RecipeDraw, u64),
+        draw: RecipeDraw,
+        seed: u64,
         at: SimTime,
     ) -> &Simulation {
-        &self.branch_point(check, start, at).run
+        &self.branch_point(check, draw, seed, at).run
     }
 
+    /// Advances the cached run without faults to just before `at`. Starts that run again if it is
+    /// already past that time.
     fn branch_point(
         &mut self,
         check: &Check,
-        start: (RecipeDraw, u64),
+        draw: RecipeDraw,
+        seed: u64,
         at: SimTime,
     ) -> &mut BranchPoint {
-        let known = self.baseline.remove(&start);
-        if known.is_none() && start.0 == RecipeDraw::Own {
+        let key = (draw, seed);
+        let (draw, _) = &key;
+        let cached = self.baseline.remove(&key);
+        if cached.is_none() && *draw == RecipeDraw::Own {
             // The cases of one seed come together, so those of the last seed are over.
-            (self.baseline, self.parts) = Default::default();
+            self.baseline.clear();
+            self.broken_by_subset.clear();
         } else if self.baseline.len() > check.start_count_max() {
             self.baseline.pop_last();
         }
-        let mut point = match known {
-            Some(known) if known.before <= at => known,
-            known => {
-                let recipe = RunRecipe::of_case(&Case::without_faults(start.1), start.0.clone());
+
+        let mut point = match cached {
+            Some(cached) if cached.before <= at => cached,
+            cached => {
+                let recipe = RunRecipe::of_case(&Case::without_faults(seed), draw.clone());
                 BranchPoint {
                     before: at,
                     run: Box::new(check.start(&recipe, self.is_traced, false)),
-                    excused: known.and_then(|it| it.excused),
+                    excused: cached.and_then(|it| it.excused),
                 }
             }
         };
+
         point.run.run_up_to(at);
         point.before = at;
-        self.baseline.entry(start).or_insert(point)
+        self.baseline.entry(key).or_insert(point)
     }
+}
+
+/// Returns a copy of `before` in which `tape` decides the further ties and timings.
+fn fork_with_tape(before: &Simulation, tape: &Tape) -> Simulation {
+    let mut run = before.fork();
+    if let Some(explorer) = run.explorer() {
+        // Record the state before the failure, so that initial states that agree up to here are
+        // searched only once.
+        let mut tape = tape.clone();
+        tape.note_rest(explorer.tape.effect());
+        explorer.begin(tape);
+    }
+    run
 }

@@ -9,12 +9,16 @@ use super::check::Check;
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::rng::Stream;
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
-use crate::run::scenario::Action;
+use crate::run::scenario::{Action, Step};
 use crate::tools::explore::requirements::fault::{Case, Mishap, Target, TimedFault};
 use crate::tools::explore::scheduler::random::{RandomBudget, SubjectTier, pick, random_seed};
 
 /// The most random runs in one record of a batch. Ctrl-C waits for so many.
 pub(crate) const BLOCK_RUN_COUNT: usize = 50;
+
+/// A failure strikes within this time after the last moment. The swarm is idle then, and only the
+/// phases of its clocks still matter.
+const IDLE_PERIOD_NS: u64 = 10 * SECOND;
 
 /// Consecutive random runs of one case, which have a record of their own.
 #[derive(Clone, Debug)]
@@ -28,48 +32,81 @@ pub(crate) struct RandomBlock {
 #[derive(Clone, Debug)]
 pub(crate) struct RandomCases {
     pub(crate) budget: RandomBudget,
-    /// Each failure, with its tier and with the moments after which it strikes. Without a failure,
-    /// the set-up runs alone.
-    subjects: FlatMap<Option<Mishap>, (SubjectTier, Vec<SimTime>)>,
+    /// Each failure that gets random runs. Without a failure, the set-up runs alone.
+    subjects: FlatMap<Option<Mishap>, RandomCaseSubject>,
     /// The number of random runs that belong to each case.
     counts: FlatMap<Case, usize>,
     /// For each case that was played in blocks, the runs among which its worst findings are.
     notable: FlatMap<Case, Vec<usize>>,
 }
 
+#[derive(Clone, Debug)]
+struct RandomCaseSubject {
+    tier: SubjectTier,
+    /// The moments after which the failure strikes, in ascending order.
+    moments: Vec<SimTime>,
+}
+
+/// Returns for each failure the moments at which most requirements apply. An earlier failure counts
+/// for none of the requirements that begin later.
+fn best_moments<'f>(
+    check: &Check,
+    single_faults: &'f [TimedFault],
+) -> FlatMap<&'f Mishap, Vec<SimTime>> {
+    let mut applying_counts = FlatMap::new();
+    for &at in &check.moments {
+        let applying = check.requirements.iter().filter(|it| it.applies_at(at));
+        applying_counts.insert(at, applying.count());
+    }
+
+    let mut by_failure = FlatMap::<&Mishap, Vec<SimTime>>::new();
+    for fault in single_faults {
+        by_failure
+            .entry(&fault.mishap)
+            .or_default()
+            .push(fault.at_ns);
+    }
+
+    for moments in by_failure.values_mut() {
+        let count_max = moments.iter().map(|at| applying_counts.get(at)).max();
+        moments.retain(|at| Some(applying_counts.get(at)) == count_max);
+    }
+    by_failure
+}
+
+/// Whether a step runs a command on a node that the failure may hit.
+fn may_run_on_failed_node(step: &Step, failure: &Mishap) -> bool {
+    let Action::Run { on, .. } = &step.action else {
+        return false;
+    };
+    *on == failure.subject || failure.kind.target() == Target::Zone
+}
+
 impl RandomCases {
     pub(crate) fn new(check: &Check, single_faults: &[TimedFault], asked: Option<usize>) -> Self {
-        let applying_counts = check.moments.iter().map(|&at| {
-            let applying = check.requirements.iter().filter(|it| it.applies_at(at));
-            (at, applying.count())
-        });
-        let applying_counts: FlatMap<SimTime, usize> = applying_counts.collect();
-        let mut moments = FlatMap::<&Mishap, Vec<SimTime>>::new();
-        for fault in single_faults {
-            moments.entry(&fault.mishap).or_default().push(fault.at_ns);
-        }
-        let failures = moments.into_iter().map(|(failure, mut moments)| {
-            // Keep the moments at which most requirements apply, because an earlier failure counts
-            // for none of the others.
-            let most = moments.iter().map(|it| applying_counts.get(it)).max();
-            moments.retain(|it| Some(applying_counts.get(it)) == most);
+        let set_up = RandomCaseSubject {
+            tier: SubjectTier::Single,
+            moments: vec![SimTime::ZERO],
+        };
+        let mut subjects = FlatMap::from([(None, set_up)]);
+        for (failure, moments) in best_moments(check, single_faults) {
             let tier = if check.unrelated.has_failure(failure) {
                 SubjectTier::Unrelated
             } else {
                 SubjectTier::Single
             };
-            (Some(failure.clone()), (tier, moments))
-        });
-        let set_up = (None, (SubjectTier::Single, vec![SimTime::ZERO]));
-        let subjects: FlatMap<_, _> = [set_up].into_iter().chain(failures).collect();
-        let (count, run_count) = (subjects.len(), check.search.run_count_max);
-        let first_count = count.saturating_pow(if check.search.fault_count_max > 1 {
-            2
+            subjects.insert(Some(failure.clone()), RandomCaseSubject { tier, moments });
+        }
+
+        // So many directed runs try each failure once, or each pair of failures.
+        let first_count = if check.search.fault_count_max > 1 {
+            subjects.len().saturating_pow(2)
         } else {
-            1
-        });
+            subjects.len()
+        };
+        let run_count = check.search.run_count_max;
         Self {
-            budget: RandomBudget::new(asked, count, first_count, run_count),
+            budget: RandomBudget::new(asked, subjects.len(), first_count, run_count),
             subjects,
             counts: FlatMap::new(),
             notable: FlatMap::new(),
@@ -79,23 +116,34 @@ impl RandomCases {
     /// Shares the random runs among the failures of `cases`, which must be in order of time. The
     /// directed runs have left `left_count` runs.
     pub(crate) fn share(&mut self, cases: &[Case], left_count: usize) {
-        let single_faults = cases.iter().filter(|it| it.faults.len() <= 1);
+        // The runs of a failure belong to its latest case.
         let mut owners = FlatMap::new();
-        for case in single_faults {
-            owners.insert(case.faults.first().map(|it| &it.mishap), case);
+        for case in cases.iter().filter(|case| case.faults.len() <= 1) {
+            owners.insert(case.faults.first().map(|fault| &fault.mishap), case);
         }
+
+        let mut subjects: Vec<(Option<&Mishap>, SubjectTier)> = self
+            .subjects
+            .iter()
+            .map(|(failure, subject)| (failure.as_ref(), subject.tier))
+            .collect();
         // By default, a failure without a case loses its share, so that listing it takes no runs
         // from the others.
-        let subjects = self.subjects.iter();
-        let subjects = subjects.map(|(failure, it)| (owners.get(&failure.as_ref()), it.0, failure));
-        let mut subjects: Vec<_> = subjects
-            .filter(|it| it.0.is_some() || self.budget.asked.is_none())
-            .collect();
-        subjects.order_by_key(|it| it.2.as_ref().map(|it| it.kind.target() != Target::Zone));
-        let tiers: Vec<SubjectTier> = subjects.iter().map(|it| it.1).collect();
-        let shares = subjects.iter().zip(self.budget.shares(&tiers, left_count));
-        self.counts = shares
-            .filter_map(|(it, count)| Some(((*it.0?).clone(), count)))
+        if self.budget.asked.is_some() {
+            subjects.retain(|(failure, _)| owners.contains_key(failure));
+        }
+        // The set-up comes first, and then the zones.
+        subjects.order_by_key(|(failure, _)| failure.map(|it| it.kind.target() != Target::Zone));
+
+        let tiers: Vec<SubjectTier> = subjects.iter().map(|&(_, tier)| tier).collect();
+        let shares = self.budget.shares(&tiers, left_count);
+        self.counts = subjects
+            .iter()
+            .zip(shares)
+            .filter_map(|((failure, _), count)| {
+                let owner: &Case = owners.get(failure)?;
+                Some((owner.clone(), count))
+            })
             .collect();
     }
 
@@ -150,26 +198,28 @@ impl RandomCases {
             seed: random_seed(owner.seed, number),
             faults: owner.faults.clone(),
         };
-        let failure = owner.faults.first().map(|it| it.mishap.clone());
-        let (Some(fault), Some((_, moments))) =
-            (case.faults.first_mut(), self.subjects.get(&failure))
+        let Some(fault) = case.faults.first_mut() else {
+            return (case, SimTime::ZERO);
+        };
+        let Some(RandomCaseSubject { moments, .. }) =
+            self.subjects.get(&Some(fault.mishap.clone()))
         else {
             return (case, SimTime::ZERO);
         };
+
+        // Pick one of the moments, and a millisecond between it and the next.
         let Mishap { kind, subject } = &fault.mishap;
         let mut lots = Stream::new(case.seed, &format!("{} of {subject}", kind.as_str()));
-        let (from, lasting_ns) = (
-            moments[pick(&mut lots, moments.len())],
-            fault.until_ns.since(fault.at_ns),
-        );
-        let next = check.moments.iter().find(|&&it| it > from);
-        // After the last moment the swarm is idle, and only the phases of its clocks still matter.
-        let gap_ns = next.map_or(10 * SECOND, |it| it.since(from));
+        let from = moments[pick(&mut lots, moments.len())];
+        let next = check.moments.iter().find(|&&moment| moment > from);
+        let gap_ns = next.map_or(IDLE_PERIOD_NS, |next| next.since(from));
         let at = from + lots.below((gap_ns / MILLISECOND).max(1)) * MILLISECOND;
+
         // As at the listed moments, a failure spares a node on which a command runs before the
         // repair.
+        let lasting_ns = fault.until_ns.since(fault.at_ns);
         let meets_command = check.scenario.steps.iter().any(|step| {
-            matches!(&step.action, Action::Run { on, .. } if on == subject || kind.target() == Target::Zone)
+            may_run_on_failed_node(step, &fault.mishap)
                 && from + lasting_ns < step.at
                 && step.at <= at + lasting_ns
         });

@@ -39,27 +39,70 @@ impl<'c> CaseRunner<'c> {
         case: &Case,
         requirement: usize,
     ) -> Option<RunRecipe> {
-        let (check, least, mut found) = (self.check, self.least, None);
+        let check = self.check;
+        let mut recipe = None;
         self.player.for_each_run(check, case, &mut |played| {
-            let is_shown = shows(check, &played.violations(check), requirement, least);
-            found = is_shown.then(|| played.recipe(check));
-            !is_shown
+            if has_violation(check, &played.violations(check), requirement, self.least) {
+                recipe = Some(played.recipe(check));
+            }
+            recipe.is_none()
         });
-        found
+        recipe
+    }
+
+    /// Returns the case of a recipe for another seed. Each failure strikes the node that has, with
+    /// that seed, the tasks of the original node.
+    fn equivalent_case(&mut self, recipe: &RunRecipe, seed: u64) -> Case {
+        let check = self.check;
+        let mut case = Case {
+            seed,
+            ..recipe.case()
+        };
+        let Some(draws) = &check.draws else {
+            return case;
+        };
+        if case.faults.is_empty() {
+            return case;
+        }
+
+        // Only the first script is about the set-up.
+        let mut setup = recipe.draw.clone();
+        if let RecipeDraw::Directed(scripts) = &mut setup {
+            scripts.truncate(1);
+        }
+        let at = case.first_at();
+        let original = self.player.before(check, setup, recipe.seed, at).fork();
+        let reseeded = self.player.before(check, RecipeDraw::Random, seed, at);
+
+        let symmetry = &draws.states.symmetry;
+        for fault in &mut case.faults {
+            let subject = &mut fault.mishap.subject;
+            *subject = counterpart(symmetry, subject, original.swarm(), reseeded.swarm());
+        }
+        case
     }
 }
 
-fn shows(check: &Check, all: &[(usize, Cost)], requirement: usize, least: Option<&Cost>) -> bool {
+/// Whether `broken` has a violation of the requirement that is as bad as `least`.
+fn has_violation(
+    check: &Check,
+    broken: &[(usize, Cost)],
+    requirement: usize,
+    least: Option<&Cost>,
+) -> bool {
+    let Some((_, cost)) = broken.iter().find(|(index, _)| *index == requirement) else {
+        return false;
+    };
+    let Some(least) = least else {
+        return true;
+    };
+
     // Lost data has no size, so only the message tells whether the task has moved to the same node.
     let has_size = !matches!(
         check.requirements[requirement].requirement,
         Requirement::KeepsData { .. }
     );
-    let is_as_bad = |own: &Cost, least: &Cost| {
-        has_size && own.size >= least.size || own.message == least.message
-    };
-    (all.iter())
-        .any(|(index, own)| *index == requirement && least.is_none_or(|it| is_as_bad(own, it)))
+    (has_size && cost.size >= least.size) || cost.message == least.message
 }
 
 impl RecipeRunner for CaseRunner<'_> {
@@ -68,80 +111,66 @@ impl RecipeRunner for CaseRunner<'_> {
     }
 
     fn repeat_count(&self) -> usize {
-        self.check
-            .draws
-            .as_ref()
-            .map_or(0, |_| self.check.repeat_count)
+        if self.check.draws.is_some() {
+            self.check.repeat_count
+        } else {
+            0
+        }
     }
 
-    fn each_draw(&mut self, number: usize, see: DrawVisitor<'_>) {
+    fn each_draw(&mut self, number: usize, visit: DrawVisitor<'_>) {
         let check = self.check;
         self.player
             .for_each_run(check, &check.cases[number], &mut |played| {
                 let recipe = played.recipe(check);
-                see(&played.run, played.findings(check), recipe)
+                visit(&played.run, played.findings(check), recipe)
             });
     }
 
     fn breaks(&mut self, recipe: &RunRecipe, requirement: usize) -> bool {
-        let (check, case) = (self.check, recipe.case());
+        let check = self.check;
+        let case = recipe.case();
         let mut run = check.start(recipe, false, false);
         check.finish(&mut run, &case);
-        shows(
-            check,
-            &violations(check, &case, &run),
-            requirement,
-            self.least,
-        )
+
+        let broken = violations(check, &case, &run);
+        has_violation(check, &broken, requirement, self.least)
     }
 
     fn choices(&mut self, recipe: &RunRecipe) -> Vec<Choice> {
-        let (mut run, case) = (self.check.start(recipe, false, true), recipe.case());
-        if let (RecipeDraw::Directed(scripts), Some(first)) = (&recipe.draw, case.faults.first()) {
+        let case = recipe.case();
+        let mut run = self.check.start(recipe, false, true);
+
+        // The second script takes over at the first failure.
+        if let RecipeDraw::Directed(scripts) = &recipe.draw
+            && let Some(first) = case.faults.first()
+        {
             run.run_up_to(first.at_ns);
-            if let (Some(explorer), Some(script)) = (run.explorer(), scripts.get(1)) {
+            if let Some(explorer) = run.explorer()
+                && let Some(script) = scripts.get(1)
+            {
                 explorer.begin(Tape::new(script.clone(), None));
             }
         }
+
         self.check.finish(&mut run, &case);
         choices_of(&run)
     }
 
     fn repeat(&mut self, recipe: &RunRecipe, seed: u64, observes: bool) -> Repetition {
-        let (check, mut case) = (
-            self.check,
-            Case {
-                seed,
-                ..recipe.case()
-            },
-        );
-        let (mut start, at) = (recipe.draw.clone(), case.first_at());
-        if let RecipeDraw::Directed(scripts) = &mut start {
-            scripts.truncate(1);
-        }
-        if let Some(draws) = check.draws.as_ref().filter(|_| !case.faults.is_empty()) {
-            let model = self.player.before(check, (start, recipe.seed), at).fork();
-            let own = self.player.before(check, (RecipeDraw::Random, seed), at);
-            for subject in case.faults.iter_mut().map(|it| &mut it.mishap.subject) {
-                *subject = counterpart(&draws.states.symmetry, subject, model.swarm(), own.swarm());
-            }
-        }
-        let mut shown = Repetition::default();
+        let check = self.check;
+        let case = self.equivalent_case(recipe, seed);
+
+        let mut repetition = Repetition::default();
         self.player
-            .play_random(check, &case, (at, 0), &mut |played| {
-                shown.broken = played
-                    .violations(check)
-                    .into_iter()
-                    .map(|it| it.0)
-                    .collect();
-                shown.findings.extend(
-                    observes
-                        .then(|| played.findings(check))
-                        .into_iter()
-                        .flatten(),
-                );
+            .play_random(check, &case, case.first_at(), 0, &mut |played| {
+                let violations = played.violations(check);
+                repetition.broken = violations.into_iter().map(|(index, _)| index).collect();
+                if observes {
+                    repetition.findings = played.findings(check);
+                }
                 true
             });
-        shown
+        repetition
     }
 }
