@@ -2,7 +2,7 @@
 
 macro_rules! stack_files {
     ($($name:literal),* $(,)?) => {
-        [$(($name, include_str!(concat!("../data/stacks/", $name)))),*]
+        [$(($name, include_str!(concat!("../../data/stacks/", $name)))),*]
     };
 }
 

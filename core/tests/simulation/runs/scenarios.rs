@@ -46,7 +46,7 @@ fn scenarios_match_their_expected_output() {
             let _ = writeln!(told, "{} {:?}: {}", line.at, line.kind, line.text);
         }
         let _ = writeln!(told, "fingerprint {}", run.fingerprint());
-        expect_file![format!("../../../scenarios/expected/{name}.txt")].assert_eq(&told);
+        expect_file![format!("../../../../scenarios/expected/{name}.txt")].assert_eq(&told);
     }
 }
 

@@ -21,7 +21,7 @@ macro_rules! hazard {
     ($name:literal, $depth:literal, $kinds:expr) => {
         Hazard {
             name: $name.to_owned(),
-            text: include_str!(concat!("../data/detection/", $name, ".yaml")).to_owned(),
+            text: include_str!(concat!("../../data/detection/", $name, ".yaml")).to_owned(),
             depth: $depth,
             kinds: $kinds,
         }
