@@ -19,6 +19,7 @@ use crate::state::model::{
     Cluster, ContainerStatus, GenericResource, Service, ServiceSpec, SpecForm, Task, TaskState,
     Text,
 };
+use crate::state::store::Store;
 
 /// A task from before the simulation.
 #[derive(Clone, Debug)]
@@ -66,7 +67,7 @@ impl OldTask {
     /// Whether its agent still has its container.
     fn has_container(&self) -> bool {
         self.state == TaskState::Running
-            || (self.state, self.desired_state) == (TaskState::Complete, TaskState::Complete)
+            || (self.state == TaskState::Complete && self.desired_state == TaskState::Complete)
     }
 
     /// The task as it is created. Unless it has ended, it is new, so that it gets addresses.
@@ -74,21 +75,24 @@ impl OldTask {
         let made_from = Service {
             spec: Arc::clone(self.spec.as_ref().unwrap_or(&service.spec)),
             // A snapshot keeps the form of the present spec only.
-            form: self
-                .spec
-                .as_ref()
-                .map_or(service.form, |_| SpecForm::default()),
+            form: if self.spec.is_some() {
+                SpecForm::default()
+            } else {
+                service.form
+            },
             ..service.clone()
         };
+
         let mut task = new_task(cluster, &made_from, self.slot, self.node, now);
         task.desired_state = self.desired_state;
         // Without a version, a task is compared by its spec and is not part of the restart history.
         if self.spec.is_some() || self.is_expired {
             task.spec_version = None;
         }
+
         if self.state > TaskState::Running && !self.has_container() {
             task.status.state = self.state;
-            task.status.message = message(self.state);
+            task.status.message = status_message(self.state);
             task.status.err = Text::from(self.error.clone());
             task.status.container = self.node.map(|_| ContainerStatus {
                 exit_code: self.exit_code,
@@ -97,9 +101,45 @@ impl OldTask {
         }
         task
     }
+
+    /// The task as it is on its node, given the version that has passed the allocator. None if it
+    /// had no node, or has ended.
+    fn placed(&self, allocated: &Task) -> Option<Task> {
+        let had_node = self.node.is_some() && self.state >= TaskState::Assigned;
+        // A task stays new if its network has no address left.
+        if !had_node || allocated.status.state != TaskState::Pending {
+            return None;
+        }
+
+        let mut task = allocated.clone();
+        task.status.state = if self.has_container() {
+            self.state
+        } else {
+            TaskState::Assigned
+        };
+        task.status.message = status_message(task.status.state);
+
+        // The allocator has given the task the present endpoint, but an update compares the one
+        // that it was made for.
+        if let Some(endpoint) = &mut task.endpoint
+            && let Some(spec) = &self.spec
+            && let Some(earlier) = &spec.endpoint
+        {
+            Arc::make_mut(endpoint).spec.clone_from(earlier);
+        }
+        Some(task)
+    }
 }
 
-const fn message(state: TaskState) -> Text {
+fn offered_generic_resources(store: &Store, node: NodeId) -> Vec<GenericResource> {
+    store
+        .node(node)
+        .and_then(|node| node.description.as_ref()?.resources.as_ref())
+        .map(|offered| offered.generic.clone())
+        .unwrap_or_default()
+}
+
+const fn status_message(state: TaskState) -> Text {
     Text::constant(match state {
         TaskState::Assigned => "scheduler assigned task to node",
         TaskState::Rejected => "preparing",
@@ -112,43 +152,20 @@ const fn message(state: TaskState) -> Text {
 impl Swarm {
     /// Creates tasks on their nodes, the oldest of a slot first, then lets a new leader take over.
     /// No component may have seen their services yet.
-    pub(crate) fn adopt(&mut self, old: &[OldTask]) {
+    pub(crate) fn adopt(&mut self, old_tasks: &[OldTask]) {
+        // Only the allocator runs until the tasks are on their nodes.
         let settings = Arc::make_mut(&mut self.kernel.settings);
         let components = std::mem::replace(&mut settings.components, Components::ALLOCATOR);
         self.restart_leader();
-        let now = self.kernel.now;
-        let created: Vec<(TaskId, &OldTask)> = self.write(|tx| {
-            let cluster = Arc::clone(tx.store().cluster());
-            let created = old.iter().filter_map(|old| {
-                let task = old.created(&cluster, tx.store().service(old.service)?, now);
-                Some((tx.create_task(task), old))
-            });
-            created.collect()
-        });
-        let tasks = created.iter().filter_map(|&(id, old)| {
-            let task = self.kernel.store.task(id)?;
-            // A task stays new if its network has no address left.
-            let is_placed = old.node.is_some() && old.state >= TaskState::Assigned;
-            (is_placed && task.status.state == TaskState::Pending).then(|| {
-                let mut task = Task::clone(task);
-                task.status.state = if old.has_container() {
-                    old.state
-                } else {
-                    TaskState::Assigned
-                };
-                task.status.message = message(task.status.state);
-                // The allocator has given it the present endpoint, but an update compares the one
-                // that it was made for.
-                let earlier = old.spec.as_ref().and_then(|it| it.endpoint.as_ref());
-                if let Some((endpoint, earlier)) = task.endpoint.as_mut().zip(earlier) {
-                    Arc::make_mut(endpoint).spec.clone_from(earlier);
-                }
-                task
-            })
-        });
-        let tasks = tasks.collect();
-        self.start_old(tasks);
+
+        let created = self.create_old(old_tasks);
+        let placed = created
+            .iter()
+            .filter_map(|&(id, old)| old.placed(self.kernel.store.task(id)?))
+            .collect();
+        self.start_old(placed);
         self.restore_volumes(&created);
+
         Arc::make_mut(&mut self.kernel.settings).components = components;
         self.leader.stop(&mut self.kernel);
         self.leader = Leader::trusting(&mut self.kernel);
@@ -156,27 +173,41 @@ impl Swarm {
         self.resume_old(&created);
     }
 
+    /// Writes tasks to the store, and returns each with its new ID.
+    fn create_old<'o>(&mut self, old_tasks: &'o [OldTask]) -> Vec<(TaskId, &'o OldTask)> {
+        let now = self.kernel.now;
+        self.write(|tx| {
+            let cluster = Arc::clone(tx.store().cluster());
+            old_tasks
+                .iter()
+                .filter_map(|old| {
+                    let task = old.created(&cluster, tx.store().service(old.service)?, now);
+                    Some((tx.create_task(task), old))
+                })
+                .collect()
+        })
+    }
+
     /// Puts tasks on their nodes.
     fn start_old(&mut self, mut tasks: Vec<Task>) {
-        let mut free: FlatMap<NodeId, Vec<GenericResource>> = FlatMap::new();
+        let mut free_by_node: FlatMap<NodeId, Vec<GenericResource>> = FlatMap::new();
         for task in &mut tasks {
             let Some(node) = task.node_id else { continue };
-            let wanted = &task.spec.resources.reservations.generic;
-            if !wanted.is_empty() && task.status.state <= TaskState::Running {
-                let free = free.entry(node).or_insert_with(|| {
-                    let node = self.kernel.store.node(node);
-                    let offered =
-                        node.and_then(|node| node.description.as_ref()?.resources.as_ref());
-                    offered
-                        .map(|offered| offered.generic.clone())
-                        .unwrap_or_default()
-                });
-                task.assigned_generic_resources = generic::claim(free, wanted);
+
+            let reserved = &task.spec.resources.reservations.generic;
+            if !reserved.is_empty() && task.status.state <= TaskState::Running {
+                let free = free_by_node
+                    .entry(node)
+                    .or_insert_with(|| offered_generic_resources(&self.kernel.store, node));
+                task.assigned_generic_resources = generic::claim(free, reserved);
             }
+
+            // An assigned task has no container yet. `resume_old` starts it.
             if task.status.state == TaskState::Assigned {
                 continue;
             }
-            // Its agent learns only afterwards that it is to stop.
+
+            // If the task is to stop, its agent learns that only afterwards.
             let mut wanted = task.clone();
             wanted.desired_state = wanted.desired_state.min(TaskState::Complete);
             let agent = self.agents.get_mut(node);
@@ -184,6 +215,7 @@ impl Swarm {
             self.proxies.note(&Arc::new(task.clone()));
             self.kernel.changed.note_assigned(task.service_id);
         }
+
         self.write(|tx| {
             for old in tasks {
                 tx.update_task(old.id, |task| *task = old);
@@ -191,17 +223,20 @@ impl Swarm {
         });
     }
 
-    /// The data of a slot is where its last container was.
+    /// Puts the volumes of each slot on the nodes of its running tasks and of its last container.
     fn restore_volumes(&mut self, created: &[(TaskId, &OldTask)]) {
-        let mut seen = BTreeSet::new();
+        let mut seen_slots = BTreeSet::new();
         for &(id, old) in created.iter().rev() {
             let has_run = old.state >= TaskState::Running && old.state != TaskState::Rejected;
-            let task = self.kernel.store.task(id).filter(|_| has_run).cloned();
-            if let Some((task, node)) = task.zip(old.node)
+            if has_run
+                && let Some(node) = old.node
+                && let Some(task) = self.kernel.store.task(id).cloned()
                 && !task.spec.container.mounts.is_empty()
-                && (seen.insert((old.service, task.slot_key())) || old.state == TaskState::Running)
             {
-                adopt_volumes(&mut self.kernel, node, &task);
+                let is_last_of_slot = seen_slots.insert((old.service, task.slot_key()));
+                if is_last_of_slot || old.state == TaskState::Running {
+                    adopt_volumes(&mut self.kernel, node, &task);
+                }
             }
         }
     }
@@ -209,11 +244,15 @@ impl Swarm {
     /// Hands the agents the tasks that they have yet to start or to stop.
     fn resume_old(&mut self, created: &[(TaskId, &OldTask)]) {
         for &(id, old) in created {
-            let task = self.kernel.store.task(id).filter(|task| {
-                task.status.state == TaskState::Assigned
-                    || task.status.state == TaskState::Running && !task.is_wanted()
-            });
-            if let Some((task, node)) = task.zip(old.node) {
+            let Some(task) = self.kernel.store.task(id) else {
+                continue;
+            };
+
+            let is_to_start = task.status.state == TaskState::Assigned;
+            let is_to_stop = task.status.state == TaskState::Running && !task.is_wanted();
+            if (is_to_start || is_to_stop)
+                && let Some(node) = old.node
+            {
                 let assignments = Assignments {
                     changed: vec![Arc::clone(task)],
                     withdrawn: Vec::new(),

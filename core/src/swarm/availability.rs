@@ -33,7 +33,7 @@ pub(crate) enum TaskObstacle {
     WarmingUp,
     /// Its process listens on none of the ports that lead to it.
     WrongPort,
-    /// It has left the load balancers, or its process has closed its port.
+    /// The task has left the load balancers, or its process has closed its port.
     Stopping,
     /// A partition separates its node from the clients.
     CutOff,
@@ -53,13 +53,15 @@ impl TaskObstacle {
 /// it.
 pub(super) struct TaskOutlook<'s> {
     pub(super) container: &'s Container,
-    /// When its health check lets connections in, and when it stops doing so.
+    /// When the health check lets connections in.
     admitted_at: SimTime,
+    /// When connections are no longer sent to the container.
     dropped_at: SimTime,
     listens_at: SimTime,
     closes_at: SimTime,
     has_wrong_port: bool,
     is_cut_off: bool,
+    /// When the other nodes cease to reach the container over the overlay network.
     off_mesh_at: SimTime,
 }
 
@@ -92,19 +94,27 @@ impl TaskOutlook<'_> {
         })
     }
 
+    /// Returns the obstacle just before a moment.
+    pub(super) fn obstacle_before(&self, at: SimTime) -> Option<TaskObstacle> {
+        self.obstacle_at(SimTime(at.0.saturating_sub(1)))
+    }
+
     /// Returns the next time at which the task begins or ceases to answer any client, if no event
     /// comes first.
     pub(super) fn next_change_after(&self, at: SimTime) -> Option<SimTime> {
+        // A task answers all clients, only those on its own node, or none.
         let reach = |at| self.obstacle_at(at).map(TaskObstacle::is_of_network);
         let moments = [
             self.admitted_at.max(self.listens_at),
             self.dropped_at.min(self.closes_at),
             self.off_mesh_at,
         ];
-        let later = moments
+
+        moments
             .into_iter()
-            .filter(|it| at < *it && *it < SimTime::MAX);
-        later.filter(|it| reach(*it) != reach(at)).min()
+            .filter(|&moment| at < moment && moment < SimTime::MAX)
+            .filter(|&moment| reach(moment) != reach(at))
+            .min()
     }
 }
 
@@ -118,24 +128,30 @@ impl Swarm {
 
     /// Returns why a task is not available now.
     pub(crate) fn obstacle(&self, task: &Task) -> Option<TaskObstacle> {
-        let outlook = self.outlook(task);
-        outlook.map_or_else(Some, |it| it.obstacle_at(self.kernel.now))
+        match self.outlook(task) {
+            Ok(outlook) => outlook.obstacle_at(self.kernel.now),
+            Err(obstacle) => Some(obstacle),
+        }
     }
 
+    /// Returns the outlook of a task's container, or the obstacle if the task has no process.
     pub(super) fn outlook(&self, task: &Task) -> Result<TaskOutlook<'_>, TaskObstacle> {
         let context = &self.kernel;
         let node = task.node_id.ok_or(TaskObstacle::NoProcess)?;
         if !self.has_power(node) {
             return Err(TaskObstacle::NodeOff);
         }
-        let container = self.cluster().container_of(task);
-        let container = container
+
+        let container = self
+            .cluster()
+            .container_of(task)
             .filter(|it| it.started_at.is_some())
             .ok_or(TaskObstacle::NoProcess)?;
         let serving = image_of(&context.settings, &task.spec).map(|it| &it.serving);
         let reception = container
             .reception(serving)
             .ok_or(TaskObstacle::NoProcess)?;
+
         let is_published = task
             .endpoint
             .as_ref()
@@ -156,27 +172,48 @@ impl Swarm {
             is_cut_off: !context.network.connects_outside(node),
             off_mesh_at: SimTime::MAX,
         };
+
         if task.host_ports().next().is_some() {
             // A port in host mode leads straight to the process, whatever its health check says.
             outlook.admitted_at = reception.starts_at;
         } else if task.has_overlay_address() {
-            let silence = GossipSilence::of(context, node).filter(|_| self.has_intact_node());
-            let dropped_at = container.leaves_at.map(|it| it + gossip_max_ns(context));
-            let heard_at = dropped_at.filter(|at| silence.is_none_or(|it| *at < it.from));
-            outlook.dropped_at = heard_at.unwrap_or(SimTime::MAX);
-            outlook.off_mesh_at = silence.map_or(SimTime::MAX, |it| {
-                let was_announced = outlook.admitted_at < it.from;
-                if was_announced { it.drops_at } else { it.from }
-            });
-            if context.network.is_data_blocked(node) && self.has_intact_node() {
-                outlook.off_mesh_at = SimTime::ZERO;
-            }
+            self.apply_overlay_network(&mut outlook, node);
         } else {
             outlook.dropped_at = container.unhealthy_from().unwrap_or(SimTime::MAX);
-            // No network leads to it, so it makes no difference when it closes its port.
+            // No network leads to the task, so it makes no difference when it closes its port.
             outlook.closes_at = reception.ends_at;
         }
         Ok(outlook)
+    }
+
+    /// Sets when the other nodes drop a container on `node` from their load balancers, or cease to
+    /// reach it.
+    fn apply_overlay_network(&self, outlook: &mut TaskOutlook<'_>, node: NodeId) {
+        let context = &self.kernel;
+        let silence = match GossipSilence::of(context, node) {
+            Some(silence) if self.has_intact_node() => Some(silence),
+            _ => None,
+        };
+
+        // The other nodes only hear that a container leaves if its node still gossips.
+        if let Some(leaves_at) = outlook.container.leaves_at {
+            let heard_at = leaves_at + gossip_max_ns(context);
+            if silence.is_none_or(|it| heard_at < it.from) {
+                outlook.dropped_at = heard_at;
+            }
+        }
+
+        if let Some(silence) = silence {
+            let was_announced = outlook.admitted_at < silence.from;
+            outlook.off_mesh_at = if was_announced {
+                silence.drops_at
+            } else {
+                silence.from
+            };
+        }
+        if context.network.is_data_blocked(node) && self.has_intact_node() {
+            outlook.off_mesh_at = SimTime::ZERO;
+        }
     }
 
     /// Whether neither a published port nor an overlay network leads to the port of a task's

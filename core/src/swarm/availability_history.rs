@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use super::Swarm;
-use super::availability::TaskObstacle;
+use super::availability::{TaskObstacle, TaskOutlook};
 use super::cause_log::{CauseLog, TaskEvent};
 use crate::base::collections::{BTreeMap, BTreeSet, FlatMap, FlatSet, SharedLog, order_hot};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
@@ -86,39 +86,64 @@ impl ServiceHistory {
         recent.last().map(|(at, _)| *at)
     }
 
+    /// Whether a task answers any client, if only on an isolated node.
+    fn has_answering(&self, task: TaskId) -> bool {
+        self.available.contains(&task) || self.unreachable.contains(&task)
+    }
+
+    /// Whether no task is expected yet, because the service is new or was scaled to 0.
+    fn is_starting(&self) -> bool {
+        let latest = self.changes().next_back();
+        latest.is_none_or(|(_, counts)| counts.expected == 0)
+    }
+
+    /// Records the counts from a moment on. `service` is none if it has been removed.
     fn count(&mut self, service: Option<&Service>, isolated: Option<&Arc<[String]>>, at: SimTime) {
-        if let Some(earlier) = self.latest.take().filter(|(since, _)| *since < at) {
-            self.past.push(earlier);
+        // Counts of an earlier moment are final. Those of this moment are replaced.
+        if let Some((since, counts)) = self.latest.take()
+            && since < at
+        {
+            self.past.push((since, counts));
         }
-        let (desired, most) = match service.map(|it| it.spec.mode) {
+
+        let available = self.available.len() as u64;
+        let (desired, expected_max) = match service.map(|it| it.spec.mode) {
             None => (0, 0),
             Some(ServiceMode::Replicated { replicas }) => (replicas, replicas),
             // A global service wants no task on a drained node, but is down if that was its only
             // one.
-            Some(_) => (
-                self.wanted_on.len() as u64,
-                self.wanted_on.len().max(1) as u64,
-            ),
+            Some(_) => {
+                let node_count = self.wanted_on.len() as u64;
+                (node_count, node_count.max(1))
+            }
         };
-        let before = self.past.last().map(|(_, counts)| counts);
-        let available = self.available.len() as u64;
-        if desired == 0 && self.has_started || available > 0 {
+
+        let is_scaled_to_zero = desired == 0 && self.has_started;
+        if is_scaled_to_zero || available > 0 {
             self.delayed_slots.clear();
         }
+
+        let before = self.past.last().map(|(_, counts)| counts);
+        let mut expected = before.map_or(0, |it| it.expected).max(available);
         // A start from 0 replicas becomes an outage once every replica is held up.
-        let is_held_up = self.has_started && self.delayed_slots.len() as u64 >= desired;
+        if self.has_started && self.delayed_slots.len() as u64 >= desired {
+            expected = expected.max(1);
+        }
+
         let counts = TaskCounts {
             available,
             desired,
-            expected: before
-                .map_or(0, |it| it.expected)
-                .max(available)
-                .max(is_held_up.into())
-                .min(most),
-            isolated: isolated.filter(|_| available == 0).cloned(),
+            expected: expected.min(expected_max),
+            isolated: if available == 0 {
+                isolated.cloned()
+            } else {
+                None
+            },
         };
         self.has_had_outage |= counts.is_outage();
-        self.latest = (before != Some(&counts)).then_some((at, counts));
+        if before != Some(&counts) {
+            self.latest = Some((at, counts));
+        }
     }
 }
 
@@ -139,7 +164,7 @@ pub(crate) struct AvailabilityHistory {
     uncounted: Vec<ServiceId>,
     /// The services whose available tasks have changed since expectations last asked.
     unjudged: FlatSet<ServiceId>,
-    /// The same for single tasks. None until expectations first ask.
+    /// The tasks that may have changed since expectations last asked. None until they first ask.
     unjudged_tasks: Option<Vec<TaskId>>,
     /// When tasks change without an event, by time and by task.
     due: BTreeSet<(SimTime, TaskId)>,
@@ -151,9 +176,8 @@ pub(crate) struct AvailabilityHistory {
     deleted: FlatMap<TaskId, Arc<Task>>,
     isolated: FlatSet<NodeId>,
     isolated_names: Option<Arc<[String]>>,
-    /// The changes of the network and of the engines, and the number of nodes, for which `isolated`
-    /// holds.
-    reach_stamp: (u64, usize),
+    /// The state of the swarm for which `isolated` holds.
+    reach_stamp: ReachStamp,
 }
 
 impl AvailabilityHistory {
@@ -184,7 +208,7 @@ impl AvailabilityHistory {
 
     /// Whether [`Self::advance`] has nothing to catch up on, apart from touched containers.
     pub(super) fn is_current(&self, swarm: &Swarm) -> bool {
-        self.uncounted.is_empty() && self.reach_stamp == reach_stamp(swarm)
+        self.uncounted.is_empty() && self.reach_stamp == ReachStamp::new(swarm)
     }
 
     /// Follows a change of the store.
@@ -203,46 +227,48 @@ impl AvailabilityHistory {
             Change::Task(delta) => {
                 self.note_task_change(store, delta);
                 if let Delta::Deleted(task) = delta {
-                    let history = task.service_id.and_then(|it| self.of(it));
-                    if history.is_some_and(|it| {
-                        it.available.contains(&task.id) || it.unreachable.contains(&task.id)
-                    }) {
-                        self.deleted.insert(task.id, Arc::clone(task));
-                    } else {
-                        self.schedule(task.id, None);
-                    }
+                    self.note_deleted(task);
                 }
             }
             _ => {}
         }
     }
 
+    /// Keeps a deleted task for as long as its container answers.
+    fn note_deleted(&mut self, task: &Arc<Task>) {
+        let history = task.service_id.and_then(|it| self.of(it));
+        if history.is_some_and(|it| it.has_answering(task.id)) {
+            self.deleted.insert(task.id, Arc::clone(task));
+        } else {
+            self.schedule(task.id, None);
+        }
+    }
+
+    /// Updates the delayed slots of a service, and the nodes on which a global one wants a task.
     fn note_task_change(&mut self, store: &Store, delta: &Delta<Task>) {
         let task = delta.object();
-        let [was_wanted, is_wanted] =
-            [delta.before(), delta.present()].map(|task| task.is_some_and(|it| it.is_wanted()));
+        let was_wanted = delta.before().is_some_and(|it| it.is_wanted());
+        let is_wanted = delta.present().is_some_and(|it| it.is_wanted());
         let is_setback = was_wanted && (!is_wanted || !task.status.err.is_empty());
-        let Some(service) = task
-            .service_id
-            .filter(|_| is_setback || was_wanted != is_wanted)
-        else {
+        if !is_setback && was_wanted == is_wanted {
+            return;
+        }
+
+        let Some(service) = task.service_id else {
             return;
         };
         let Some(history) = self.services.get_mut(&service) else {
             return;
         };
-        if is_setback
-            && history
-                .changes()
-                .next_back()
-                .is_none_or(|(_, it)| it.expected == 0)
-        {
+
+        if is_setback && history.is_starting() {
             self.uncounted.push(service);
             Arc::make_mut(history).delayed_slots.insert(task.slot_key());
         }
+
         if let slot @ SlotKey::Node(node) = task.slot_key() {
-            let is_wanted = store.tasks_of_slot(service, slot).any(|it| it.is_wanted());
-            include(&mut Arc::make_mut(history).wanted_on, node, is_wanted);
+            let wants_task = store.tasks_of_slot(service, slot).any(|it| it.is_wanted());
+            include(&mut Arc::make_mut(history).wanted_on, node, wants_task);
             self.uncounted.push(service);
         }
     }
@@ -253,104 +279,122 @@ impl AvailabilityHistory {
         &mut self,
         swarm: &Swarm,
         touched: &[TaskId],
-        [at, to]: [SimTime; 2],
+        at: SimTime,
+        to: SimTime,
         log: &mut CauseLog,
     ) {
         let deleted: Vec<TaskId> = self.deleted.keys().copied().collect();
         for &task in touched.iter().chain(&deleted) {
-            self.look(swarm, task, at, log);
+            self.update_task(swarm, task, at, log);
         }
         self.follow_network(swarm, at, log);
         self.count(swarm, at);
-        while let Some(&(at, task)) = self.due.first().filter(|(at, _)| *at <= to) {
-            self.look(swarm, task, at, log);
-            self.count(swarm, at);
+
+        // Updating a task replaces its entry in `due`.
+        while let Some(&(due_at, task)) = self.due.first()
+            && due_at <= to
+        {
+            self.update_task(swarm, task, due_at, log);
+            self.count(swarm, due_at);
         }
     }
 
     /// Looks at the tasks of the nodes that are isolated, or were until now.
     fn follow_network(&mut self, swarm: &Swarm, at: SimTime, log: &mut CauseLog) {
-        if std::mem::replace(&mut self.reach_stamp, reach_stamp(swarm)) == self.reach_stamp {
+        let stamp = ReachStamp::new(swarm);
+        if stamp == self.reach_stamp {
             return;
         }
+        self.reach_stamp = stamp;
+
         let store = &swarm.kernel.store;
         let mut nodes = std::mem::replace(&mut self.isolated, swarm.isolated_nodes());
         nodes.extend(self.isolated.iter().copied());
+
         let names = self
             .isolated
             .iter()
             .filter_map(|&it| Some(store.node(it)?.hostname().to_owned()));
         self.isolated_names = (!self.isolated.is_empty()).then(|| names.collect());
+
         for task in nodes.iter().flat_map(|&it| store.tasks_of_node(it)) {
-            self.look(swarm, task.id, at, log);
+            self.update_task(swarm, task.id, at, log);
             self.uncounted.extend(task.service_id);
         }
     }
 
-    fn look(&mut self, swarm: &Swarm, id: TaskId, at: SimTime, log: &mut CauseLog) {
+    /// Records whether a task is available at a moment, and when that changes next.
+    fn update_task(&mut self, swarm: &Swarm, id: TaskId, at: SimTime, log: &mut CauseLog) {
         if let Some(tasks) = &mut self.unjudged_tasks {
             tasks.push(id);
         }
+
         let deleted = self.deleted.remove(&id);
-        let Some(task) = swarm
-            .kernel
-            .store
-            .task(id)
-            .or(deleted.as_ref())
-            .filter(|it| it.job_iteration.is_none())
-        else {
+        let task = swarm.kernel.store.task(id).or(deleted.as_ref());
+        let Some(task) = task.filter(|it| it.job_iteration.is_none()) else {
             return self.schedule(id, None);
         };
+
         let outlook = swarm.outlook(task);
-        let obstacle_at = |at| {
-            outlook
-                .as_ref()
-                .map_or_else(|it| Some(*it), |it| it.obstacle_at(at))
+        let obstacle = match &outlook {
+            Ok(outlook) => self.follow_container(id, outlook, at, log),
+            Err(obstacle) => {
+                self.schedule(id, None);
+                Some(*obstacle)
+            }
         };
-        let obstacle_before = |at: SimTime| obstacle_at(SimTime(at.0.saturating_sub(1)));
-        let next = outlook
-            .as_ref()
-            .ok()
-            .and_then(|it| it.next_change_after(at));
-        self.schedule(id, next);
-        if next.is_some_and(|it| {
-            it.since(at) <= WARM_UP_MAX_NS && obstacle_before(it) == Some(TaskObstacle::WarmingUp)
-        }) {
-            self.warming.insert(id);
-        }
-        let obstacle = obstacle_at(at);
-        if let (Some(TaskObstacle::AwaitsHealth | TaskObstacle::WarmingUp), Some(next)) =
-            (obstacle, next)
-        {
-            log.note_task(at, id, TaskEvent::AvailableAt(next));
-        }
-        if obstacle == Some(TaskObstacle::WrongPort) && obstacle_before(at) != obstacle {
-            log.note_task(at, id, TaskEvent::WrongPort);
-        }
-        if deleted.is_some() && obstacle.is_none_or(TaskObstacle::is_of_network) {
+
+        let answers = obstacle.is_none_or(TaskObstacle::is_of_network);
+        if deleted.is_some() && answers {
             self.deleted.insert(id, Arc::clone(task));
         }
-        if outlook.as_ref().is_ok_and(|it| {
-            it.container.is_unhealthy() && it.container.unhealthy_from() == Some(at)
-        }) {
-            log.note_task(at, id, TaskEvent::Unhealthy);
-        }
-        let event = match (self.set(task, obstacle), obstacle) {
-            (Some(TaskChange::Availability), Some(obstacle)) => TaskEvent::Unavailable(obstacle),
-            (Some(TaskChange::Availability), None) => TaskEvent::Available {
-                started_at: outlook
-                    .as_ref()
-                    .ok()
-                    .and_then(|it| it.container.started_at)
-                    .unwrap_or(at),
-                after: obstacle_before(at),
+
+        let Some(change) = self.set(task, obstacle) else {
+            return;
+        };
+        let event = match (change, obstacle, &outlook) {
+            (TaskChange::Availability, Some(obstacle), _) => TaskEvent::Unavailable(obstacle),
+            (TaskChange::Availability, None, Ok(outlook)) => TaskEvent::Available {
+                started_at: outlook.container.started_at.unwrap_or(at),
+                after: outlook.obstacle_before(at),
             },
-            (Some(TaskChange::Reach), Some(obstacle)) if obstacle.is_of_network() => {
-                TaskEvent::Unreachable(obstacle)
-            }
+            (TaskChange::Reach, Some(obstacle), _) if answers => TaskEvent::Unreachable(obstacle),
             _ => return,
         };
         log.note_task(at, id, event);
+    }
+
+    /// Schedules the next change of a started container, and logs what happens to it at a moment.
+    /// Returns why its task is not available then.
+    fn follow_container(
+        &mut self,
+        id: TaskId,
+        outlook: &TaskOutlook<'_>,
+        at: SimTime,
+        log: &mut CauseLog,
+    ) -> Option<TaskObstacle> {
+        let next_change = outlook.next_change_after(at);
+        self.schedule(id, next_change);
+        if let Some(next) = next_change
+            && next.since(at) <= WARM_UP_MAX_NS
+            && outlook.obstacle_before(next) == Some(TaskObstacle::WarmingUp)
+        {
+            self.warming.insert(id);
+        }
+
+        let obstacle = outlook.obstacle_at(at);
+        if let Some(TaskObstacle::AwaitsHealth | TaskObstacle::WarmingUp) = obstacle
+            && let Some(next) = next_change
+        {
+            log.note_task(at, id, TaskEvent::AvailableAt(next));
+        }
+        if obstacle == Some(TaskObstacle::WrongPort) && outlook.obstacle_before(at) != obstacle {
+            log.note_task(at, id, TaskEvent::WrongPort);
+        }
+        if outlook.container.is_unhealthy() && outlook.container.unhealthy_from() == Some(at) {
+            log.note_task(at, id, TaskEvent::Unhealthy);
+        }
+        obstacle
     }
 
     /// Replaces the time at which a task has to be looked at again.
@@ -368,59 +412,85 @@ impl AvailabilityHistory {
     /// Notes the state of a task, and returns what has changed about it.
     fn set(&mut self, task: &Task, obstacle: Option<TaskObstacle>) -> Option<TaskChange> {
         let history = self.services.get_mut(&task.service_id?)?;
+        let is_available = obstacle.is_none();
         let is_unreachable = obstacle.is_some_and(TaskObstacle::is_of_network);
-        let change = if history.available.contains(&task.id) != obstacle.is_none() {
+        let change = if history.available.contains(&task.id) != is_available {
             TaskChange::Availability
         } else if history.unreachable.contains(&task.id) != is_unreachable {
             TaskChange::Reach
         } else {
             return None;
         };
+
         let history = Arc::make_mut(history);
         if !history.has_started && is_unreachable {
             history.delayed_slots.insert(task.slot_key());
-        } else if obstacle.is_none() && !std::mem::replace(&mut history.has_started, true) {
-            history.has_delayed_start =
-                std::mem::take(&mut history.delayed_slots).contains(&task.slot_key());
+        } else if !history.has_started && is_available {
+            history.has_started = true;
+            let delayed_slots = std::mem::take(&mut history.delayed_slots);
+            history.has_delayed_start = delayed_slots.contains(&task.slot_key());
         }
+
         if change == TaskChange::Availability {
             history.has_leaving_task = matches!(
                 obstacle,
                 Some(TaskObstacle::Stopping | TaskObstacle::Unhealthy)
             );
         }
-        include(&mut history.available, task.id, obstacle.is_none());
+        include(&mut history.available, task.id, is_available);
         include(&mut history.unreachable, task.id, is_unreachable);
         self.uncounted.extend(task.service_id);
         Some(change)
     }
 
+    /// Records the counts of the services that have changed.
     fn count(&mut self, swarm: &Swarm, at: SimTime) {
         if self.uncounted.is_empty() {
             return;
         }
+
         order_hot(&mut self.uncounted);
         self.uncounted.dedup();
         for id in self.uncounted.drain(..) {
-            if let Some(history) = self.services.get_mut(&id) {
-                let service = swarm.kernel.store.service(id).map(|it| &**it);
-                let may_answer = !history.unreachable.is_empty()
-                    || history.has_leaving_task
-                        && self.isolated.iter().any(|&it| swarm.has_stale_balancer(it));
-                let isolated = self.isolated_names.as_ref().filter(|_| may_answer);
-                Arc::make_mut(history).count(service, isolated, at);
-                self.unjudged.insert(id);
-            }
+            let Some(history) = self.services.get_mut(&id) else {
+                continue;
+            };
+
+            // Clients on isolated nodes may reach a task there, or one that their load balancer has
+            // not dropped.
+            let has_stale_balancer =
+                || self.isolated.iter().any(|&it| swarm.has_stale_balancer(it));
+            let may_answer = !history.unreachable.is_empty()
+                || (history.has_leaving_task && has_stale_balancer());
+            let isolated = if may_answer {
+                self.isolated_names.as_ref()
+            } else {
+                None
+            };
+
+            let service = swarm.kernel.store.service(id).map(|it| &**it);
+            Arc::make_mut(history).count(service, isolated, at);
+            self.unjudged.insert(id);
         }
     }
 }
 
-fn reach_stamp(swarm: &Swarm) -> (u64, usize) {
-    let context = &swarm.kernel;
-    (
-        context.network.changes() + context.absences.changes(),
-        context.store.node_count(),
-    )
+/// Changes whenever the set of isolated nodes may have changed.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+struct ReachStamp {
+    /// The number of changes of the network and of the engines.
+    change_count: u64,
+    node_count: usize,
+}
+
+impl ReachStamp {
+    fn new(swarm: &Swarm) -> Self {
+        let context = &swarm.kernel;
+        Self {
+            change_count: context.network.changes() + context.absences.changes(),
+            node_count: context.store.node_count(),
+        }
+    }
 }
 
 fn include<T: Ord>(set: &mut FlatSet<T>, item: T, is_included: bool) {

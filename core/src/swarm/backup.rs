@@ -19,8 +19,15 @@ use crate::state::store::Store;
 #[derive(Clone, Debug)]
 pub(crate) struct NodeBackup {
     pub(crate) node: NodeId,
-    /// Of a manager: the store, and the nodes of all members.
-    manager: Option<(Store, Vec<NodeId>)>,
+    manager: Option<ManagerDisk>,
+}
+
+/// What only a manager has on its disk.
+#[derive(Clone, Debug)]
+struct ManagerDisk {
+    store: Store,
+    /// The nodes of all members.
+    hosts: Vec<NodeId>,
 }
 
 impl NodeBackup {
@@ -28,16 +35,16 @@ impl NodeBackup {
         self.manager.is_some()
     }
 
-    /// Whether nothing was written between the two.
+    /// Whether nothing was written between two backups.
     pub(crate) fn is_same(&self, other: &Self) -> bool {
-        let [own, others] = [self, other].map(|it| {
-            let manager = it.manager.as_ref();
-            (
-                it.node,
-                manager.map(|(store, hosts)| (store.version(), hosts)),
-            )
-        });
-        own == others
+        let has_same_disk = match (&self.manager, &other.manager) {
+            (Some(disk), Some(other)) => {
+                disk.store.version() == other.store.version() && disk.hosts == other.hosts
+            }
+            (None, None) => true,
+            _ => false,
+        };
+        self.node == other.node && has_same_disk
     }
 }
 
@@ -47,7 +54,10 @@ impl Swarm {
         let raft = &self.kernel.raft;
         let manager = raft.member_on(node).map(|member| {
             let store = self.copy_of(member).unwrap_or(&self.kernel.store);
-            (store.clone(), raft.hosts().collect())
+            ManagerDisk {
+                store: store.clone(),
+                hosts: raft.hosts().collect(),
+            }
         });
         NodeBackup { node, manager }
     }
@@ -57,17 +67,21 @@ impl Swarm {
         self.enter_home(backup.node);
         let raft = &self.kernel.raft;
         let is_member = backup.is_of_manager() || raft.member_on(backup.node).is_some();
-        raft.hosts().find(|&it| is_member && raft.runs_on(it))
+        if !is_member {
+            return None;
+        }
+        raft.hosts().find(|&host| raft.runs_on(host))
     }
 
     /// Puts a backup on the disk of its node, whose engine does not run. [`Self::recover`] starts
-    /// that.
+    /// the engine.
     pub(crate) fn restore(&mut self, backup: &NodeBackup) {
         self.enter_home(backup.node);
         self.agents.get_mut(backup.node).come_back();
-        let Some((store, hosts)) = &backup.manager else {
+        let Some(ManagerDisk { store, hosts }) = &backup.manager else {
             return;
         };
+
         let raft = &mut self.kernel.raft;
         match raft.member_on(backup.node) {
             // If the others return, their longer logs win. Only a forced cluster starts from the
@@ -84,13 +98,15 @@ impl Swarm {
     fn replace_managers(&mut self, store: &Store, hosts: &[NodeId]) {
         self.settle();
         self.leader.stop(&mut self.kernel);
-        (self.leader, self.acting) = (Leader::none(), None);
+        self.leader = Leader::none();
+        self.acting = None;
         let is_stale = |event: &Event| event.is_of_leader() || matches!(event, Event::Raft(_));
         self.kernel.queue.retain(|event| !is_stale(event));
         self.write_lock.clear();
         self.copies.clear();
         self.joining.clear();
         self.sessions = Sessions::default();
+
         let Ok(()) = self.kernel.store.update(self.kernel.now, |tx| {
             tx.go_back_to(store);
             Ok::<_, Infallible>(())
@@ -98,6 +114,7 @@ impl Swarm {
         while let Some(commit) = self.kernel.store.next_commit() {
             self.note_commit(&commit);
         }
+
         let (raft, mut around) = self.kernel.raft_mut();
         *raft = Group::founded(hosts, &mut around);
         raft.lock_disks(store.cluster().unlock_key);
@@ -105,6 +122,7 @@ impl Swarm {
             raft.crash(host, &mut around);
         }
         raft.take_news();
+
         for node in store.nodes() {
             self.await_session(node.id, self.kernel.now);
         }

@@ -97,7 +97,7 @@ pub(crate) enum ShutdownReason {
     NodeDown,
     NodeDrained,
     Updated,
-    /// Its node no longer suits it.
+    /// The task's node no longer suits it.
     Unsuited,
 }
 
@@ -108,9 +108,14 @@ impl ShutdownReason {
         let Some(service) = service else {
             return Some(Self::ServiceRemoved);
         };
+        if task.desired_state == TaskState::Remove {
+            return Some(Self::ScaledDown);
+        }
+        if task.status.state > TaskState::Running {
+            return None;
+        }
+
         Some(match node {
-            _ if task.desired_state == TaskState::Remove => Self::ScaledDown,
-            _ if task.status.state > TaskState::Running => return None,
             Some(node) if node.status.state == NodeState::Down => Self::NodeDown,
             Some(node) if node.spec.availability == Availability::Drain => Self::NodeDrained,
             _ if task.spec_version != Some(service.spec_version) => Self::Updated,
@@ -139,7 +144,7 @@ pub(crate) enum TaskEvent {
         after: Option<TaskObstacle>,
     },
     Unavailable(TaskObstacle),
-    /// It has become ready to answer on a node that clients cannot reach.
+    /// The task has become ready to answer on a node that clients cannot reach.
     Unreachable(TaskObstacle),
     Unhealthy,
     /// Its process has started on a port that nothing leads to.
@@ -152,7 +157,7 @@ pub(crate) enum TaskEvent {
 
 #[derive(Clone, Debug)]
 pub(crate) enum CauseEntry {
-    /// It has the node as it was before.
+    /// A setback of a node, with the node as it was before.
     Setback(Arc<Node>, NodeSetback, Option<StepOrigin>),
     Repair(NodeId, NodeRepair),
     /// The managers have marked a node as down, or as ready again.
@@ -166,7 +171,7 @@ pub(crate) enum CauseEntry {
         node: NodeId,
         manager: NodeId,
     },
-    /// It has the spec that the tasks of the service had before.
+    /// A change of a service, with the spec that its tasks had before.
     Spec(ServiceId, SpecEvent, Arc<TaskSpec>, Option<StepOrigin>),
     TaskCreated(Arc<Task>),
     Task(TaskId, TaskEvent),
@@ -211,8 +216,9 @@ pub(crate) struct CauseLog {
     entries: SharedLog<(SimTime, CauseEntry)>,
     leader: Option<NodeId>,
     lacks_quorum: bool,
-    /// Since when no leader can act, and the total of the earlier times without one.
+    /// Since when no leader can act.
     leaderless_since: Option<SimTime>,
+    /// The total of the earlier times without a leader.
     leaderless_ns: u64,
 }
 
@@ -254,14 +260,12 @@ impl CauseLog {
     ) {
         if self.is_on {
             let output = output[..output.floor_char_boundary(OUTPUT_BYTES_MAX)].into();
-            self.note(
-                at,
-                CauseEntry::Read {
-                    command,
-                    step,
-                    output,
-                },
-            );
+            let entry = CauseEntry::Read {
+                command,
+                step,
+                output,
+            };
+            self.note(at, entry);
         }
     }
 
@@ -278,16 +282,22 @@ impl CauseLog {
         if !self.is_on {
             return;
         }
-        let (raft, leader) = (&swarm.kernel.raft, leader_of(swarm));
-        if std::mem::replace(&mut self.leader, leader) != leader {
+
+        let leader = leader_of(swarm);
+        if self.leader != leader {
+            self.leader = leader;
             self.note(at, CauseEntry::Leader(leader));
-            let since =
-                std::mem::replace(&mut self.leaderless_since, leader.is_none().then_some(at));
-            self.leaderless_ns += since.map_or(0, |since| at.since(since));
+            if let Some(since) = self.leaderless_since {
+                self.leaderless_ns += at.since(since);
+            }
+            self.leaderless_since = leader.is_none().then_some(at);
         }
-        if !std::mem::replace(&mut self.lacks_quorum, lost.is_some()) && lost.is_some() {
-            self.note(at, CauseEntry::QuorumLost(raft.hosts().collect()));
+
+        if lost.is_some() && !self.lacks_quorum {
+            let managers = swarm.kernel.raft.hosts().collect();
+            self.note(at, CauseEntry::QuorumLost(managers));
         }
+        self.lacks_quorum = lost.is_some();
     }
 
     /// Returns the total of the times without a leader that are over, and whether one still lasts.
@@ -299,12 +309,18 @@ impl CauseLog {
 
     /// Follows a change of the store.
     pub(super) fn note_change(&mut self, context: &Context, change: &Change) {
+        if !self.is_on {
+            return;
+        }
+
         match change {
-            _ if !self.is_on => {}
             Change::Task(Delta::Created(task)) => {
                 self.note(context.now, CauseEntry::TaskCreated(Arc::clone(task)));
             }
-            Change::Task(Delta::Updated { old, new }) => self.note_task_change(context, old, new),
+            Change::Task(Delta::Updated { old, new }) => {
+                self.note_status_change(context.now, old, new);
+                self.note_desired_state_change(context, old, new);
+            }
             Change::Node(Delta::Updated { old, new }) => {
                 self.note_node_change(context.now, old, new);
             }
@@ -319,10 +335,8 @@ impl CauseLog {
     }
 
     fn note_setback(&mut self, at: SimTime, node: &Arc<Node>, setback: NodeSetback) {
-        self.note(
-            at,
-            CauseEntry::Setback(Arc::clone(node), setback, self.step),
-        );
+        let entry = CauseEntry::Setback(Arc::clone(node), setback, self.step);
+        self.note(at, entry);
     }
 
     fn note_node_change(&mut self, at: SimTime, old: &Arc<Node>, new: &Node) {
@@ -334,22 +348,21 @@ impl CauseLog {
             Availability::Pause => self.note_setback(at, old, NodeSetback::Paused),
             Availability::Drain => self.note_setback(at, old, NodeSetback::Drained),
         }
+
         if old.spec.desired_role != new.spec.desired_role
             || old.spec.annotations.labels != new.spec.annotations.labels
         {
             self.note_setback(at, old, NodeSetback::Changed);
         }
+
         if old.status.state != new.status.state
             && matches!(new.status.state, NodeState::Down | NodeState::Ready)
         {
-            let is_down = new.status.state == NodeState::Down;
-            self.note(
-                at,
-                CauseEntry::Marked {
-                    node: new.id,
-                    is_down,
-                },
-            );
+            let entry = CauseEntry::Marked {
+                node: new.id,
+                is_down: new.status.state == NodeState::Down,
+            };
+            self.note(at, entry);
         }
     }
 
@@ -357,76 +370,88 @@ impl CauseLog {
         if old.spec_version == new.spec_version {
             return;
         }
-        let (at, step) = (context.now, self.step);
+
+        let at = context.now;
+        let step = self.step;
         let entry = |event, step| CauseEntry::Spec(new.id, event, Arc::clone(&old.spec.task), step);
         if old.spec.mode != new.spec.mode {
             self.note(at, entry(SpecEvent::Scaled, step));
         }
+
         if old.spec.task != new.spec.task || old.spec.endpoint != new.spec.endpoint {
             let state = new.update_status.as_ref().map(|it| it.state);
-            self.note(
-                at,
-                match state {
-                    Some(UpdateState::RollbackStarted)
-                        if context.incidents.has_rollback(new.id, at) =>
-                    {
-                        entry(SpecEvent::RolledBackItself, None)
-                    }
-                    Some(UpdateState::RollbackStarted) => entry(SpecEvent::RolledBack, step),
-                    _ => entry(SpecEvent::Updated, step),
-                },
-            );
+            let change = if state != Some(UpdateState::RollbackStarted) {
+                entry(SpecEvent::Updated, step)
+            } else if context.incidents.has_rollback(new.id, at) {
+                entry(SpecEvent::RolledBackItself, None)
+            } else {
+                entry(SpecEvent::RolledBack, step)
+            };
+            self.note(at, change);
         }
     }
 
-    fn note_task_change(&mut self, context: &Context, old: &Task, new: &Task) {
-        let mut note = |event| self.note_task(context.now, new.id, event);
-        let (before, status) = (old.status.state, &new.status);
-        match (status.state, new.node_id) {
-            (TaskState::Pending, _) if !status.err.is_empty() && status.err != old.status.err => {
-                note(TaskEvent::Unplaced(status.err.clone()));
+    fn note_status_change(&mut self, at: SimTime, old: &Task, new: &Task) {
+        let mut note = |event| self.note_task(at, new.id, event);
+        let before = old.status.state;
+        let state = new.status.state;
+        let error = &new.status.err;
+
+        if state == TaskState::Pending && !error.is_empty() && *error != old.status.err {
+            return note(TaskEvent::Unplaced(error.clone()));
+        }
+        if state == before {
+            return;
+        }
+
+        // The constraint enforcer does not wait for the container, which may be running or
+        // starting.
+        let is_evicted = state == TaskState::Rejected
+            && (before == TaskState::Running
+                || (before >= TaskState::Assigned && *error == ERR_REJECTED));
+        if is_evicted {
+            note(TaskEvent::Unwanted(ShutdownReason::Unsuited));
+            if before < TaskState::Running {
+                note(TaskEvent::Ended(state, error.clone()));
             }
-            (same, _) if same == before => {}
+            return;
+        }
+
+        match (state, new.node_id) {
             (TaskState::Assigned, Some(node)) => note(TaskEvent::Assigned(node)),
             (TaskState::Ready | TaskState::Starting, _) if before < TaskState::Ready => {
                 note(TaskEvent::Prepared);
             }
             (TaskState::Running, _) => note(TaskEvent::Running),
-            // The constraint enforcer does not wait for the container, which may be running or
-            // starting.
-            (TaskState::Rejected, _)
-                if before == TaskState::Running
-                    || (before >= TaskState::Assigned && status.err == ERR_REJECTED) =>
-            {
-                note(TaskEvent::Unwanted(ShutdownReason::Unsuited));
-                if before < TaskState::Running {
-                    note(TaskEvent::Ended(status.state, status.err.clone()));
-                }
-            }
-            (state, _) if state > TaskState::Running => {
-                note(TaskEvent::Ended(state, status.err.clone()));
-            }
+            _ if state > TaskState::Running => note(TaskEvent::Ended(state, error.clone())),
             _ => {}
         }
+    }
+
+    fn note_desired_state_change(&mut self, context: &Context, old: &Task, new: &Task) {
         if old.desired_state == new.desired_state {
             return;
         }
+        if new.is_wanted() {
+            return self.note_task(context.now, new.id, TaskEvent::Released);
+        }
+
         let store = &context.store;
         let service = new.service_id.and_then(|it| store.service(it));
         let node = new.node_id.and_then(|it| store.node(it));
-        if new.is_wanted() {
-            note(TaskEvent::Released);
-        } else if let Some(reason) =
-            ShutdownReason::of(new, service.map(|it| &**it), node.map(|it| &**it))
-        {
-            note(TaskEvent::Unwanted(reason));
+        let reason = ShutdownReason::of(new, service.map(Arc::as_ref), node.map(Arc::as_ref));
+        if let Some(reason) = reason {
+            self.note_task(context.now, new.id, TaskEvent::Unwanted(reason));
         }
     }
 }
 
 /// Returns the leader, if it has a quorum.
 pub(crate) fn leader_of(swarm: &Swarm) -> Option<NodeId> {
-    let acting = swarm.acting().filter(|_| swarm.has_leader())?;
+    let acting = swarm.acting()?;
+    if !swarm.has_leader() {
+        return None;
+    }
     Some(swarm.kernel.raft.seat_of(acting)?.host)
 }
 
@@ -450,7 +475,9 @@ impl Swarm {
     /// Notes that a manager has begun a campaign.
     pub(super) fn note_campaign(&mut self, candidate: MemberId) {
         let raft = &self.kernel.raft;
-        if let Some(seat) = raft.seat_of(candidate).filter(|_| self.is_followed()) {
+        if self.is_followed()
+            && let Some(seat) = raft.seat_of(candidate)
+        {
             let others = seat.member.voters.iter().filter(|it| **it != candidate);
             let entry = CauseEntry::Campaign {
                 candidate: seat.host,
@@ -471,8 +498,8 @@ impl Swarm {
             && let RaftMessage::Vote { is_granted } = envelope.message
             && is_followed
             && raft.is_usable(envelope.from, envelope.to, &around)
-            && let Some((voter, candidate)) =
-                raft.seat_of(envelope.from).zip(raft.seat_of(envelope.to))
+            && let Some(voter) = raft.seat_of(envelope.from)
+            && let Some(candidate) = raft.seat_of(envelope.to)
             && candidate.member.term == envelope.term
         {
             let entry = CauseEntry::Vote {

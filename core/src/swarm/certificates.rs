@@ -16,7 +16,7 @@ use super::Swarm;
 use crate::base::ids::NodeId;
 use crate::base::time::{MILLISECOND, SECOND};
 use crate::state::context::Event;
-use crate::state::model::{Node, Root};
+use crate::state::model::{Cluster, Node, Root};
 use crate::state::store::{Change, Delta};
 
 /// Interval of the check (`rootReconciliationInterval`).
@@ -30,38 +30,50 @@ impl Swarm {
     /// Schedules the next rotation check if a change affects it.
     pub(super) fn watch_certificates(&mut self, changes: &[Change]) {
         for change in changes {
-            let is_news = match change {
-                Change::Cluster(Delta::Updated { old, new }) => {
-                    let root = |root: Option<Root>| root.map(|root| root.number);
-                    let rotation = new.root_ca.rotation;
-                    if old.root_ca != new.root_ca {
-                        self.set_signer();
-                    }
-                    if rotation.is_some() && root(rotation) != root(old.root_ca.rotation) {
-                        self.schedule_certificate_check(0);
-                    }
-                    false
+            match change {
+                Change::Cluster(Delta::Updated { old, new }) => self.watch_root_ca(old, new),
+                Change::Node(Delta::Updated { old, new }) if old.certificate != new.certificate => {
+                    self.schedule_periodic_check();
                 }
-                Change::Node(Delta::Updated { old, new }) => old.certificate != new.certificate,
-                Change::Node(Delta::Deleted(_)) => true,
-                _ => false,
-            };
-            if is_news && let Some(root) = self.kernel.store.cluster().root_ca.rotation {
-                let elapsed_ns = self.kernel.now.since(root.created_at);
-                self.schedule_certificate_check(CHECK_NS - elapsed_ns % CHECK_NS);
+                Change::Node(Delta::Deleted(_)) => self.schedule_periodic_check(),
+                _ => {}
             }
         }
     }
 
+    /// Updates the signer if the root CA has changed, and checks a new rotation at once.
+    fn watch_root_ca(&mut self, old: &Cluster, new: &Cluster) {
+        if old.root_ca != new.root_ca {
+            self.set_signer();
+        }
+
+        let old_target = old.root_ca.rotation.map(|root| root.number);
+        let new_target = new.root_ca.rotation.map(|root| root.number);
+        if new_target.is_some() && new_target != old_target {
+            self.schedule_certificate_check(0);
+        }
+    }
+
+    /// During a rotation, schedules a check for the end of the current interval.
+    fn schedule_periodic_check(&mut self) {
+        if let Some(root) = self.kernel.store.cluster().root_ca.rotation {
+            let elapsed_ns = self.kernel.now.since(root.created_at);
+            self.schedule_certificate_check(CHECK_NS - elapsed_ns % CHECK_NS);
+        }
+    }
+
+    /// Schedules a check, unless one is due by then anyway.
     fn schedule_certificate_check(&mut self, delay_ns: u64) {
         let at = self.kernel.now + delay_ns;
-        if self.certificate_check.is_none_or(|timer| timer.at() > at) {
-            if let Some(timer) = self.certificate_check.take() {
-                self.kernel.queue.cancel(timer);
-            }
-            let timer = self.kernel.after(delay_ns, Event::CheckCertificates);
-            self.certificate_check = Some(timer);
+        if self.certificate_check.is_some_and(|timer| timer.at() <= at) {
+            return;
         }
+
+        if let Some(timer) = self.certificate_check.take() {
+            self.kernel.queue.cancel(timer);
+        }
+        let timer = self.kernel.after(delay_ns, Event::CheckCertificates);
+        self.certificate_check = Some(timer);
     }
 
     /// Resumes a rotation after a leader election.
@@ -79,14 +91,18 @@ impl Swarm {
         let Some(root) = store.cluster().root_ca.rotation else {
             return;
         };
-        let is_behind = |node: &Node| node.certificate.issuer != root.number;
-        if !store.nodes().any(|node| is_behind(node)) {
+
+        let has_old_issuer = |node: &Node| node.certificate.issuer != root.number;
+        if !store.nodes().any(|node| has_old_issuer(node)) {
             return self.finish_rotation(root);
         }
-        let open = store
+        let asked: Vec<NodeId> = store
             .nodes()
-            .filter(|node| is_behind(node) && !node.certificate.is_rotating);
-        let asked: Vec<NodeId> = open.map(|node| node.id).take(BATCH_COUNT).collect();
+            .filter(|node| has_old_issuer(node) && !node.certificate.is_rotating)
+            .map(|node| node.id)
+            .take(BATCH_COUNT)
+            .collect();
+
         let now = self.kernel.now;
         let mut batch = self.kernel.store.batch(now);
         for &node in &asked {
@@ -95,6 +111,7 @@ impl Swarm {
             });
         }
         batch.commit();
+
         for node in asked {
             self.ask_for_certificate(node);
         }
@@ -102,8 +119,8 @@ impl Swarm {
 
     /// Tells a node in its session that it has to renew its certificate.
     pub(super) fn ask_for_certificate(&mut self, node: NodeId) {
-        let known = self.kernel.store.node(node);
-        if known.is_some_and(|node| node.certificate.is_rotating) && self.has_session(node) {
+        let stored = self.kernel.store.node(node);
+        if stored.is_some_and(|node| node.certificate.is_rotating) && self.has_session(node) {
             self.kernel
                 .after(REQUEST_NS, Event::NewCertificate { node });
         }
@@ -120,6 +137,7 @@ impl Swarm {
             });
             Ok::<_, Infallible>(())
         });
+
         let nodes: Vec<NodeId> = self.kernel.store.nodes().map(|node| node.id).collect();
         for node in nodes {
             self.send_root_ca(node);
@@ -129,8 +147,8 @@ impl Swarm {
     /// Tells a node in its session which root to trust.
     pub(super) fn send_root_ca(&mut self, node: NodeId) {
         let number = self.kernel.store.cluster().root_ca.root.number;
-        let known = self.kernel.store.node(node);
-        if known.is_some_and(|node| node.certificate.trusts != number) && self.has_session(node) {
+        let stored = self.kernel.store.node(node);
+        if stored.is_some_and(|node| node.certificate.trusts != number) && self.has_session(node) {
             self.kernel.after(0, Event::NewCertificate { node });
         }
     }
@@ -140,23 +158,27 @@ impl Swarm {
         if !self.can_act() || !self.has_session(node) {
             return;
         }
+
         let now = self.kernel.now;
-        let known = self.kernel.store.node(node);
-        if known.is_some_and(|node| node.certificate.is_rotating) {
+        let stored = self.kernel.store.node(node);
+        if stored.is_some_and(|node| node.certificate.is_rotating) {
             self.signed_at.insert(node, now);
         }
+
         let roots = self.kernel.store.cluster().root_ca;
         let Ok(()) = self.kernel.store.update(now, |tx| {
-            let before = tx.store().node(node).map(|node| node.certificate);
-            let after = before.map(|mut certificate| {
-                if certificate.is_rotating {
-                    certificate.issuer = roots.signing().number;
-                    certificate.is_rotating = false;
-                }
-                certificate.trusts = roots.root.number;
-                certificate
-            });
-            if let Some(after) = after.filter(|_| before != after) {
+            let Some(before) = tx.store().node(node).map(|node| node.certificate) else {
+                return Ok(());
+            };
+
+            let mut after = before;
+            if after.is_rotating {
+                after.issuer = roots.signing().number;
+                after.is_rotating = false;
+            }
+            after.trusts = roots.root.number;
+
+            if after != before {
                 tx.update_node(node, |node| node.certificate = after);
             }
             Ok::<_, Infallible>(())

@@ -35,8 +35,9 @@ impl Swarm {
         if done_at == now {
             return;
         }
-        if let Some(it) = self.agents.standalones.get_mut(container) {
-            it.container.note_request(done_at);
+
+        if let Some(standalone) = self.agents.standalones.get_mut(container) {
+            standalone.container.note_request(done_at);
         } else if let Some(node) = self.task_of(container).and_then(|task| task.node_id) {
             let agent = self.agents.get_mut_for(node, container);
             agent.note_request(&mut self.kernel, container, (now, done_at));
@@ -44,17 +45,15 @@ impl Swarm {
     }
 
     /// Adds a line about a request to the log of a container of either kind.
-    pub(crate) fn log_request(&mut self, container: TaskId, line: &str) {
+    pub(crate) fn log_request(&mut self, id: TaskId, line: &str) {
         let now = self.kernel.now;
-        if let Some(it) = self.agents.standalones.get_mut(container) {
-            it.print(now, false, line);
-        } else if let Some(node) = self.task_of(container).and_then(|task| task.node_id)
-            && let Some(it) = self
-                .agents
-                .get_mut_for(node, container)
-                .container_mut(container)
+        if let Some(standalone) = self.agents.standalones.get_mut(id) {
+            let is_error = false;
+            standalone.print(now, is_error, line);
+        } else if let Some(node) = self.task_of(id).and_then(|task| task.node_id)
+            && let Some(container) = self.agents.get_mut_for(node, id).container_mut(id)
         {
-            it.log_request(now, line);
+            container.log_request(now, line);
             self.agents.standalones.has_changed = true;
         }
     }
@@ -72,8 +71,11 @@ impl Swarm {
     /// All containers of an engine.
     pub(crate) fn containers(&self, at: NodeId) -> impl Iterator<Item = ContainerOf<'_>> {
         let host = &self.kernel.machine(at).hostname;
-        let others = self.standalones().iter().filter(move |it| it.host == *host);
-        Outlined(self.task_containers(at).chain(others.map(Standalone::view)))
+        let standalones = self.standalones().iter().filter(move |it| it.host == *host);
+        Outlined(
+            self.task_containers(at)
+                .chain(standalones.map(Standalone::view)),
+        )
     }
 
     /// The containers of an engine that belong to tasks.
@@ -81,9 +83,9 @@ impl Swarm {
         let of_tasks = self
             .agent(at)
             .into_iter()
-            .flat_map(|it| it.containers().chain(it.lingering(self.kernel.now)));
+            .flat_map(|agent| agent.containers().chain(agent.lingering(self.kernel.now)));
         // A task's container becomes a standalone one when a command starts it again.
-        Outlined(of_tasks.filter(|of| self.standalones().get(of.task).is_none()))
+        Outlined(of_tasks.filter(|container| self.standalones().get(container.task).is_none()))
     }
 
     /// The most recently removed containers of an engine, with the time.
@@ -92,38 +94,40 @@ impl Swarm {
         at: NodeId,
     ) -> impl Iterator<Item = (SimTime, ContainerOf<'_>)> {
         let host = &self.kernel.machine(at).hostname;
-        let others = move || {
+        let standalones = move || {
             self.standalones()
                 .removed()
-                .filter(move |(_, it)| it.host == *host)
+                .filter(move |(_, standalone)| standalone.host == *host)
         };
-        let of_tasks = self
-            .agent(at)
+
+        // A task's container that has become a standalone one is listed only as that.
+        self.agent(at)
             .into_iter()
-            .flat_map(Agent::removed_containers);
-        let of_tasks =
-            of_tasks.filter(move |(_, of)| others().all(|(_, it)| it.task.id != of.task));
-        of_tasks.chain(others().map(|(at, it)| (at, it.view())))
+            .flat_map(Agent::removed_containers)
+            .filter(move |(_, container)| standalones().all(|(_, it)| it.task.id != container.task))
+            .chain(standalones().map(|(removed_at, standalone)| (removed_at, standalone.view())))
     }
 
     /// Whether there is a leader, and the network connects a node to it.
     pub(crate) fn reaches_leader(&self, node: NodeId) -> bool {
         let context = &self.kernel;
-        let leader = self
-            .acting()
-            .and_then(|member| context.raft.seat_of(member));
-        context.raft.is_empty()
-            || leader
-                .is_some_and(|seat| seat.host == node || context.network.connects(node, seat.host))
+        if context.raft.is_empty() {
+            return true;
+        }
+        self.acting()
+            .and_then(|member| context.raft.seat_of(member))
+            .is_some_and(|seat| seat.host == node || context.network.connects(node, seat.host))
     }
 
     /// Deletes the containers, networks and volumes that a machine has beside the swarm.
     pub(crate) fn wipe_host(&mut self, host: &str) {
-        let own = self.standalones().iter().filter(|it| it.host == host);
-        for id in own.map(|it| it.task.id).collect::<Vec<_>>() {
+        let on_host = self.standalones().iter().filter(|it| it.host == host);
+        let ids: Vec<TaskId> = on_host.map(|it| it.task.id).collect();
+        for id in ids {
             self.agents.standalones.remove(id, self.kernel.now);
             self.kernel.ports.hold(host, id, Vec::new());
         }
+
         let context = &mut self.kernel;
         context.hosts.networks.remove(host);
         context.hosts.endpoints.retain(|it| it.host != host);

@@ -17,7 +17,7 @@ use super::quorum::Quorum;
 use crate::base::collections::{BTreeSet, FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::{ServiceId, TaskId};
 use crate::base::time::SimTime;
-use crate::node::agent::{Container, TouchedContainers};
+use crate::node::agent::TouchedContainers;
 use crate::state::model::{Service, ServiceMode, SlotKey, Task, UpdateOrder};
 use crate::state::store::{Change, Commit};
 
@@ -29,9 +29,9 @@ pub(crate) enum Degradation {
         /// Whether the managers cannot reach the node of the old container, and so cannot stop it.
         is_unreachable: bool,
     },
-    /// The same, because an update starts the new one first.
+    /// The one replica of a service has two containers, because an update starts the new one first.
     Overlap,
-    /// The same, and both write to this volume or path.
+    /// The one replica of a service has two containers, and both write to this volume or path.
     TwoWriters(String),
     /// No majority of the managers can agree. It has the names of those that are away, which may be
     /// removed later.
@@ -54,7 +54,7 @@ impl DegradedPeriod {
         self.until.unwrap_or(now).max(from).since(from)
     }
 
-    fn is_like(&self, other: &Self) -> bool {
+    fn has_same_kind(&self, other: &Self) -> bool {
         std::mem::discriminant(&self.kind) == std::mem::discriminant(&other.kind)
     }
 }
@@ -63,11 +63,13 @@ impl DegradedPeriod {
 /// as long, so a restart loop does not fill the memory, and the longest since any moment is still
 /// known.
 #[derive(Clone, Debug, Default)]
-struct DegradedPeriodList(Vec<DegradedPeriod>);
+struct DegradedPeriodList {
+    periods: Vec<DegradedPeriod>,
+}
 
 impl DegradedPeriodList {
     fn open(&self) -> Option<&DegradedPeriod> {
-        self.0.last().filter(|it| it.until.is_none())
+        self.periods.last().filter(|it| it.until.is_none())
     }
 
     /// Says what is wrong from a moment on.
@@ -77,33 +79,42 @@ impl DegradedPeriodList {
             from: at,
             until: None,
         });
-        if let Some(mut ended) = self.0.pop_if(|it| it.until.is_none()) {
-            if next.as_ref().is_some_and(|it| it.is_like(&ended)) {
-                // A period is described as it was at the end of its first moment.
-                if ended.from == at {
-                    return self.0.extend(next);
-                }
-                return self.0.push(ended);
-            }
-            ended.until = Some(at);
-            let length_ns = |it: &DegradedPeriod| it.lasting_ns(SimTime::ZERO, at);
-            if length_ns(&ended) > 0 {
-                self.0
-                    .retain(|it| !it.is_like(&ended) || length_ns(it) > length_ns(&ended));
-                self.0.push(ended);
+
+        if let Some(open) = self.periods.pop_if(|it| it.until.is_none()) {
+            let goes_on = next.as_ref().is_some_and(|it| it.has_same_kind(&open));
+            if !goes_on {
+                self.close(open, at);
+            } else if open.from != at {
+                // A period is described as it was at the end of its first moment, so `next` only
+                // replaces one that has just begun.
+                return self.periods.push(open);
             }
         }
-        self.0.extend(next);
+        self.periods.extend(next);
+    }
+
+    /// Ends a period, and drops the earlier ones of its kind that were not longer.
+    fn close(&mut self, mut period: DegradedPeriod, at: SimTime) {
+        period.until = Some(at);
+        let length_ns = period.lasting_ns(SimTime::ZERO, at);
+        if length_ns == 0 {
+            return;
+        }
+
+        self.periods.retain(|earlier| {
+            !earlier.has_same_kind(&period) || earlier.lasting_ns(SimTime::ZERO, at) > length_ns
+        });
+        self.periods.push(period);
     }
 }
 
 #[derive(Clone, Debug, Default)]
 struct ServiceDegradations {
-    /// It outlives the service.
+    /// The name of the service, which may have been removed.
     name: Arc<str>,
     /// The slot that has two containers.
-    doubled: Option<SlotKey>,
-    doubles: DegradedPeriodList,
+    duplicated_slot: Option<SlotKey>,
+    duplicates: DegradedPeriodList,
 }
 
 /// The degraded periods of the followed swarm.
@@ -111,7 +122,7 @@ struct ServiceDegradations {
 pub(crate) struct DegradedPeriods {
     /// The moment whose changes have yet to be looked at.
     moment: SimTime,
-    /// Services that were written or have lost a task then, perhaps repeated.
+    /// Services that were written or have lost a task at `moment`, perhaps repeated.
     written: Vec<ServiceId>,
     /// When the container of a task changes by itself.
     due: BTreeSet<(SimTime, TaskId)>,
@@ -129,22 +140,24 @@ impl DegradedPeriods {
                 Change::Task(delta) if delta.present().is_none() => delta.object().service_id,
                 _ => None,
             };
-            if service.is_some() && self.written.last().copied() != service {
-                self.written.extend(service);
+            if let Some(service) = service
+                && self.written.last() != Some(&service)
+            {
+                self.written.push(service);
             }
         }
     }
 
     /// The periods without a quorum.
     pub(crate) fn of_quorum(&self) -> &[DegradedPeriod] {
-        &self.quorum.0
+        &self.quorum.periods
     }
 
     /// The degraded periods of all services, removed ones too, each with the name of its service.
     pub(crate) fn of_services(&self) -> impl Iterator<Item = (&str, &DegradedPeriod)> {
-        self.services.values().flat_map(|it| {
-            let periods = it.doubles.0.iter();
-            periods.map(move |period| (&*it.name, period))
+        self.services.values().flat_map(|service| {
+            let periods = service.duplicates.periods.iter();
+            periods.map(move |period| (&*service.name, period))
         })
     }
 
@@ -157,76 +170,97 @@ impl DegradedPeriods {
         to: SimTime,
         log: &mut CauseLog,
     ) {
-        let (at, touched) = (self.moment, touched.into_tasks(&swarm.kernel.store));
+        let at = self.moment;
+        let touched = touched.into_tasks(&swarm.kernel.store);
+
         let lost = Quorum::lost(swarm);
         log.note_managers(swarm, at, lost.as_ref());
-        self.quorum.set(
-            at,
-            lost.map(|quorum| {
-                let nodes = quorum.away.iter().map(|&it| swarm.kernel.store.node(it));
-                let names = nodes
-                    .map(|node| node.map_or("?", |it| it.hostname()).to_owned())
-                    .collect();
-                Degradation::NoQuorum(quorum, names)
-            }),
-        );
-        self.availability.advance(swarm, &touched, [at, to], log);
+        self.quorum.set(at, lost.map(|it| no_quorum(swarm, it)));
+
+        self.availability.advance(swarm, &touched, at, to, log);
+
         let mut services = std::mem::take(&mut self.written);
         services.order();
         services.dedup();
         for service in services {
-            self.look(swarm, service, None, at);
+            self.update_service(swarm, service, None, at);
         }
         for task in touched {
-            self.look_at_task(swarm, task, at);
+            self.update_task(swarm, task, at);
         }
-        while let Some(&(at, task)) = self.due.first().filter(|(at, _)| *at <= to) {
+
+        while let Some(&(due_at, task)) = self.due.first()
+            && due_at <= to
+        {
             self.due.pop_first();
-            self.look_at_task(swarm, task, at);
+            self.update_task(swarm, task, due_at);
         }
         self.moment = to;
     }
 
-    fn look_at_task(&mut self, swarm: &Swarm, task: TaskId, at: SimTime) {
+    /// Schedules the next change of a task's container, and updates the task's service.
+    fn update_task(&mut self, swarm: &Swarm, task: TaskId, at: SimTime) {
         let Some(task) = swarm.kernel.store.task(task) else {
             return;
         };
-        if let Some(container) = swarm.cluster().container_of(task) {
-            let next = container.next_state_at(at);
-            self.due.extend(next.map(|next| (next, task.id)));
+
+        if let Some(container) = swarm.cluster().container_of(task)
+            && let Some(next) = container.next_state_at(at)
+        {
+            self.due.insert((next, task.id));
         }
         if let Some(service) = task.service_id {
-            self.look(swarm, service, Some(task), at);
+            self.update_service(swarm, service, Some(task), at);
         }
     }
 
-    /// Looks at a service after a change of one task, or of the service itself.
-    fn look(&mut self, swarm: &Swarm, id: ServiceId, changed: Option<&Task>, at: SimTime) {
+    /// Notes whether a service has a duplicate task, after a change of one task or of the service.
+    fn update_service(
+        &mut self,
+        swarm: &Swarm,
+        id: ServiceId,
+        changed: Option<&Task>,
+        at: SimTime,
+    ) {
+        // A duplicate can only be where one was before, or in the slot that has changed.
         let service = swarm.kernel.store.service(id);
-        let doubled = self.services.get(&id).and_then(|it| it.doubled);
-        let mut slots = doubled.into_iter().chain(changed.map(Task::slot_key));
-        let double =
-            slots.find_map(|slot| Some((slot, duplicate_task(swarm, service?, slot, at)?)));
-        if doubled.is_none() && double.is_none() {
+        let earlier_slot = self.services.get(&id).and_then(|it| it.duplicated_slot);
+        let duplicate = earlier_slot
+            .into_iter()
+            .chain(changed.map(Task::slot_key))
+            .find_map(|slot| Some((slot, duplicate_task(swarm, service?, slot, at)?)));
+        if earlier_slot.is_none() && duplicate.is_none() {
             return;
         }
-        let known = self.services.entry(id).or_insert_with(|| {
+
+        let shared = self.services.entry(id).or_insert_with(|| {
             Arc::new(ServiceDegradations {
                 name: service.map_or("", |it| it.name()).into(),
                 ..ServiceDegradations::default()
             })
         });
-        let known = Arc::make_mut(known);
-        let kind;
-        (known.doubled, kind) = double.unzip();
-        known.doubles.set(at, kind);
+        let degradations = Arc::make_mut(shared);
+        let (slot, kind) = duplicate.unzip();
+        degradations.duplicated_slot = slot;
+        degradations.duplicates.set(at, kind);
     }
 }
 
-/// The container of a task, if it runs at a moment.
-fn running<'s>(swarm: &'s Swarm, task: &Task, at: SimTime) -> Option<&'s Container> {
-    let container = swarm.cluster().container_of(task)?;
-    (container.runs_at(at) && swarm.has_power(task.node_id?)).then_some(container)
+fn no_quorum(swarm: &Swarm, quorum: Quorum) -> Degradation {
+    let names = quorum
+        .away
+        .iter()
+        .map(|&id| swarm.kernel.store.node(id))
+        .map(|node| node.map_or("?", |it| it.hostname()).to_owned())
+        .collect();
+    Degradation::NoQuorum(quorum, names)
+}
+
+/// Whether the container of a task runs at a moment.
+fn runs_at(swarm: &Swarm, task: &Task, at: SimTime) -> bool {
+    let container = swarm.cluster().container_of(task);
+    container.is_some_and(|it| it.runs_at(at))
+        && task.node_id.is_some_and(|node| swarm.has_power(node))
 }
 
 /// What is wrong if the slot of a service with one replica has two containers.
@@ -239,11 +273,16 @@ fn duplicate_task(
     if service.spec.mode != (ServiceMode::Replicated { replicas: 1 }) {
         return None;
     }
+
     let tasks = swarm.kernel.store.tasks_of_slot(service.id, slot);
-    let mut tasks = tasks.filter(|it| running(swarm, it, at).is_some());
-    let (old, new) = (tasks.next()?, tasks.last()?);
-    let configs = [service.spec.update, service.spec.rollback];
-    let starts_first = (configs.iter().flatten()).any(|it| it.order == UpdateOrder::StartFirst);
+    let mut running = tasks.filter(|task| runs_at(swarm, task, at));
+    let old = running.next()?;
+    let new = running.last()?;
+
+    let starts_first = [service.spec.update, service.spec.rollback]
+        .iter()
+        .flatten()
+        .any(|config| config.order == UpdateOrder::StartFirst);
     Some(match shared_storage(old, new) {
         Some(storage) => Degradation::TwoWriters(storage.to_owned()),
         None if starts_first && old.spec_version != new.spec_version => Degradation::Overlap,
@@ -273,7 +312,8 @@ impl Swarm {
     /// Looks at the changes of this moment if it has no further event, so that
     /// [`Self::next_availability_change`] is known.
     pub(crate) fn close_moment(&mut self) {
-        let (queue, now) = (&self.kernel.queue, self.kernel.now);
+        let queue = &self.kernel.queue;
+        let now = self.kernel.now;
         if queue.next_at() != Some(now) || queue.is_quiet() {
             self.follow_containers(now.max(self.degraded_periods.moment));
         }
@@ -287,26 +327,27 @@ impl Swarm {
             self.degraded_periods.moment = to;
             return;
         }
-        let (mut periods, mut log) = (
-            std::mem::take(&mut self.degraded_periods),
-            std::mem::take(&mut self.causes),
-        );
+
+        // The periods and the log are taken out, so that they can change while they read the swarm.
+        let mut periods = std::mem::take(&mut self.degraded_periods);
+        let mut log = std::mem::take(&mut self.causes);
         let touched = std::mem::take(&mut self.agents.touched);
         periods.advance(self, touched, to, &mut log);
-        (self.degraded_periods, self.causes) = (periods, log);
+        self.degraded_periods = periods;
+        self.causes = log;
     }
 
     /// Whether advancing the periods to a moment would change nothing.
     fn are_degraded_periods_current(&self, to: SimTime) -> bool {
         let periods = &self.degraded_periods;
-        self.agents.touched.is_empty()
+        let history = &periods.availability;
+        let are_tasks_current = self.agents.touched.is_empty()
             && periods.written.is_empty()
             && periods.due.first().is_none_or(|(at, _)| *at > to)
-            && periods
-                .availability
-                .next_change_at()
-                .is_none_or(|at| at > to)
-            && periods.availability.is_current(self)
+            && history.next_change_at().is_none_or(|at| at > to)
+            && history.is_current(self);
+
+        are_tasks_current
             && periods.quorum.open().is_none()
             && self.can_act()
             && self.causes.knows_leader(self)
@@ -314,22 +355,27 @@ impl Swarm {
 
     /// Returns whether the history has a task as available, if it is up to date.
     pub(super) fn recorded_availability(&self, task: &Task) -> Option<bool> {
-        let (history, now) = (&self.degraded_periods.availability, self.kernel.now);
+        let history = &self.degraded_periods.availability;
+        let now = self.kernel.now;
         let is_current = self.degraded_periods.moment == now
             && self.is_followed()
             && self.agents.touched.is_empty()
             && history.next_change_at().is_none_or(|at| at > now)
             && history.is_current(self);
-        let service = history.of(task.service_id.filter(|_| is_current)?)?;
+        if !is_current {
+            return None;
+        }
+
+        let service = history.of(task.service_id?)?;
         Some(service.has_available(task.id))
     }
 
     /// Returns when a task next becomes available or unavailable without an event.
     pub(crate) fn next_availability_change(&self) -> Option<SimTime> {
-        self.degraded_periods
-            .availability
-            .next_change_at()
-            .filter(|_| self.is_followed())
+        if !self.is_followed() {
+            return None;
+        }
+        self.degraded_periods.availability.next_change_at()
     }
 
     /// Returns the tasks that run, and become available as soon as their process listens.
@@ -351,7 +397,8 @@ impl Swarm {
 
     /// Returns the degraded periods so far.
     pub(crate) fn degraded_periods(&self) -> Cow<'_, DegradedPeriods> {
-        let (mut periods, now) = (Cow::Borrowed(&self.degraded_periods), self.kernel.now);
+        let now = self.kernel.now;
+        let mut periods = Cow::Borrowed(&self.degraded_periods);
         if !self.are_degraded_periods_current(now) {
             let touched = self.agents.touched.clone();
             periods

@@ -12,6 +12,7 @@ use crate::base::units::{Duration, Rate};
 use crate::node::mesh::{find_service, networks_of};
 use crate::node::proxy::{HOP_COUNT_MAX, Handling, HttpTarget, RouteTable, Upstream};
 use crate::node::traffic::{ClientSetup, TrafficTarget};
+use crate::state::context::Context;
 use crate::state::message::Message;
 use crate::state::model::{PortConfig, PortProtocol, PublishMode, Service, Task, TaskState};
 
@@ -36,6 +37,30 @@ pub(crate) struct Entrance {
 }
 
 impl Entrance {
+    /// An entrance at a published port of a service, without an upstream.
+    fn at_port(service: &Service, port: PortConfig, request: HttpTarget) -> Self {
+        let suffix = if port.protocol == PortProtocol::Udp {
+            "/udp"
+        } else {
+            ""
+        };
+        let place = match request.host.as_str() {
+            "" => format!("{}:{}{suffix}", service.name(), port.published_port),
+            host => host.to_owned(),
+        };
+
+        Self {
+            name: request.name_at(&place),
+            unmasked_name: String::new(),
+            refusal: None,
+            service: service.name().to_owned(),
+            upstream: None,
+            is_broken: false,
+            port,
+            request,
+        }
+    }
+
     /// A client that sends requests to it through a load balancer, which checks every node once a
     /// second.
     pub(crate) fn client(&self, rate: Rate, from: SimTime, until: SimTime) -> ClientSetup {
@@ -61,77 +86,95 @@ impl Entrance {
     }
 }
 
+/// A request as it arrives at one of the services on its way.
+struct RequestHop {
+    service: ServiceId,
+    request: HttpTarget,
+    /// None for whichever port the process listens on.
+    port: Option<u32>,
+    /// The number of services that the request has passed before.
+    depth: usize,
+}
+
 impl Swarm {
     /// The entrances, each with a name of its own. With `is_fresh`, proxies count as having read
     /// their routes now.
     pub(crate) fn entrances(&self, is_fresh: bool) -> Vec<Entrance> {
-        let (mut all, mut names) = (Vec::new(), BTreeSet::new());
+        let mut entrances = Vec::new();
+        let mut names = BTreeSet::new();
         let mut shown_counts = FlatMap::new();
+
         for service in self.kernel.store.services() {
             for mut entrance in self.entrances_of(service, is_fresh) {
                 if !names.insert(entrance.name.clone()) {
                     entrance.name = format!("{} through {}", entrance.name, entrance.service);
                 }
+
                 entrance.unmasked_name.clone_from(&entrance.name);
                 if entrance.upstream.is_some()
                     && let Cow::Owned(shown) = self.kernel.mask.text(&entrance.unmasked_name)
                 {
-                    // Two values may be shown alike.
-                    let count = shown_counts.entry(shown.clone()).or_insert(0);
-                    *count += 1;
-                    entrance.name = if *count == 1 {
-                        shown
-                    } else {
-                        format!("{shown} ({count})")
-                    };
+                    entrance.name = numbered_if_repeated(shown, &mut shown_counts);
                 }
-                all.push(entrance);
+                entrances.push(entrance);
             }
         }
-        all
+        entrances
     }
 
     /// The services that requests to an entrance reach, through proxies and declared calls.
     pub(crate) fn services_behind(&self, entrance: &Entrance) -> FlatSet<ServiceId> {
-        let (context, mut found) = (&self.kernel, FlatSet::new());
-        let first = context.store.service_by_name(&entrance.service);
-        let port = Some(entrance.port.target_port);
-        let mut open: VecDeque<_> = (first.iter())
-            .map(|it| (it.id, entrance.request.clone(), port, 0))
-            .collect();
-        let mut seen = Vec::new();
-        while let Some((service, request, port, hops)) = open.pop_front() {
-            found.insert(service);
-            let tasks = context.store.tasks_of_service(service);
+        let context = &self.kernel;
+        let mut queue = VecDeque::new();
+        if let Some(service) = context.store.service_by_name(&entrance.service) {
+            queue.push_back(RequestHop {
+                service: service.id,
+                request: entrance.request.clone(),
+                port: Some(entrance.port.target_port),
+                depth: 0,
+            });
+        }
+
+        let mut reached = FlatSet::new();
+        let mut followed = Vec::new();
+        while let Some(hop) = queue.pop_front() {
+            reached.insert(hop.service);
+            let tasks = context.store.tasks_of_service(hop.service);
             let Some(task) = tasks.filter(|it| it.is_wanted()).last() else {
                 continue;
             };
-            let handling = self.proxies.handling(self.cluster(), task, &request, port);
-            if hops >= HOP_COUNT_MAX || seen.contains(&(service, Arc::clone(&handling))) {
+
+            // Calls can form a cycle, so each way in which a service answers is followed only once.
+            let handling = self
+                .proxies
+                .handling(self.cluster(), task, &hop.request, hop.port);
+            if hop.depth >= HOP_COUNT_MAX
+                || followed.contains(&(hop.service, Arc::clone(&handling)))
+            {
                 continue;
             }
+
             for call in handling.calls() {
-                let named = match &call.upstream {
-                    Upstream::Name(name) => {
-                        let known = find_service(context, name, Some(&networks_of(task)));
-                        known.map(|it| it.service).into_iter().collect()
-                    }
-                    Upstream::VirtualIp(id, _) => vec![*id],
-                    Upstream::Tasks(ids, ..) => ids.clone(),
-                };
-                let next = |id| (id, call.target(&request), call.port, hops + 1);
-                open.extend(named.into_iter().map(next));
+                for service in upstream_services(context, task, &call.upstream) {
+                    queue.push_back(RequestHop {
+                        service,
+                        request: call.target(&hop.request),
+                        port: call.port,
+                        depth: hop.depth + 1,
+                    });
+                }
             }
-            seen.push((service, handling));
+            followed.push((hop.service, handling));
         }
-        found
+        reached
     }
 
     /// The routes that the proxy behind an entrance would have if it read them now.
     pub(crate) fn table_behind(&self, entrance: &Entrance) -> Option<Arc<RouteTable>> {
         let service = self.kernel.store.service_by_name(&entrance.service)?;
-        self.proxies
-            .table(self.cluster(), self.last_running(service)?, true)
+        let proxy = self.last_running(service)?;
+        let is_fresh = true;
+        self.proxies.table(self.cluster(), proxy, is_fresh)
     }
 
     fn last_running(&self, service: &Service) -> Option<&Arc<Task>> {
@@ -141,80 +184,118 @@ impl Swarm {
             .last()
     }
 
+    /// The routes of a service if it is a proxy, then its published ports that lead to no route.
     fn entrances_of(&self, service: &Service, is_fresh: bool) -> Vec<Entrance> {
-        let ports = service.endpoint.iter().flat_map(|it| &it.ports).copied();
-        let ports = ports.filter(|it| it.published_port != 0 && it.protocol != PortProtocol::Sctp);
-        let mut ports: Vec<PortConfig> = ports.collect();
-        ports.order_by_key(|it| it.published_port);
-        let proxy = self.last_running(service).filter(|_| !ports.is_empty());
-        let table = proxy.and_then(|task| self.proxies.table(self.cluster(), task, is_fresh));
-        let entrance = |port: PortConfig, request: HttpTarget| {
-            let suffix = if port.protocol == PortProtocol::Udp {
-                "/udp"
-            } else {
-                ""
-            };
-            let place = match request.host.as_str() {
-                "" => format!("{}:{}{suffix}", service.name(), port.published_port),
-                host => host.to_owned(),
-            };
-            Entrance {
-                name: request.name_at(&place),
-                unmasked_name: String::new(),
-                refusal: None,
-                service: service.name().to_owned(),
-                upstream: None,
-                is_broken: false,
-                port,
-                request,
-            }
-        };
-        let mut found: Vec<Entrance> = Vec::new();
-        let mut seen: Vec<&Arc<Handling>> = Vec::new();
-        for (request, route) in table.iter().flat_map(|it| it.examples()) {
-            let handling = &route.handling;
-            let leads_there = |port: &&PortConfig| {
-                let taken = table
-                    .as_ref()
-                    .map(|it| it.handling(&request, Some(port.target_port)));
-                port.protocol == PortProtocol::Tcp
-                    && taken.is_some_and(|it| Arc::ptr_eq(&it, handling))
-            };
-            let is_new = !seen.iter().any(|it| Arc::ptr_eq(it, handling));
-            let Some(&port) = ports.iter().find(leads_there).filter(|_| is_new) else {
-                continue;
-            };
-            seen.push(handling);
-            let (upstream, is_broken) = match &**handling {
-                Handling::Fails(fault) => (&fault.service, true),
-                Handling::Forwards(call) => match &call.upstream {
-                    Upstream::VirtualIp(_, network) | Upstream::Tasks(_, network, _) => (
-                        &call.service,
-                        !proxy.is_some_and(|it| networks_of(it).contains(network)),
-                    ),
-                    Upstream::Name(_) => (&call.service, false),
-                },
-                _ => continue,
-            };
-            found.push(Entrance {
-                refusal: route.refusal.clone(),
-                upstream: Some(Arc::clone(upstream)),
-                is_broken,
-                ..entrance(port, request)
-            });
+        let mut ports = published_ports(service);
+        if ports.is_empty() {
+            return Vec::new();
         }
-        ports.retain(|port| found.iter().all(|it| it.port != *port));
-        // A proxy may well answer a request for no route with an error, so its clients only
-        // connect.
-        let request = HttpTarget {
-            host: String::new(),
-            path: if table.is_some() { "" } else { "/" }.to_owned(),
+
+        let mut entrances = Vec::new();
+        let mut path = "/";
+        if let Some(proxy) = self.last_running(service)
+            && let Some(table) = self.proxies.table(self.cluster(), proxy, is_fresh)
+        {
+            entrances = route_entrances(service, proxy, &table, &ports);
+            ports.retain(|port| entrances.iter().all(|it| it.port != *port));
+            // A proxy may well answer a request for no route with an error, so its clients only
+            // connect.
+            path = "";
+        }
+
+        for port in ports {
+            let request = HttpTarget {
+                host: String::new(),
+                path: path.to_owned(),
+            };
+            entrances.push(Entrance::at_port(service, port, request));
+        }
+        entrances
+    }
+}
+
+/// Appends ` (2)` and so on to a masked name that was used before: two values may be shown alike.
+fn numbered_if_repeated(name: String, counts: &mut FlatMap<String, u32>) -> String {
+    let count = counts.entry(name.clone()).or_insert(0);
+    *count += 1;
+    if *count == 1 {
+        name
+    } else {
+        format!("{name} ({count})")
+    }
+}
+
+/// The services that a task reaches by calling an upstream.
+fn upstream_services(context: &Context, caller: &Task, upstream: &Upstream) -> Vec<ServiceId> {
+    match upstream {
+        Upstream::Name(name) => {
+            let resolved = find_service(context, name, Some(&networks_of(caller)));
+            resolved.map(|it| it.service).into_iter().collect()
+        }
+        Upstream::VirtualIp(id, _) => vec![*id],
+        Upstream::Tasks(ids, ..) => ids.clone(),
+    }
+}
+
+/// The TCP and UDP ports that a service publishes, in order of number.
+fn published_ports(service: &Service) -> Vec<PortConfig> {
+    let mut ports: Vec<PortConfig> = service
+        .endpoint
+        .iter()
+        .flat_map(|endpoint| &endpoint.ports)
+        .filter(|port| port.published_port != 0 && port.protocol != PortProtocol::Sctp)
+        .copied()
+        .collect();
+    ports.order_by_key(|it| it.published_port);
+    ports
+}
+
+/// An entrance for each route of a proxy, at the first of `ports` that leads to it. Routes that
+/// share their handling get only one.
+fn route_entrances(
+    service: &Service,
+    proxy: &Task,
+    table: &RouteTable,
+    ports: &[PortConfig],
+) -> Vec<Entrance> {
+    let mut entrances = Vec::new();
+    let mut seen: Vec<&Arc<Handling>> = Vec::new();
+    for (request, route) in table.examples() {
+        let handling = &route.handling;
+        if seen.iter().any(|it| Arc::ptr_eq(it, handling)) {
+            continue;
+        }
+
+        let leads_to_route = |port: &&PortConfig| {
+            let taken = table.handling(&request, Some(port.target_port));
+            port.protocol == PortProtocol::Tcp && Arc::ptr_eq(&taken, handling)
         };
-        found.extend(
-            ports
-                .into_iter()
-                .map(|port| entrance(port, request.clone())),
-        );
-        found
+        let Some(&port) = ports.iter().find(leads_to_route) else {
+            continue;
+        };
+        seen.push(handling);
+
+        let (upstream, is_broken) = match &**handling {
+            Handling::Fails(fault) => (&fault.service, true),
+            Handling::Forwards(call) => (&call.service, lacks_network(proxy, &call.upstream)),
+            _ => continue,
+        };
+        entrances.push(Entrance {
+            refusal: route.refusal.clone(),
+            upstream: Some(Arc::clone(upstream)),
+            is_broken,
+            ..Entrance::at_port(service, port, request)
+        });
+    }
+    entrances
+}
+
+/// Whether a proxy calls addresses in a network that it is not attached to.
+fn lacks_network(proxy: &Task, upstream: &Upstream) -> bool {
+    match upstream {
+        Upstream::VirtualIp(_, network) | Upstream::Tasks(_, network, _) => {
+            !networks_of(proxy).contains(network)
+        }
+        Upstream::Name(_) => false,
     }
 }

@@ -21,17 +21,12 @@ use crate::state::model::CaConfig;
 impl Swarm {
     /// Updates the signer's validity period from the cluster's settings.
     pub(super) fn set_signer(&mut self) {
-        let wanted = self
-            .kernel
-            .store
-            .cluster()
-            .spec
-            .ca_config
-            .node_cert_expiry_ns;
-        let life_ns = u64::try_from(wanted).ok().filter(|&ns| ns >= HOUR);
-        let default = CaConfig::default().node_cert_expiry_ns;
-        let life_ns = life_ns.or_else(|| u64::try_from(default).ok());
-        self.signer.set(self.kernel.now, life_ns.unwrap_or(HOUR));
+        let config = &self.kernel.store.cluster().spec.ca_config;
+        let validity_ns = match u64::try_from(config.node_cert_expiry_ns) {
+            Ok(configured_ns) if configured_ns >= HOUR => configured_ns,
+            _ => u64::try_from(CaConfig::default().node_cert_expiry_ns).unwrap_or(HOUR),
+        };
+        self.signer.set(self.kernel.now, validity_ns);
     }
 
     /// Whether the certificate of an unreachable node has expired. The first time, this is
@@ -40,19 +35,23 @@ impl Swarm {
         if self.kernel.expired.contains_key(&node) {
             return true;
         }
-        let (Some(since), Some(known)) = (self.away_since(node), self.kernel.store.node(node))
-        else {
+        let Some(away_since) = self.away_since(node) else {
             return false;
         };
-        let (seed, now) = (self.kernel.settings.seed, self.kernel.now);
-        let signed_at = self.signed_at.get(&node).copied();
-        let signed_at = signed_at.unwrap_or(known.meta.created_at);
-        let until = self.signer.valid_until(seed, node, signed_at, since);
+        let Some(stored) = self.kernel.store.node(node) else {
+            return false;
+        };
+
+        let seed = self.kernel.settings.seed;
+        let now = self.kernel.now;
+        let rotated_at = self.signed_at.get(&node).copied();
+        let signed_at = rotated_at.unwrap_or(stored.meta.created_at);
+        let until = self.signer.valid_until(seed, node, signed_at, away_since);
         if until > now {
             return false;
         }
-        let name = known.hostname();
-        let what = message::fault::certificate_ended(name);
+
+        let what = message::fault::certificate_ended(stored.hostname());
         let fault = RecordKind::Fault { what, lost: None };
         self.kernel.trace.record(now, fault);
         self.kernel.expired.insert(node, until);
@@ -62,7 +61,7 @@ impl Swarm {
     /// Crashes the managers on unreachable nodes whose certificate has expired. Called when the
     /// network changes.
     pub(super) fn crash_expired_managers(&mut self) {
-        for node in self.away() {
+        for node in self.nodes_without_session() {
             if self.has_expired(node) {
                 let (raft, mut around) = self.kernel.raft_mut();
                 raft.crash(node, &mut around);

@@ -14,8 +14,10 @@ use super::Swarm;
 use crate::base::collections::{BTreeMap, BTreeSet, FlatMap};
 use crate::base::ids::{NetworkId, NodeId, ServiceId, TaskId};
 use crate::base::time::SimTime;
-use crate::state::context::{Components, Context};
-use crate::state::model::{Cidr, Service, ServiceSpec, Task, TaskState, UpdateConfig, UpdateOrder};
+use crate::state::context::Components;
+use crate::state::model::{
+    Cidr, Node, Service, ServiceSpec, Task, TaskState, UpdateConfig, UpdateOrder,
+};
 use crate::state::store::{Change, Commit, Delta, Store};
 
 /// Minimum number of commits between two full checks.
@@ -46,8 +48,8 @@ impl fmt::Display for Violation {
 /// What the commits of one event changed.
 #[derive(Default)]
 pub(super) struct TouchedObjects {
-    /// Tasks whose state moved backwards.
-    back: Vec<(Arc<Task>, Arc<Task>)>,
+    /// Tasks whose state moved backwards, as they were before and after.
+    moved_back: Vec<(Arc<Task>, Arc<Task>)>,
     /// Tasks created.
     created: Vec<TaskId>,
     /// Tasks that were to run and no longer are.
@@ -65,21 +67,7 @@ impl TouchedObjects {
         for change in &commit.changes {
             match change {
                 Change::Task(Delta::Created(task)) => self.created.push(task.id),
-                Change::Task(Delta::Updated { old, new }) => {
-                    let states = |task: &Task| (task.status.state, task.desired_state);
-                    let ((old_state, old_desired), (state, desired)) = (states(old), states(new));
-                    // A forced cluster restores earlier versions.
-                    let is_restored = new.meta.version.index < old.meta.version.index;
-                    if !is_restored && (state < old_state || desired < old_desired) {
-                        self.back.push((Arc::clone(old), Arc::clone(new)));
-                    }
-                    if old_state < TaskState::Assigned && state == TaskState::Assigned {
-                        self.assigned.push(new.id);
-                    }
-                    if is_to_run(old) && !is_to_run(new) {
-                        self.dismissed.push(Arc::clone(old));
-                    }
-                }
+                Change::Task(Delta::Updated { old, new }) => self.note_task_update(old, new),
                 Change::Service(Delta::Updated { old, .. }) if starts_first(old) => {
                     self.started_first.push(old.id);
                 }
@@ -87,28 +75,36 @@ impl TouchedObjects {
             }
         }
     }
+
+    fn note_task_update(&mut self, old: &Arc<Task>, new: &Arc<Task>) {
+        // A forced cluster restores earlier versions.
+        let is_restored = new.meta.version.index < old.meta.version.index;
+        let has_moved_back =
+            new.status.state < old.status.state || new.desired_state < old.desired_state;
+        if has_moved_back && !is_restored {
+            self.moved_back.push((Arc::clone(old), Arc::clone(new)));
+        }
+
+        if old.status.state < TaskState::Assigned && new.status.state == TaskState::Assigned {
+            self.assigned.push(new.id);
+        }
+        if is_to_run(old) && !is_to_run(new) {
+            self.dismissed.push(Arc::clone(old));
+        }
+    }
 }
 
 impl Swarm {
     /// Checks the invariants of the whole state.
     pub fn check_invariants(&self) -> Result<(), Violation> {
-        let Context {
-            now,
-            store,
-            settings,
-            ..
-        } = &self.kernel;
-        let broken = |invariant, objects: Option<String>| match objects {
-            None => Ok(()),
-            Some(objects) => Err(Violation {
-                at: *now,
-                invariant,
-                objects,
-            }),
-        };
-        broken("indices of the store agree with it", wrong_index(store))?;
-        if settings.components.allocator {
-            broken("an address has one owner", shared_address(store))?;
+        let store = &self.kernel.store;
+        if let Some(objects) = wrong_index(store) {
+            return Err(self.violation("indices of the store agree with it", objects));
+        }
+        if self.kernel.settings.components.allocator
+            && let Some(objects) = shared_address(store)
+        {
+            return Err(self.violation("an address has one owner", objects));
         }
         Ok(())
     }
@@ -118,51 +114,52 @@ impl Swarm {
         if changed.commits == 0 {
             return Ok(());
         }
-        let Context {
-            now,
-            store,
-            settings,
-            ..
-        } = &self.kernel;
+        let store = &self.kernel.store;
         let Components {
             scheduler,
             orchestrators,
             agents,
             ..
-        } = settings.components;
-        let broken = |invariant, objects| {
-            Err(Violation {
-                at: *now,
-                invariant,
-                objects,
-            })
-        };
-        if agents && let Some((old, new)) = changed.back.first() {
-            let (old, new) = (describe(store, old), describe(store, new));
-            return broken("no task moves backwards", format!("{old}, then {new}"));
+        } = self.kernel.settings.components;
+
+        if agents && let Some((old, new)) = changed.moved_back.first() {
+            let objects = format!("{}, then {}", describe(store, old), describe(store, new));
+            return Err(self.violation("no task moves backwards", objects));
         }
+
         if orchestrators {
             for task in &changed.created {
                 if let Some(objects) = shared_slot(store, changed, *task) {
-                    return broken("a slot has one task that should run", objects);
+                    return Err(self.violation("a slot has one task that should run", objects));
                 }
             }
         }
+
         // A scheduler on its own can start from states that no whole swarm reaches, and in the
         // recorded decisions of the real one nodes are overcommitted.
         if scheduler && orchestrators {
             for task in &changed.assigned {
                 if let Some(objects) = overfull_node(store, *task) {
-                    return broken("a task gets a node that has room for it", objects);
+                    return Err(self.violation("a task gets a node that has room for it", objects));
                 }
             }
         }
-        let objects = (store.task_count() + store.node_count()) as u64;
-        let interval = objects + COMMITS_MIN;
+
+        // Check everything if these commits have crossed a multiple of the interval.
+        let object_count = (store.task_count() + store.node_count()) as u64;
+        let interval = object_count + COMMITS_MIN;
         if store.version().index % interval < changed.commits {
             self.check_invariants()?;
         }
         Ok(())
+    }
+
+    fn violation(&self, invariant: &'static str, objects: String) -> Violation {
+        Violation {
+            at: self.kernel.now,
+            invariant,
+            objects,
+        }
     }
 }
 
@@ -192,23 +189,31 @@ fn shared_slot(store: &Store, changed: &TouchedObjects, task: TaskId) -> Option<
     if service.spec.mode.is_job() || task.desired_state > TaskState::Running || may_add {
         return None;
     }
+
     let tasks = store.tasks_of_slot(service.id, task.slot_key());
     let to_run: Vec<_> = tasks.filter(|other| is_to_run(other)).collect();
     if to_run.len() < 2 {
         return None;
     }
+
     let is_new = |other: &Task| changed.created.contains(&other.id);
-    let replaced = changed.dismissed.iter().filter(|other| {
-        (other.service_id, other.slot_key()) == (task.service_id, task.slot_key()) && !is_new(other)
-    });
-    let has_grown = to_run.iter().filter(|other| is_new(other)).count() > replaced.count();
-    has_grown.then(|| {
-        let to_run: Vec<String> = to_run.iter().map(|it| describe(store, it)).collect();
-        to_run.join(", ")
-    })
+    let added_count = to_run.iter().filter(|other| is_new(other)).count();
+    let replaced_count = changed
+        .dismissed
+        .iter()
+        .filter(|other| other.service_id == task.service_id && other.slot_key() == task.slot_key())
+        .filter(|other| !is_new(other))
+        .count();
+    if added_count <= replaced_count {
+        return None;
+    }
+
+    let descriptions: Vec<String> = to_run.iter().map(|it| describe(store, it)).collect();
+    Some(descriptions.join(", "))
 }
 
-/// A snapshot can have any tasks, and those of its earlier specs have no version.
+/// Whether a task counts as one that should run in its slot. Tasks without a spec version do not:
+/// they come from the earlier specs of a snapshot, which can have any tasks.
 fn is_to_run(task: &Task) -> bool {
     task.desired_state <= TaskState::Running && task.spec_version.is_some()
 }
@@ -218,9 +223,12 @@ fn starts_first(service: &Service) -> bool {
     let is_first = |config: &Option<UpdateConfig>| {
         config.is_some_and(|config| config.order == UpdateOrder::StartFirst)
     };
-    let specs = [Some(&service.spec), service.previous_spec.as_ref()];
-    let mut specs = specs.into_iter().flatten();
-    specs.any(|spec: &Arc<ServiceSpec>| is_first(&spec.update) || is_first(&spec.rollback))
+    let has_start_first = |spec: &ServiceSpec| is_first(&spec.update) || is_first(&spec.rollback);
+    has_start_first(&service.spec)
+        || service
+            .previous_spec
+            .as_deref()
+            .is_some_and(has_start_first)
 }
 
 /// The resources that a node lacks for a task just assigned to it. Generic resources are not
@@ -231,15 +239,18 @@ fn overfull_node(store: &Store, task: TaskId) -> Option<String> {
     if wanted.cpu_nano <= 0 && wanted.memory_bytes <= 0 {
         return None;
     }
+
     let node = store.node(task.node_id?)?;
     let offered = node.description.as_ref()?.resources.as_ref()?;
-    let (mut cpu_nano, mut memory_bytes) = (0, 0);
+    let mut cpu_nano = 0;
+    let mut memory_bytes = 0;
     for other in store.tasks_of_node(node.id) {
         if (TaskState::Assigned..=TaskState::Running).contains(&other.status.state) {
             cpu_nano += other.spec.resources.reservations.cpu_nano;
             memory_bytes += other.spec.resources.reservations.memory_bytes;
         }
     }
+
     let lacks_cpu = wanted.cpu_nano > 0 && cpu_nano > offered.cpu_nano;
     let lacks_memory = wanted.memory_bytes > 0 && memory_bytes > offered.memory_bytes;
     (lacks_cpu || lacks_memory).then(|| {
@@ -253,86 +264,114 @@ fn overfull_node(store: &Store, task: TaskId) -> Option<String> {
     })
 }
 
-/// An address with two owners. A task keeps its addresses until it has stopped.
+/// An address with two owners.
 fn shared_address(store: &Store) -> Option<String> {
-    let tasks = store.tasks();
-    let tasks = tasks.filter(|task| task.status.state <= TaskState::Running);
-    let tasks = tasks.flat_map(|task| {
-        let owner = move || describe(store, task);
-        let given = task.networks.iter();
-        given.map(move |it| {
-            (
-                it.network.id,
-                it.address,
-                Box::new(owner) as DescribeOwner<'_>,
-            )
-        })
-    });
-    let nodes = store.nodes().flat_map(|node| {
-        let owner = move || format!("node {}", node.hostname());
-        let given = node.attachments.iter();
-        given.map(move |it| {
-            (
-                it.network.id,
-                it.address,
-                Box::new(owner) as DescribeOwner<'_>,
-            )
-        })
-    });
-    let services = store.services().flat_map(|service| {
-        let owner = move || format!("service {}", service.name());
-        let given = service.endpoint.iter().flat_map(|it| &it.virtual_ips);
-        given.map(move |it| (it.network, it.address, Box::new(owner) as DescribeOwner<'_>))
-    });
-    let mut owners: BTreeMap<(NetworkId, u32), DescribeOwner<'_>> = BTreeMap::new();
-    for (network, address, owner) in tasks.chain(nodes).chain(services) {
-        let Some(Cidr { address, .. }) = address else {
+    let mut holders: BTreeMap<(NetworkId, u32), AddressHolder<'_>> = BTreeMap::new();
+    for held in held_addresses(store) {
+        let Some(Cidr { address, .. }) = held.address else {
             continue;
         };
-        if let Some(other) = owners.get(&(network, address.to_bits())) {
-            let name = store.network(network).map_or("?", |network| network.name());
-            return Some(format!("{address} in {name}: {}, {}", other(), owner()));
+        if let Some(earlier) = holders.insert((held.network, address.to_bits()), held.holder) {
+            let network = store.network(held.network).map_or("?", |it| it.name());
+            let first = earlier.describe(store);
+            let second = held.holder.describe(store);
+            return Some(format!("{address} in {network}: {first}, {second}"));
         }
-        owners.insert((network, address.to_bits()), owner);
     }
     None
 }
 
-/// Describes an owner; called only when there is a conflict.
-type DescribeOwner<'s> = Box<dyn Fn() -> String + 's>;
+/// The address that an object has in a network, if it has been given one.
+struct HeldAddress<'s> {
+    network: NetworkId,
+    address: Option<Cidr>,
+    holder: AddressHolder<'s>,
+}
+
+#[derive(Clone, Copy)]
+enum AddressHolder<'s> {
+    Task(&'s Task),
+    Node(&'s Node),
+    Service(&'s Service),
+}
+
+impl AddressHolder<'_> {
+    fn describe(self, store: &Store) -> String {
+        match self {
+            Self::Task(task) => describe(store, task),
+            Self::Node(node) => format!("node {}", node.hostname()),
+            Self::Service(service) => format!("service {}", service.name()),
+        }
+    }
+}
+
+/// The addresses of all tasks, nodes and services. A task keeps its addresses until it has stopped.
+fn held_addresses(store: &Store) -> impl Iterator<Item = HeldAddress<'_>> {
+    let of_tasks = store
+        .tasks()
+        .filter(|task| task.status.state <= TaskState::Running)
+        .flat_map(|task| {
+            task.networks.iter().map(move |attachment| HeldAddress {
+                network: attachment.network.id,
+                address: attachment.address,
+                holder: AddressHolder::Task(task),
+            })
+        });
+
+    let of_nodes = store.nodes().flat_map(|node| {
+        node.attachments.iter().map(move |attachment| HeldAddress {
+            network: attachment.network.id,
+            address: attachment.address,
+            holder: AddressHolder::Node(node),
+        })
+    });
+
+    let of_services = store.services().flat_map(|service| {
+        let virtual_ips = service.endpoint.iter().flat_map(|it| &it.virtual_ips);
+        virtual_ips.map(move |virtual_ip| HeldAddress {
+            network: virtual_ip.network,
+            address: virtual_ip.address,
+            holder: AddressHolder::Service(service),
+        })
+    });
+
+    of_tasks.chain(of_nodes).chain(of_services)
+}
 
 /// An object that an index of the store misses or misplaces.
 fn wrong_index(store: &Store) -> Option<String> {
-    let mut by_service = BTreeSet::new();
-    let mut by_node: FlatMap<NodeId, usize> = FlatMap::new();
+    let mut services_with_tasks = BTreeSet::new();
+    let mut task_counts: FlatMap<NodeId, usize> = FlatMap::new();
     for task in store.tasks() {
         if let Some(service) = task.service_id {
-            by_service.insert(service);
+            services_with_tasks.insert(service);
             let mut in_slot = store.tasks_of_slot(service, task.slot_key());
             if !in_slot.any(|other| other.id == task.id) {
                 return Some(format!("{} is not in its slot", describe(store, task)));
             }
         }
         if let Some(node) = task.node_id {
-            *by_node.entry(node).or_default() += 1;
+            *task_counts.entry(node).or_default() += 1;
         }
     }
-    for service in by_service {
+
+    for service in services_with_tasks {
         let mut tasks = store.tasks_of_service(service);
         if let Some(task) = tasks.find(|task| task.service_id != Some(service)) {
             return Some(format!("{} is in another service", describe(store, task)));
         }
     }
-    for (node, count) in by_node {
+
+    for (node, count) in task_counts {
         let tasks = store.tasks_of_node(node);
         if tasks.filter(|task| task.node_id == Some(node)).count() != count {
             return Some(format!("tasks of node {}", node.0));
         }
     }
-    let mut services = store.services();
-    let lost = services.find(|service| {
-        let found = store.service_by_name(service.name());
-        found.map(|found| found.id) != Some(service.id)
+
+    let lost = store.services().find(|service| {
+        let by_name = store.service_by_name(service.name());
+        by_name.map(|it| it.id) != Some(service.id)
     })?;
     Some(format!("service {} is not found by name", lost.name()))
 }

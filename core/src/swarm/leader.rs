@@ -58,8 +58,8 @@ impl Leader {
 
     /// Builds all components from the store.
     pub fn start(context: &mut Context) -> Self {
-        let parts = context.settings.components;
-        if parts.orchestrators {
+        let enabled = context.settings.components;
+        if enabled.orchestrators {
             constraint_enforcer::start(context);
             volume_enforcer::start(context);
         }
@@ -69,22 +69,22 @@ impl Leader {
     /// As [`Self::start`], for tasks that run on nodes that could not take them now: they are left
     /// alone until their node changes.
     pub(super) fn trusting(context: &mut Context) -> Self {
-        let parts = context.settings.components;
+        let enabled = context.settings.components;
         Self {
-            replicated: parts
+            replicated: enabled
                 .orchestrators
                 .then(|| ReplicatedOrchestrator::start(context)),
-            jobs: parts
+            jobs: enabled
                 .orchestrators
                 .then(|| JobsOrchestrator::start(context)),
-            global: parts
+            global: enabled
                 .orchestrators
                 .then(|| GlobalOrchestrator::start(context)),
-            reaper: parts.reaper.then(|| TaskReaper::start(context)),
-            scheduler: parts.scheduler.then(|| Scheduler::start(context)),
-            allocator: parts.allocator.then(|| Allocator::start(context)),
-            dispatcher: parts.agents.then(|| Dispatcher::start(context)),
-            volumes: parts.agents.then(|| VolumeManager::start(context)),
+            reaper: enabled.reaper.then(|| TaskReaper::start(context)),
+            scheduler: enabled.scheduler.then(|| Scheduler::start(context)),
+            allocator: enabled.allocator.then(|| Allocator::start(context)),
+            dispatcher: enabled.agents.then(|| Dispatcher::start(context)),
+            volumes: enabled.agents.then(|| VolumeManager::start(context)),
         }
     }
 
@@ -117,10 +117,15 @@ impl Leader {
     fn update_supervisors(
         &mut self,
     ) -> impl Iterator<Item = (&mut RestartSupervisor, &mut UpdateSupervisor)> {
-        let replicated = self.replicated.iter_mut();
-        let replicated = replicated.map(|part| (&mut part.restart, &mut part.updates));
-        let global = self.global.iter_mut();
-        replicated.chain(global.map(|part| (&mut part.restart, &mut part.updates)))
+        let replicated = self
+            .replicated
+            .iter_mut()
+            .map(|part| (&mut part.restart, &mut part.updates));
+        let global = self
+            .global
+            .iter_mut()
+            .map(|part| (&mut part.restart, &mut part.updates));
+        replicated.chain(global)
     }
 
     /// Resumes update workers that waited for a delayed start.
@@ -143,18 +148,21 @@ impl Leader {
                 constraint_enforcer::overtake_allocator(context, change);
             }
         }
+
         if let Some(allocator) = &mut self.allocator {
             for change in &commit.changes {
                 allocator.on_change(change);
             }
             allocator.on_commit(context);
         }
+
         if let Some(scheduler) = &mut self.scheduler {
             for change in &commit.changes {
                 scheduler.on_change(change, context.now);
             }
             scheduler.on_commit(context);
         }
+
         if context.settings.components.orchestrators {
             for change in &commit.changes {
                 constraint_enforcer::on_change(context, change);
@@ -163,27 +171,36 @@ impl Leader {
                 volume_enforcer::on_change(context, change);
             }
         }
+
         if let Some(reaper) = &mut self.reaper {
             for change in &commit.changes {
                 reaper.on_change(change);
             }
             reaper.on_commit(context);
         }
+
+        self.orchestrate(context, commit);
+    }
+
+    /// Passes a committed transaction to the orchestrators.
+    fn orchestrate(&mut self, context: &mut Context, commit: &Commit) {
         if let Some(replicated) = &mut self.replicated {
             for change in &commit.changes {
                 replicated.on_change(context, change);
             }
-            if replicated.updates.is_busy() && judges_first(context, &commit.changes) {
+            if replicated.updates.is_busy() && counts_failure_first(context, &commit.changes) {
                 replicated.watch_updates(context, &commit.changes);
             }
             replicated.on_commit(context);
             replicated.watch_updates(context, &commit.changes);
         }
+
         if let Some(jobs) = &mut self.jobs {
             for change in &commit.changes {
                 jobs.on_change(context, change);
             }
         }
+
         if let Some(global) = &mut self.global {
             for change in &commit.changes {
                 global.on_change(context, change);
@@ -261,6 +278,7 @@ impl Leader {
                     dispatcher.on_orphan_timeout(context, node);
                 }
             }
+            // These events are not timers of the leader's components.
             Event::Raft(_)
             | Event::SendAssignments { .. }
             | Event::AssignmentsArrive { .. }
@@ -340,15 +358,19 @@ impl Leader {
 }
 
 /// Whether an update counts a failure before the failed task is replaced. Upstream, the two race.
-fn judges_first(context: &mut Context, changes: &[Change]) -> bool {
+fn counts_failure_first(context: &mut Context, changes: &[Change]) -> bool {
     if let Some(followed) = &context.followed {
         return followed.judges_first(&context.store, changes);
     }
+
     let (mut chooser, _) = context.chooser();
     changes.iter().any(|change| {
-        matches!(change, Change::Task(Delta::Updated { new, .. })
-            if new.status.state > TaskState::Running
-                && new.desired_state <= TaskState::Running
-                && chooser.is_upset(&race::FAILURE_ORDER, ChoiceSubject::Task(new), new.id.0, false))
+        let Change::Task(Delta::Updated { new: task, .. }) = change else {
+            return false;
+        };
+        let has_failed =
+            task.status.state > TaskState::Running && task.desired_state <= TaskState::Running;
+        let subject = ChoiceSubject::Task(task);
+        has_failed && chooser.is_upset(&race::FAILURE_ORDER, subject, task.id.0, false)
     })
 }

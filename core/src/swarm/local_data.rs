@@ -13,8 +13,12 @@ pub(crate) fn is_local_volume(mount: &Mount) -> bool {
     mount.kind == MountType::Volume
         && matches!(mount.volume_driver.as_str(), "" | "local")
         && mount.options.volume_driver_opts.is_empty()
-        && !mount.source.is_empty()
-        && !mount.source.contains("{{")
+        && has_fixed_source(mount)
+}
+
+/// Whether the source of a mount is the same for all tasks: neither anonymous nor a template.
+fn has_fixed_source(mount: &Mount) -> bool {
+    !mount.source.is_empty() && !mount.source.contains("{{")
 }
 
 /// The path on the host that a mount needs, unless every host has it: that of a bind mount, or of a
@@ -26,30 +30,34 @@ pub(crate) fn host_path(mount: &Mount) -> Option<&String> {
             .split(',')
             .any(|flag| matches!(flag, "bind" | "rbind"))
     };
-    let path = match mount.kind {
-        MountType::Bind => &mount.source,
-        _ => options
-            .get("device")
-            .filter(|_| options.get("o").is_some_and(binds))?,
+
+    let path = if mount.kind == MountType::Bind {
+        &mount.source
+    } else if options.get("o").is_some_and(binds) {
+        options.get("device")?
+    } else {
+        return None;
     };
-    Some(path).filter(|path| !is_everywhere(path))
+    (!is_everywhere(path)).then_some(path)
 }
 
 /// Whether a path exists on every Linux host with Docker.
 fn is_everywhere(path: &str) -> bool {
+    /// Everything below these directories exists.
     const TREES: &str = "/proc/ /sys/ /usr/share/zoneinfo/";
-    /// These exist, and so do the directories above them.
+    /// These paths exist, and so do the directories above them.
     const PATHS: &str = "/bin /boot /dev/disk /dev/fuse /dev/kmsg /dev/log /dev/net/tun /dev/null \
         /dev/random /dev/shm /dev/urandom /dev/zero /etc/group /etc/hostname /etc/hosts \
         /etc/localtime /etc/machine-id /etc/os-release /etc/passwd /etc/resolv.conf /etc/ssl/certs \
         /etc/timezone /home /lib/modules /media /mnt /opt /root /run/docker/netns /run/docker.sock \
         /sbin /srv /tmp /usr/bin/docker /usr/lib /usr/share /var/lib/docker/containers \
         /var/lib/docker/volumes /var/log /var/run/docker/netns /var/run/docker.sock /var/tmp";
+
     let path = format!("{}/", path.trim_end_matches('/'));
     TREES.split(' ').any(|tree| path.starts_with(tree))
         || PATHS
             .split(' ')
-            .any(|known| format!("{known}/").starts_with(&path))
+            .any(|common| format!("{common}/").starts_with(&path))
 }
 
 /// Whether tasks write to the disk of their node.
@@ -59,14 +67,14 @@ pub(crate) fn has_local_data(spec: &TaskSpec) -> bool {
 
 /// Whether a mount keeps what a task writes on the disk of its node.
 pub(crate) fn is_local_data(mount: &Mount) -> bool {
-    is_local_volume(mount) || !mount.read_only && host_path(mount).is_some()
+    is_local_volume(mount) || (!mount.read_only && host_path(mount).is_some())
 }
 
 /// Whether a task writes through a mount to a volume or a path that other tasks can name too.
 pub(crate) fn is_written_storage(mount: &Mount) -> bool {
     let is_storage =
         matches!(mount.kind, MountType::Volume | MountType::Cluster) || host_path(mount).is_some();
-    is_storage && !mount.read_only && !mount.source.is_empty() && !mount.source.contains("{{")
+    is_storage && !mount.read_only && has_fixed_source(mount)
 }
 
 /// Whether tasks have a local volume, which stays behind if they move.
@@ -81,14 +89,15 @@ pub(super) fn shared_storage<'t>(one: &'t Task, other: &Task) -> Option<&'t str>
         let is_on_node = is_local_volume(mount) || host_path(mount).is_some();
         let reaches_both = match mount.kind {
             _ if is_on_node => one.node_id == other.node_id,
-            MountType::Volume => !mount.source.is_empty() && !mount.source.contains("{{"),
+            MountType::Volume => has_fixed_source(mount),
             kind => kind == MountType::Cluster,
         };
-        let mut others = other.spec.container.mounts.iter();
+        let mut other_mounts = other.spec.container.mounts.iter();
         reaches_both
             && !mount.read_only
-            && others.any(|it| it.source == mount.source && !it.read_only)
+            && other_mounts.any(|it| it.source == mount.source && !it.read_only)
     };
+
     let mount = one.spec.container.mounts.iter().find(is_shared)?;
     Some(&mount.source)
 }

@@ -21,20 +21,21 @@ use crate::state::chance::ChoiceSubject;
 use crate::state::chance::race::THAWED_LEADER;
 use crate::state::context::{RaftStep, RecordKind};
 use crate::state::engine::bugs::EngineBug;
-use crate::state::raft::{MemberId, ProcessState, RaftNews};
+use crate::state::raft::{Group, MemberId, ProcessState, RaftNews};
 use crate::state::store::Store;
 
 impl Swarm {
     /// Creates the managers of an existing swarm; the first one leads.
     pub(crate) fn found_managers(&mut self, hosts: &[NodeId]) {
         let (raft, mut around) = self.kernel.raft_mut();
-        let group = crate::state::raft::Group::founded(hosts, &mut around);
-        *raft = group;
+        *raft = Group::founded(hosts, &mut around);
         self.acting = self.kernel.raft.leader();
+
         self.set_signer();
         let key = self.kernel.store.cluster().unlock_key;
         self.kernel.raft.lock_disks(key);
         self.kernel.raft.take_news();
+
         let nodes: Vec<NodeId> = self.kernel.store.nodes().map(|node| node.id).collect();
         for node in nodes {
             self.open_session(node);
@@ -58,7 +59,10 @@ impl Swarm {
     /// manager.
     pub(crate) fn has_leader(&self) -> bool {
         let raft = &self.kernel.raft;
-        self.can_act() || (self.acting).is_some_and(|it| raft.has_majority_with_new_members(it))
+        self.can_act()
+            || self
+                .acting
+                .is_some_and(|leader| raft.has_majority_with_new_members(leader))
     }
 
     /// The snapshot of the store that a partitioned manager answers from.
@@ -70,7 +74,7 @@ impl Swarm {
     pub(crate) fn take_written(&mut self) -> Vec<u64> {
         let written = std::mem::take(&mut self.written);
         if !written.is_empty() {
-            self.write_lock.pay();
+            self.write_lock.mark_next_logged();
         }
         written
     }
@@ -102,25 +106,29 @@ impl Swarm {
         if !self.is_up(node) || !self.frozen.insert(node) {
             return false;
         }
+
         let (raft, mut around) = self.kernel.raft_mut();
         raft.freeze(node, &mut around);
         self.handle_raft_news();
         true
     }
 
-    /// Resumes them. False if the node was not frozen.
+    /// Resumes the suspended processes of a node. False if the node was not frozen.
     pub(crate) fn thaw(&mut self, node: NodeId) -> bool {
         self.enter_home(node);
         if !self.frozen.remove(&node) {
             return false;
         }
+
         self.note_repair(node, NodeRepair::Thawed);
         self.kernel.absences.thaw(node, self.kernel.now);
         self.sessions.thaw(node, self.kernel.now);
+
         let (raft, mut around) = self.kernel.raft_mut();
         raft.thaw(node, &mut around);
         self.race_own_timeout(node);
         self.handle_raft_news();
+
         for event in self.frozen_steps.remove(&node).unwrap_or_default() {
             self.kernel.after(0, event);
         }
@@ -133,20 +141,17 @@ impl Swarm {
         if !leads || !self.write_lock.has_timeout_of(node) {
             return;
         }
+
+        // The second of the thaw tells this race from others of its kind.
         let lot = u32::try_from(self.kernel.now.0 / SECOND).unwrap_or(u32::MAX);
         let (mut chooser, _) = self.kernel.chooser();
         let is_down = chooser.is_upset(&THAWED_LEADER, ChoiceSubject::Node(node), lot, false);
-        for task in chooser
-            .store
-            .tasks_of_node(node)
-            .filter(|it| it.is_wanted())
-        {
-            chooser.note_deciding(
-                &THAWED_LEADER,
-                ChoiceSubject::Service(task.service_id),
-                is_down,
-            );
+        let tasks = chooser.store.tasks_of_node(node);
+        for task in tasks.filter(|it| it.is_wanted()) {
+            let service = ChoiceSubject::Service(task.service_id);
+            chooser.note_deciding(&THAWED_LEADER, service, is_down);
         }
+
         if is_down {
             dispatcher::mark_down(&mut self.kernel, node);
             self.sessions.forget(node);
@@ -159,7 +164,7 @@ impl Swarm {
         self.frozen.contains(&node)
     }
 
-    /// Whether only its agent and its manager are.
+    /// Whether only the agent and the manager of a node are suspended.
     pub(super) fn is_stalled(&self, node: NodeId) -> bool {
         self.is_frozen(node) && !self.kernel.absences.is_away(node, self.kernel.now)
     }
@@ -174,10 +179,11 @@ impl Swarm {
         self.handle_raft_news_about(None);
     }
 
-    /// The same after an event that can only have changed the session of this worker, if one is
-    /// given.
+    /// Like [`Self::handle_raft_news`], after an event that can only have changed the session of
+    /// `worker`, if one is given.
     pub(super) fn handle_raft_news_about(&mut self, mut worker: Option<NodeId>) {
         for news in self.kernel.raft.take_news() {
+            // A change among the managers can affect any session.
             worker = None;
             match news {
                 RaftNews::Campaigns(member) => {
@@ -190,12 +196,7 @@ impl Swarm {
                 }
                 RaftNews::LeadsNoLonger(member) => {
                     self.note_raft(member, RaftStep::StepsDown);
-                    if self.acting == Some(member) {
-                        // A leader that steps down, or whose engine ends, closes its connections.
-                        let seat = self.kernel.raft.seat_of(member);
-                        let is_off = seat.is_none_or(|seat| !self.has_power(seat.host));
-                        self.lose_leader(if is_off { Break::Silent } else { Break::Clean });
-                    }
+                    self.step_down(member);
                 }
                 RaftNews::Written(number) => self.on_written(number),
                 RaftNews::Added(_) => {}
@@ -205,10 +206,12 @@ impl Swarm {
                 }
             }
         }
+
         self.update_copies();
         // Members that caught up have also received the current unlock key.
         let key = self.kernel.store.cluster().unlock_key;
         self.kernel.raft.lock_disks(key);
+
         self.refresh_sessions(worker);
         if self.can_act() {
             self.admit_managers();
@@ -220,9 +223,11 @@ impl Swarm {
     /// is back.
     fn update_copies(&mut self) {
         let raft = &self.kernel.raft;
-        let Some((leader, seat)) = self.acting.and_then(|id| Some((id, raft.seat_of(id)?))) else {
+        let Some(leader) = self.acting else { return };
+        let Some(seat) = raft.seat_of(leader) else {
             return;
         };
+
         for (id, _) in raft.seats() {
             if id == leader || seat.hears_from(id) {
                 self.copies.remove(&id);
@@ -239,12 +244,28 @@ impl Swarm {
         if let Some(seat) = context.raft.seat_of(member)
             && seat.process != ProcessState::Gone
         {
-            let (node, term) = (seat.host, seat.member.term);
-            let what = RecordKind::Raft { node, term, step };
+            let what = RecordKind::Raft {
+                node: seat.host,
+                term: seat.member.term,
+                step,
+            };
             context.trace.record(context.now, what);
         }
     }
 
+    /// Stops the components of a member that no longer leads, if it is the acting leader.
+    fn step_down(&mut self, member: MemberId) {
+        if self.acting != Some(member) {
+            return;
+        }
+
+        // A leader that steps down, or whose engine ends, closes its connections.
+        let seat = self.kernel.raft.seat_of(member);
+        let is_off = seat.is_none_or(|seat| !self.has_power(seat.host));
+        self.lose_leader(if is_off { Break::Silent } else { Break::Clean });
+    }
+
+    /// Drops the acting leader with its components, events, waiting writes and sessions.
     fn lose_leader(&mut self, how: Break) {
         self.leader.stop(&mut self.kernel);
         self.leader = Leader::none();
@@ -254,6 +275,7 @@ impl Swarm {
         self.end_sessions(how);
     }
 
+    /// Makes a member the acting leader, and starts its components.
     fn take_over(&mut self, member: MemberId) {
         if self.acting == Some(member) {
             return;
@@ -261,24 +283,24 @@ impl Swarm {
         if self.acting.is_some() {
             self.lose_leader(Break::Silent);
         }
+
         self.acting = Some(member);
         if let Some(node) = self.write_lock.take_stranded(member) {
             dispatcher::mark_down(&mut self.kernel, node);
         }
         self.update_copies();
+
         self.leader = Leader::start(&mut self.kernel);
-        if let Some((jobs, seat)) = self
-            .leader
-            .jobs
-            .as_mut()
-            .zip(self.kernel.raft.seat_of(member))
+        if let Some(jobs) = &mut self.leader.jobs
+            && let Some(seat) = self.kernel.raft.seat_of(member)
             && EngineBug::JobRunsTwice.is_on(self.kernel.machine(seat.host))
         {
             jobs.stale_count = seat.lead_count.saturating_sub(1);
         }
+
         self.note_lost_nodes();
         self.leader.take_over(&mut self.kernel);
-        self.reconcile_all();
+        self.reconcile_roles();
         self.take_over_certificates();
         self.set_signer();
     }

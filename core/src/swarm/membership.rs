@@ -12,6 +12,7 @@ use crate::base::time::SECOND;
 use crate::manager::orchestrator::constraint_enforcer;
 use crate::state::model::{Cluster, Meta};
 use crate::state::raft::Group;
+use crate::state::store::Transaction;
 
 /// How long a stopping manager waits for its peers to close their connections (`manager/manager.go`
 /// stopTimeout).
@@ -37,6 +38,7 @@ impl Swarm {
         self.kernel.expired.remove(&node);
         self.frozen.remove(&node);
         self.frozen_steps.remove(&node);
+
         if !self.kernel.raft.is_empty() {
             // A manager remains a Raft member and still counts towards the quorum.
             let (raft, mut around) = self.kernel.raft_mut();
@@ -61,39 +63,38 @@ impl Swarm {
     /// removes the containers there. Returns how long the manager takes to stop.
     pub(crate) fn stop_manager(&mut self, node: NodeId) -> u64 {
         self.note_setback(node, NodeSetback::NewCluster);
-        let waits = self.kernel.raft.member_on(node).is_some_and(|member| {
+        let has_silent_peer = self.kernel.raft.member_on(node).is_some_and(|member| {
             let managers = self.kernel.raft.half_open_at(member);
             let mut peers = managers.chain(self.left_hanging_at(member));
             peers.any(|peer| self.is_silent(node, peer))
         });
+
         self.agents.get_mut(node).drop_all(&mut self.kernel);
         let (raft, mut around) = self.kernel.raft_mut();
         raft.stop(node, &mut around);
         self.handle_raft_news();
-        if waits { STOP_TIMEOUT_NS } else { 0 }
+        if has_silent_peer { STOP_TIMEOUT_NS } else { 0 }
     }
 
-    /// The second half: the manager starts as the only member.
+    /// The second half of `docker swarm init --force-new-cluster`: starts the manager on a node as
+    /// the only member.
     pub(crate) fn force_new_cluster(&mut self, node: NodeId) {
-        let known = self.kernel.raft.member_on(node);
-        if let Some(member) = known {
+        if let Some(member) = self.kernel.raft.member_on(node) {
             self.write_lock.discard_stranded(member);
+
+            let network = &self.kernel.network;
+            if self.kernel.raft.goes_on_without(member, network) {
+                self.split_off(node, member);
+            } else if let Some(copy) = self.copies.remove(&member) {
+                // The writes that other managers have committed since the snapshot are lost.
+                let now = self.kernel.now;
+                let Ok(()) = self.kernel.store.update(now, |tx| {
+                    tx.go_back_to(&copy);
+                    Ok::<_, Infallible>(())
+                });
+            }
         }
-        let is_cut_off = |&member: &_| {
-            self.kernel
-                .raft
-                .goes_on_without(member, &self.kernel.network)
-        };
-        if let Some(member) = known.filter(is_cut_off) {
-            self.split_off(node, member);
-        } else if let Some(copy) = known.and_then(|member| self.copies.remove(&member)) {
-            // Writes committed by other managers since then are lost.
-            let now = self.kernel.now;
-            let Ok(()) = self.kernel.store.update(now, |tx| {
-                tx.go_back_to(&copy);
-                Ok::<_, Infallible>(())
-            });
-        }
+
         self.restart_agent(node);
         let (raft, mut around) = self.kernel.raft_mut();
         raft.force_new_cluster(node, &mut around);
@@ -104,37 +105,33 @@ impl Swarm {
 
     /// Resets the cluster after its last manager left. The remaining workers are not told.
     pub(crate) fn erase(&mut self) {
-        // They may still find a manager that has forced a cluster of its own.
-        let is_left = |host| !self.is_home(host) && self.twins().any(|it| it.id == self.home(host));
-        if self.kernel.raft.hosts().any(is_left) {
+        // The workers may still find a manager that has forced a cluster of its own.
+        let has_split_off =
+            |host| !self.is_home(host) && self.twins().any(|it| it.id == self.home(host));
+        if self.kernel.raft.hosts().any(has_split_off) {
             return;
         }
+
         self.settle();
         self.leader.stop(&mut self.kernel);
+
+        self.reset_store();
+
+        self.kernel.raft = Group::default();
+        self.acting = None;
+        self.write_lock.clear();
+        self.copies.clear();
+        self.sessions = Sessions::default();
+        self.joining.clear();
+        self.leader = Leader::start(&mut self.kernel);
+    }
+
+    /// Leaves only the cluster object of the next swarm in the store. No component sees the change.
+    fn reset_store(&mut self) {
         let first_generation = self.plane().first_number();
         let now = self.kernel.now;
         let Ok(()) = self.kernel.store.update(now, |tx| {
-            let store = tx.store();
-            let ids: Vec<ObjectId> = (store.tasks().map(|task| task.id.into()))
-                .chain(store.services().map(|service| service.id.into()))
-                .chain(store.nodes().map(|node| node.id.into()))
-                .chain(store.networks().map(|network| network.id.into()))
-                .chain(store.secrets().map(|secret| secret.id.into()))
-                .chain(store.configs().map(|config| config.id.into()))
-                .chain(store.volumes().map(|volume| volume.id.into()))
-                .collect();
-            for id in ids {
-                match id {
-                    ObjectId::Cluster => false,
-                    ObjectId::Task(id) => tx.delete_task(id),
-                    ObjectId::Service(id) => tx.delete_service(id),
-                    ObjectId::Node(id) => tx.delete_node(id),
-                    ObjectId::Network(id) => tx.delete_network(id),
-                    ObjectId::Secret(id) => tx.delete_secret(id),
-                    ObjectId::Config(id) => tx.delete_config(id),
-                    ObjectId::Volume(id) => tx.delete_volume(id),
-                };
-            }
+            delete_all_objects(tx);
             tx.update_cluster(|cluster| {
                 let meta = Meta {
                     created_at: now,
@@ -145,6 +142,7 @@ impl Swarm {
             });
             Ok::<_, Infallible>(())
         });
+
         while let Some(commit) = self.kernel.store.next_commit() {
             if self.is_followed() {
                 self.kernel.trace.record_each(commit.at, &commit.changes);
@@ -152,13 +150,33 @@ impl Swarm {
                 self.note_commit(&commit);
             }
         }
-        self.kernel.raft = Group::default();
-        self.acting = None;
-        self.write_lock.clear();
-        self.copies.clear();
-        self.sessions = Sessions::default();
-        self.joining.clear();
-        self.leader = Leader::start(&mut self.kernel);
+    }
+}
+
+fn delete_all_objects(tx: &mut Transaction<'_>) {
+    let store = tx.store();
+    let ids: Vec<ObjectId> = store
+        .tasks()
+        .map(|task| task.id.into())
+        .chain(store.services().map(|service| service.id.into()))
+        .chain(store.nodes().map(|node| node.id.into()))
+        .chain(store.networks().map(|network| network.id.into()))
+        .chain(store.secrets().map(|secret| secret.id.into()))
+        .chain(store.configs().map(|config| config.id.into()))
+        .chain(store.volumes().map(|volume| volume.id.into()))
+        .collect();
+
+    for id in ids {
+        match id {
+            ObjectId::Cluster => false,
+            ObjectId::Task(id) => tx.delete_task(id),
+            ObjectId::Service(id) => tx.delete_service(id),
+            ObjectId::Node(id) => tx.delete_node(id),
+            ObjectId::Network(id) => tx.delete_network(id),
+            ObjectId::Secret(id) => tx.delete_secret(id),
+            ObjectId::Config(id) => tx.delete_config(id),
+            ObjectId::Volume(id) => tx.delete_volume(id),
+        };
     }
 }
 
@@ -171,6 +189,7 @@ pub(super) fn successor(before: &Cluster, meta: Meta) -> Cluster {
         root_ca: before.root_ca,
         ..Cluster::default()
     };
+
     next.root_ca.rotation = None;
     next.root_ca.last_forced_rotation = 0;
     next.root_ca.root = next.root_ca.make_root(meta.created_at);

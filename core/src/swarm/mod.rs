@@ -122,7 +122,7 @@ pub struct Swarm {
 }
 
 impl Swarm {
-    fn with(context: Context, leader: Leader) -> Self {
+    fn from_parts(context: Context, leader: Leader) -> Self {
         Self {
             causes: CauseLog::new(context.settings.is_traced),
             kernel: context,
@@ -152,7 +152,7 @@ impl Swarm {
     pub fn new(settings: Settings) -> Self {
         let mut context = Context::new(settings);
         let leader = Leader::start(&mut context);
-        Self::with(context, leader)
+        Self::from_parts(context, leader)
     }
 
     /// A swarm with existing objects: `write` fills the store, then a leader takes over and adopts
@@ -167,8 +167,9 @@ impl Swarm {
         while let Some(commit) = context.store.next_commit() {
             context.note_commit(&commit);
         }
+
         let leader = Leader::start(&mut context);
-        let mut swarm = Self::with(context, leader);
+        let mut swarm = Self::from_parts(context, leader);
         swarm.settle();
         swarm
     }
@@ -217,6 +218,7 @@ impl Swarm {
                 break;
             }
         }
+
         if cfg!(debug_assertions) {
             invariants::assert(self.check_changed(&changed));
         }
@@ -241,6 +243,7 @@ impl Swarm {
             }
             self.step();
         }
+
         if cfg!(debug_assertions) {
             invariants::assert(self.check_invariants());
         }
@@ -303,21 +306,24 @@ impl Swarm {
     /// Ends the run.
     pub(crate) fn finish(&mut self) {
         self.traffic.close(&mut self.kernel);
-        let context = &mut self.kernel;
-        for name in self.proxies.callers() {
-            let mut past = context.endpoints.services();
-            if context.store.service_by_name(name).is_none() && past.all(|(_, it)| it.name != name)
-            {
-                context.gaps.note(
-                    context.now,
-                    GapKind::Route,
-                    name,
-                    "`calls` names no service",
-                );
-            }
-        }
+        self.note_unknown_callers();
+
         if cfg!(debug_assertions) {
             invariants::assert(self.check_invariants());
+        }
+    }
+
+    /// Notes a gap for each caller in the scenario's `calls` that has never been a service.
+    fn note_unknown_callers(&mut self) {
+        let context = &mut self.kernel;
+        for name in self.proxies.callers() {
+            let mut past_services = context.endpoints.services();
+            let has_existed = context.store.service_by_name(name).is_some()
+                || past_services.any(|(_, service)| service.name == name);
+            if !has_existed {
+                let detail = "`calls` names no service";
+                context.gaps.note(context.now, GapKind::Route, name, detail);
+            }
         }
     }
 
@@ -333,21 +339,18 @@ impl Swarm {
 
     /// Stops the engine of a node; the machine stays on. False if it is not running.
     pub(crate) fn end_engine(&mut self, node: NodeId, how: EngineEnd) -> bool {
-        if !self
-            .agents
-            .get_mut(node)
-            .end_engine(&mut self.kernel, node, how)
-        {
+        let agent = self.agents.get_mut(node);
+        let was_up = agent.end_engine(&mut self.kernel, node, how);
+        if !was_up {
             return false;
         }
-        self.note_setback(
-            node,
-            match how {
-                EngineEnd::Killed => NodeSetback::EngineKilled,
-                EngineEnd::Stopped => NodeSetback::EngineStopped,
-            },
-        );
-        self.lose_process(node, true);
+
+        let setback = match how {
+            EngineEnd::Killed => NodeSetback::EngineKilled,
+            EngineEnd::Stopped => NodeSetback::EngineStopped,
+        };
+        self.note_setback(node, setback);
+        self.lose_process(node, was_up);
         self.kernel.raft.close_connections_to(node);
         true
     }
@@ -357,6 +360,7 @@ impl Swarm {
         let Some(was_up) = self.agents.get_mut(node).crash(&mut self.kernel) else {
             return false;
         };
+
         self.kernel.absences.power_off(node, self.kernel.now);
         self.note_setback(node, NodeSetback::PowerLost);
         self.lose_process(node, was_up);
@@ -368,6 +372,7 @@ impl Swarm {
         self.enter_home(node);
         self.frozen.remove(&node);
         self.frozen_steps.remove(&node);
+
         if self.kernel.raft.is_empty() {
             if was_up {
                 self.leader.lose(&mut self.kernel, node, 0);
@@ -404,7 +409,7 @@ impl Swarm {
         act(&mut self.kernel, self.agents.get_mut(node))
     }
 
-    /// The same for a change that concerns only the container of one task.
+    /// Gives access to a node's agent, for a change that concerns only the container of one task.
     pub(crate) fn with_agent_of<R>(
         &mut self,
         node: NodeId,
@@ -423,6 +428,7 @@ impl Swarm {
         } else {
             return self.start_node(node);
         };
+
         self.note_failed_boot(node, setback);
         self.agents.get_mut(node).power_on();
         self.kernel.raft.close_connections_to(node);
@@ -435,13 +441,15 @@ impl Swarm {
         self.note_repair(node, NodeRepair::EngineStarted);
         self.kernel.absences.boot(node, self.kernel.now);
         self.restart_agent(node);
+
         if !self.kernel.raft.is_empty() {
             let (raft, mut around) = self.kernel.raft_mut();
             raft.restart(node, &mut around);
             self.handle_raft_news();
         }
+
         if self.begin_session(node) {
-            self.report_news(node);
+            self.report_changed_tasks(node);
         }
     }
 
@@ -486,8 +494,9 @@ impl Swarm {
             // Without a leader these events are dropped.
             return;
         }
-        let is_awaited = is_of_leader || self.can_act();
-        if event.writes() && is_awaited && !self.writes_at_once() {
+
+        let may_wait_for_lock = is_of_leader || self.can_act();
+        if event.writes() && may_wait_for_lock && !self.writes_at_once() {
             return self.await_turn(event);
         }
         self.carry_out(event);
@@ -547,17 +556,20 @@ impl Swarm {
         if !self.is_up(node) {
             return;
         }
+
         for &task in &assignments.withdrawn {
             let agent = self.agents.get_mut_for(node, task);
             agent.withdraw(&mut self.kernel, task);
             self.mesh.forget_files(task);
         }
+
         self.race_network_joins(node, &assignments.changed);
         for task in &assignments.changed {
             self.kernel.changed.note_assigned(task.service_id);
             if task.status.state <= TaskState::Assigned {
                 self.proxies.note(task);
             }
+
             let agent = self.agents.get_mut_for(node, task.id);
             let reports = agent.assign(&mut self.kernel, node, task);
             self.report(node, reports);
@@ -583,9 +595,11 @@ impl World for Swarm {
         let Some((at, event)) = self.kernel.queue.pop() else {
             return false;
         };
+
         self.kernel.now = at;
         self.process(event);
         self.settle();
+
         if self.has_others() {
             self.reconcile_planes();
         }

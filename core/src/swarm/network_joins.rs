@@ -53,6 +53,18 @@ impl Swarm {
         if rivals.len() < 2 {
             return;
         }
+
+        let losers = self.draw_losers(node, &rivals);
+        self.stall_joins(node, &losers);
+    }
+
+    /// Decides which of the joins that ask one peer at once get no answer.
+    fn draw_losers<'t>(
+        &mut self,
+        node: NodeId,
+        rivals: &[NetworkJoin<'t>],
+    ) -> Vec<NetworkJoin<'t>> {
+        // Peers differ if one of them is in some of the rivals' networks, but not in all.
         let peers_differ = self.networks_of_peers(node).any(|networks| {
             let is_on_peer = |join: &NetworkJoin<'_>| networks.contains(&join.network);
             rivals.iter().any(is_on_peer) && !rivals.iter().all(is_on_peer)
@@ -61,16 +73,14 @@ impl Swarm {
         let mut has_winner = false;
         let mut losers = Vec::new();
         for (index, join) in rivals.iter().enumerate() {
+            let next = rivals.get(index + 1);
             let race = if has_winner && join.is_out_of_order {
                 &race::JOIN_OUT_OF_ORDER
             } else if has_winner && peers_differ {
                 &race::JOIN_WITH_OTHER_PEERS
             } else if has_winner {
                 &race::JOIN_BESIDE_WINNER
-            } else if rivals
-                .get(index + 1)
-                .is_some_and(|next| !next.is_out_of_order)
-            {
+            } else if next.is_some_and(|it| !it.is_out_of_order) {
                 &race::JOIN_WITHOUT_WINNER
             } else {
                 // One join always gets its answer.
@@ -85,8 +95,7 @@ impl Swarm {
                 has_winner = true;
             }
         }
-
-        self.stall_joins(node, &losers);
+        losers
     }
 
     /// Lets joins wait for their timeouts. Each further peer that they share answers only one more.
@@ -129,6 +138,7 @@ impl Swarm {
             return Vec::new();
         }
 
+        // A task usually begins with the first of its networks that the node is not in yet.
         let joined = self.networks_on(node, TaskState::Preparing);
         let mut joins: Vec<NetworkJoin<'t>> = Vec::new();
         let mut blocked_tasks = Vec::new();
@@ -146,6 +156,7 @@ impl Swarm {
             }
         }
 
+        // A task whose first network is being joined for another task may begin with a later one.
         for task in blocked_tasks {
             let is_open = |network: &NetworkId| {
                 !joined.contains(network) && joins.iter().all(|join| join.network != *network)

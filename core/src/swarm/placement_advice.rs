@@ -37,6 +37,7 @@ impl Swarm {
         if let Some(correction) = self.correction_for(task) {
             return Some(correction);
         }
+
         let remedies = self.remedies_for(task);
         let first = remedies.iter().take(REMEDY_COUNT_MAX).map(Remedy::message);
         joined(first, message::either).map(|it| it.masked(&self.kernel.mask))

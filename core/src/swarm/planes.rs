@@ -154,14 +154,18 @@ impl Swarm {
         }
     }
 
+    /// Swaps the entered plane with the other one at `index`.
     #[inline(never)]
     fn exchange(&mut self, index: usize) {
         let left = self.plane();
-        let (context, plane) = (&mut self.kernel, &mut self.planes.others[index]);
-        context
-            .queue
-            .select_lane(std::mem::replace(&mut plane.id, left).0);
+        let context = &mut self.kernel;
+        let plane = &mut self.planes.others[index];
+
+        let PlaneId(lane) = plane.id;
+        context.queue.select_lane(lane);
+        plane.id = left;
         plane.store.continue_after(&context.store);
+
         swap(&mut context.store, &mut plane.store);
         swap(&mut context.raft, &mut plane.raft);
         swap(&mut context.recent, &mut plane.recent);
@@ -206,29 +210,31 @@ impl Swarm {
             certificate_check: None,
             signer,
         });
+
         self.enter(id);
         self.announce(event::swarm_begins(hostname, id.number().into()));
+
         self.edit_cluster(|cluster| {
             // Tokens and roots made from now on differ from those of every other swarm.
-            let first = id.first_number();
-            (cluster.secrets.0, cluster.root_ca.root_count) = (first, first);
+            cluster.secrets.0 = id.first_number();
+            cluster.root_ca.root_count = id.first_number();
         });
     }
 
     /// Enters a new plane with an empty store, for `docker swarm init` beside another swarm.
     pub(crate) fn add_empty_plane(&mut self, hostname: &str) {
         self.add_plane(hostname, Store::new(), Group::default(), Signer::default());
+
         let created_at = self.kernel.now;
         self.edit_cluster(|cluster| {
             cluster.generation = cluster.secrets.0;
-            *cluster = successor(
-                cluster,
-                Meta {
-                    created_at,
-                    ..cluster.meta
-                },
-            );
+            let meta = Meta {
+                created_at,
+                ..cluster.meta
+            };
+            *cluster = successor(cluster, meta);
         });
+
         self.leader = Leader::start(&mut self.kernel);
     }
 
@@ -262,18 +268,20 @@ impl Swarm {
     /// Lets reports follow another plane than the entered one. The trace gets the differences
     /// between the stores, so that its changes still add up to the state.
     pub(super) fn follow(&mut self, id: PlaneId) {
-        let mut seen = self.kernel.store.clone();
+        let mut traced_store = self.kernel.store.clone();
         self.planes.followed = id;
         self.enter(id);
         self.announce(event::swarm_followed(id.number().into()));
-        let Ok(()) = seen.update(self.kernel.now, |tx| {
+
+        let Ok(()) = traced_store.update(self.kernel.now, |tx| {
             tx.go_back_to(&self.kernel.store);
             Ok::<_, Infallible>(())
         });
-        while let Some(commit) = seen.next_commit() {
+        while let Some(commit) = traced_store.next_commit() {
             self.kernel.trace.record_each(commit.at, &commit.changes);
             self.note_in_degraded_periods(&commit);
         }
+
         for node in self.kernel.store.nodes() {
             self.agents.touched.add_node(node.id);
         }
@@ -287,45 +295,55 @@ impl Swarm {
 
     /// The address of a name in `/etc/hosts` of a machine.
     pub(crate) fn listed_address(&self, at: NodeId, name: &str) -> Option<String> {
-        let files = self
-            .kernel
-            .client
-            .files_at(&self.kernel.machine(at).hostname);
+        let hostname = &self.kernel.machine(at).hostname;
+        let files = self.kernel.client.files_at(hostname);
         Some(files.address_of(name)?.to_string())
     }
 
     /// Resolves a name or address for a program. Unlike the data plane, it knows the machines of
     /// all swarms.
     pub(crate) fn find_host(&mut self, asker: Asker, host: &str) -> Vec<(Ipv4Addr, Owner)> {
-        let listed = asker
-            .container
-            .is_none()
-            .then(|| self.listed_address(asker.node, host))
-            .flatten();
+        let listed = match asker.container {
+            None => self.listed_address(asker.node, host),
+            Some(_) => None,
+        };
         let host = listed.as_deref().unwrap_or(host);
-        let found = self.data_plane().find(asker, host);
-        self.data_plane()
-            .note_host(asker, host, found.first().copied());
-        if !matches!(found[..], [] | [(_, Owner::Node(_) | Owner::Elsewhere)]) {
-            return found;
+
+        let resolved = self.data_plane().find(asker, host);
+        let first = resolved.first().copied();
+        self.data_plane().note_host(asker, host, first);
+
+        // A machine replaces the answer of the data plane, unless that has another address.
+        let may_be_machine = matches!(resolved[..], [] | [(_, Owner::Node(_) | Owner::Elsewhere)]);
+        if may_be_machine
+            && let Some((address, node)) = self
+                .newest_node_at(host)
+                .or_else(|| self.outside_machine_at(host))
+            && first.is_none_or(|(resolved_address, _)| resolved_address == address)
+        {
+            return vec![(address, Owner::Node(node))];
         }
-        let others = self.planes.others.iter().flat_map(|it| it.store.nodes());
-        let nodes = others.chain(self.kernel.store.nodes());
-        // A machine that has joined several times is its newest node.
-        let named = nodes.filter(|node| node.hostname() == host || node.status.addr == host);
-        let newest = named.max_by_key(|node| node.id);
-        let newest =
-            newest.and_then(|node| Some((node.status.addr.parse().ok()?, Owner::Node(node.id))));
-        let newest = newest.or_else(|| {
-            let mut machines = self.kernel.hosts.machines.iter().enumerate();
-            let (index, (_, address)) = machines.find(|(_, it)| it.0 == host || it.1 == host)?;
-            Some((address.parse().ok()?, Owner::Node(Hosts::outside_id(index))))
-        });
-        match (newest, found.first()) {
-            (Some(machine), known) if known.is_none_or(|known| known.0 == machine.0) => {
-                vec![machine]
-            }
-            _ => found,
-        }
+        resolved
+    }
+
+    /// Finds the node with a hostname or address in any swarm. A machine that has joined several
+    /// times is its newest node.
+    fn newest_node_at(&self, host: &str) -> Option<(Ipv4Addr, NodeId)> {
+        let of_others = self.planes.others.iter().flat_map(|it| it.store.nodes());
+        let node = of_others
+            .chain(self.kernel.store.nodes())
+            .filter(|node| node.hostname() == host || node.status.addr == host)
+            .max_by_key(|node| node.id)?;
+        Some((node.status.addr.parse().ok()?, node.id))
+    }
+
+    /// Finds the machine with a hostname or address, with the ID that it has outside of any swarm.
+    fn outside_machine_at(&self, host: &str) -> Option<(Ipv4Addr, NodeId)> {
+        let machines = &self.kernel.hosts.machines;
+        let index = machines
+            .iter()
+            .position(|(name, address)| name == host || address == host)?;
+        let (_, address) = &machines[index];
+        Some((address.parse().ok()?, Hosts::outside_id(index)))
     }
 }

@@ -22,15 +22,17 @@ impl Quorum {
                 .clone()
                 .filter(|(_, seat)| seat.process == ProcessState::Runs)
         };
-        let reaches = |from| move |to| from == to || raft.connects(from, to);
-        // The largest group that can agree: the manager that reaches the most others, and those
-        // others.
+        let reaches = |from, to| from == to || raft.connects(from, to);
+
+        // The largest group that can agree is the manager that reaches the most others, and those
+        // others. The acting leader wins a tie.
         let hub = running().map(|(id, _)| id).max_by_key(|&id| {
-            let others = running().filter(|&(other, _)| reaches(id)(other));
-            (others.count(), swarm.acting() == Some(id))
+            let reached = running().filter(|&(other, _)| reaches(id, other));
+            (reached.count(), swarm.acting() == Some(id))
         });
+
         let away = voters.clone().filter(|(id, seat)| {
-            seat.process != ProcessState::Runs || !hub.is_some_and(|hub| reaches(hub)(*id))
+            seat.process != ProcessState::Runs || !hub.is_some_and(|hub| reaches(hub, *id))
         });
         Self {
             away: away.map(|(_, seat)| seat.host).collect(),
@@ -41,9 +43,11 @@ impl Quorum {
     /// The managers, if no majority of them can agree. An election is no such loss: it ends by
     /// itself.
     pub(crate) fn lost(swarm: &Swarm) -> Option<Self> {
-        (!swarm.can_act())
-            .then(|| Self::of(swarm))
-            .filter(|it| it.left() < it.majority())
+        if swarm.can_act() {
+            return None;
+        }
+        let quorum = Self::of(swarm);
+        (quorum.left() < quorum.majority()).then_some(quorum)
     }
 
     /// The number of managers that are not away.

@@ -36,8 +36,19 @@ struct KnownManagers {
 }
 
 impl KnownManagers {
+    /// Returns each manager with its odds of being called next.
     fn odds(&self) -> Vec<(NodeId, u64)> {
-        (self.remotes.as_ref()).map_or_else(|| vec![(self.node, 1)], Remotes::odds)
+        match &self.remotes {
+            Some(remotes) => remotes.odds(),
+            None => vec![(self.node, 1)],
+        }
+    }
+
+    /// Whether the agent may call a manager that cannot reach the leader.
+    fn has_manager_without_route(&self) -> bool {
+        self.odds()
+            .iter()
+            .any(|(manager, _)| !self.routes.contains(manager))
     }
 
     /// Draws the manager and the pause of an attempt. A search must not depend on the seed, so it
@@ -45,21 +56,29 @@ impl KnownManagers {
     /// pause.
     fn draw_call(&self, retries: &Retries, stream: Option<&mut Stream>) -> SessionCall {
         let odds = self.odds();
-        let (index, pause_ns) = match stream {
-            Some(stream) => (
-                remotes::draw(&odds, stream),
-                stream.below(retries.backoff_ns),
-            ),
-            None => (
-                (0..odds.len()).max_by_key(|&it| odds[it].1),
-                retries.backoff_ns,
-            ),
+        let (picked, pause_ns) = match stream {
+            Some(stream) => {
+                let drawn = remotes::draw(&odds, stream).map(|index| &odds[index]);
+                (drawn, stream.below(retries.backoff_ns))
+            }
+            None => {
+                let most_trusted = odds.iter().max_by_key(|&&(_, share)| share);
+                (most_trusted, retries.backoff_ns)
+            }
         };
+
         SessionCall {
-            manager: index.map_or(self.node, |it| odds[it].0),
+            manager: picked.map_or(self.node, |&(manager, _)| manager),
             at: retries.at + pause_ns,
         }
     }
+}
+
+/// The first call of an agent that can succeed.
+struct ReplayedCall {
+    call: SessionCall,
+    /// A bound on how much later than now the call comes, whatever the seed.
+    wait_max_ns: u64,
 }
 
 impl Swarm {
@@ -68,21 +87,32 @@ impl Swarm {
         for (id, seat) in self.kernel.raft.seats() {
             if self.kernel.raft.member_on(seat.host) == Some(id) {
                 let reception = self.reception(id, seat);
-                (self.sessions.receptions).note(seat.host, self.kernel.now, reception);
+                self.sessions
+                    .receptions
+                    .note(seat.host, self.kernel.now, reception);
             }
         }
     }
 
+    /// Returns what a manager does now with a call for a session that does not succeed at once.
     fn reception(&self, id: MemberId, seat: &Seat) -> CallReception {
         let raft = &self.kernel.raft;
-        let is_closed = |it: &Seat| it.process == ProcessState::Gone && self.has_power(it.host);
-        let refuses = CallReception::Refuses(SimTime::ZERO);
+        let has_closed_port =
+            |seat: &Seat| seat.process == ProcessState::Gone && self.has_power(seat.host);
+        if has_closed_port(seat) {
+            return CallReception::ALWAYS_REFUSES;
+        }
+        if seat.process != ProcessState::Runs {
+            return CallReception::Waits;
+        }
+
         match seat.member.leader.and_then(|it| raft.seat_of(it)) {
-            _ if is_closed(seat) => refuses,
-            _ if seat.process != ProcessState::Runs => CallReception::Waits,
-            None => (raft.quorum_lost_at(id)).map_or(CallReception::Waits, CallReception::Refuses),
+            None => match raft.quorum_lost_at(id) {
+                Some(lost_at) => CallReception::Refuses(lost_at),
+                None => CallReception::Waits,
+            },
             Some(leader) if self.is_silent(seat.host, leader.host) => CallReception::Loses,
-            Some(leader) if is_closed(leader) => refuses,
+            Some(leader) if has_closed_port(leader) => CallReception::ALWAYS_REFUSES,
             Some(_) => CallReception::Waits,
         }
     }
@@ -92,6 +122,7 @@ impl Swarm {
         if self.kernel.raft.is_empty() || self.kernel.store.node(node).is_none() {
             return;
         }
+
         let now = self.kernel.now;
         let since = self.away_since(node).map_or(now, |it| it.min(now));
         self.sessions.remotes.remove(&node);
@@ -100,16 +131,17 @@ impl Swarm {
     }
 
     /// Schedules the next step of an agent without a session, if it can get one.
-    pub(super) fn seek(&mut self, node: NodeId) {
+    pub(super) fn seek_session(&mut self, node: NodeId) {
         let Some(mut lost) = self.sessions.lost(node) else {
             return;
         };
+
         let now = self.kernel.now;
-        // A recording does not say which manager a node has used, and the own one keeps the
-        // recorded times.
+        // A recording does not say which manager a node has used. If a manager's agent calls its
+        // own manager, the recorded times hold.
         let is_starting = lost.retries.is_starting(node, now) && self.kernel.followed.is_none();
-        let is_remote = is_starting || !self.runs_manager(node);
-        let routes = self.routes_of(node, is_remote);
+        let may_call_others = is_starting || !self.runs_manager(node);
+        let routes = self.routes_of(node, may_call_others);
         if routes.is_empty() || !self.can_act() {
             self.note_if_stranded(node);
             if lost.timer.take().is_some() {
@@ -120,20 +152,26 @@ impl Swarm {
         if lost.timer.is_some() {
             return;
         }
-        if (self.kernel.chance.explored_by()).is_some_and(|it| it.pace.is_lost(node)) {
+
+        let explorer = self.kernel.chance.explored_by();
+        if explorer.is_some_and(|it| it.pace.is_lost(node)) {
             self.note_lost_nodes();
         }
-        let at = if let Some(at) = self.kernel.recorded_session(node) {
-            (lost.hangs_at, lost.retries.call) = (None, None);
-            at
+
+        let at = if let Some(recorded_at) = self.kernel.recorded_session(node) {
+            lost.hangs_at = None;
+            lost.retries.call = None;
+            recorded_at
         } else if lost.retries.open_since() > now {
+            // The agent still waits for a timeout, or for the end of a pause.
             lost.retries.open_since()
         } else {
             lost.hangs_at = None;
-            self.plan_call(node, &mut lost, &routes, is_remote)
+            self.plan_call(node, &mut lost, &routes, may_call_others)
         };
+
         lost.timer = Some(self.kernel.queue.push(at, Event::AgentRegisters { node }));
-        self.sessions.of.insert(node, AgentSession::Lost(lost));
+        self.sessions.by_node.insert(node, AgentSession::Lost(lost));
     }
 
     /// Picks the manager and the pause of the next attempt. Returns when the call arrives.
@@ -142,94 +180,140 @@ impl Swarm {
         node: NodeId,
         lost: &mut LostSession,
         routes: &[MemberId],
-        is_remote: bool,
+        may_call_others: bool,
     ) -> SimTime {
         let now = self.kernel.now;
+        let routes = self.hosts_of(routes);
+        let remotes =
+            may_call_others.then(|| self.remotes_to_try(node, lost.failure_count, &routes));
         let mut candidates = KnownManagers {
             node,
-            routes: self.hosts_of(routes),
-            remotes: is_remote.then(|| self.remotes(node)),
+            routes,
+            remotes,
         };
-        if let Some(remotes) = &mut candidates.remotes {
-            if lost.failure_count >= FAILURE_COUNT_MAX {
-                remotes.update(&candidates.routes.iter().copied().collect_tree());
-            }
-            // The weights go by node, and a known address may belong to a new node by now.
-            remotes.add_missing(&candidates.routes);
-        }
-        // The attempts have a stream of their own, so that their number does not shift the draws of
-        // elections. Stored seeds depend on one draw for the pauses, and one for the managers.
-        let (raft, has_choice) = (&mut self.kernel.streams.raft, candidates.odds().len() > 1);
-        let draw = || raft.next_u64() ^ if has_choice { raft.next_u64() } else { 0 };
-        let node_seed = *lost.seed.get_or_insert_with(draw);
-        let (chooser, _) = self.kernel.chooser();
-        let seed = node_seed
-            ^ chooser
-                .listed_seed(ChoiceKind::Reconnect, node)
-                .unwrap_or(0);
 
-        let stream = &mut Stream::new(seed, &format!("attempt {} at {now}", lost.failure_count));
-        let (drawn, wait_max_ns) = self.replay_calls(&mut lost.retries, &mut candidates, stream);
-        let manager = self.choose_manager(&candidates, drawn.manager);
-        let (mut chooser, _) = self.kernel.chooser();
-        let wait_ns = match wait_max_ns.checked_sub(1) {
-            None => 0,
-            Some(most_ns) => {
-                let drawn_ns = drawn.at.since(now).min(most_ns);
-                chooser.delay_ns(ChoiceKind::Reconnect, node, [0, most_ns], drawn_ns)
-            }
-        };
+        let seed = self.seed_of_attempts(lost, &candidates);
+        let mut stream = Stream::new(seed, &format!("attempt {} at {now}", lost.failure_count));
+        let drawn = self.replay_calls(&mut lost.retries, &mut candidates, &mut stream);
+        let manager = self.choose_manager(&candidates, drawn.call.manager);
+        let at = now + self.choose_wait_ns(node, &drawn);
+        lost.retries.call = Some(SessionCall { manager, at });
+
         // The untouched weights of a new agent need no memory.
-        if let Some(remotes) = candidates.remotes.filter(|_| lost.retries.backoff_ns > 0) {
+        if lost.retries.backoff_ns > 0
+            && let Some(remotes) = candidates.remotes
+        {
             self.sessions.remotes.insert(node, remotes);
         }
-        let at = now + wait_ns;
-        lost.retries.call = Some(SessionCall { manager, at });
+
         let via = self.route_through(node, manager);
         at + via.map_or(0, |it| self.distance_ns(node, it))
     }
 
-    /// Plays the attempts that have failed so far. Returns the first call that can succeed, and a
-    /// bound on how much later than now that comes with any seed.
+    /// Returns the weights for a node's next attempt. `routes` are the managers that work.
+    fn remotes_to_try(&self, node: NodeId, failure_count: u32, routes: &[NodeId]) -> Remotes {
+        let mut remotes = self.remotes(node);
+        if failure_count >= FAILURE_COUNT_MAX {
+            remotes.update(&routes.iter().copied().collect_tree());
+        }
+        // The weights go by node, and a known address may belong to a new node by now.
+        remotes.add_missing(routes);
+        remotes
+    }
+
+    /// Returns the seed of an agent's attempts. They have a stream of their own, so that their
+    /// number does not shift the draws of elections.
+    fn seed_of_attempts(&mut self, lost: &mut LostSession, candidates: &KnownManagers) -> u64 {
+        let has_choice = candidates.odds().len() > 1;
+        let stream = &mut self.kernel.streams.raft;
+        // Stored seeds depend on one draw for the pauses, and one for the managers.
+        let node_seed = *lost.seed.get_or_insert_with(|| {
+            let for_pauses = stream.next_u64();
+            let for_managers = if has_choice { stream.next_u64() } else { 0 };
+            for_pauses ^ for_managers
+        });
+
+        let (chooser, _) = self.kernel.chooser();
+        let listed_seed = chooser.listed_seed(ChoiceKind::Reconnect, candidates.node);
+        node_seed ^ listed_seed.unwrap_or(0)
+    }
+
+    /// Lets a search or a list of choices replace the time until the call that was drawn.
+    fn choose_wait_ns(&mut self, node: NodeId, drawn: &ReplayedCall) -> u64 {
+        let (mut chooser, _) = self.kernel.chooser();
+        let Some(most_ns) = drawn.wait_max_ns.checked_sub(1) else {
+            return 0;
+        };
+        let drawn_ns = drawn.call.at.since(chooser.now).min(most_ns);
+        chooser.delay_ns(ChoiceKind::Reconnect, node, [0, most_ns], drawn_ns)
+    }
+
+    /// Plays the attempts that have failed so far. Returns the first call that can succeed.
     fn replay_calls(
         &self,
         retries: &mut Retries,
         candidates: &mut KnownManagers,
         stream: &mut Stream,
-    ) -> (SessionCall, u64) {
-        let (now, is_explored) = (self.kernel.now, self.kernel.chance.is_explored());
+    ) -> ReplayedCall {
+        let now = self.kernel.now;
         if retries.open_since() >= now {
-            let call = candidates.draw_call(retries, (!is_explored).then_some(stream));
-            return (call, retries.backoff_max_ns);
+            return ReplayedCall {
+                call: candidates.draw_call(retries, self.unless_explored(stream)),
+                wait_max_ns: retries.backoff_max_ns,
+            };
         }
+
+        // The bound must hold for every seed, so it is computed before anything is drawn.
         let receptions = &self.sessions.receptions;
         let backoff_max_ns = retries.backoff_bound_ns(now, receptions);
         let earliest_call = SimTime(now.0.saturating_sub(CALL_TIMEOUT_NS));
         let may_time_out = receptions.any(earliest_call, |it| it == CallReception::Loses)
-            || (candidates.odds().iter()).any(|(it, _)| !candidates.routes.contains(it));
+            || candidates.has_manager_without_route();
+        let timeout_ns = if may_time_out { CALL_TIMEOUT_NS } else { 0 };
+        let wait_max_ns = backoff_max_ns.max(POLL_NS) + timeout_ns;
+
         retries.skip_old(now);
-        let call = loop {
-            let known = retries.call.take();
-            let call = known
-                .unwrap_or_else(|| candidates.draw_call(retries, (!is_explored).then_some(stream)));
+        let call = self.fail_past_calls(retries, candidates, stream);
+        retries.backoff_max_ns = backoff_max_ns;
+        ReplayedCall { call, wait_max_ns }
+    }
+
+    /// Draws calls and lets them fail, until one is yet to be made, or still waits at a manager
+    /// that can reach the leader now. Returns that call.
+    fn fail_past_calls(
+        &self,
+        retries: &mut Retries,
+        candidates: &mut KnownManagers,
+        stream: &mut Stream,
+    ) -> SessionCall {
+        let now = self.kernel.now;
+        loop {
+            let call = match retries.call.take() {
+                Some(planned) => planned,
+                None => candidates.draw_call(retries, self.unless_explored(stream)),
+            };
             if call.at >= now {
-                break call;
+                return call;
             }
+
             let reception = self.sessions.receptions.at(call.manager, call.at);
             let failed_at = reception.failure_of(call.at);
-            let waits = failed_at > now && reception != CallReception::Loses;
-            if waits && candidates.routes.contains(&call.manager) {
+            let still_waits = failed_at > now && reception != CallReception::Loses;
+            if still_waits && candidates.routes.contains(&call.manager) {
                 let at = now + stream.below(POLL_NS);
-                break SessionCall { at, ..call };
+                return SessionCall { at, ..call };
             }
+
             retries.fail(failed_at);
             if let Some(remotes) = &mut candidates.remotes {
                 remotes.note_failure(call.manager);
             }
-        };
-        retries.backoff_max_ns = backoff_max_ns;
-        let timeout_ns = if may_time_out { CALL_TIMEOUT_NS } else { 0 };
-        (call, backoff_max_ns.max(POLL_NS) + timeout_ns)
+        }
+    }
+
+    /// Returns the stream for [`KnownManagers::draw_call`], or none in a search.
+    fn unless_explored<'s>(&self, stream: &'s mut Stream) -> Option<&'s mut Stream> {
+        (!self.kernel.chance.is_explored()).then_some(stream)
     }
 
     /// Picks the manager of a node's first session, among those that can reach the leader.
@@ -238,36 +322,42 @@ impl Swarm {
         if routes.len() < 2 {
             return routes.first().copied();
         }
-        let (hosts, mut remotes) = (self.hosts_of(&routes), Remotes::default());
+
+        let hosts = self.hosts_of(&routes);
+        let mut remotes = Remotes::default();
         remotes.update(&hosts.iter().copied().collect_tree());
         let candidates = KnownManagers {
             node,
             routes: hosts,
             remotes: Some(remotes),
         };
+
         // Stored seeds depend on this draw, even where the address is known.
         let context = &mut self.kernel;
         let stream = (!context.chance.is_explored()).then_some(&mut context.streams.raft);
         let drawn = candidates.draw_call(&Retries::at_start(context.now), stream);
-        let address = self
-            .sessions
-            .remotes
-            .get(&node)
-            .and_then(Remotes::join_address);
-        address
-            .and_then(|it| self.route_through(node, it))
-            .or_else(|| {
-                let manager = self.choose_manager(&candidates, drawn.manager);
-                self.route_through(node, manager)
-            })
+
+        if let Some(remotes) = self.sessions.remotes.get(&node)
+            && let Some(joined_at) = remotes.join_address()
+            && let Some(via) = self.route_through(node, joined_at)
+        {
+            return Some(via);
+        }
+
+        let manager = self.choose_manager(&candidates, drawn.manager);
+        self.route_through(node, manager)
     }
 
     /// Lets a search or a list of choices replace the manager that was drawn.
     fn choose_manager(&mut self, candidates: &KnownManagers, drawn: NodeId) -> NodeId {
-        let explored =
-            (self.kernel.chance.is_explored()).then(|| self.explored_manager(candidates));
-        let (manager, odds) = (explored.flatten().unwrap_or(drawn), candidates.odds());
-        let Some(index) = odds.iter().position(|it| it.0 == manager) else {
+        let manager = if self.kernel.chance.is_explored() {
+            self.explored_manager(candidates).unwrap_or(drawn)
+        } else {
+            drawn
+        };
+
+        let odds = candidates.odds();
+        let Some(index) = odds.iter().position(|&(host, _)| host == manager) else {
             return manager;
         };
         let (mut chooser, _) = self.kernel.chooser();
@@ -281,27 +371,38 @@ impl Swarm {
         if self.runs_manager(node) {
             return Some(node);
         }
+
+        // The explorer gets the followers first, and the leader last.
         let raft = &self.kernel.raft;
         let leader = self.acting.and_then(|it| Some(raft.seat_of(it)?.host));
-        let (leader, mut answering): (Vec<_>, Vec<_>) =
-            (candidates.routes.iter()).partition(|&&it| Some(it) == leader);
-        answering.extend(leader);
-        let mut likely = candidates.remotes.iter().flat_map(Remotes::likely);
-        let silent = likely.find(|&it| self.is_silent(node, it));
-        let silent = silent.zip(self.leader.deadline_of(&self.kernel, node));
-        let silent = silent.map(|(host, deadline)| SilentManager {
-            host,
-            timeout_ns: CALL_TIMEOUT_NS,
-            grace_ns: deadline.since(self.kernel.now),
-        });
+        let (leading, mut answering): (Vec<_>, Vec<_>) = candidates
+            .routes
+            .iter()
+            .partition(|&&host| Some(host) == leader);
+        answering.extend(leading);
+
+        let silent = self.silent_manager(candidates);
         let explorer = self.kernel.chance.explorer()?;
         explorer.manager(node, &answering, silent)
     }
 
+    /// Returns a silent manager that a node is likely to call while the leader waits for the node.
+    fn silent_manager(&self, candidates: &KnownManagers) -> Option<SilentManager> {
+        let node = candidates.node;
+        let remotes = candidates.remotes.as_ref()?;
+        let host = remotes.likely().find(|&it| self.is_silent(node, it))?;
+        let deadline = self.leader.deadline_of(&self.kernel, node)?;
+        Some(SilentManager {
+            host,
+            timeout_ns: CALL_TIMEOUT_NS,
+            grace_ns: deadline.since(self.kernel.now),
+        })
+    }
+
     /// The weights that a node gives the managers.
     pub(super) fn remotes(&self, node: NodeId) -> Remotes {
-        let known = self.sessions.remotes.get(&node).cloned();
-        known.unwrap_or_else(|| {
+        let stored = self.sessions.remotes.get(&node).cloned();
+        stored.unwrap_or_else(|| {
             let mut remotes = Remotes::default();
             remotes.update(&self.known_managers(node));
             remotes
@@ -309,10 +410,11 @@ impl Swarm {
     }
 
     fn hosts_of(&self, members: &[MemberId]) -> Vec<NodeId> {
-        let seats = members
+        members
             .iter()
-            .filter_map(|&it| self.kernel.raft.seat_of(it));
-        seats.map(|it| it.host).collect()
+            .filter_map(|&member| self.kernel.raft.seat_of(member))
+            .map(|seat| seat.host)
+            .collect()
     }
 
     /// The member on a manager node, if a node can reach the leader through it.
@@ -328,7 +430,7 @@ impl Swarm {
         } else if self.runs_manager(manager) {
             self.sessions.receptions.at(manager, at)
         } else {
-            CallReception::Refuses(SimTime::ZERO)
+            CallReception::ALWAYS_REFUSES
         }
     }
 
@@ -340,34 +442,40 @@ impl Swarm {
         let Some(mut lost) = self.sessions.lost(node) else {
             return;
         };
-        let via = lost
-            .retries
-            .call
-            .and_then(|it| self.route_through(node, it.manager));
+
+        let call = lost.retries.call;
+        let mut via = call.and_then(|it| self.route_through(node, it.manager));
         // A recording has only the attempts that succeeded.
-        let is_followed = self.kernel.followed.is_some();
-        let via = via.or_else(|| is_followed.then(|| self.first_route(node))?);
+        if via.is_none() && self.kernel.followed.is_some() {
+            via = self.first_route(node);
+        }
         if via.is_some() && self.take_up_session(node, via) {
             let reports = self.agents.get_mut(node).report_all(node);
             return self.report(node, reports);
         }
-        if let Some(SessionCall { manager, at }) = lost.retries.call {
-            let (now, reception) = (self.kernel.now, self.reception_of(node, manager, at));
+
+        if let Some(SessionCall { manager, at }) = call {
+            let now = self.kernel.now;
+            let reception = self.reception_of(node, manager, at);
             let failed_at = reception.failure_of(at).max(now);
-            if now < failed_at && reception != CallReception::Loses {
+            let still_waits = now < failed_at && reception != CallReception::Loses;
+            if still_waits {
+                let poll_at = failed_at.min(now + POLL_NS);
                 let event = Event::AgentRegisters { node };
-                lost.timer = Some(self.kernel.queue.push(failed_at.min(now + POLL_NS), event));
+                lost.timer = Some(self.kernel.queue.push(poll_at, event));
                 return self.set_session(node, AgentSession::Lost(lost));
             }
+
             lost.retries.fail(failed_at);
             lost.failure_count += 1;
             let mut remotes = self.remotes(node);
             remotes.note_failure(manager);
             self.sessions.remotes.insert(node, remotes);
         }
+
         lost.timer = None;
         self.set_session(node, AgentSession::Lost(lost));
-        self.seek(node);
+        self.seek_session(node);
     }
 
     /// Connects an agent that has just started, if its first call reaches the leader without delay.
@@ -375,11 +483,20 @@ impl Swarm {
         if self.kernel.raft.is_empty() {
             return self.take_up_session(node, None);
         }
-        self.seek(node);
-        let is_due = |it: &LostSession| it.timer.is_some_and(|it| it.at() == self.kernel.now);
-        let call = (self.sessions.lost(node).filter(is_due)).and_then(|it| it.retries.call);
-        let via = call.and_then(|it| self.route_through(node, it.manager));
+
+        self.seek_session(node);
+        let via = self
+            .call_due_now(node)
+            .and_then(|call| self.route_through(node, call.manager));
         via.is_some() && self.writes_at_once() && self.take_up_session(node, via)
+    }
+
+    fn call_due_now(&self, node: NodeId) -> Option<SessionCall> {
+        let lost = self.sessions.lost(node)?;
+        if lost.timer?.at() != self.kernel.now {
+            return None;
+        }
+        lost.retries.call
     }
 
     /// Notes an incident if a new leader is about to mark a node down that works and could reach
@@ -389,6 +506,7 @@ impl Swarm {
         if state != Some(NodeState::Unknown) || self.routes(node).is_empty() {
             return;
         }
+
         let context = &mut self.kernel;
         let tasks = context
             .store

@@ -14,9 +14,9 @@ use crate::base::ids::NodeId;
 use crate::base::rng::Stream;
 
 /// Added to a weight on success and subtracted on failure (`DefaultObservationWeight`).
-const EXPERIENCE: i64 = 10;
+const OBSERVATION_WEIGHT: i64 = 10;
 /// A manager without a positive weight is chosen with a thousandth of the weight of one point.
-const PARTS: u64 = 1_000;
+const SHARES_PER_POINT: u64 = 1_000;
 
 /// A worker's managers, with their weights.
 #[derive(Clone, Debug, Default)]
@@ -43,7 +43,8 @@ impl Remotes {
     pub(super) fn add_missing(&mut self, managers: &[NodeId]) {
         for &manager in managers {
             if !self.weights.contains_key(&manager) {
-                self.weights.insert(manager, smoothed(0, EXPERIENCE));
+                self.weights
+                    .insert(manager, smoothed(0, OBSERVATION_WEIGHT));
             }
         }
     }
@@ -52,8 +53,10 @@ impl Remotes {
     /// one.
     pub(super) fn likely(&self) -> impl Iterator<Item = NodeId> {
         let trusts_any = self.weights.values().any(|&it| it > 0);
-        let likely = (self.weights.iter()).filter(move |(_, weight)| **weight > 0 || !trusts_any);
-        likely.map(|(&manager, _)| manager)
+        self.weights
+            .iter()
+            .filter(move |(_, weight)| **weight > 0 || !trusts_any)
+            .map(|(&manager, _)| manager)
     }
 
     /// Notes that the session through a manager has broken.
@@ -68,22 +71,22 @@ impl Remotes {
         self.weights.retain(|manager, _| managers.contains(manager));
         for &manager in managers {
             let weight = self.weights.entry(manager).or_default();
-            *weight = smoothed(*weight, EXPERIENCE);
+            *weight = smoothed(*weight, OBSERVATION_WEIGHT);
         }
     }
 
     /// Lowers the weight of a manager that has failed the node.
     pub(super) fn note_failure(&mut self, manager: NodeId) {
         if let Some(weight) = self.weights.get_mut(&manager) {
-            *weight = smoothed(*weight, -EXPERIENCE);
+            *weight = smoothed(*weight, -OBSERVATION_WEIGHT);
         }
     }
 
     /// The managers with their odds of being tried next.
     pub(super) fn odds(&self) -> Vec<(NodeId, u64)> {
-        let share = |weight: i64| u64::try_from(weight).unwrap_or(0) * PARTS + 1;
-        let weights = self.weights.iter();
-        weights
+        let share = |weight: i64| u64::try_from(weight).unwrap_or(0) * SHARES_PER_POINT + 1;
+        self.weights
+            .iter()
             .map(|(&manager, &weight)| (manager, share(weight)))
             .collect()
     }
@@ -91,20 +94,25 @@ impl Remotes {
 
 /// Draws the index of a manager by these odds.
 pub(super) fn draw(odds: &[(NodeId, u64)], stream: &mut Stream) -> Option<usize> {
-    if odds.len() < 2 {
-        return odds.first().map(|_| 0);
+    match odds {
+        [] => return None,
+        [_] => return Some(0),
+        _ => {}
     }
-    let mut draw = stream.below(odds.iter().map(|(_, share)| share).sum());
-    odds.iter().position(|&(_, share)| {
-        let is_here = draw < share;
-        draw = draw.saturating_sub(share);
-        is_here
-    })
+
+    let mut remaining = stream.below(odds.iter().map(|(_, share)| share).sum());
+    for (index, &(_, share)) in odds.iter().enumerate() {
+        if remaining < share {
+            return Some(index);
+        }
+        remaining -= share;
+    }
+    None
 }
 
 /// The average of the old weight and the new observation, rounded up.
 const fn smoothed(before: i64, new: i64) -> i64 {
-    -(-(before + new)).div_euclid(2)
+    (before + new + 1).div_euclid(2)
 }
 
 #[cfg(test)]

@@ -5,6 +5,8 @@
 //! its back-off, and calls. Each failure doubles the back-off. What becomes of a call depends on
 //! the [`CallReception`] that its manager gave it when it began.
 
+use std::ops::Range;
+
 use crate::base::ids::NodeId;
 use crate::base::time::{MILLISECOND, MINUTE, SECOND, SimTime};
 
@@ -61,7 +63,14 @@ impl Retries {
 
     /// Whether the agent on a node has just started, and its first call may go to another node.
     pub(super) fn is_starting(&self, node: NodeId, now: SimTime) -> bool {
-        self.backoff_ns == 0 && self.call.map_or(self.at == now, |it| it.manager != node)
+        let has_failed = self.backoff_ns > 0;
+        if has_failed {
+            return false;
+        }
+        match self.call {
+            Some(call) => call.manager != node,
+            None => self.at == now,
+        }
     }
 
     /// Notes that an attempt fails at a moment.
@@ -93,8 +102,10 @@ impl Retries {
         if receptions.any(since, |it| it.refuses_at(now)) {
             return BACKOFF_MAX_NS;
         }
-        let timeouts = now.since(since).min(HISTORY_NS).div_ceil(CALL_TIMEOUT_NS);
-        (0..timeouts).fold(self.backoff_max_ns, |it, _| doubled(it))
+
+        // Without refusals, each failure takes a whole timeout.
+        let timeout_count = now.since(since).min(HISTORY_NS).div_ceil(CALL_TIMEOUT_NS);
+        (0..timeout_count).fold(self.backoff_max_ns, |backoff_ns, _| doubled(backoff_ns))
     }
 }
 
@@ -117,16 +128,18 @@ pub(super) enum CallReception {
 }
 
 impl CallReception {
+    pub(super) const ALWAYS_REFUSES: Self = Self::Refuses(SimTime::ZERO);
+
     pub(super) fn refuses_at(self, at: SimTime) -> bool {
         matches!(self, Self::Refuses(from) if from <= at)
     }
 
     /// When a call that began at a moment fails.
     pub(super) fn failure_of(self, at: SimTime) -> SimTime {
-        at + if self.refuses_at(at) {
-            0
+        if self.refuses_at(at) {
+            at
         } else {
-            CALL_TIMEOUT_NS
+            at + CALL_TIMEOUT_NS
         }
     }
 }
@@ -134,41 +147,60 @@ impl CallReception {
 /// How the managers have received calls lately.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Receptions {
-    /// Each manager's periods with another [`CallReception`] than the default. The present one ends
-    /// at [`SimTime::MAX`].
-    periods: Vec<(NodeId, std::ops::Range<SimTime>, CallReception)>,
+    periods: Vec<ReceptionPeriod>,
+}
+
+/// A time in which a manager had another [`CallReception`] than the default.
+#[derive(Clone, Debug)]
+struct ReceptionPeriod {
+    manager: NodeId,
+    /// The present period ends at [`SimTime::MAX`].
+    time: Range<SimTime>,
+    reception: CallReception,
+}
+
+impl ReceptionPeriod {
+    /// Whether the manager found a leader in time, and so has never refused a call.
+    fn ends_before_refusing(&self) -> bool {
+        matches!(self.reception, CallReception::Refuses(from) if from >= self.time.end)
+    }
 }
 
 impl Receptions {
-    /// Takes how a manager receives calls from now on.
+    /// Notes how a manager receives calls from now on.
     pub(super) fn note(&mut self, manager: NodeId, now: SimTime, reception: CallReception) {
         if self.at(manager, now) == reception {
             return;
         }
-        self.periods.retain_mut(|(own, time, _)| {
-            if *own == manager {
-                time.end = time.end.min(now);
+
+        // End the manager's present period, and drop the periods that are empty or too old.
+        self.periods.retain_mut(|period| {
+            if period.manager == manager {
+                period.time.end = period.time.end.min(now);
             }
-            !time.is_empty() && now.since(time.end) <= HISTORY_NS
+            !period.time.is_empty() && now.since(period.time.end) <= HISTORY_NS
         });
+
         if reception != CallReception::default() {
-            self.periods.push((manager, now..SimTime::MAX, reception));
+            self.periods.push(ReceptionPeriod {
+                manager,
+                time: now..SimTime::MAX,
+                reception,
+            });
         }
     }
 
     pub(super) fn at(&self, manager: NodeId, at: SimTime) -> CallReception {
-        let mut periods = self.periods.iter();
-        let own = periods.find(|(own, time, _)| *own == manager && time.contains(&at));
-        own.map_or_else(CallReception::default, |it| it.2)
+        self.periods
+            .iter()
+            .find(|period| period.manager == manager && period.time.contains(&at))
+            .map_or_else(CallReception::default, |period| period.reception)
     }
 
-    /// Whether any manager has had such a reception since a moment.
-    pub(super) fn any(&self, since: SimTime, is_meant: impl Fn(CallReception) -> bool) -> bool {
-        let mut periods = self.periods.iter();
-        periods.any(|(_, time, reception)| {
-            // A manager that found a leader in time has never refused.
-            let is_void = matches!(reception, CallReception::Refuses(from) if *from >= time.end);
-            time.end > since && !is_void && is_meant(*reception)
+    /// Whether any manager has had a reception that `matches` since a moment.
+    pub(super) fn any(&self, since: SimTime, matches: impl Fn(CallReception) -> bool) -> bool {
+        self.periods.iter().any(|period| {
+            period.time.end > since && !period.ends_before_refusing() && matches(period.reception)
         })
     }
 }

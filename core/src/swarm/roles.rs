@@ -21,6 +21,7 @@ use crate::state::store::{Change, Delta};
 const CERTIFICATE_NS: u64 = 500 * MILLISECOND;
 /// The longest back-off of a connection between managers with its jitter, and a heartbeat.
 const HEIR_ANSWERS_WITHIN_NS: u64 = 10_600 * MILLISECOND;
+
 /// Calls of a node to the managers, and how many of them wait for a commit.
 #[derive(Clone, Copy)]
 struct Calls {
@@ -33,11 +34,12 @@ const CERTIFICATE_CALLS: Calls = Calls {
     count: 2,
     writes: 2,
 };
-/// As above, plus fetching the root certificate before and opening a session after.
+/// Get a certificate, plus fetch the root certificate before and open a session after.
 const JOIN_CALLS: Calls = Calls {
     count: 4,
     writes: 3,
 };
+
 /// Retry interval of role changes that failed (`roleReconcileInterval`).
 const RECONCILE_NS: u64 = 5 * SECOND;
 /// How long a removed manager waits for a worker certificate before it restarts: twice
@@ -60,7 +62,7 @@ impl Swarm {
                 Change::Node(Delta::Updated { old, new })
                     if old.spec.desired_role != new.spec.desired_role =>
                 {
-                    self.reconcile(new);
+                    self.reconcile_role(new);
                 }
                 Change::Node(Delta::Deleted(node)) => {
                     self.sessions.forget(node.id);
@@ -77,41 +79,47 @@ impl Swarm {
     }
 
     /// Reconciles the role of every node after a leader election.
-    pub(super) fn reconcile_all(&mut self) {
+    pub(super) fn reconcile_roles(&mut self) {
         let nodes: Vec<_> = self.kernel.store.nodes().cloned().collect();
         for node in nodes {
-            self.reconcile(&node);
+            self.reconcile_role(&node);
         }
     }
 
     /// How long a node takes to get a certificate: the fixed delay, plus latency on slow links.
     fn certificate_ns(&self, node: NodeId) -> u64 {
-        CERTIFICATE_NS.saturating_add(self.calls_ns([node, node], CERTIFICATE_CALLS))
+        CERTIFICATE_NS.saturating_add(self.calls_ns(node, node, CERTIFICATE_CALLS))
     }
 
     /// The extra time that slow links add to joining through `manager`.
     pub(crate) fn join_ns(&self, host: NodeId, manager: NodeId) -> u64 {
-        self.calls_ns([host, manager], JOIN_CALLS)
+        self.calls_ns(host, manager, JOIN_CALLS)
     }
 
     /// The extra time that slow links add to calls from `host` to the leader through `manager`.
-    fn calls_ns(&self, [host, manager]: [NodeId; 2], calls: Calls) -> u64 {
-        let context = &self.kernel;
-        let leader = self
-            .acting
-            .and_then(|id| Some((id, context.raft.seat_of(id)?.host)));
-        let Some((id, leader)) = leader else { return 0 };
-        let round_trip_ns = (context.network.extra_round_trip_ns(host, manager))
-            .saturating_add(context.network.extra_round_trip_ns(manager, leader));
-        let commit_ns = context.raft.commit_ns(id, &context.network);
-        (round_trip_ns.saturating_mul(calls.count)).saturating_add(commit_ns * calls.writes)
+    fn calls_ns(&self, host: NodeId, manager: NodeId, calls: Calls) -> u64 {
+        let raft = &self.kernel.raft;
+        let Some(leader) = self.acting else { return 0 };
+        let Some(seat) = raft.seat_of(leader) else {
+            return 0;
+        };
+
+        let network = &self.kernel.network;
+        let round_trip_ns = network
+            .extra_round_trip_ns(host, manager)
+            .saturating_add(network.extra_round_trip_ns(manager, seat.host));
+        let commit_ns = raft.commit_ns(leader, network);
+        round_trip_ns
+            .saturating_mul(calls.count)
+            .saturating_add(commit_ns * calls.writes)
     }
 
     /// Moves the role of a node towards the desired one.
-    fn reconcile(&mut self, node: &Node) {
+    fn reconcile_role(&mut self, node: &Node) {
         if self.kernel.raft.is_empty() {
             return;
         }
+
         match node.spec.desired_role {
             NodeRole::Manager => {
                 if node.role == NodeRole::Worker {
@@ -119,21 +127,25 @@ impl Swarm {
                 }
                 // A node that does not know yet that it was removed has to learn that first.
                 if self.kernel.raft.member_on(node.id).is_none() {
-                    let event = Event::ManagerStarts { node: node.id };
-                    self.kernel.after(self.certificate_ns(node.id), event);
+                    self.await_role_certificate(node.id);
                 }
             }
             NodeRole::Worker => {
                 self.joining.remove(&node.id);
                 if let Some(member) = self.kernel.raft.membership_of(node.id) {
-                    let event = Event::ManagerStarts { node: node.id };
-                    self.kernel.after(self.certificate_ns(node.id), event);
+                    self.await_role_certificate(node.id);
                     self.evict(node.id, member);
                 } else if node.role == NodeRole::Manager {
                     self.set_role(node.id, NodeRole::Worker);
                 }
             }
         }
+    }
+
+    /// Schedules [`Self::start_manager`] for when a node has the certificate for its new role.
+    fn await_role_certificate(&mut self, node: NodeId) {
+        let delay_ns = self.certificate_ns(node);
+        self.kernel.after(delay_ns, Event::ManagerStarts { node });
     }
 
     /// Removes a member from the Raft group, or first transfers its leadership.
@@ -148,6 +160,7 @@ impl Swarm {
                 raft.remove(member, &mut around);
             }
         }
+
         self.kernel.after(RECONCILE_NS, Event::CheckRole { node });
         self.handle_raft_news();
     }
@@ -160,15 +173,15 @@ impl Swarm {
         if let Some(node) = self.kernel.store.node(node).cloned()
             && node.role != node.spec.desired_role
         {
-            self.reconcile(&node);
+            self.reconcile_role(&node);
         }
     }
 
     /// Sets the role of a node to worker if its manager has been removed from the Raft group.
     /// Called when the node starts a session.
     pub(super) fn settle_role(&mut self, node: NodeId) {
-        let known = self.kernel.store.node(node);
-        let is_leftover = known.is_some_and(|node| {
+        let stored = self.kernel.store.node(node);
+        let is_leftover = stored.is_some_and(|node| {
             node.spec.desired_role == NodeRole::Worker && node.role == NodeRole::Manager
         });
         if is_leftover && !self.kernel.raft.is_empty() && !self.kernel.raft.is_member(node) {
@@ -186,23 +199,24 @@ impl Swarm {
 
     /// A manager has learned that it was removed. If it should be one, it rejoins after a timeout.
     pub(super) fn restart_manager(&mut self, node: NodeId) {
-        let known = self.kernel.store.node(node);
-        if known.is_some_and(|node| node.spec.desired_role == NodeRole::Manager) {
+        if self.is_desired_manager(node) {
             self.kernel.after(REJOIN_NS, Event::ManagerStarts { node });
         }
+    }
+
+    fn is_desired_manager(&self, node: NodeId) -> bool {
+        let stored = self.kernel.store.node(node);
+        stored.is_some_and(|node| node.spec.desired_role == NodeRole::Manager)
     }
 
     /// A node has the certificate for its new role: a promoted one joins the Raft group, a demoted
     /// one becomes a worker.
     pub(super) fn start_manager(&mut self, node: NodeId) {
-        if !self.is_home(node) {
+        if !self.is_home(node) || self.is_stalled(node) {
             return;
         }
-        let is_wanted = self.kernel.store.node(node);
-        if self.is_stalled(node) {
-            return;
-        }
-        if is_wanted.is_some_and(|node| node.spec.desired_role == NodeRole::Manager) {
+
+        if self.is_desired_manager(node) {
             self.joining.insert(node);
             self.admit_managers();
         } else if self.can_act() {
@@ -222,12 +236,14 @@ impl Swarm {
             if self.kernel.raft.member_on(node).is_some() {
                 continue;
             }
+
             let leader = self.acting.and_then(|id| self.kernel.raft.seat_of(id));
-            let reaches =
+            let reaches_leader =
                 leader.is_some_and(|leader| self.kernel.network.connects(node, leader.host));
-            if !self.can_act() || !reaches || !self.is_up(node) || self.is_frozen(node) {
+            if !self.can_act() || !reaches_leader || !self.is_up(node) || self.is_frozen(node) {
                 continue;
             }
+
             let (raft, mut around) = self.kernel.raft_mut();
             if let Some(member) = raft.add(node, &mut around) {
                 self.joining.remove(&node);
@@ -242,14 +258,17 @@ impl Swarm {
         let context = &mut self.kernel;
         let address =
             |node| Some(&context.store.node(node)?.status.addr).filter(|it| !it.is_empty());
-        let seats = context.raft.seats();
-        let earlier = seats.filter(|(id, seat)| {
-            *id < heir && address(seat.host).is_some_and(|it| Some(it) == address(node))
-        });
-        for (member, host) in earlier
+        let earlier_members: Vec<(MemberId, NodeId)> = context
+            .raft
+            .seats()
+            .filter(|(id, seat)| {
+                *id < heir && address(seat.host).is_some_and(|it| Some(it) == address(node))
+            })
             .map(|(id, seat)| (id, seat.host))
-            .collect::<Vec<_>>()
-        {
+            .collect();
+
+        // The heir answers for a member once the other managers dial that address again.
+        for (member, host) in earlier_members {
             let lot = context.chance.lots("redials of heirs").block_at(heir.0);
             let drawn_ns = u64::try_from(lot % u128::from(HEIR_ANSWERS_WITHIN_NS)).unwrap_or(0);
             let (mut chooser, _) = context.chooser();

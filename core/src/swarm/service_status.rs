@@ -38,35 +38,39 @@ pub(crate) struct ServiceStatus {
 
 impl ServiceStatus {
     pub(crate) fn of(swarm: &Swarm, service: &Service) -> Self {
-        let (store, mode) = (&swarm.kernel.store, service.spec.mode);
         let mut status = Self {
-            is_job: mode.is_job(),
-            wanted: wanted(swarm, service),
+            is_job: service.spec.mode.is_job(),
+            wanted: wanted_count(swarm, service),
             is_updating: swarm
                 .updates(service)
                 .is_some_and(|it| it.awaited(service.id).is_some()),
             ..Self::default()
         };
-        for task in store
-            .tasks_of_service(service.id)
-            .filter(|task| is_current(service, task))
-        {
-            match task.status.state {
-                TaskState::Complete => status.completed += u64::from(is_completion(service, task)),
-                TaskState::Running if swarm.is_alive(task) => {
-                    let is_heard = task.node_id.is_some_and(|node| swarm.has_session(node));
-                    if task.is_wanted() {
-                        status.running += 1;
-                        status.outdated += u64::from(is_outdated(swarm, service, task));
-                    }
-                    // The managers have already replaced an unwanted task that they do not hear
-                    // from.
-                    status.is_in_flux |= task.is_wanted() != is_heard;
-                }
-                _ => {}
+
+        for task in current_tasks(swarm, service) {
+            if is_completion(service, task) {
+                status.completed += 1;
+            } else if task.status.state == TaskState::Running && swarm.is_alive(task) {
+                status.count_running(swarm, service, task);
             }
         }
         status
+    }
+
+    fn count_running(&mut self, swarm: &Swarm, service: &Service, task: &Task) {
+        let has_session = task.node_id.is_some_and(|node| swarm.has_session(node));
+        if !task.is_wanted() {
+            // The task is stopping. If the managers do not hear from it, they have already replaced
+            // it.
+            self.is_in_flux |= has_session;
+            return;
+        }
+
+        self.running += 1;
+        if is_outdated(swarm, service, task) {
+            self.outdated += 1;
+        }
+        self.is_in_flux |= !has_session;
     }
 
     /// The tasks that count towards `wanted`: the running ones, or the completed ones of a job.
@@ -89,6 +93,15 @@ impl ServiceStatus {
     }
 }
 
+fn current_tasks<'s>(
+    swarm: &'s Swarm,
+    service: &'s Service,
+) -> impl Iterator<Item = &'s Arc<Task>> {
+    let tasks = swarm.kernel.store.tasks_of_service(service.id);
+    tasks.filter(move |task| is_current(service, task))
+}
+
+/// False only for a task of an earlier iteration of a job.
 fn is_current(service: &Service, task: &Task) -> bool {
     !service.spec.mode.is_job() || task.job_iteration == service.job_status.map(|it| it.iteration)
 }
@@ -102,49 +115,57 @@ fn is_outdated(swarm: &Swarm, service: &Service, task: &Task) -> bool {
     let is_updated = match service.spec.mode {
         ServiceMode::Replicated { .. } => true,
         // An update leaves the tasks of a global service on paused nodes alone.
-        ServiceMode::Global => (task.node_id.and_then(|id| context.store.node(id)))
+        ServiceMode::Global => task
+            .node_id
+            .and_then(|id| context.store.node(id))
             .is_some_and(|node| node.spec.availability != Availability::Pause),
         ServiceMode::ReplicatedJob { .. } | ServiceMode::GlobalJob => false,
     };
     is_updated && is_task_dirty(&context.store, &context.ids, service, task)
 }
 
-fn wanted(swarm: &Swarm, service: &Service) -> u64 {
-    let is_job = match service.spec.mode {
-        ServiceMode::Replicated { replicas } => return replicas,
+fn wanted_count(swarm: &Swarm, service: &Service) -> u64 {
+    match service.spec.mode {
+        ServiceMode::Replicated { replicas } => replicas,
         ServiceMode::ReplicatedJob {
             total_completions, ..
-        } => return total_completions,
-        mode => mode.is_job(),
-    };
-    let (store, ids) = (&swarm.kernel.store, &swarm.kernel.ids);
+        } => total_completions,
+        ServiceMode::Global | ServiceMode::GlobalJob => wanted_node_count(swarm, service),
+    }
+}
+
+/// Counts the nodes on which a global service or job is to have a task, or has completed one.
+fn wanted_node_count(swarm: &Swarm, service: &Service) -> u64 {
+    let context = &swarm.kernel;
     let constraints = parse_constraints(&service.spec.task.placement.constraints);
-    let tasks = || {
-        store
-            .tasks_of_service(service.id)
-            .filter(|task| is_current(service, task))
-    };
-    let has_begun = is_job && tasks().next().is_some();
+    let is_started_job =
+        service.spec.mode.is_job() && current_tasks(swarm, service).next().is_some();
+
     let awaits_task = |node: &Node| {
-        let own = || {
-            store
+        let tasks_on_node = || {
+            context
+                .store
                 .tasks_of_slot(service.id, SlotKey::Node(node.id))
                 .filter(|task| is_current(service, task))
         };
         let is_active = node.spec.availability == Availability::Active;
-        if has_begun {
+        if is_started_job {
             // A job does not follow nodes that come later.
-            own().any(|task| is_active || task.is_wanted())
-                && !own().any(|task| is_completion(service, task))
+            tasks_on_node().any(|task| is_active || task.is_wanted())
+                && !tasks_on_node().any(|task| is_completion(service, task))
         } else {
             // A paused node keeps its task, and gets no new one.
-            is_active || own().any(|task| task.is_wanted())
+            is_active || tasks_on_node().any(|task| task.is_wanted())
         }
     };
-    let nodes = store.nodes().filter(|node| {
-        !is_invalid_node(Some(node)) && node_meets(&constraints, node, ids) && awaits_task(node)
+
+    let nodes = context.store.nodes().filter(|node| {
+        !is_invalid_node(Some(node))
+            && node_meets(&constraints, node, &context.ids)
+            && awaits_task(node)
     });
-    (nodes.count() + tasks().filter(|task| is_completion(service, task)).count()) as u64
+    let completions = current_tasks(swarm, service).filter(|task| is_completion(service, task));
+    (nodes.count() + completions.count()) as u64
 }
 
 impl Swarm {
@@ -163,32 +184,39 @@ impl Swarm {
     /// Whether the container of a task runs and is healthy. That does not make it
     /// [available](Self::is_available).
     pub(crate) fn is_healthy(&self, task: &Task) -> bool {
+        let Some(container) = self.cluster().container_of(task) else {
+            return false;
+        };
+
         let now = self.kernel.now;
-        self.cluster().container_of(task).is_some_and(|it| {
-            it.runs_at(now)
-                && it
-                    .health_at(now)
-                    .is_none_or(|health| health == HealthState::Healthy)
-        }) && task.node_id.is_some_and(|node| self.has_power(node))
+        container.runs_at(now)
+            && matches!(container.health_at(now), None | Some(HealthState::Healthy))
+            && task.node_id.is_some_and(|node| self.has_power(node))
     }
 
     /// Whether a service is meant to have no running task for most of the time: its tasks complete
     /// by themselves, and are started again after a minute or more, or never.
     pub(crate) fn runs_now_and_then(&self, service: &Service) -> bool {
         let policy = service.spec.task.restart.unwrap_or_default();
-        let ended = self.kernel.store.tasks_of_service(service.id).filter(|it| {
+        let restarts_soon = policy.condition == RestartCondition::Any && policy.delay_ns < MINUTE;
+        if service.spec.mode.is_job() || restarts_soon {
+            return false;
+        }
+
+        let tasks = self.kernel.store.tasks_of_service(service.id);
+        let ended = tasks.filter(|task| {
             matches!(
-                it.status.state,
+                task.status.state,
                 TaskState::Complete | TaskState::Failed | TaskState::Rejected
             )
         });
-        !service.spec.mode.is_job()
-            && (policy.condition != RestartCondition::Any || policy.delay_ns >= MINUTE)
-            && ended.max_by_key(|it| it.id).is_some_and(|it| {
-                let container = self.cluster().container_of(it);
-                it.status.state == TaskState::Complete
-                    && !container.is_some_and(Container::is_signalled)
-            })
+        let Some(last_ended) = ended.max_by_key(|task| task.id) else {
+            return false;
+        };
+
+        let container = self.cluster().container_of(last_ended);
+        last_ended.status.state == TaskState::Complete
+            && !container.is_some_and(Container::is_signalled)
     }
 
     /// The nodes that are up, active, and within the constraints of a service.

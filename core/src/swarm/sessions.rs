@@ -35,7 +35,7 @@ pub(super) enum AgentSession {
 /// An agent that does not reach the leader.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct LostSession {
-    /// When the agent notices that.
+    /// When the agent notices the loss.
     since: SimTime,
     /// The manager at which its connection is still open, so that the session can go on after a
     /// repair.
@@ -69,14 +69,14 @@ impl LostSession {
 /// The sessions of all nodes.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Sessions {
-    pub(super) of: FlatMap<NodeId, AgentSession>,
+    pub(super) by_node: FlatMap<NodeId, AgentSession>,
     /// The manager weights of nodes that have joined by an address, or have had a session break.
     pub(super) remotes: FlatMap<NodeId, Remotes>,
     /// The managers that the nodes without a session know.
     pub(super) stored_managers: FlatMap<NodeId, StoredManagers>,
     pub(super) receptions: Receptions,
     /// When the last message on a slow link arrives, per direction. Messages keep their order.
-    on_the_way: FlatMap<(NodeId, Direction), SimTime>,
+    last_arrivals: FlatMap<(NodeId, Direction), SimTime>,
 }
 
 /// The direction of a message.
@@ -90,13 +90,13 @@ pub(super) enum Direction {
 
 impl Sessions {
     pub(super) fn forget(&mut self, node: NodeId) {
-        self.of.remove(&node);
+        self.by_node.remove(&node);
         self.remotes.remove(&node);
         self.stored_managers.remove(&node);
     }
 
     pub(super) fn lost(&self, node: NodeId) -> Option<LostSession> {
-        match self.of.get(&node)? {
+        match self.by_node.get(&node)? {
             AgentSession::Held(_) => None,
             AgentSession::Lost(lost) => Some(*lost),
         }
@@ -104,49 +104,69 @@ impl Sessions {
 
     /// Lets a suspended agent go on. It has made no attempts meanwhile.
     pub(super) fn thaw(&mut self, node: NodeId, now: SimTime) {
-        if let Some(AgentSession::Lost(lost)) = self.of.get_mut(&node) {
-            (lost.retries.at, lost.retries.call) = (lost.retries.at.max(now), None);
+        if let Some(AgentSession::Lost(lost)) = self.by_node.get_mut(&node) {
+            lost.retries.at = lost.retries.at.max(now);
+            lost.retries.call = None;
         }
     }
 
     /// As [`HasStateFacts::add_facts`](crate::state::facts::HasStateFacts::add_facts).
     pub(super) fn add_facts(&self, raft: &Group, facts: &mut StateFacts<'_>) {
         let Self {
-            of,
+            by_node,
             remotes,
             stored_managers,
             // Receptions only decide how soon a node is back, and a search tries the earliest and
             // the latest time.
             receptions: _,
-            // At rest, nothing is.
-            on_the_way: _,
+            // In an idle swarm, no message is on its way.
+            last_arrivals: _,
         } = self;
-        let mut routes = Vec::new();
-        for (&node, session) in of {
-            let via = match session {
-                AgentSession::Held(via) => raft.seat_of(*via).map(|it| it.host),
-                AgentSession::Lost(_) => None,
-            };
-            facts.of_node(node, "session", via.is_some());
-            routes.extend(via.filter(|&it| it != node).map(|via| (node, via)));
-        }
-        for &(node, via) in &routes {
-            facts.of_node(via, "serves a worker", ());
-            if routes[0].1 != via || facts.is_one_draw {
-                facts.of_node(node, "via", via);
-            }
-        }
+
+        add_route_facts(by_node, raft, facts);
         for (&node, stored) in stored_managers {
             stored.add_facts(node, raft, facts);
         }
-        for (&node, it) in remotes {
-            if it.join_address().is_some() {
+
+        for (&node, weights) in remotes {
+            if weights.join_address().is_some() {
                 facts.of_node(node, "has its first session", ());
             }
             // A search asks only which weights are positive, and each session makes all of them so.
             if facts.is_one_draw {
-                facts.of_node(node, "odds", it.odds());
+                facts.of_node(node, "odds", weights.odds());
             }
+        }
+    }
+}
+
+/// Tells a search which nodes have a session, and through which managers.
+fn add_route_facts(
+    sessions: &FlatMap<NodeId, AgentSession>,
+    raft: &Group,
+    facts: &mut StateFacts<'_>,
+) {
+    let mut remote_routes = Vec::new();
+    for (&node, session) in sessions {
+        let via = match session {
+            AgentSession::Held(via) => raft.seat_of(*via).map(|it| it.host),
+            AgentSession::Lost(_) => None,
+        };
+        facts.of_node(node, "session", via.is_some());
+        if let Some(via) = via
+            && via != node
+        {
+            remote_routes.push((node, via));
+        }
+    }
+
+    let Some(&(_, first_via)) = remote_routes.first() else {
+        return;
+    };
+    for &(node, via) in &remote_routes {
+        facts.of_node(via, "serves a worker", ());
+        if via != first_via || facts.is_one_draw {
+            facts.of_node(node, "via", via);
         }
     }
 }
@@ -171,12 +191,14 @@ impl Swarm {
             let seat = raft.seat_of(member);
             seat.is_some_and(|seat| seat.process == ProcessState::Runs)
         };
-        self.is_up(node)
+
+        let forwards_to_leader =
+            || seat.member.leader == Some(leader) && raft.connects(via, leader);
+
+        let reaches_manager = self.is_up(node)
             && !self.is_frozen(node)
-            && self.kernel.network.connects(node, seat.host)
-            && runs(via)
-            && runs(leader)
-            && (via == leader || (seat.member.leader == Some(leader) && raft.connects(via, leader)))
+            && self.kernel.network.connects(node, seat.host);
+        reaches_manager && runs(via) && runs(leader) && (via == leader || forwards_to_leader())
     }
 
     /// Whether a manager campaigns although it hears the leader, which has asked it to. The leader
@@ -186,37 +208,39 @@ impl Swarm {
         let campaigns = raft
             .seat_of(via)
             .is_some_and(|it| it.member.role == Role::Candidate);
-        campaigns
-            && (self.acting).is_some_and(|it| raft.connects(it, via) && raft.connects(via, it))
+        let is_connected_to = |leader| raft.connects(leader, via) && raft.connects(via, leader);
+        campaigns && self.acting.is_some_and(is_connected_to)
     }
 
     /// The extra latency between a node and the leader through a manager.
     pub(super) fn distance_ns(&self, node: NodeId, via: MemberId) -> u64 {
         let raft = &self.kernel.raft;
-        let (Some(seat), Some(leader)) = (
-            raft.seat_of(via),
-            self.acting.and_then(|id| raft.seat_of(id)),
-        ) else {
+        let Some(seat) = raft.seat_of(via) else {
             return 0;
         };
+        let Some(leader) = self.acting.and_then(|id| raft.seat_of(id)) else {
+            return 0;
+        };
+
         let network = &self.kernel.network;
-        let first_ns = network.extra_ns(node, seat.host);
-        first_ns.saturating_add(network.extra_ns(seat.host, leader.host))
+        let to_manager_ns = network.extra_ns(node, seat.host);
+        to_manager_ns.saturating_add(network.extra_ns(seat.host, leader.host))
     }
 
     /// When a message sent now in a node's session arrives; none if immediately.
-    pub(super) fn arrival(&mut self, node: NodeId, way: Direction) -> Option<SimTime> {
-        let distance_ns = match self.sessions.of.get(&node) {
+    pub(super) fn arrival(&mut self, node: NodeId, direction: Direction) -> Option<SimTime> {
+        let distance_ns = match self.sessions.by_node.get(&node) {
             Some(AgentSession::Held(via)) => self.distance_ns(node, *via),
             _ => 0,
         };
+
         let now = self.kernel.now;
-        let before = self.sessions.on_the_way.remove(&(node, way));
-        let at = before.unwrap_or(now).max(now + distance_ns);
+        let previous = self.sessions.last_arrivals.remove(&(node, direction));
+        let at = previous.unwrap_or(now).max(now + distance_ns);
         if at == now {
             return None;
         }
-        self.sessions.on_the_way.insert((node, way), at);
+        self.sessions.last_arrivals.insert((node, direction), at);
         Some(at)
     }
 
@@ -226,8 +250,9 @@ impl Swarm {
         self.routes_of(node, !self.runs_manager(node))
     }
 
-    /// The same, with or without the managers on other nodes.
-    pub(super) fn routes_of(&self, node: NodeId, is_remote: bool) -> Vec<MemberId> {
+    /// The known managers through which a node can reach the leader. Those on other nodes count
+    /// only if it `may_call_others`.
+    pub(super) fn routes_of(&self, node: NodeId, may_call_others: bool) -> Vec<MemberId> {
         let raft = &self.kernel.raft;
         if raft.awaited_key(node).is_some()
             || raft.is_stopping(node)
@@ -235,23 +260,31 @@ impl Swarm {
         {
             return Vec::new();
         }
-        let is_meant = |id, host| (is_remote || host == node) && raft.member_on(host) == Some(id);
-        let managers = raft.seats().filter(|&(id, _)| self.has_route(node, id));
-        let managers = managers
-            .filter(|(id, seat)| is_meant(*id, seat.host) && self.knows_manager(node, seat.host));
-        managers.map(|(id, _)| id).collect()
+
+        raft.seats()
+            .filter(|&(id, seat)| {
+                self.has_route(node, id)
+                    && (may_call_others || seat.host == node)
+                    && raft.member_on(seat.host) == Some(id)
+                    && self.knows_manager(node, seat.host)
+            })
+            .map(|(id, _)| id)
+            .collect()
     }
 
     pub(super) fn runs_manager(&self, node: NodeId) -> bool {
         let raft = &self.kernel.raft;
-        let own = raft.member_on(node).and_then(|it| raft.seat_of(it));
-        own.is_some_and(|seat| seat.process == ProcessState::Runs)
+        let seat = raft.member_on(node).and_then(|it| raft.seat_of(it));
+        seat.is_some_and(|seat| seat.process == ProcessState::Runs)
     }
 
     /// Whether a node is connected to the acting leader.
     pub(crate) fn has_session(&self, node: NodeId) -> bool {
         self.kernel.raft.is_empty()
-            || matches!(self.sessions.of.get(&node), Some(AgentSession::Held(_)))
+            || matches!(
+                self.sessions.by_node.get(&node),
+                Some(AgentSession::Held(_))
+            )
     }
 
     /// Since when a node has been without a session.
@@ -259,10 +292,11 @@ impl Swarm {
         self.sessions.lost(node).map(|it| it.since)
     }
 
-    /// The nodes that have no session.
-    pub(super) fn away(&self) -> Vec<NodeId> {
-        let nodes = self.sessions.of.keys().copied();
-        nodes
+    pub(super) fn nodes_without_session(&self) -> Vec<NodeId> {
+        self.sessions
+            .by_node
+            .keys()
+            .copied()
             .filter(|&node| self.away_since(node).is_some())
             .collect()
     }
@@ -277,14 +311,15 @@ impl Swarm {
 
     /// Opens the session of a new node at once, if a manager is reachable.
     pub(super) fn open_session(&mut self, node: NodeId) {
-        if self.kernel.raft.is_empty() || self.sessions.of.contains_key(&node) {
+        if self.kernel.raft.is_empty() || self.sessions.by_node.contains_key(&node) {
             return;
         }
+
         let session = match self.first_route(node) {
             Some(via) => AgentSession::Held(via),
             None => AgentSession::Lost(LostSession::noticed_at(self.kernel.now)),
         };
-        self.sessions.of.insert(node, session);
+        self.sessions.by_node.insert(node, session);
     }
 
     /// Replaces the session of a node, and cancels the step that the earlier one waited for.
@@ -295,7 +330,7 @@ impl Swarm {
             self.store_managers(node);
         }
 
-        if let Some(AgentSession::Lost(lost)) = self.sessions.of.insert(node, session)
+        if let Some(AgentSession::Lost(lost)) = self.sessions.by_node.insert(node, session)
             && let Some(timer) = lost.timer
         {
             self.kernel.queue.cancel(timer);
@@ -309,44 +344,41 @@ impl Swarm {
 
     /// The nodes whose last session went through a manager and was not closed.
     pub(super) fn left_hanging_at(&self, manager: MemberId) -> impl Iterator<Item = NodeId> {
-        let sessions = self.sessions.of.iter();
-        sessions.filter_map(move |(&node, session)| {
-            matches!(session, AgentSession::Lost(it) if it.hangs_at == Some(manager))
-                .then_some(node)
+        let sessions = self.sessions.by_node.iter();
+        sessions.filter_map(move |(&node, session)| match session {
+            AgentSession::Lost(lost) if lost.hangs_at == Some(manager) => Some(node),
+            _ => None,
         })
     }
 
     /// Lowers a node's weight for the manager whose session broke.
     fn note_failure(&mut self, node: NodeId, via: MemberId) {
-        let Some(host) = self.kernel.raft.seat_of(via).map(|seat| seat.host) else {
+        let Some(manager) = self.kernel.raft.seat_of(via).map(|seat| seat.host) else {
             return;
         };
-        self.causes.note(
-            self.kernel.now,
-            CauseEntry::SessionLost {
-                node,
-                manager: host,
-            },
-        );
-        if host == node {
+        let entry = CauseEntry::SessionLost { node, manager };
+        self.causes.note(self.kernel.now, entry);
+
+        if manager == node {
             return;
         }
         let mut remotes = self.remotes(node);
         remotes.update(&self.kernel.raft.hosts().collect_tree());
-        remotes.note_lost_session(host);
+        remotes.note_lost_session(manager);
         self.sessions.remotes.insert(node, remotes);
     }
 
     /// Ends all sessions because the leader is gone.
     pub(super) fn end_sessions(&mut self, how: Break) {
         self.note_lost_nodes();
-        for (node, session) in self.sessions.of.clone() {
+
+        for (node, session) in self.sessions.by_node.clone() {
             // Stored seeds depend on a draw for every node.
-            let next = (how == Break::Silent).then(|| self.draw_heartbeat());
+            let heartbeat = (how == Break::Silent).then(|| self.draw_heartbeat());
             let lost = match session {
                 AgentSession::Held(via) => {
                     self.note_failure(node, via);
-                    LostSession::noticed_at(self.noticed_at(node, next))
+                    LostSession::noticed_at(self.noticed_at(node, heartbeat))
                 }
                 AgentSession::Lost(lost) => LostSession {
                     hangs_at: None,
@@ -381,19 +413,21 @@ impl Swarm {
         if self.kernel.raft.is_empty() {
             return;
         }
+
         self.note_lost_nodes();
         self.note_receptions();
+
         if let Some(node) = only {
             return self.refresh_session(node);
         }
-        let nodes: Vec<NodeId> = self.sessions.of.keys().copied().collect();
+        let nodes: Vec<NodeId> = self.sessions.by_node.keys().copied().collect();
         for node in nodes {
             self.refresh_session(node);
         }
     }
 
     fn refresh_session(&mut self, node: NodeId) {
-        match self.sessions.of.get(&node).copied() {
+        match self.sessions.by_node.get(&node).copied() {
             None => return,
             Some(AgentSession::Held(via)) => {
                 if self.has_route(node, via) || self.is_successor(via) {
@@ -402,7 +436,8 @@ impl Swarm {
                 self.lose_session(node, via);
             }
             Some(AgentSession::Lost(lost)) => {
-                if let Some(via) = lost.hangs_at.filter(|&via| self.has_route(node, via))
+                if let Some(via) = lost.hangs_at
+                    && self.has_route(node, via)
                     && self.leader.resume(&mut self.kernel, node)
                 {
                     self.set_session(node, AgentSession::Held(via));
@@ -410,7 +445,7 @@ impl Swarm {
                 }
             }
         }
-        self.seek(node);
+        self.seek_session(node);
     }
 
     /// Starts the timeouts of the dispatcher and of the agent for a session that has lost its way
@@ -418,15 +453,20 @@ impl Swarm {
     fn lose_session(&mut self, node: NodeId, via: MemberId) {
         self.note_failure(node, via);
         let round_trip_ns = self.distance_ns(node, via).saturating_mul(2);
-        let next = self.leader.miss(&mut self.kernel, node, round_trip_ns);
+        let missed_heartbeat = self.leader.miss(&mut self.kernel, node, round_trip_ns);
+
         // A manager that was removed, or whose engine has ended, has closed its connections.
         let is_closed = self.kernel.raft.seat_of(via).is_none_or(|seat| {
             seat.process == ProcessState::Gone && !self.is_silent(node, seat.host)
         });
         // Stored seeds depend on this draw, although the dispatcher's timeout usually decides.
         let drawn = self.is_up(node).then(|| self.draw_heartbeat());
-        let next = drawn.filter(|_| !is_closed).map(|it| next.unwrap_or(it));
-        let since = self.noticed_at(node, next);
+        let heartbeat = match drawn {
+            Some(drawn) if !is_closed => Some(missed_heartbeat.unwrap_or(drawn)),
+            _ => None,
+        };
+        let since = self.noticed_at(node, heartbeat);
+
         let lost = LostSession {
             hangs_at: Some(via),
             ..LostSession::noticed_at(since)
@@ -439,15 +479,15 @@ impl Swarm {
         self.join_gossip(node);
         let assignments = self.leader.all_assignments(&self.kernel, node);
         self.send_full_assignments(node, assignments);
-        self.report_news(node);
+        self.report_changed_tasks(node);
     }
 
     /// Reports the tasks whose state the managers do not know yet.
-    pub(super) fn report_news(&mut self, node: NodeId) {
+    pub(super) fn report_changed_tasks(&mut self, node: NodeId) {
         let mut reports = self.agents.get_mut(node).report_all(node);
         reports.retain(|report| {
-            let known = self.kernel.store.task(report.task);
-            known.is_some_and(|task| task.status.state != report.status.state)
+            let stored = self.kernel.store.task(report.task);
+            stored.is_some_and(|task| task.status.state != report.status.state)
         });
         self.report(node, reports);
     }
@@ -455,7 +495,7 @@ impl Swarm {
     /// Connects a node that has had no session since a moment as soon as possible.
     pub(super) fn await_session(&mut self, node: NodeId, since: SimTime) {
         let lost = AgentSession::Lost(LostSession::noticed_at(since));
-        self.sessions.of.entry(node).or_insert(lost);
+        self.sessions.by_node.entry(node).or_insert(lost);
         self.refresh_session(node);
     }
 
@@ -465,12 +505,14 @@ impl Swarm {
         if !self.can_act() || self.has_expired(node) || self.kernel.store.node(node).is_none() {
             return false;
         }
+
         if let Some(via) = via {
             self.set_session(node, AgentSession::Held(via));
             self.settle_role(node);
             self.ask_for_certificate(node);
             self.send_root_ca(node);
         }
+
         self.join_gossip(node);
         let assignments = self.leader.register(&mut self.kernel, node);
         self.send_full_assignments(node, assignments);

@@ -22,13 +22,10 @@ impl Swarm {
     /// Enters a new plane with what a stopped manager has on its disk.
     pub(super) fn split_off(&mut self, node: NodeId, member: MemberId) {
         self.settle();
-        let store = self
-            .copies
-            .get(&member)
-            .unwrap_or(&self.kernel.store)
-            .clone();
+        let store = self.copy_of(member).unwrap_or(&self.kernel.store).clone();
         let raft = self.kernel.raft.split_off(member);
         self.sessions.forget(node);
+
         let hostname = store.node(node).map_or("", |it| it.hostname()).to_owned();
         self.add_plane(&hostname, store, raft, self.signer.clone());
         self.set_home(node);
@@ -45,10 +42,12 @@ impl Swarm {
     pub(crate) fn reconcile_planes(&mut self) {
         self.in_each_plane(Self::meet_twins);
         self.in_each_plane(Self::settle);
+
         self.enter_followed();
         if !self.kernel.raft.has_running_majority() {
             self.follow_heir();
         }
+
         let nodes = self.kernel.store.nodes().map(|node| node.id);
         let strangers = nodes.filter(|&node| !self.is_home(node)).collect();
         self.traffic.set_strangers(strangers);
@@ -57,7 +56,7 @@ impl Swarm {
     /// Follows the other half of a split swarm, or any other swarm if this one is gone.
     fn follow_heir(&mut self) {
         let is_erased = self.kernel.raft.is_empty();
-        let strangers = self.planes.others.iter().filter(|_| is_erased);
+        let strangers: &[Plane] = if is_erased { &self.planes.others } else { &[] };
         let heirs = self
             .twins()
             .chain(strangers)
@@ -73,15 +72,17 @@ impl Swarm {
         let gone: Vec<NodeId> = hosts.filter(|&host| !self.is_home(host)).collect();
         for host in gone {
             let home = self.home(host);
-            if self
+            let runs_in_twin = self
                 .twins()
-                .any(|it| it.id == home && it.raft.runs_on(host))
-            {
-                self.expel_callers_of(host);
-                for node in self.away() {
-                    if self.turns_to(node, host) {
-                        self.change_sides(node, home);
-                    }
+                .any(|twin| twin.id == home && twin.raft.runs_on(host));
+            if !runs_in_twin {
+                continue;
+            }
+
+            self.expel_callers_of(host);
+            for node in self.nodes_without_session() {
+                if self.turns_to(node, host) {
+                    self.change_sides(node, home);
                 }
             }
         }
@@ -94,7 +95,9 @@ impl Swarm {
                 && seat.member.role != Role::Follower
                 && self.kernel.network.connects(seat.host, host)
         });
-        for member in callers.map(|(id, _)| id).collect::<Vec<_>>() {
+        let members: Vec<MemberId> = callers.map(|(id, _)| id).collect();
+
+        for member in members {
             let (raft, mut around) = self.kernel.raft_mut();
             raft.expel(member, &mut around);
             self.handle_raft_news();
@@ -108,27 +111,34 @@ impl Swarm {
                 && plane.store.node(node).is_some()
                 && plane.raft.leader().is_some()
         };
-        self.kernel.network.connects(node, manager)
+
+        let can_call = self.kernel.network.connects(node, manager)
             && self.knows_manager(node, manager)
             && self.is_up(node)
             && !self.is_frozen(node)
-            && !self.kernel.expired.contains_key(&node)
-            && self.kernel.raft.member_on(node).is_none()
-            && self.routes(node).is_empty()
-            && self.twins().any(accepts)
+            && !self.kernel.expired.contains_key(&node);
+        if !can_call {
+            return false;
+        }
+
+        let is_worker = self.kernel.raft.member_on(node).is_none();
+        is_worker && self.routes(node).is_empty() && self.twins().any(accepts)
     }
 
+    /// Moves a node from the entered plane to another one, where it waits for a session.
     fn change_sides(&mut self, node: NodeId, to: PlaneId) {
         let from = self.plane();
         let since = self.away_since(node).unwrap_or(self.kernel.now);
         self.sessions.forget(node);
         self.joining.remove(&node);
+
         self.enter(to);
         self.set_home(node);
         let hostname = self.kernel.store.node(node).map_or("", |it| it.hostname());
         self.announce(event::swarm_changed(hostname, to.number().into()));
         self.await_session(node, since);
         self.restart_manager(node);
+
         self.enter(from);
     }
 }

@@ -85,9 +85,11 @@ impl Swarm {
         let Some(stored) = self.sessions.stored_managers.get(&node) else {
             return true;
         };
+
         let hostname = self.kernel.store.node(manager).map(|it| it.hostname());
-        let is_same = |known: &Arc<Node>| known.id == manager || Some(known.hostname()) == hostname;
-        node == manager || stored.managers.iter().any(is_same)
+        let has_same_address =
+            |other: &Arc<Node>| other.id == manager || Some(other.hostname()) == hostname;
+        node == manager || stored.managers.iter().any(has_same_address)
     }
 
     /// Records, once for each absence, that only managers which a worker does not know could give
@@ -99,9 +101,10 @@ impl Swarm {
         let Some(stored) = self.sessions.stored_managers.get_mut(&node) else {
             return;
         };
-        if std::mem::replace(&mut stored.is_loss_recorded, true) {
+        if stored.is_loss_recorded {
             return;
         }
+        stored.is_loss_recorded = true;
 
         let managers = stored.managers.iter();
         let names: Vec<String> = managers.map(|it| it.hostname().to_owned()).collect();
@@ -111,6 +114,7 @@ impl Swarm {
         self.note_failed_boot(node, NodeSetback::Stranded);
     }
 
+    /// Whether a worker could reach the leader, but none of the managers that it knows answers.
     fn is_stranded(&self, node: NodeId) -> bool {
         let raft = &self.kernel.raft;
         let answers = |host| self.runs_manager(host) && !self.is_silent(node, host);

@@ -20,8 +20,8 @@ use crate::state::context::Event;
 use crate::state::raft::{MemberId, Payload};
 use crate::state::store::Commit;
 
-/// Log entries with lower numbers belong to commands.
-const OWN_ENTRIES: u64 = 1 << 32;
+/// The log entries of components have numbers from here on. Lower ones belong to commands.
+const COMPONENT_ENTRIES_START: u64 = 1 << 32;
 
 /// Something that waits for the lock.
 #[derive(Clone, Debug)]
@@ -29,7 +29,7 @@ enum Writer {
     /// An event whose handling writes.
     Component(Event),
     /// A typed command, by its number.
-    Line(u64),
+    Command(u64),
 }
 
 /// The lock and its queue.
@@ -37,56 +37,76 @@ enum Writer {
 pub(super) struct WriteLock {
     waiting: VecDeque<Writer>,
     /// Commits that components have yet to react to.
-    news: VecDeque<Commit>,
+    unseen_commits: VecDeque<Commit>,
     /// The log entry in flight for the first writer.
     proposed: Option<u64>,
     entry_count: u64,
     /// Additional transactions that were committed together with an earlier one; each still has to
     /// take its own round trip.
-    owed: u64,
+    owed_round_trips: u64,
     /// Whether the log already has the entry of the next transaction.
-    is_paid: bool,
-    /// A node that a leader without a majority was marking down. The entry is in its log alone.
-    stranded: Option<(MemberId, NodeId)>,
+    is_next_logged: bool,
+    stranded: Option<StrandedEntry>,
+}
+
+/// The entry by which a leader without a majority was marking a node down. It is in that leader's
+/// log alone.
+#[derive(Clone, Copy, Debug)]
+struct StrandedEntry {
+    leader: MemberId,
+    node: NodeId,
 }
 
 impl WriteLock {
     fn is_free(&self) -> bool {
-        self.waiting.is_empty() && self.news.is_empty()
+        self.waiting.is_empty() && self.unseen_commits.is_empty()
+    }
+
+    /// The writer whose turn is next. None while components have commits to react to first.
+    fn next_writer(&self) -> Option<&Writer> {
+        if self.unseen_commits.is_empty() {
+            self.waiting.front()
+        } else {
+            None
+        }
     }
 
     /// Whether the heartbeat timeout of a node has passed, and waits to be written.
     pub(super) fn has_timeout_of(&self, node: NodeId) -> bool {
-        let mut waiting = self.waiting.iter();
-        waiting.any(|it| matches!(it, Writer::Component(Event::NodeSilent { node: silent }) if *silent == node))
+        self.waiting.iter().any(|writer| match writer {
+            Writer::Component(Event::NodeSilent { node: silent }) => *silent == node,
+            _ => false,
+        })
     }
 
     /// Marks the entry of the next transaction as already logged.
-    pub(super) fn pay(&mut self) {
-        self.is_paid = true;
+    pub(super) fn mark_next_logged(&mut self) {
+        self.is_next_logged = true;
     }
 
-    /// Drops all waiting writers, and remembers the first if it gives a node up.
+    /// Drops all waiting writers, and remembers the first if it marks a node down.
     pub(super) fn strand(&mut self, leader: Option<MemberId>) {
-        let node = match self.waiting.front().filter(|_| self.news.is_empty()) {
-            Some(Writer::Component(Event::NodeSilent { node })) => Some(*node),
+        let stranded = match self.next_writer() {
+            Some(&Writer::Component(Event::NodeSilent { node })) => {
+                leader.map(|leader| StrandedEntry { leader, node })
+            }
             _ => None,
         };
         self.clear();
-        self.stranded = leader.zip(node);
+        self.stranded = stranded;
     }
 
     /// The node that is down as soon as this member leads: its old entry commits with its first new
     /// one.
     pub(super) fn take_stranded(&mut self, leader: MemberId) -> Option<NodeId> {
-        let (member, node) = self.stranded.take()?;
-        (member == leader).then_some(node)
+        let entry = self.stranded.take()?;
+        (entry.leader == leader).then_some(entry.node)
     }
 
     /// Forgets the entry that only this member has. A forced cluster starts from the committed
     /// entries.
     pub(super) fn discard_stranded(&mut self, member: MemberId) {
-        self.stranded.take_if(|it| it.0 == member);
+        self.stranded.take_if(|entry| entry.leader == member);
     }
 
     /// Drops all waiting writers: the leader is gone.
@@ -104,6 +124,7 @@ impl Swarm {
         self.write_lock.is_free() && self.has_majority_at_hand()
     }
 
+    /// Whether the leader reaches a majority without delay.
     fn has_majority_at_hand(&self) -> bool {
         let raft = &self.kernel.raft;
         raft.is_empty() || self.acting.is_some_and(|leader| raft.can_write(leader))
@@ -117,16 +138,17 @@ impl Swarm {
     /// Queues a command that writes, at the manager that believes itself to be the leader.
     pub(crate) fn await_line(&mut self, leader: MemberId, number: u64) {
         if self.acting == Some(leader) {
-            self.write_lock.waiting.push_back(Writer::Line(number));
+            self.write_lock.waiting.push_back(Writer::Command(number));
             return self.next_turn();
         }
+
         // A stale leader cannot commit it, but its entry may stay in the log.
         let seat = self.kernel.raft.seat_of(leader);
-        let is_first = seat.is_some_and(|seat| {
-            let mut open = seat.member.log.payloads_from(seat.member.commit + 1);
-            !open.any(|(_, payload)| matches!(payload, Payload::Write(_)))
+        let is_first_write = seat.is_some_and(|seat| {
+            let mut uncommitted = seat.member.log.payloads_from(seat.member.commit + 1);
+            !uncommitted.any(|(_, payload)| matches!(payload, Payload::Write(_)))
         });
-        if is_first {
+        if is_first_write {
             let (raft, mut around) = self.kernel.raft_mut();
             raft.propose(leader, Payload::Write(number), &mut around);
             self.handle_raft_news();
@@ -136,11 +158,12 @@ impl Swarm {
     /// Adds a log entry for a transaction of the leader.
     pub(super) fn log_transaction(&mut self) {
         let Some(leader) = self.acting else { return };
-        if std::mem::take(&mut self.write_lock.is_paid) {
+        if std::mem::take(&mut self.write_lock.is_next_logged) {
             return;
         }
+
         if !self.has_majority_at_hand() {
-            self.write_lock.owed += 1;
+            self.write_lock.owed_round_trips += 1;
         }
         let (raft, mut around) = self.kernel.raft_mut();
         raft.propose(leader, Payload::Plain, &mut around);
@@ -153,13 +176,13 @@ impl Swarm {
             self.watch_roles(&commit.changes);
         } else {
             self.leader.dispatch(&mut self.kernel, &commit);
-            self.write_lock.news.push_back(commit);
+            self.write_lock.unseen_commits.push_back(commit);
         }
     }
 
     /// Called when all commits have been passed on.
     pub(super) fn end_turn(&mut self) {
-        self.write_lock.is_paid = false;
+        self.write_lock.is_next_logged = false;
         self.next_turn();
     }
 
@@ -171,20 +194,20 @@ impl Swarm {
         if self.has_majority_at_hand() {
             return self.let_all_write();
         }
-        let first = self.write_lock.waiting.front();
-        let first = first.filter(|_| self.write_lock.news.is_empty());
-        let line = first.and_then(|writer| match writer {
-            Writer::Line(number) => Some(*number),
-            Writer::Component(_) => None,
-        });
+
+        let command = match self.write_lock.next_writer() {
+            Some(Writer::Command(number)) => Some(*number),
+            _ => None,
+        };
         let Some(leader) = self.acting else { return };
         // Without a majority only commands are proposed: their fate is tracked.
-        let may_propose = line.is_some() || self.kernel.raft.has_majority(leader);
+        let may_propose = command.is_some() || self.kernel.raft.has_majority(leader);
         if self.write_lock.proposed.is_some() || !may_propose {
             return;
         }
+
         self.write_lock.entry_count += 1;
-        let number = line.unwrap_or(OWN_ENTRIES + self.write_lock.entry_count);
+        let number = command.unwrap_or(COMPONENT_ENTRIES_START + self.write_lock.entry_count);
         let (raft, mut around) = self.kernel.raft_mut();
         let proposed = raft.propose(leader, Payload::Write(number), &mut around);
         self.write_lock.proposed = proposed.map(|_| number);
@@ -193,12 +216,14 @@ impl Swarm {
     /// Lets everything that waited write: commits are immediate again.
     fn let_all_write(&mut self) {
         let waiting = std::mem::take(&mut self.write_lock.waiting);
-        let news = std::mem::take(&mut self.write_lock.news);
+        let unseen_commits = std::mem::take(&mut self.write_lock.unseen_commits);
         self.write_lock.clear();
-        for commit in news {
+
+        for commit in unseen_commits {
             self.leader.react(&mut self.kernel, &commit);
             self.watch_roles(&commit.changes);
         }
+
         // Commands check by themselves whether they can continue.
         for writer in waiting {
             if let Writer::Component(event) = writer {
@@ -213,13 +238,14 @@ impl Swarm {
         if is_turn {
             self.write_lock.proposed = None;
         }
-        if number < OWN_ENTRIES {
+
+        if number < COMPONENT_ENTRIES_START {
             if is_turn {
                 self.write_lock.waiting.pop_front();
             }
             self.written.push(number);
-        } else if is_turn && self.write_lock.owed > 0 {
-            self.write_lock.owed -= 1;
+        } else if is_turn && self.write_lock.owed_round_trips > 0 {
+            self.write_lock.owed_round_trips -= 1;
         } else if is_turn {
             self.take_turn();
         }
@@ -227,19 +253,20 @@ impl Swarm {
 
     /// Lets components react until one of them has written.
     fn take_turn(&mut self) {
-        self.write_lock.pay();
+        self.write_lock.mark_next_logged();
         let version = self.kernel.store.version();
         while self.kernel.store.version() == version {
-            if let Some(commit) = self.write_lock.news.pop_front() {
+            if let Some(commit) = self.write_lock.unseen_commits.pop_front() {
                 self.leader.react(&mut self.kernel, &commit);
                 self.watch_roles(&commit.changes);
                 continue;
             }
+
             match self.write_lock.waiting.pop_front() {
                 Some(Writer::Component(event)) => self.carry_out(event),
-                Some(line @ Writer::Line(_)) => {
+                Some(command @ Writer::Command(_)) => {
                     // A command has a log entry of its own.
-                    self.write_lock.waiting.push_front(line);
+                    self.write_lock.waiting.push_front(command);
                     return;
                 }
                 None => return,
