@@ -47,12 +47,15 @@ pub(crate) fn overtake_allocator(context: &mut Context, change: &Change) {
     let Change::Task(Delta::Created(task)) = change else {
         return;
     };
-    let node = task.node_id.and_then(|id| context.store.node(id));
-    if let Some(node) = node
-        .filter(|node| node.meta.version > task.meta.version)
-        .cloned()
-        && is_seen_new(context, task)
-    {
+    let Some(node) = task.node_id.and_then(|id| context.store.node(id)) else {
+        return;
+    };
+    if node.meta.version <= task.meta.version {
+        return;
+    }
+
+    let node = Arc::clone(node);
+    if is_seen_new(context, task) {
         reject_noncompliant(context, &node);
     }
 }
@@ -68,6 +71,7 @@ pub(crate) fn check_joining(context: &mut Context, node: NodeId) {
         status: NodeStatus::default(),
         ..Node::clone(node)
     };
+
     // Other services give the node no task before it has described itself.
     let is_early = |task: &&Arc<Task>| {
         let reserved = &task.spec.resources.reservations;
@@ -75,39 +79,59 @@ pub(crate) fn check_joining(context: &mut Context, node: NodeId) {
         (reserved.memory_bytes > 0 || reserved.cpu_nano > 0)
             && node_meets(&constraints, &bare, &context.ids)
     };
-    let tasks = context.store.tasks_of_node(bare.id).filter(is_early);
-    let mut tasks: Vec<Arc<Task>> = tasks.cloned().collect();
-    tasks.retain(|task| {
-        if let Some(followed) = &context.followed {
-            return followed.rejected_at(&context.store, task).is_some();
-        }
-        // Otherwise its replacement starts a few seconds later.
-        let decides = restart_policy(task).condition == RestartCondition::None;
-        let (of, (mut chooser, _)) = (ChoiceSubject::Task(task), context.chooser());
-        !chooser.is_upset(&race::JOINING_NODE, of, task.id.0, decides)
-    });
+    let mut tasks: Vec<Arc<Task>> = context
+        .store
+        .tasks_of_node(bare.id)
+        .filter(is_early)
+        .cloned()
+        .collect();
+    tasks.retain(|task| is_checked_before_description(context, task));
+
     tasks.extend(create_misplaced(context, &bare));
     reject(context, tasks);
 }
 
-/// The tasks that a new node gets only because it has no description yet, as for
+/// Whether the enforcer gets to a task before its joining node has described its resources.
+fn is_checked_before_description(context: &mut Context, task: &Task) -> bool {
+    if let Some(followed) = &context.followed {
+        return followed.rejected_at(&context.store, task).is_some();
+    }
+
+    // The race hardly matters for a task that is restarted: its replacement starts a few seconds
+    // later.
+    let decides = restart_policy(task).condition == RestartCondition::None;
+    let (mut chooser, _) = context.chooser();
+    !chooser.is_upset(
+        &race::JOINING_NODE,
+        ChoiceSubject::Task(task),
+        task.id.0,
+        decides,
+    )
+}
+
+/// Creates the tasks that a new node gets only because it has no description yet, as for
 /// `node.hostname!=NAME`.
 fn create_misplaced(context: &mut Context, bare: &Node) -> Vec<Arc<Task>> {
-    let (store, now) = (&mut context.store, context.now);
+    let store = &mut context.store;
+    let now = context.now;
     let Some(node) = store
         .node(bare.id)
-        .filter(|it| it.spec.availability == Availability::Active)
+        .filter(|node| node.spec.availability == Availability::Active)
     else {
         return Vec::new();
     };
-    let services = store.services().filter(|it| {
-        let constraints = parse_constraints(&it.spec.task.placement.constraints);
-        it.spec.mode == ServiceMode::Global
+
+    let services = store.services().filter(|service| {
+        let constraints = parse_constraints(&service.spec.task.placement.constraints);
+        service.spec.mode == ServiceMode::Global
             && node_meets(&constraints, bare, &context.ids)
             && !node_meets(&constraints, node, &context.ids)
     });
-    let tasks = services.map(|it| new_task(store.cluster(), it, 0, Some(bare.id), now));
-    let (tasks, mut ids): (Vec<Task>, _) = (tasks.collect(), Vec::new());
+    let tasks: Vec<Task> = services
+        .map(|service| new_task(store.cluster(), service, 0, Some(bare.id), now))
+        .collect();
+
+    let mut ids = Vec::new();
     let mut batch = store.batch(now);
     for task in tasks {
         batch.update(|tx| ids.push(tx.create_task(task)));
@@ -122,7 +146,7 @@ fn reject_noncompliant(context: &mut Context, node: &Node) {
     if node.spec.availability != Availability::Active {
         return;
     }
-    let rejected = noncompliant(context, node);
+    let rejected = noncompliant_tasks(context, node);
     reject(context, rejected);
 }
 
@@ -130,15 +154,13 @@ fn reject(context: &mut Context, rejected: Vec<Arc<Task>>) {
     if rejected.is_empty() {
         return;
     }
+
     let now = context.now;
     let mut batch = context.store.batch(now);
     for task in rejected {
         batch.update(|tx| {
-            if tx
-                .store()
-                .task(task.id)
-                .is_some_and(|task| task.is_wanted())
-            {
+            let current = tx.store().task(task.id);
+            if current.is_some_and(|task| task.is_wanted()) {
                 tx.update_task(task.id, |task| {
                     task.status.state = TaskState::Rejected;
                     task.status.message = MESSAGE_REJECTED;
@@ -151,40 +173,53 @@ fn reject(context: &mut Context, rejected: Vec<Arc<Task>>) {
     batch.commit();
 }
 
-/// The tasks of a node in the order in which they get its resources. Upstream's is that of their
-/// random IDs, so a task that runs can lose against one that merely waits. By name, the older one
-/// wins.
-fn in_order(context: &mut Context, node: &Node, tasks: &mut [Arc<Task>]) {
+/// Puts the tasks of a node in the order in which they get its resources. Upstream's is that of
+/// their random IDs, so a task that runs can lose against one that merely waits. If ties are
+/// decided by name, the older one wins.
+fn order_tasks(context: &mut Context, node: &Node, tasks: &mut [Arc<Task>]) {
+    // The sooner a followed swarm rejected a task, the later it comes here.
     if let Some(followed) = &context.followed {
         tasks.order_by_key(|task| {
             let at = followed.rejected_at(&context.store, task);
             Reverse(at.unwrap_or(SimTime::MAX))
         });
     }
-    if let Some(explorer) = context.chance.explorer().filter(|_| tasks.len() > 1) {
-        let room = node
-            .description
-            .as_ref()
-            .and_then(|it| it.resources.as_ref());
-        let room = room.map_or((0, 0), |it| (it.cpu_nano, it.memory_bytes));
-        if !ResourceAmounts::fit(tasks.iter().map(|it| &it.spec.resources.reservations), room) {
-            explorer.reorder(tasks, |_, task| {
-                let reserves = !task.spec.resources.reservations.is_empty();
-                Alike::of(digest(reserves.then_some(task.id)))
-            });
-        }
+
+    // A search tries other orders only if tasks compete, and those that reserve nothing are alike.
+    if tasks.len() > 1
+        && let Some(explorer) = context.chance.explorer()
+        && !has_room_for_all(node, tasks)
+    {
+        explorer.reorder(tasks, |_, task| {
+            let reserves = !task.spec.resources.reservations.is_empty();
+            Alike::of(digest(reserves.then_some(task.id)))
+        });
     }
+
+    // With a seed, a lot stands for the random ID of each task.
     let ids: Vec<u32> = tasks.iter().map(|task| task.id.0).collect();
     let lots = context
         .is_seeded()
         .then(|| context.chance.lots("order of task IDs"));
-    context.chooser().0.order(
+    let lot_of = |index: usize| lots.as_ref().map(|lots| lots.block_at(ids[index]));
+    let (mut chooser, _) = context.chooser();
+    chooser.order(
         ChoiceKind::EnforcerOrder,
         ChoiceSubject::Node(node.id),
         tasks,
-        &mut |order| order.order_by_key(|&index| lots.as_ref().map(|it| it.block_at(ids[index]))),
+        &mut |order| order.order_by_key(|&index| lot_of(index)),
         &|store, task| store.task_name(task),
     );
+}
+
+fn has_room_for_all(node: &Node, tasks: &[Arc<Task>]) -> bool {
+    let description = node.description.as_ref();
+    let room = match description.and_then(|it| it.resources.as_ref()) {
+        Some(resources) => (resources.cpu_nano, resources.memory_bytes),
+        None => (0, 0),
+    };
+    let reservations = tasks.iter().map(|task| &task.spec.resources.reservations);
+    ResourceAmounts::fit(reservations, room)
 }
 
 /// Whether the enforcer comes upon a task while it is NEW. Upstream reads the tasks of a node only
@@ -193,17 +228,26 @@ fn is_seen_new(context: &mut Context, task: &Task) -> bool {
     if let Some(followed) = &context.followed {
         return followed.was_seen_new(&context.store, task);
     }
+
     let decides = lacks_room(context, task);
-    let (of, (mut chooser, _)) = (ChoiceSubject::Task(task), context.chooser());
-    chooser.is_upset(&race::NEW_TASK, of, task.id.0, decides)
+    let (mut chooser, _) = context.chooser();
+    chooser.is_upset(
+        &race::NEW_TASK,
+        ChoiceSubject::Task(task),
+        task.id.0,
+        decides,
+    )
 }
 
 /// Whether a task has a reservation, and its node too little for all that are to run there.
 fn lacks_room(context: &Context, task: &Task) -> bool {
-    let reserved = !task.spec.resources.reservations.is_empty();
-    let Some(node) = task.node_id.filter(|_| reserved) else {
+    if task.spec.resources.reservations.is_empty() {
+        return false;
+    }
+    let Some(node) = task.node_id else {
         return false;
     };
+
     let mut free = context.machine(node).resources.clone().unwrap_or_default();
     let tasks = context.store.tasks_of_node(node);
     for task in tasks.filter(|it| it.is_wanted() && it.status.state < TaskState::Complete) {
@@ -214,56 +258,76 @@ fn lacks_room(context: &Context, task: &Task) -> bool {
     free.memory_bytes < 0 || free.cpu_nano < 0
 }
 
+/// Whether the enforcer takes a task to occupy its node.
+fn is_counted(context: &Context, task: &Task) -> bool {
+    if task.desired_state < TaskState::Assigned || !task.is_wanted() {
+        return false;
+    }
+    let is_done_job =
+        task.desired_state == TaskState::Complete && task.status.state == TaskState::Complete;
+    if is_done_job {
+        return context.leader_has(EngineBug::JobsHoldReservations);
+    }
+    task.status.state < TaskState::Complete
+}
+
 /// The tasks that the enforcer counts on a node, in its order.
-fn counted(context: &mut Context, node: &Node) -> Vec<Arc<Task>> {
-    let is_counted = |task: &&Arc<Task>| {
-        let is_done_job =
-            task.desired_state == TaskState::Complete && task.status.state == TaskState::Complete;
-        task.desired_state >= TaskState::Assigned
-            && task.is_wanted()
-            && (task.status.state < TaskState::Complete
-                || is_done_job && context.leader_has(EngineBug::JobsHoldReservations))
-    };
-    let tasks = context.store.tasks_of_node(node.id).filter(is_counted);
-    let mut tasks: Vec<Arc<Task>> = tasks.cloned().collect();
+fn counted_tasks(context: &mut Context, node: &Node) -> Vec<Arc<Task>> {
+    let mut tasks: Vec<Arc<Task>> = context
+        .store
+        .tasks_of_node(node.id)
+        .filter(|task| is_counted(context, task))
+        .cloned()
+        .collect();
     tasks.retain(|task| {
-        let is_later = task.status.state == TaskState::New && task.meta.version > node.meta.version;
-        !is_later || is_seen_new(context, task)
+        let is_newer_than_node =
+            task.status.state == TaskState::New && task.meta.version > node.meta.version;
+        !is_newer_than_node || is_seen_new(context, task)
     });
-    in_order(context, node, &mut tasks);
+    order_tasks(context, node, &mut tasks);
     tasks
 }
 
 /// The tasks that a node has to reject.
-fn noncompliant(context: &mut Context, node: &Node) -> Vec<Arc<Task>> {
-    let tasks = counted(context, node);
+fn noncompliant_tasks(context: &mut Context, node: &Node) -> Vec<Arc<Task>> {
+    let tasks = counted_tasks(context, node);
     let store = &context.store;
     let description = node.description.as_ref();
     let mut available = description
         .and_then(|description| description.resources.clone())
         .unwrap_or_default();
-    let (mut rejected, mut completed) = (Vec::new(), Vec::new());
+
+    let mut rejected = Vec::new();
+    let mut completed: Vec<&Task> = Vec::new();
     for task in &tasks {
         // Upstream uses the current constraints of the service, not those of the task.
         let service = task.service_id.and_then(|service| store.service(service));
         let spec = service.map_or(&task.spec, |service| &service.spec.task);
         let constraints = parse_constraints(&spec.placement.constraints);
+        if !node_meets(&constraints, node, &context.ids) {
+            rejected.push(Arc::clone(task));
+            continue;
+        }
+
         let reserved = &task.spec.resources.reservations;
-        let suits = node_meets(&constraints, node, &context.ids);
-        if !suits
-            || reserved.memory_bytes > available.memory_bytes
-            || reserved.cpu_nano > available.cpu_nano
+        if reserved.memory_bytes > available.memory_bytes || reserved.cpu_nano > available.cpu_nano
         {
-            let job = displacing_job(task, &available, &completed).filter(|_| suits);
-            if let Some(job) = job.and_then(|it| store.service(it)) {
-                (context.incidents).note_displaced(context.now, task.id, job.name());
+            let job = displacing_job(task, &available, &completed);
+            if let Some(job) = job.and_then(|id| store.service(id)) {
+                context
+                    .incidents
+                    .note_displaced(context.now, task.id, job.name());
             }
             rejected.push(Arc::clone(task));
             continue;
         }
-        completed.extend((task.status.state == TaskState::Complete).then_some(&**task));
+
+        if task.status.state == TaskState::Complete {
+            completed.push(task);
+        }
         available.memory_bytes -= reserved.memory_bytes;
         available.cpu_nano -= reserved.cpu_nano;
+
         let held = &task.assigned_generic_resources;
         if !held.iter().all(|held| is_offered(&available.generic, held)) {
             rejected.push(Arc::clone(task));
@@ -278,23 +342,31 @@ fn noncompliant(context: &mut Context, node: &Node) -> Vec<Arc<Task>> {
 /// Returns the job whose completed tasks hold the most of what a task lacks, if the task would fit
 /// without all of `completed`.
 fn displacing_job(task: &Task, available: &Resources, completed: &[&Task]) -> Option<ServiceId> {
-    let memory = |it: &Task| it.spec.resources.reservations.memory_bytes;
-    let cpu = |it: &Task| it.spec.resources.reservations.cpu_nano;
-    let held = |amount: fn(&Task) -> i64, job: Option<ServiceId>| {
-        let tasks = completed.iter();
-        let tasks = tasks.filter(|it| job.is_none() || it.service_id == job);
-        tasks.fold(0, |sum: i64, it| sum.saturating_add(amount(it)))
-    };
-    let would_fit = memory(task) <= available.memory_bytes.saturating_add(held(memory, None))
-        && cpu(task) <= available.cpu_nano.saturating_add(held(cpu, None));
-    let lacking: fn(&Task) -> i64 = if memory(task) > available.memory_bytes {
+    let memory = |task: &Task| task.spec.resources.reservations.memory_bytes;
+    let cpu = |task: &Task| task.spec.resources.reservations.cpu_nano;
+
+    let held_memory = saturating_sum(completed.iter().copied().map(memory));
+    let held_cpu = saturating_sum(completed.iter().copied().map(cpu));
+    let would_fit = memory(task) <= available.memory_bytes.saturating_add(held_memory)
+        && cpu(task) <= available.cpu_nano.saturating_add(held_cpu);
+    if !would_fit || task.status.state >= TaskState::Complete {
+        return None;
+    }
+
+    let lacking_resource: fn(&Task) -> i64 = if memory(task) > available.memory_bytes {
         memory
     } else {
         cpu
     };
     let jobs = completed.iter().filter_map(|it| it.service_id);
-    jobs.max_by_key(|&it| held(lacking, Some(it)))
-        .filter(|_| would_fit && task.status.state < TaskState::Complete)
+    jobs.max_by_key(|&job| {
+        let tasks_of_job = completed.iter().filter(|it| it.service_id == Some(job));
+        saturating_sum(tasks_of_job.copied().map(lacking_resource))
+    })
+}
+
+fn saturating_sum(amounts: impl Iterator<Item = i64>) -> i64 {
+    amounts.fold(0, i64::saturating_add)
 }
 
 /// Whether the node still offers a generic resource that a task holds.

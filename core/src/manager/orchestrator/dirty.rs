@@ -11,10 +11,11 @@ pub fn is_task_dirty(store: &Store, ids: &IdTexts, service: &Service, task: &Tas
     if task.spec_version == Some(service.spec_version) {
         return false;
     }
-    let wanted = &service.spec.task;
     if task.form.differs_in_task(service.form) {
         return true;
     }
+
+    let wanted = &service.spec.task;
     let has_new_placement = task.spec.placement != wanted.placement
         || task.form.differs_in(service.form, SpecPart::Placement);
     if has_new_placement && differs_only_in_placement(&task.spec, wanted) {
@@ -23,9 +24,12 @@ pub fn is_task_dirty(store: &Store, ids: &IdTexts, service: &Service, task: &Tas
         // Upstream ignores other placement fields and the endpoint in this case.
         return !node.is_some_and(|node| node_meets(&constraints, node, ids));
     }
+
+    if task.spec != *wanted && !needs_no_new_login(task, wanted) {
+        return true;
+    }
     let endpoint = task.endpoint.as_ref().map(|endpoint| &endpoint.spec);
-    task.spec != *wanted && !needs_no_new_login(task, wanted)
-        || endpoint != service.spec.endpoint.as_ref()
+    endpoint != service.spec.endpoint.as_ref()
 }
 
 /// Whether only the login for the registry has changed, and the task already has its image.
@@ -36,6 +40,7 @@ fn needs_no_new_login(task: &Task, wanted: &TaskSpec) -> bool {
     if !has_image || task.spec.container.pull.has_login == has_login {
         return false;
     }
+
     let mut old = TaskSpec::clone(&task.spec);
     old.container.pull.has_login = has_login;
     old == *wanted

@@ -16,11 +16,13 @@ use super::task::{is_invalid_node, new_task, node_meets, parse_constraints, shut
 use super::task_init::check_tasks;
 use super::update::{SlotOrder, UpdateSupervisor};
 use crate::base::collections::{BTreeMap, BTreeSet};
-use crate::base::ids::{NodeId, ServiceId, TaskId};
+use crate::base::ids::{IdTexts, NodeId, ServiceId, TaskId};
 use crate::state::context::Context;
 use crate::state::facts::{HasStateFacts, StateFacts};
-use crate::state::model::{Availability, Node, Service, ServiceMode, SlotKey, Task, TaskState};
-use crate::state::store::{Change, Delta, Store};
+use crate::state::model::{
+    Availability, Cluster, Node, Service, ServiceMode, SlotKey, Task, TaskState,
+};
+use crate::state::store::{Change, Delta, Store, Transaction};
 
 /// The leader's orchestrator of global services.
 #[derive(Clone, Debug, Default)]
@@ -37,8 +39,8 @@ fn is_global(service: &Service) -> bool {
 }
 
 fn global_services(store: &Store) -> Vec<Arc<Service>> {
-    let services = store.services();
-    services
+    store
+        .services()
         .filter(|service| is_global(service))
         .cloned()
         .collect()
@@ -48,6 +50,24 @@ fn global_services(store: &Store) -> Vec<Arc<Service>> {
 fn service_of(store: &Store, task: &Task) -> Option<Arc<Service>> {
     let service = store.service(task.service_id?)?;
     is_global(service).then(|| Arc::clone(service))
+}
+
+/// The tasks of a service that have a node, by node.
+fn tasks_by_node(store: &Store, service: ServiceId) -> BTreeMap<NodeId, Vec<Arc<Task>>> {
+    let mut by_node: BTreeMap<NodeId, Vec<Arc<Task>>> = BTreeMap::new();
+    for task in store.tasks_of_service(service) {
+        if let Some(node) = task.node_id {
+            by_node.entry(node).or_default().push(Arc::clone(task));
+        }
+    }
+    by_node
+}
+
+/// Whether a valid node may get a new task of a service: it is not paused, and it meets the
+/// constraints.
+fn accepts_new_task(node: &Node, service: &Service, ids: &IdTexts) -> bool {
+    let constraints = parse_constraints(&service.spec.task.placement.constraints);
+    node.spec.availability != Availability::Pause && node_meets(&constraints, node, ids)
 }
 
 impl GlobalOrchestrator {
@@ -71,6 +91,7 @@ impl GlobalOrchestrator {
             }
         });
         orchestrator.tick_tasks(context);
+
         for service in global_services(&context.store) {
             orchestrator.reconcile_service(context, &service);
         }
@@ -117,21 +138,19 @@ impl GlobalOrchestrator {
     /// Reconciles the tasks of one service on all nodes.
     fn reconcile_service(&mut self, context: &mut Context, service: &Arc<Service>) {
         let constraints = parse_constraints(&service.spec.task.placement.constraints);
-        let Context {
-            store, now, ids, ..
-        } = context;
-        let (now, cluster) = (*now, Arc::clone(store.cluster()));
-        let mut by_node: BTreeMap<NodeId, Vec<Arc<Task>>> = BTreeMap::new();
-        for task in store.tasks_of_service(service.id) {
-            if let Some(node) = task.node_id {
-                by_node.entry(node).or_default().push(Arc::clone(task));
-            }
-        }
-        let nodes = store.nodes().filter(|node| !is_invalid_node(Some(*node)));
-        let nodes: Vec<Arc<Node>> = nodes.cloned().collect();
+        let now = context.now;
+        let Context { store, ids, .. } = context;
+        let cluster = Arc::clone(store.cluster());
+        let mut by_node = tasks_by_node(store, service.id);
+        let valid_nodes: Vec<Arc<Node>> = store
+            .nodes()
+            .filter(|node| !is_invalid_node(Some(*node)))
+            .cloned()
+            .collect();
+
         let mut slots = Vec::new();
         let mut batch = store.batch(now);
-        for node in nodes {
+        for node in valid_nodes {
             let tasks = by_node.remove(&node.id).unwrap_or_default();
             let tasks = updatable_tasks(&self.restart, service, &tasks);
             if !node_meets(&constraints, &node, ids) {
@@ -148,6 +167,7 @@ impl GlobalOrchestrator {
                 slots.push(Slot { key, tasks });
             }
         }
+
         // The remaining tasks are on nodes that may not run any.
         for tasks in by_node.into_values() {
             for task in updatable_tasks(&self.restart, service, &tasks) {
@@ -155,9 +175,10 @@ impl GlobalOrchestrator {
             }
         }
         batch.commit();
+
         if !slots.is_empty() {
-            let (updates, restart) = (&mut self.updates, &mut self.restart);
-            updates.update(context, restart, service, slots, SlotOrder::Any);
+            self.updates
+                .update(context, &mut self.restart, service, slots, SlotOrder::Any);
         }
     }
 
@@ -167,48 +188,63 @@ impl GlobalOrchestrator {
             return;
         };
         let services = global_services(&context.store);
-        let Context {
-            store, now, ids, ..
-        } = context;
-        let (now, cluster) = (*now, Arc::clone(store.cluster()));
-        let mut batch = store.batch(now);
+        let cluster = Arc::clone(context.store.cluster());
+
+        let mut batch = context.store.batch(context.now);
         for service in services {
-            let constraints = parse_constraints(&service.spec.task.placement.constraints);
-            batch.update(|tx| {
-                let tasks = tx.store().tasks_of_slot(service.id, SlotKey::Node(id));
-                let tasks: Vec<Arc<Task>> = tasks.cloned().collect();
-                if is_invalid_node(Some(&node)) {
-                    for task in tasks {
-                        shut_down(tx, task.id);
-                    }
-                    return;
-                }
-                // If constraints no longer match, the constraint enforcer acts.
-                if node.spec.availability == Availability::Pause
-                    || !node_meets(&constraints, &node, ids)
-                {
-                    return;
-                }
-                let mut keeps_one = false;
-                for task in updatable_tasks(&self.restart, &service, &tasks) {
-                    if keeps_one || is_task_dirty(tx.store(), ids, &service, &task) {
-                        shut_down(tx, task.id);
-                    } else {
-                        keeps_one = true;
-                    }
-                }
-                if !keeps_one {
-                    tx.create_task(new_task(&cluster, &service, 0, Some(id), now));
-                }
-            });
+            batch.update(|tx| self.reconcile_slot(tx, &context.ids, &cluster, &service, &node));
         }
         batch.commit();
     }
 
+    /// Reconciles the tasks of one service on one node.
+    fn reconcile_slot(
+        &self,
+        tx: &mut Transaction<'_>,
+        ids: &IdTexts,
+        cluster: &Cluster,
+        service: &Service,
+        node: &Arc<Node>,
+    ) {
+        let slot = SlotKey::Node(node.id);
+        let tasks: Vec<Arc<Task>> = tx
+            .store()
+            .tasks_of_slot(service.id, slot)
+            .cloned()
+            .collect();
+        if is_invalid_node(Some(node)) {
+            for task in tasks {
+                shut_down(tx, task.id);
+            }
+            return;
+        }
+
+        // If constraints no longer match, the constraint enforcer acts.
+        if !accepts_new_task(node, service, ids) {
+            return;
+        }
+
+        // The first task that is up to date stays. If there is none, the node gets a new one.
+        let mut keeps_one = false;
+        for task in updatable_tasks(&self.restart, service, &tasks) {
+            if keeps_one || is_task_dirty(tx.store(), ids, service, &task) {
+                shut_down(tx, task.id);
+            } else {
+                keeps_one = true;
+            }
+        }
+        if !keeps_one {
+            let task = new_task(cluster, service, 0, Some(node.id), tx.now());
+            tx.create_task(task);
+        }
+    }
+
+    /// Replaces the tasks that have ended, on the nodes that still accept one.
     fn tick_tasks(&mut self, context: &mut Context) {
         if self.restart_tasks.is_empty() {
             return;
         }
+
         let tasks = std::mem::take(&mut self.restart_tasks);
         self.restart.restart_all(context, tasks, |tx, ids, task| {
             let service = service_of(tx.store(), task)?;
@@ -216,10 +252,7 @@ impl GlobalOrchestrator {
             if is_invalid_node(Some(&node)) {
                 return None;
             }
-            let constraints = parse_constraints(&service.spec.task.placement.constraints);
-            if node.spec.availability == Availability::Pause
-                || !node_meets(&constraints, &node, ids)
-            {
+            if !accepts_new_task(&node, &service, ids) {
                 shut_down(tx, task.id);
                 return None;
             }
@@ -231,9 +264,12 @@ impl GlobalOrchestrator {
 /// Deletes the tasks of a removed node.
 fn delete_tasks_of_node(context: &mut Context, node: NodeId) {
     let store = &context.store;
-    let tasks = store.tasks_of_node(node);
-    let tasks = tasks.filter(|task| service_of(store, task).is_some());
-    let tasks: Vec<TaskId> = tasks.map(|task| task.id).collect();
+    let tasks: Vec<TaskId> = store
+        .tasks_of_node(node)
+        .filter(|task| service_of(store, task).is_some())
+        .map(|task| task.id)
+        .collect();
+
     let mut batch = context.store.batch(context.now);
     for id in tasks {
         batch.update(|tx| tx.delete_task(id));

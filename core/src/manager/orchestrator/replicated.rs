@@ -4,6 +4,7 @@
 //! pending. At the end of the transaction it restarts the tasks first, then reconciles the
 //! services.
 
+use std::cmp::Ordering;
 use std::sync::Arc;
 
 use super::removal::ScaleDown;
@@ -34,11 +35,18 @@ pub struct ReplicatedOrchestrator {
     pub(crate) watched_removal: Option<Box<PlacementReason>>,
 }
 
+/// The slots that no task keeps alive, each with its tasks.
+type DeadSlots = BTreeMap<SlotKey, Vec<Arc<Task>>>;
+
 fn replicas(service: &Service) -> Option<u64> {
     match service.spec.mode {
         ServiceMode::Replicated { replicas } => Some(replicas),
         _ => None,
     }
+}
+
+fn is_replicated(service: &Service) -> bool {
+    replicas(service).is_some()
 }
 
 /// Whether a task should run but has ended or cannot stay on its node.
@@ -56,15 +64,18 @@ impl ReplicatedOrchestrator {
             restart_tasks,
             ..
         } = &mut orchestrator;
-        let is_replicated = |service: &Service| replicas(service).is_some();
         check_tasks(context, restart, is_replicated, |tx, task| {
             if needs_restart(tx.store(), task) {
                 restart_tasks.insert(task.id);
             }
         });
-        let services = context.store.services();
-        let replicated = services.filter(|service| replicas(service).is_some());
-        orchestrator.reconcile_services = replicated.map(|service| service.id).collect();
+
+        orchestrator.reconcile_services = context
+            .store
+            .services()
+            .filter(|service| is_replicated(service))
+            .map(|service| service.id)
+            .collect();
         orchestrator.on_commit(context);
         orchestrator
     }
@@ -88,7 +99,7 @@ impl ReplicatedOrchestrator {
 
     fn service_changed(&mut self, context: &mut Context, delta: &Delta<Service>) {
         let service = delta.object();
-        if replicas(service).is_none() {
+        if !is_replicated(service) {
             return;
         }
         if delta.present().is_some() {
@@ -103,25 +114,29 @@ impl ReplicatedOrchestrator {
     fn task_changed(&mut self, context: &mut Context, delta: &Delta<Task>) {
         let Context { store, queue, .. } = context;
         let task = delta.object();
-        let is_runnable = task.desired_state <= TaskState::Running;
-        if delta.present().is_none() {
-            let service = task.service_id.and_then(|id| store.service(id));
-            if let Some(service) = service.filter(|service| replicas(service).is_some()) {
-                if is_runnable {
-                    self.reconcile_services.insert(service.id);
-                }
-                self.restart.cancel(queue, task.id);
+        if delta.present().is_some() {
+            if needs_restart(store, task) {
+                self.restart_tasks.insert(task.id);
             }
-        } else if needs_restart(store, task) {
-            self.restart_tasks.insert(task.id);
+            return;
+        }
+
+        // The task was deleted, which may leave its service with too few slots.
+        if let Some(service) = task.service_id.and_then(|id| store.service(id))
+            && is_replicated(service)
+        {
+            if task.desired_state <= TaskState::Running {
+                self.reconcile_services.insert(service.id);
+            }
+            self.restart.cancel(queue, task.id);
         }
     }
 
     fn node_lost(&mut self, store: &Store, node: NodeId) {
         for task in store.tasks_of_node(node) {
             let service = task.service_id.and_then(|id| store.service(id));
-            let is_replicated = service.is_some_and(|service| replicas(service).is_some());
-            if is_replicated && task.desired_state <= TaskState::Running {
+            let is_replica = service.is_some_and(|service| is_replicated(service));
+            if is_replica && task.desired_state <= TaskState::Running {
                 self.restart_tasks.insert(task.id);
             }
         }
@@ -142,6 +157,7 @@ impl ReplicatedOrchestrator {
         self.updates.on_commit(context, &mut self.restart, changes);
     }
 
+    /// Replaces the tasks that have ended or lost their node.
     fn tick_tasks(&mut self, context: &mut Context) {
         if self.restart_tasks.is_empty() {
             return;
@@ -149,7 +165,7 @@ impl ReplicatedOrchestrator {
         let tasks = std::mem::take(&mut self.restart_tasks);
         self.restart.restart_all(context, tasks, |tx, _, task| {
             let service = tx.store().service(task.service_id?)?;
-            replicas(service).map(|_| Arc::clone(service))
+            is_replicated(service).then(|| Arc::clone(service))
         });
     }
 
@@ -158,78 +174,69 @@ impl ReplicatedOrchestrator {
         let Some(wanted) = replicas(service) else {
             return;
         };
-        let (mut live, mut dead) = self.classify(&context.store, service);
         let wanted_count = usize::try_from(wanted).unwrap_or(usize::MAX);
-        if live.len() == wanted_count {
-            delete_all(context, dead);
-            self.update(context, service, live, SlotOrder::Any);
-            return;
-        }
-        if live.len() > wanted_count {
-            slot::sort_for_removal(&mut live);
-            if let Some(task) = context.watched_task {
-                let scale_down = ScaleDown {
-                    store: &context.store,
-                    service,
-                    slots: &live,
-                    kept_count: wanted_count,
-                };
-                if let Some(index) = scale_down.find_removed(task) {
-                    self.watched_removal = Some(Box::new(scale_down.reason(index)));
-                }
+        let (mut live, dead) = self.classify(&context.store, service);
+
+        let order = match live.len().cmp(&wanted_count) {
+            Ordering::Less => {
+                scale_up(context, service, &live, dead, wanted_count);
+                SlotOrder::Any
             }
-            let removed = live.split_off(wanted_count);
-            delete_all(context, dead);
-            remove_slots(context, removed);
-            self.update(context, service, live, SlotOrder::Given);
-            return;
-        }
-        let used: FlatSet<SlotKey> = live.iter().map(|slot| slot.key).collect();
-        let missing_count = wanted_count - live.len();
-        let Context { store, now, .. } = context;
-        let (now, cluster) = (*now, Arc::clone(store.cluster()));
-        let mut batch = store.batch(now);
-        let free = (1..).filter(|&number| !used.contains(&SlotKey::Slot(number)));
-        for number in free.take(missing_count) {
-            // The tasks of a dead slot that is reused are kept as its history.
-            dead.remove(&SlotKey::Slot(number));
-            batch.update(|tx| tx.create_task(new_task(&cluster, service, number, None, now)));
-        }
-        for task in dead.into_values().flatten() {
-            batch.update(|tx| tx.delete_task(task.id));
-        }
-        batch.commit();
-        self.update(context, service, live, SlotOrder::Any);
+            Ordering::Equal => {
+                delete_dead_slots(context, dead);
+                SlotOrder::Any
+            }
+            Ordering::Greater => {
+                slot::sort_for_removal(&mut live);
+                self.explain_watched_removal(context, service, &live, wanted_count);
+                let removed = live.split_off(wanted_count);
+                delete_dead_slots(context, dead);
+                remove_slots(context, removed);
+                SlotOrder::Given
+            }
+        };
+
+        // Upstream only starts the updater, and finishes its own work before an update worker
+        // writes anything.
+        self.updates
+            .update(context, &mut self.restart, service, live, order);
     }
 
-    /// Passes the live slots to the updater. Upstream only starts the updater here, and finishes
-    /// its own work before an update worker writes anything.
-    fn update(
+    /// Keeps the reason if scaling down removes the task that a replay watches. `slots` are sorted
+    /// for removal.
+    fn explain_watched_removal(
         &mut self,
-        context: &mut Context,
-        service: &Arc<Service>,
-        slots: Vec<Slot>,
-        order: SlotOrder,
+        context: &Context,
+        service: &Service,
+        slots: &[Slot],
+        kept_count: usize,
     ) {
-        let restart = &mut self.restart;
-        self.updates.update(context, restart, service, slots, order);
+        let Some(task) = context.watched_task else {
+            return;
+        };
+        let scale_down = ScaleDown {
+            store: &context.store,
+            service,
+            slots,
+            kept_count,
+        };
+        if let Some(index) = scale_down.find_removed(task) {
+            self.watched_removal = Some(Box::new(scale_down.reason(index)));
+        }
     }
 
     /// Splits slots into live ones, with the tasks that keep them alive, and the tasks of dead
     /// ones.
-    fn classify(
-        &self,
-        store: &Store,
-        service: &Service,
-    ) -> (Vec<Slot>, BTreeMap<SlotKey, Vec<Arc<Task>>>) {
-        let mut all: Vec<Arc<Task>> = store.tasks_of_service(service.id).cloned().collect();
+    fn classify(&self, store: &Store, service: &Service) -> (Vec<Slot>, DeadSlots) {
+        let mut by_slot: Vec<Arc<Task>> = store.tasks_of_service(service.id).cloned().collect();
         // A replicated task keeps its slot number on any node.
-        if !all.is_sorted_by_key(|task| task.slot) {
-            all.order_by_key(|task| task.slot);
+        if !by_slot.is_sorted_by_key(|task| task.slot) {
+            by_slot.order_by_key(|task| task.slot);
         }
+
         let mut live = Vec::new();
         let mut dead = BTreeMap::new();
-        for tasks in all.chunk_by(|a, b| a.slot == b.slot) {
+        for tasks in by_slot.chunk_by(|a, b| a.slot == b.slot) {
             let key = SlotKey::Slot(tasks[0].slot);
             let updatable = slot::updatable_tasks(&self.restart, service, tasks);
             if updatable.is_empty() {
@@ -245,8 +252,34 @@ impl ReplicatedOrchestrator {
     }
 }
 
-/// Deletes the tasks of dead slots.
-fn delete_all(context: &mut Context, dead: BTreeMap<SlotKey, Vec<Arc<Task>>>) {
+/// Creates tasks in the lowest free slots until there are `wanted_count` live ones, and deletes the
+/// tasks of the slots that stay dead.
+fn scale_up(
+    context: &mut Context,
+    service: &Service,
+    live: &[Slot],
+    mut dead: DeadSlots,
+    wanted_count: usize,
+) {
+    let used: FlatSet<SlotKey> = live.iter().map(|slot| slot.key).collect();
+    let free = (1..).filter(|&number| !used.contains(&SlotKey::Slot(number)));
+    let missing_count = wanted_count - live.len();
+
+    let now = context.now;
+    let cluster = Arc::clone(context.store.cluster());
+    let mut batch = context.store.batch(now);
+    for number in free.take(missing_count) {
+        // The tasks of a dead slot that is reused are kept as its history.
+        dead.remove(&SlotKey::Slot(number));
+        batch.update(|tx| tx.create_task(new_task(&cluster, service, number, None, now)));
+    }
+    for task in dead.into_values().flatten() {
+        batch.update(|tx| tx.delete_task(task.id));
+    }
+    batch.commit();
+}
+
+fn delete_dead_slots(context: &mut Context, dead: DeadSlots) {
     let mut batch = context.store.batch(context.now);
     for task in dead.into_values().flatten() {
         batch.update(|tx| tx.delete_task(task.id));

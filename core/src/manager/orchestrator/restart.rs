@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use super::task::{new_task, restart_policy};
 use crate::base::collections::{BTreeMap, BTreeSet, DenseMap, FlatMap, StableSort as _, VecDeque};
-use crate::base::ids::{IdTexts, ServiceId, TaskId};
+use crate::base::ids::{IdTexts, NodeId, ServiceId, TaskId};
 use crate::base::kernel::{EventQueue, Timer};
 use crate::base::time::{MINUTE, SimTime};
 use crate::state::context::{Context, Event};
@@ -18,7 +18,7 @@ use crate::state::model::{
     Availability, NodeState, RestartCondition, Service, ServiceMode, SlotKey, Task, TaskState,
     Version,
 };
-use crate::state::store::{Change, Delta, Transaction};
+use crate::state::store::{Change, Delta, Store, Transaction};
 
 /// Maximum time that a replacement waits for the old task to stop.
 pub const OLD_TASK_TIMEOUT_NS: u64 = MINUTE;
@@ -26,16 +26,17 @@ pub const OLD_TASK_TIMEOUT_NS: u64 = MINUTE;
 /// Replaces the tasks of one orchestrator.
 #[derive(Clone, Debug, Default)]
 pub struct RestartSupervisor {
-    /// By task.
+    /// The delayed starts, by the ID of their task.
     delays: DenseMap<DelayedStart>,
     /// Old tasks that have to stop first, each with the replacement that waits for it.
     awaited: BTreeSet<(TaskId, TaskId)>,
     history: FlatMap<ServiceId, BTreeMap<SlotKey, RestartHistory>>,
+    /// Numbers the delayed starts, so that a timer only acts on the one that armed it.
     generation: u32,
     ended_starts: u64,
     /// Delayed tasks that updates wait for, with their service.
     watched: DenseMap<ServiceId>,
-    /// Those whose delayed start is over.
+    /// The watched tasks whose delayed start is over, by service.
     ended: FlatMap<ServiceId, Vec<TaskId>>,
 }
 
@@ -87,10 +88,12 @@ impl RestartSupervisor {
         if !task.is_wanted() {
             return;
         }
+
         tx.update_task(task.id, |task| task.desired_state = TaskState::Shutdown);
         if !self.should_restart(task, service) {
             return;
         }
+
         let now = tx.now();
         let cluster = tx.store().cluster().clone();
         // The first slot of a replicated job is 0, so the service mode has to tell slots from
@@ -101,6 +104,7 @@ impl RestartSupervisor {
         };
         let mut replacement = new_task(&cluster, service, task.slot, node, now);
         replacement.desired_state = TaskState::Ready;
+
         let old_node = task.node_id.and_then(|node| tx.store().node(node));
         let is_drained = old_node.is_some_and(|node| node.spec.availability == Availability::Drain);
         let is_down = old_node.is_some_and(|node| node.status.state == NodeState::Down);
@@ -111,6 +115,7 @@ impl RestartSupervisor {
         };
         let has_stopped = task.status.state > TaskState::Running;
         let waits_for = (!is_down && !has_stopped).then_some(task.id);
+
         self.record(service, &replacement, now);
         let replacement = tx.create_task(replacement);
         self.delay_start(queue, now, replacement, delay_ns, waits_for);
@@ -127,6 +132,7 @@ impl RestartSupervisor {
         if tasks.is_empty() {
             return;
         }
+
         let Context {
             store,
             queue,
@@ -137,8 +143,8 @@ impl RestartSupervisor {
         let mut batch = store.batch(*now);
         for id in tasks {
             batch.update(|tx| {
-                let task = tx.store().task(id).cloned();
-                if let Some(task) = task.filter(|task| task.desired_state <= TaskState::Running)
+                if let Some(task) = tx.store().task(id).cloned()
+                    && task.desired_state <= TaskState::Running
                     && let Some(service) = service_of(tx, ids, &task)
                 {
                     self.restart(tx, queue, &service, &task);
@@ -159,6 +165,7 @@ impl RestartSupervisor {
         waits_for: Option<TaskId>,
     ) {
         self.cancel(queue, task);
+
         self.generation += 1;
         let generation = self.generation;
         let delay_over = Event::RestartDelayOver { task, generation };
@@ -168,6 +175,7 @@ impl RestartSupervisor {
             let at = now + OLD_TASK_TIMEOUT_NS.max(delay_ns);
             queue.push(at, Event::OldTaskTimeout { task, generation })
         });
+
         let start = DelayedStart {
             generation,
             delay_timer: Some(delay_timer),
@@ -175,7 +183,9 @@ impl RestartSupervisor {
             timeout_timer,
             restart_when_over: false,
         };
-        self.awaited.extend(waits_for.map(|old| (old, task)));
+        if let Some(old) = waits_for {
+            self.awaited.insert((old, task));
+        }
         self.delays.insert(task.0, start);
     }
 
@@ -278,35 +288,43 @@ impl RestartSupervisor {
             Change::Task(Delta::Updated { new, .. }) if new.status.state > TaskState::Running => {
                 let of_task = (new.id, TaskId(0))..=(new.id, TaskId(u32::MAX));
                 let stopped = self.awaited.range(of_task).copied().collect();
-                self.stopped(context, stopped);
+                self.end_waits(context, stopped);
             }
             Change::Node(delta) => {
-                let node = delta.object().id;
                 let is_lost = delta
                     .present()
                     .is_none_or(|node| node.status.state == NodeState::Down);
                 if is_lost {
-                    let store = &context.store;
-                    let has_stopped = |old| {
-                        let old = store.task(old);
-                        old.is_none_or(|old| old.node_id == Some(node))
-                    };
-                    let awaited = self.awaited.iter().copied();
-                    let stopped = awaited.filter(|&(old, _)| has_stopped(old)).collect();
-                    self.stopped(context, stopped);
+                    self.end_waits_on_node(context, delta.object().id);
                 }
             }
             _ => {}
         }
     }
 
-    /// Ends the wait of replacements for old tasks that have stopped.
-    fn stopped(&mut self, context: &mut Context, mut stopped: Vec<(TaskId, TaskId)>) {
+    /// Ends the waits for old tasks that are on a lost node or have been deleted.
+    fn end_waits_on_node(&mut self, context: &mut Context, node: NodeId) {
+        let has_stopped = |id| {
+            let task = context.store.task(id);
+            task.is_none_or(|task| task.node_id == Some(node))
+        };
+        let stopped = self
+            .awaited
+            .iter()
+            .copied()
+            .filter(|&(old, _)| has_stopped(old))
+            .collect();
+        self.end_waits(context, stopped);
+    }
+
+    /// Ends the wait of replacements for old tasks that have stopped, and starts the replacements
+    /// whose delay is over. `stopped` has entries of `awaited`.
+    fn end_waits(&mut self, context: &mut Context, mut stopped: Vec<(TaskId, TaskId)>) {
         stopped.order_by_key(|&(_, replacement)| replacement);
+
         let mut ready = Vec::new();
-        for waiting in stopped {
-            self.awaited.remove(&waiting);
-            let (_, replacement) = waiting;
+        for (old, replacement) in stopped {
+            self.awaited.remove(&(old, replacement));
             let Some(delay) = self.delays.get_mut(replacement.0) else {
                 continue;
             };
@@ -318,6 +336,7 @@ impl RestartSupervisor {
                 ready.push(replacement);
             }
         }
+
         for task in ready {
             self.start(context, task);
         }
@@ -328,6 +347,7 @@ impl RestartSupervisor {
         let Some(delay) = self.remove(id) else {
             return;
         };
+
         let Context {
             store, queue, now, ..
         } = context;
@@ -336,71 +356,84 @@ impl RestartSupervisor {
         let mut batch = store.batch(*now);
         batch.update(|tx| start_now(tx, id));
         batch.commit();
+
         if restart_when_over {
             let mut batch = store.batch(*now);
-            batch.update(|tx| {
-                let Some(task) = tx.store().task(id).cloned() else {
-                    return;
-                };
-                let service = task
-                    .service_id
-                    .and_then(|id| tx.store().service(id))
-                    .cloned();
-                if let Some(service) = service
-                    && task.desired_state <= TaskState::Running
-                {
-                    self.restart(tx, queue, &service, &task);
-                }
-            });
+            batch.update(|tx| self.restart_if_runnable(tx, queue, id));
             batch.commit();
+        }
+    }
+
+    /// Replaces a task, unless it should no longer run or its service is gone.
+    fn restart_if_runnable(
+        &mut self,
+        tx: &mut Transaction<'_>,
+        queue: &mut EventQueue<Event>,
+        id: TaskId,
+    ) {
+        let Some(task) = tx.store().task(id).cloned() else {
+            return;
+        };
+        let service = task
+            .service_id
+            .and_then(|id| tx.store().service(id))
+            .cloned();
+        if let Some(service) = service
+            && task.desired_state <= TaskState::Running
+        {
+            self.restart(tx, queue, &service, &task);
         }
     }
 
     /// The number of recorded restarts of a task's slot. Only policies with a limit record them.
     pub fn restarts(&self, task: &Task, service: &Service) -> u64 {
-        let slots = self.history.get(&service.id);
-        let history = slots.and_then(|slots| slots.get(&place_of(service, task)));
-        let history = history.filter(|history| history.spec_version == task.spec_version);
-        history.map_or(0, |history| history.total_restarts)
+        self.history_of(task, service)
+            .map_or(0, |history| history.total_restarts)
+    }
+
+    /// The restart history of a task's slot, if it was recorded for the task's version of the spec.
+    fn history_of(&self, task: &Task, service: &Service) -> Option<&RestartHistory> {
+        let slots = self.history.get(&service.id)?;
+        slots
+            .get(&place_of(service, task))
+            .filter(|history| history.spec_version == task.spec_version)
     }
 
     /// Whether the restart policy allows a replacement for a task that ended.
     pub fn should_restart(&self, task: &Task, service: &Service) -> bool {
         let policy = restart_policy(task);
         let is_complete = task.status.state == TaskState::Complete;
-        let may = match policy.condition {
+        let meets_condition = match policy.condition {
             RestartCondition::None => false,
             RestartCondition::OnFailure => !is_complete,
             RestartCondition::Any => !(service.spec.mode.is_job() && is_complete),
         };
-        if !may || policy.max_attempts == 0 {
-            return may;
+        if !meets_condition {
+            return false;
         }
-        let Some(history) = self
-            .history
-            .get(&service.id)
-            // As upstream: global jobs record restarts by node and look them up by slot, so their
-            // limit never applies.
-            .filter(|_| service.spec.mode != ServiceMode::GlobalJob)
-            .and_then(|slots| slots.get(&place_of(service, task)))
-        else {
+
+        // As upstream: global jobs record restarts by node and look them up by slot, so their
+        // limit never applies.
+        if policy.max_attempts == 0 || service.spec.mode == ServiceMode::GlobalJob {
+            return true;
+        }
+        let Some(history) = self.history_of(task, service) else {
             return true;
         };
-        if history.spec_version != task.spec_version {
-            return true;
-        }
+
         if policy.window_ns == 0 {
             return history.total_restarts < policy.max_attempts;
         }
+
         let ended_at = task.status_time();
-        let recent = history
+        let recent_count = history
             .instants
             .iter()
             .filter(|&&instant| {
-                !has_left(instant, policy.window_ns, ended_at) && instant < ended_at
+                !is_before_window(instant, policy.window_ns, ended_at) && instant < ended_at
             })
             .count();
-        (recent as u64) < policy.max_attempts
+        (recent_count as u64) < policy.max_attempts
     }
 
     /// Records a restart, if the policy has a limit.
@@ -409,6 +442,7 @@ impl RestartSupervisor {
         if policy.max_attempts == 0 {
             return;
         }
+
         let slots = self.history.entry(service.id).or_default();
         let history = slots.entry(place_of(service, replacement)).or_default();
         if history.spec_version != replacement.spec_version {
@@ -417,12 +451,13 @@ impl RestartSupervisor {
                 ..RestartHistory::default()
             };
         }
+
         history.total_restarts += 1;
         if policy.window_ns > 0 {
             while history
                 .instants
                 .front()
-                .is_some_and(|&instant| has_left(instant, policy.window_ns, now))
+                .is_some_and(|&instant| is_before_window(instant, policy.window_ns, now))
             {
                 history.instants.pop_front();
             }
@@ -441,7 +476,7 @@ pub(super) fn place_of(service: &Service, task: &Task) -> SlotKey {
 
 /// Whether an instant is before the window that ends at `end`. Avoids subtraction, since the window
 /// can start before the simulation does.
-fn has_left(instant: SimTime, window_ns: u64, end: SimTime) -> bool {
+fn is_before_window(instant: SimTime, window_ns: u64, end: SimTime) -> bool {
     instant.0.saturating_add(window_ns) <= end.0
 }
 
@@ -457,7 +492,7 @@ pub fn start_now(tx: &mut Transaction<'_>, id: TaskId) {
 }
 
 /// The desired state of a started task.
-fn goal_of(store: &crate::state::store::Store, task: &Task) -> TaskState {
+fn goal_of(store: &Store, task: &Task) -> TaskState {
     let service = task.service_id.and_then(|id| store.service(id));
     let is_job = service.is_some_and(|service| service.spec.mode.is_job());
     if is_job {
@@ -480,41 +515,51 @@ impl HasStateFacts for RestartSupervisor {
             ended: _,
         } = self;
         facts.require(delays.is_empty() && awaited.is_empty());
-        let (store, now) = (facts.store, facts.now);
-        for (service, slots) in history
-            .iter()
-            .filter_map(|(id, it)| Some((store.service(*id)?, it)))
-        {
-            for (
-                &slot,
-                RestartHistory {
-                    spec_version,
-                    total_restarts,
-                    instants,
-                },
-            ) in slots
-            {
-                let newest = store.tasks_of_slot(service.id, slot).last();
-                // The count starts anew with another version.
-                let counts = [
-                    newest.and_then(|it| it.spec_version),
-                    Some(service.spec_version),
-                ]
-                .map(|it| it == *spec_version);
-                let policy = service.spec.task.restart.unwrap_or_default();
-                let recent = instants
-                    .iter()
-                    .filter(|&&it| !has_left(it, policy.window_ns, now));
-                let ages_ns: Vec<u64> = recent.map(|&it| now.since(it)).collect();
-                let total = if instants.is_empty() {
-                    *total_restarts
-                } else {
-                    0
-                };
-                if counts.contains(&true) && (total > 0 || !ages_ns.is_empty()) {
-                    facts.of_slot(service.id, slot, "restarts", (counts, total, ages_ns));
-                }
+
+        let store = facts.store;
+        for (&id, slots) in history {
+            let Some(service) = store.service(id) else {
+                continue;
+            };
+            for (&slot, slot_history) in slots {
+                slot_history.add_facts(facts, service, slot);
             }
+        }
+    }
+}
+
+impl RestartHistory {
+    /// Adds the restarts of a slot that can still count against its limit.
+    fn add_facts(&self, facts: &mut StateFacts<'_>, service: &Service, slot: SlotKey) {
+        let Self {
+            spec_version,
+            total_restarts,
+            instants,
+        } = self;
+        let now = facts.now;
+
+        // The count starts anew with another version.
+        let newest_task = facts.store.tasks_of_slot(service.id, slot).last();
+        let applies_to_task = newest_task.and_then(|task| task.spec_version) == *spec_version;
+        let applies_to_service = Some(service.spec_version) == *spec_version;
+
+        // A policy with a window counts the restarts within it, and any other counts them all.
+        let policy = service.spec.task.restart.unwrap_or_default();
+        let ages_ns: Vec<u64> = instants
+            .iter()
+            .filter(|&&instant| !is_before_window(instant, policy.window_ns, now))
+            .map(|&instant| now.since(instant))
+            .collect();
+        let total = if instants.is_empty() {
+            *total_restarts
+        } else {
+            0
+        };
+
+        let has_restarts = total > 0 || !ages_ns.is_empty();
+        if has_restarts && (applies_to_task || applies_to_service) {
+            let fact = ([applies_to_task, applies_to_service], total, ages_ns);
+            facts.of_slot(service.id, slot, "restarts", fact);
         }
     }
 }

@@ -6,16 +6,20 @@ use crate::state::model::TaskState;
 
 /// Marks all tasks of a deleted service for removal (`SetServiceTasksRemove`).
 pub fn remove_tasks_of_service(context: &mut Context, service: ServiceId) {
-    let tasks = context.store.tasks_of_service(service);
-    let tasks: Vec<TaskId> = tasks.map(|task| task.id).collect();
+    let tasks: Vec<TaskId> = context
+        .store
+        .tasks_of_service(service)
+        .map(|task| task.id)
+        .collect();
+
     let mut batch = context.store.batch(context.now);
     for id in tasks {
         batch.update(|tx| {
-            let is_wanted = tx
+            let is_unmarked = tx
                 .store()
                 .task(id)
                 .is_some_and(|task| task.desired_state < TaskState::Remove);
-            if is_wanted {
+            if is_unmarked {
                 tx.update_task(id, |task| task.desired_state = TaskState::Remove);
             }
         });

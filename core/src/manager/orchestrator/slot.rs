@@ -41,16 +41,21 @@ impl Slot {
 /// running state, then by slot number.
 pub fn sort_for_removal(slots: &mut [Slot]) {
     slots.order_by_key(|slot| (!slot.is_running(), slot.key));
+
     let mut counts: BTreeMap<NodeId, u32> = BTreeMap::new();
     let mut numbered: Vec<(u32, Slot)> = Vec::with_capacity(slots.len());
     for slot in slots.iter() {
-        let number = slot.only_node().map_or(u32::MAX, |node| {
-            let count = counts.entry(node).or_insert(0);
-            *count += 1;
-            *count
-        });
+        let number = match slot.only_node() {
+            Some(node) => {
+                let count = counts.entry(node).or_insert(0);
+                *count += 1;
+                *count
+            }
+            None => u32::MAX,
+        };
         numbered.push((number, slot.clone()));
     }
+
     numbered.order_by_key(|&(number, _)| number);
     for (place, (_, slot)) in slots.iter_mut().zip(numbered) {
         *place = slot;
@@ -64,13 +69,15 @@ pub fn updatable_tasks(
     service: &Service,
     tasks: &[Arc<Task>],
 ) -> Vec<Arc<Task>> {
-    let runnable = tasks
+    let runnable: Vec<Arc<Task>> = tasks
         .iter()
-        .filter(|task| task.desired_state <= TaskState::Running);
-    let runnable: Vec<Arc<Task>> = runnable.cloned().collect();
+        .filter(|task| task.desired_state <= TaskState::Running)
+        .cloned()
+        .collect();
     if !runnable.is_empty() {
         return runnable;
     }
+
     let is_rolling_back = service
         .update_status
         .as_ref()
@@ -78,10 +85,10 @@ pub fn updatable_tasks(
     if is_rolling_back {
         return Vec::new();
     }
+
     let newest = tasks.iter().rev().max_by_key(|task| task.status_time());
-    newest
-        .filter(|task| !restart.should_restart(task, service))
-        .cloned()
-        .into_iter()
-        .collect()
+    match newest {
+        Some(task) if !restart.should_restart(task, service) => vec![Arc::clone(task)],
+        _ => Vec::new(),
+    }
 }

@@ -29,6 +29,7 @@ pub fn new_task(
             ..Endpoint::default()
         })
     });
+
     let mut task = Task::new(TaskId(0), Arc::clone(&spec.task));
     task.form = service.form;
     task.spec_version = Some(service.spec_version);
@@ -58,7 +59,7 @@ pub fn is_invalid_node(node: Option<&Arc<Node>>) -> bool {
     })
 }
 
-/// Whether a task is on such a node.
+/// Whether a task is on a node that is deleted, DOWN or drained.
 pub fn is_on_invalid_node(store: &Store, task: &Task) -> bool {
     task.node_id
         .is_some_and(|node| is_invalid_node(store.node(node)))
@@ -87,8 +88,10 @@ pub fn node_meets(constraints: &[Constraint], node: &Node, ids: &IdTexts) -> boo
     if constraints.is_empty() {
         return true;
     }
-    let (node, mut buffer) = (constraint::with_real_hostname(node, ids), String::new());
-    // The text of an ID takes longer than all the rest.
+
+    let node = constraint::with_real_hostname(node, ids);
+    let mut buffer = String::new();
+    // Making the text of the node's ID takes longer than the whole comparison.
     let properties = if constraints.iter().any(Constraint::needs_id) {
         NodeProperties::of(&node, ids, &mut buffer)
     } else {

@@ -28,30 +28,32 @@ pub fn check_tasks(
     if tasks.is_empty() {
         return;
     }
+
     let Context {
         store, queue, now, ..
     } = context;
     let mut slots: BTreeMap<(ServiceId, SlotKey), Vec<Arc<Task>>> = BTreeMap::new();
     let mut batch = store.batch(*now);
     for task in tasks {
-        let Some(service) = task.service_id else {
+        let Some(service_id) = task.service_id else {
             continue;
         };
         batch.update(|tx| {
-            let Some(object) = tx.store().service(service).cloned() else {
+            let Some(service) = tx.store().service(service_id).cloned() else {
                 tx.delete_task(task.id);
                 return;
             };
-            if is_related(&object) {
+            if is_related(&service) {
                 fix(tx, &task);
                 resume_start(tx, queue, restart, &task);
-                let place = place_of(&object, &task);
-                let slot = slots.entry((service, place)).or_default();
+                let place = place_of(&service, &task);
+                let slot = slots.entry((service_id, place)).or_default();
                 slot.push(task);
             }
         });
     }
     batch.commit();
+
     for ((service, _), tasks) in slots {
         if let Some(service) = store.service(service) {
             rebuild_history(restart, service, tasks);
@@ -66,10 +68,11 @@ fn resume_start(
     restart: &mut RestartSupervisor,
     task: &Task,
 ) {
-    let present = tx.store().task(task.id).map(|task| task.desired_state);
-    if present != Some(TaskState::Ready) || task.status.state > TaskState::Complete {
+    let desired_state = tx.store().task(task.id).map(|task| task.desired_state);
+    if desired_state != Some(TaskState::Ready) || task.status.state > TaskState::Complete {
         return;
     }
+
     let now = tx.now();
     let delay_ns = restart_policy(task).delay_ns;
     let over_at = task.status_time() + delay_ns;

@@ -22,7 +22,9 @@ pub const DIRTY_COUNT_MAX: usize = 1000;
 /// The leader's task reaper.
 #[derive(Clone, Debug, Default)]
 pub struct TaskReaper {
+    /// Slots that got a task, so that their history may be too long.
     dirty: SortedList<(ServiceId, SlotKey)>,
+    /// Tasks to delete, however long the history is.
     cleanup: BTreeSet<TaskId>,
     timer: Option<Timer>,
     saw_change: bool,
@@ -42,10 +44,16 @@ fn is_orphan(task: &Task) -> bool {
 impl TaskReaper {
     /// Takes over the tasks in the store. Called when a leader starts.
     pub fn start(context: &mut Context) -> Self {
-        let mut reaper = Self::default();
-        let tasks = context.store.tasks();
-        let gone = tasks.filter(|task| is_removable(task) || is_orphan(task));
-        reaper.cleanup = gone.map(|task| task.id).collect_tree();
+        let cleanup = context
+            .store
+            .tasks()
+            .filter(|task| is_removable(task) || is_orphan(task))
+            .map(|task| task.id)
+            .collect_tree();
+        let mut reaper = Self {
+            cleanup,
+            ..Self::default()
+        };
         reaper.clean(context);
         reaper
     }
@@ -100,74 +108,84 @@ impl TaskReaper {
     }
 
     fn clean(&mut self, context: &mut Context) {
-        let mut doomed = std::mem::take(&mut self.cleanup);
+        let mut to_delete = std::mem::take(&mut self.cleanup);
         let store = &context.store;
         self.dirty.retain(|&(service, slot)| {
-            let (gone, is_settled) = history_to_delete(store, service, slot);
-            doomed.extend(gone);
-            !is_settled
+            let Some(excess) = excess_history(store, service, slot) else {
+                return false;
+            };
+            to_delete.extend(excess.to_delete);
+            excess.stays_dirty
         });
-        if doomed.is_empty() {
+        if to_delete.is_empty() {
             return;
         }
+
         let mut batch = context.store.batch(context.now);
-        for id in doomed {
+        for id in to_delete {
             batch.update(|tx| tx.delete_task(id));
         }
         batch.commit();
     }
 }
 
-/// The tasks of a slot above the history limit, and whether the slot is done.
-fn history_to_delete(store: &Store, service: ServiceId, slot: SlotKey) -> (Vec<TaskId>, bool) {
-    let Some(object) = store.service(service) else {
-        return (Vec::new(), true);
-    };
-    if object.spec.mode.is_job() {
-        return (Vec::new(), true);
+/// What the reaper does about a slot with more tasks than its history may have.
+struct ExcessHistory {
+    to_delete: Vec<TaskId>,
+    /// Several tasks have not ended yet, so the slot has to be checked again.
+    stays_dirty: bool,
+}
+
+/// The number of tasks that each slot of a service keeps. None if all are kept.
+fn history_limit(store: &Store, service: ServiceId) -> Option<usize> {
+    let spec = &store.service(service)?.spec;
+    if spec.mode.is_job() {
+        return None;
     }
-    let attempts = object
-        .spec
-        .task
-        .restart
-        .map_or(0, |policy| policy.max_attempts);
-    let limit = if attempts > 0 {
-        usize::try_from(attempts)
-            .unwrap_or(usize::MAX)
-            .saturating_add(1)
-    } else {
-        let limit = store
-            .cluster()
-            .spec
-            .orchestration
-            .task_history_retention_limit;
-        let Ok(limit) = usize::try_from(limit) else {
-            return (Vec::new(), true);
-        };
-        limit
-    };
+
+    // A new leader counts the restarts of a slot from its tasks, so enough of them have to stay.
+    let max_attempts = spec.task.restart.map_or(0, |policy| policy.max_attempts);
+    if max_attempts > 0 {
+        let restart_count = usize::try_from(max_attempts).unwrap_or(usize::MAX);
+        return Some(restart_count.saturating_add(1));
+    }
+
+    // A negative limit keeps all tasks.
+    let orchestration = &store.cluster().spec.orchestration;
+    usize::try_from(orchestration.task_history_retention_limit).ok()
+}
+
+/// Selects the oldest tasks of a slot that can be deleted. None if the slot is within its limit.
+fn excess_history(store: &Store, service: ServiceId, slot: SlotKey) -> Option<ExcessHistory> {
+    let limit = history_limit(store, service)?;
     // Fast path: nearly all slots are within the limit.
     if !store.slot_exceeds(service, slot, limit) {
-        return (Vec::new(), true);
+        return None;
     }
+
     let mut tasks: Vec<&Arc<Task>> = store.tasks_of_slot(service, slot).collect();
     tasks.order_by_key(|task| (task.status_time(), task.id));
-    let mut excess = tasks.len() - limit;
-    let mut doomed = Vec::new();
-    let mut running = 0;
+
+    let mut excess_count = tasks.len() - limit;
+    let mut to_delete = Vec::new();
+    let mut running_count = 0;
     for task in tasks {
-        if excess == 0 {
+        if excess_count == 0 {
             break;
         }
         let state = task.status.state;
         let is_over = state > TaskState::Running;
         let never_runs = state < TaskState::Assigned && task.desired_state > TaskState::Running;
         if is_over || never_runs {
-            doomed.push(task.id);
-            excess -= 1;
+            to_delete.push(task.id);
+            excess_count -= 1;
         } else {
-            running += 1;
+            running_count += 1;
         }
     }
-    (doomed, running <= 1)
+
+    Some(ExcessHistory {
+        to_delete,
+        stays_dirty: running_count > 1,
+    })
 }

@@ -34,11 +34,16 @@ fn reject_noncompliant(context: &mut Context, volume: &Volume) {
     if volume.availability != VolumeAvailability::Drain {
         return;
     }
+
     let is_live = |task: &Task| task.is_wanted() && task.status.state < TaskState::Complete;
-    let holds = |task: &Task| task.volumes.iter().any(|held| held.id == volume.id);
-    let tasks = context.store.tasks();
-    let rejected = tasks.filter(|task| is_live(task) && holds(task));
-    let rejected: Vec<TaskId> = rejected.map(|task| task.id).collect();
+    let uses_volume = |task: &Task| task.volumes.iter().any(|held| held.id == volume.id);
+    let rejected: Vec<TaskId> = context
+        .store
+        .tasks()
+        .filter(|task| is_live(task) && uses_volume(task))
+        .map(|task| task.id)
+        .collect();
+
     let mut batch = context.store.batch(context.now);
     for id in rejected {
         batch.update(|tx| {

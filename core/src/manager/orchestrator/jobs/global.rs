@@ -26,7 +26,8 @@ struct Nodes {
 
 fn matching_nodes(context: &Context, service: &Service) -> Nodes {
     let constraints = parse_constraints(&service.spec.task.placement.constraints);
-    let (mut candidates, mut invalid) = (Vec::new(), Vec::new());
+    let mut candidates = Vec::new();
+    let mut invalid = Vec::new();
     for node in context.store.nodes() {
         if !node_meets(&constraints, node, &context.ids) {
             continue;
@@ -51,7 +52,8 @@ pub fn reconcile(context: &mut Context, restart: &mut RestartSupervisor, service
     reconcile_with(context, restart, service, 0);
 }
 
-/// The same beside some orchestrators of earlier terms.
+/// Reconciles a job like [`reconcile`], while `stale_count` orchestrators of earlier terms may
+/// create the missing tasks, too.
 pub(super) fn reconcile_with(
     context: &mut Context,
     restart: &mut RestartSupervisor,
@@ -60,11 +62,13 @@ pub(super) fn reconcile_with(
 ) {
     let nodes = matching_nodes(context, service);
     let iteration = iteration(service);
+
     let mut task_of_node: FlatMap<NodeId, (TaskId, TaskState)> = FlatMap::new();
-    let (mut failed, mut outdated) = (Vec::new(), Vec::new());
+    let mut failed = Vec::new();
+    let mut outdated = Vec::new();
     for task in context.store.tasks_of_global_job(service.id, iteration) {
         match task.job_iteration {
-            Some(own) if own != iteration => outdated.push(task.id),
+            Some(task_iteration) if task_iteration != iteration => outdated.push(task.id),
             Some(_) if task.is_wanted() => {
                 if task.status.state > TaskState::Complete {
                     failed.push(task.id);
@@ -76,31 +80,32 @@ pub(super) fn reconcile_with(
             _ => {}
         }
     }
-    let mut missing = nodes.candidates;
-    missing.retain(|node| !task_of_node.contains_key(node));
-    if !missing.is_empty() {
-        missing = missing.repeat(copy_count(context, service, stale_count));
+
+    let mut nodes_without_task = nodes.candidates;
+    nodes_without_task.retain(|node| !task_of_node.contains_key(node));
+    if !nodes_without_task.is_empty() {
+        nodes_without_task = nodes_without_task.repeat(copy_count(context, service, stale_count));
     }
-    let stopping: Vec<TaskId> = nodes
+
+    let on_invalid_nodes: Vec<TaskId> = nodes
         .invalid
         .iter()
         .filter_map(|node| task_of_node.get(node))
         .filter(|&&(_, state)| state <= TaskState::Running)
         .map(|&(task, _)| task)
         .collect();
-    let Context {
-        store, queue, now, ..
-    } = context;
-    let (now, cluster) = (*now, Arc::clone(store.cluster()));
-    let mut batch = store.batch(now);
-    for node in missing {
+
+    let now = context.now;
+    let cluster = Arc::clone(context.store.cluster());
+    let mut batch = context.store.batch(now);
+    for node in nodes_without_task {
         let mut task = new_task(&cluster, service, 0, Some(node), now);
         task.desired_state = TaskState::Complete;
         batch.update(|tx| tx.create_task(task));
     }
-    restart_tasks(&mut batch, queue, restart, service, &failed);
+    restart_tasks(&mut batch, &mut context.queue, restart, service, &failed);
     raise_desired_state(&mut batch, &outdated, TaskState::Remove);
-    raise_desired_state(&mut batch, &stopping, TaskState::Shutdown);
+    raise_desired_state(&mut batch, &on_invalid_nodes, TaskState::Shutdown);
     batch.commit();
 }
 

@@ -19,8 +19,9 @@ use super::service::remove_tasks_of_service;
 use super::task_init::check_tasks;
 use crate::base::collections::FlatMap;
 use crate::base::ids::{ServiceId, TaskId};
+use crate::base::kernel::EventQueue;
 use crate::state::chance::{ChoiceSubject, race};
-use crate::state::context::Context;
+use crate::state::context::{Context, Event};
 use crate::state::engine::bugs::EngineBug;
 use crate::state::facts::{HasStateFacts, StateFacts};
 use crate::state::model::{JobIteration, Service, ServiceMode, TaskState, Version};
@@ -32,14 +33,14 @@ pub struct JobsOrchestrator {
     /// Replaces tasks that failed.
     pub restart: RestartSupervisor,
     /// Replicated jobs that needed no changes at their last reconciliation, with its inputs.
-    settled: FlatMap<ServiceId, Basis>,
-    /// The orchestrators that are left from earlier terms of the leader.
+    settled: FlatMap<ServiceId, ReconcileInputs>,
+    /// The number of orchestrators that are left from earlier terms of the leader.
     pub(crate) stale_count: u32,
 }
 
 /// The inputs of a reconciliation: while they are unchanged, so is its result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Basis {
+struct ReconcileInputs {
     service: Version,
     tasks: Stamp,
     ended_starts: u64,
@@ -57,17 +58,21 @@ impl JobsOrchestrator {
     pub fn start(context: &mut Context) -> Self {
         let mut orchestrator = Self::default();
         let restart = &mut orchestrator.restart;
+
         let is_replicated =
             |service: &Service| matches!(service.spec.mode, ServiceMode::ReplicatedJob { .. });
         // Failed tasks are handled when the jobs are reconciled.
         check_tasks(context, restart, is_replicated, |_, _| {});
         let is_global = |service: &Service| service.spec.mode == ServiceMode::GlobalJob;
         check_tasks(context, restart, is_global, global::shut_down_if_misplaced);
-        let jobs = context
+
+        let jobs: Vec<ServiceId> = context
             .store
             .services()
-            .filter(|service| service.spec.mode.is_job());
-        for job in jobs.map(|service| service.id).collect::<Vec<_>>() {
+            .filter(|service| service.spec.mode.is_job())
+            .map(|service| service.id)
+            .collect();
+        for job in jobs {
             orchestrator.reconcile(context, job);
         }
         orchestrator
@@ -79,17 +84,10 @@ impl JobsOrchestrator {
         self.restart.on_change(context, change);
         match change {
             Change::Service(delta) if delta.object().spec.mode.is_job() => {
-                let service = delta.object().id;
                 if delta.present().is_some() {
-                    self.reconcile(context, service);
+                    self.reconcile(context, delta.object().id);
                 } else {
-                    if context.store.tasks_of_service(service).next().is_some() {
-                        let bug = EngineBug::RemovedJobLeavesTasks;
-                        (context.incidents).note_trigger(bug, service, delta.object().name());
-                    }
-                    remove_tasks_of_service(context, service);
-                    self.restart.forget_service(service);
-                    self.settled.remove(&service);
+                    self.job_deleted(context, delta.object());
                 }
             }
             Change::Task(Delta::Updated { new, .. })
@@ -103,6 +101,17 @@ impl JobsOrchestrator {
         }
     }
 
+    fn job_deleted(&mut self, context: &mut Context, job: &Service) {
+        if context.store.tasks_of_service(job.id).next().is_some() {
+            let bug = EngineBug::RemovedJobLeavesTasks;
+            context.incidents.note_trigger(bug, job.id, job.name());
+        }
+
+        remove_tasks_of_service(context, job.id);
+        self.restart.forget_service(job.id);
+        self.settled.remove(&job.id);
+    }
+
     fn reconcile(&mut self, context: &mut Context, id: ServiceId) {
         let Some(service) = context.store.service(id).cloned() else {
             return;
@@ -112,17 +121,23 @@ impl JobsOrchestrator {
                 max_concurrent,
                 total_completions,
             } => {
-                let basis = self.basis(context, &service);
-                if self.settled.get(&id) == Some(&basis) {
+                let inputs = self.inputs(context, &service);
+                if self.settled.get(&id) == Some(&inputs) {
                     return;
                 }
-                let (restart, service) = (&mut self.restart, &service);
+
                 // Upstream only logs the error.
-                let counts = (max_concurrent, total_completions);
-                let _ =
-                    replicated::reconcile_with(context, restart, service, counts, self.stale_count);
-                if self.basis(context, service) == basis {
-                    self.settled.insert(id, basis);
+                let _ = replicated::reconcile_with(
+                    context,
+                    &mut self.restart,
+                    &service,
+                    max_concurrent,
+                    total_completions,
+                    self.stale_count,
+                );
+
+                if self.inputs(context, &service) == inputs {
+                    self.settled.insert(id, inputs);
                 }
             }
             ServiceMode::GlobalJob => {
@@ -132,8 +147,8 @@ impl JobsOrchestrator {
         }
     }
 
-    fn basis(&self, context: &Context, service: &Service) -> Basis {
-        Basis {
+    fn inputs(&self, context: &Context, service: &Service) -> ReconcileInputs {
+        ReconcileInputs {
             service: service.meta.version,
             tasks: context.store.tasks_stamp(service.id),
             ended_starts: self.restart.ended_starts(),
@@ -144,27 +159,35 @@ impl JobsOrchestrator {
 /// How often the missing tasks of a job are created: once by each orchestrator that has not seen
 /// them yet.
 fn copy_count(context: &mut Context, service: &Service, stale_count: u32) -> usize {
-    let of = ChoiceSubject::Service(Some(service.id));
+    /// The low bits of a lot tell the stale orchestrators apart.
+    const ORCHESTRATOR_BITS: u32 = 4;
+
+    let subject = ChoiceSubject::Service(Some(service.id));
     // The version of the store tells one race from the next.
-    let first_lot = u32::try_from(context.store.version().index).unwrap_or_default() << 4;
+    let version = u32::try_from(context.store.version().index).unwrap_or_default();
+    let first_lot = version << ORCHESTRATOR_BITS;
+
     let (mut chooser, _) = context.chooser();
-    let lots = (0..stale_count).map(|stale| first_lot.wrapping_add(stale));
-    let blind = lots.filter(|&lot| !chooser.is_upset(&race::SECOND_ORCHESTRATOR, of, lot, true));
-    1 + blind.count()
+    let duplicate_count = (0..stale_count)
+        .map(|orchestrator| first_lot.wrapping_add(orchestrator))
+        .filter(|&lot| !chooser.is_upset(&race::SECOND_ORCHESTRATOR, subject, lot, true))
+        .count();
+    1 + duplicate_count
 }
 
 /// Passes failed tasks to the restart supervisor, if they are still wanted.
 fn restart_tasks(
     batch: &mut WriteBatch<'_>,
-    queue: &mut crate::base::kernel::EventQueue<crate::state::context::Event>,
+    queue: &mut EventQueue<Event>,
     restart: &mut RestartSupervisor,
     service: &Service,
     tasks: &[TaskId],
 ) {
     for &id in tasks {
         batch.update(|tx| {
-            let task = tx.store().task(id).cloned();
-            if let Some(task) = task.filter(|task| task.is_wanted()) {
+            if let Some(task) = tx.store().task(id).cloned()
+                && task.is_wanted()
+            {
                 restart.restart(tx, queue, service, &task);
             }
         });
@@ -187,7 +210,7 @@ impl HasStateFacts for JobsOrchestrator {
     fn add_facts(&self, facts: &mut StateFacts<'_>) {
         let Self {
             restart,
-            // It only saves work.
+            // This cache only saves work.
             settled: _,
             stale_count,
         } = self;

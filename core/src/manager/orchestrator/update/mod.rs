@@ -67,6 +67,7 @@ impl UpdateSupervisor {
             }
             self.cancel(&mut context.queue, service.id);
         }
+
         let Some(mut updater) = Updater::start(context, service, slots, order) else {
             return;
         };
@@ -129,6 +130,7 @@ impl UpdateSupervisor {
             Change::Task(Delta::Updated { new, .. }) if new.status.state >= TaskState::Running => {
                 let updater = new.service_id.and_then(|id| self.updaters.get_mut(&id));
                 let Some(updater) = updater else { return };
+
                 if updater.task_arrived(new) {
                     self.due.insert(updater.service_id());
                 }
@@ -152,6 +154,7 @@ impl UpdateSupervisor {
         if self.due.is_empty() && restart.ended_services().len() == 0 {
             return;
         }
+
         self.due.extend(restart.ended_services());
         for service in std::mem::take(&mut self.due) {
             let Some(updater) = self.updaters.get_mut(&service) else {

@@ -4,10 +4,9 @@
 //! scaled down at the same time: its slots are sorted.
 
 use crate::base::collections::StableSort as _;
-use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
 use crate::manager::orchestrator::slot::Slot;
-use crate::state::chance::{Alike, ChoiceKind, ChoiceSubject};
+use crate::state::chance::{Alike, ChoiceKind, ChoiceSubject, Explorer};
 use crate::state::context::Context;
 use crate::state::facts::digest_all;
 use crate::state::store::Store;
@@ -26,6 +25,8 @@ pub(super) fn hand_out_order(context: &mut Context, slots: &mut [Slot], order: S
     if order == SlotOrder::Given {
         return;
     }
+
+    // A run that follows a real swarm starts from the order in which that replaced the tasks.
     if let Some(followed) = &context.followed {
         slots.order_by_key(|slot| {
             let task = slot.tasks.first();
@@ -33,27 +34,20 @@ pub(super) fn hand_out_order(context: &mut Context, slots: &mut [Slot], order: S
             next_at.unwrap_or(SimTime::MAX)
         });
     }
+
     let first = slots.first().and_then(|slot| slot.tasks.first());
     let service = ChoiceSubject::Service(first.and_then(|task| task.service_id));
-    let name = |store: &Store, slot: &Slot| {
+    let slot_name = |store: &Store, slot: &Slot| {
         let task = slot.tasks.first();
         task.map(|task| store.task_name(task)).unwrap_or_default()
     };
+
     let (mut chooser, streams) = context.chooser();
-    if let Some(explorer) = chooser.chance.explorer().filter(|_| slots.len() > 1) {
-        let (store, now) = (chooser.store, chooser.now);
+    if slots.len() > 1
+        && let Some(explorer) = chooser.chance.explorer()
+    {
         explorer.reorder(slots, |explorer, slot| {
-            let tasks = || {
-                slot.tasks
-                    .iter()
-                    .map(|it| (explorer.task_kind(store, it), it.status.state, it.node_id))
-            };
-            let node_kind =
-                |node: Option<NodeId>| node.map(|it| explorer.node_kind(store, it, now));
-            Alike {
-                kind: digest_all(tasks().map(|(kind, state, node)| (kind, state, node_kind(node)))),
-                group: digest_all(tasks()),
-            }
+            slot_symmetry(explorer, chooser.store, chooser.now, slot)
         });
     }
     chooser.shuffle(
@@ -61,6 +55,21 @@ pub(super) fn hand_out_order(context: &mut Context, slots: &mut [Slot], order: S
         service,
         slots,
         &mut streams.ties,
-        &name,
+        &slot_name,
     );
+}
+
+/// Tells a search which slots it can exchange. Slots of one kind have equal tasks on nodes that can
+/// be exchanged; slots of one group have them on the same nodes.
+fn slot_symmetry(explorer: &Explorer, store: &Store, now: SimTime, slot: &Slot) -> Alike {
+    let kind = digest_all(slot.tasks.iter().map(|task| {
+        let task_kind = explorer.task_kind(store, task);
+        let node_kind = task.node_id.map(|id| explorer.node_kind(store, id, now));
+        (task_kind, task.status.state, node_kind)
+    }));
+    let group = digest_all(slot.tasks.iter().map(|task| {
+        let task_kind = explorer.task_kind(store, task);
+        (task_kind, task.status.state, task.node_id)
+    }));
+    Alike { kind, group }
 }

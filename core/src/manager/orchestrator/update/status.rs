@@ -37,6 +37,7 @@ pub(super) fn start(context: &mut Context, id: ServiceId) {
     if service.is_none_or(|service| service.update_status.is_some()) {
         return;
     }
+
     let now = context.now;
     edit(context, id, |service| {
         service.update_status = Some(UpdateStatus {
@@ -58,6 +59,7 @@ pub(super) fn complete(context: &mut Context, id: ServiceId) {
     } else {
         (UpdateState::Completed, "update completed")
     };
+
     let now = context.now;
     edit(context, id, |service| {
         if let Some(status) = &mut service.update_status {
@@ -73,19 +75,21 @@ pub(super) fn fail(context: &mut Context, id: ServiceId, task: TaskId, consequen
     let Some(state) = state_of(context, id) else {
         return;
     };
-    let what = match consequence {
+
+    let outcome = match consequence {
         Consequence::Pause => "update paused",
         Consequence::PauseRollback => "rollback paused",
         Consequence::RollBack => "update rolled back",
     };
     let message = format!(
-        "{what} due to failure or early termination of task {}",
+        "{outcome} due to failure or early termination of task {}",
         context.ids.text(task)
     );
     if consequence == Consequence::RollBack {
         roll_back(context, id, message.into());
         return;
     }
+
     let state = if state == UpdateState::RollbackStarted {
         UpdateState::RollbackPaused
     } else {
@@ -105,6 +109,7 @@ fn roll_back(context: &mut Context, id: ServiceId, message: Text) {
     if service.is_none_or(|service| service.previous_spec.is_none()) {
         return;
     }
+
     context.incidents.note_rollback(context.now, id);
     edit(context, id, |service| {
         if let Some(status) = &mut service.update_status {

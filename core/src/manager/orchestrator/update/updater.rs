@@ -10,8 +10,7 @@ use super::worker::{self, Worker};
 use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _, FlatMap, VecDeque};
 use crate::base::ids::{ServiceId, TaskId};
 use crate::base::kernel::{EventQueue, Timer};
-use crate::base::time::MINUTE;
-use crate::base::time::{SECOND, SimTime};
+use crate::base::time::{MINUTE, SECOND, SimTime};
 use crate::manager::orchestrator::dirty::is_task_dirty;
 use crate::manager::orchestrator::restart::RestartSupervisor;
 use crate::manager::orchestrator::slot::Slot;
@@ -44,12 +43,11 @@ pub(super) struct Updater {
     failure_count: u32,
     /// Tasks that failed after the last slot was taken; they are counted when monitoring starts.
     uncounted: Vec<TaskId>,
-    /// Tasks whose failure stops the update, and their workers if these take a slot before it does.
-    fatal: Vec<(TaskId, Option<usize>)>,
-    /// Tasks whose failure was tolerated at this moment, and their workers. These are not back for
-    /// another slot before the updater has read the other failures of the moment (the `select` of
-    /// `slotsLoop`).
-    tolerated: Vec<(TaskId, usize)>,
+    /// The failures of this moment that are about to stop the update.
+    fatal: Vec<FatalFailure>,
+    /// The failures that were tolerated at this moment. Their workers are not back for another slot
+    /// before the updater has read the other failures of the moment (the `select` of `slotsLoop`).
+    tolerated: Vec<ToleratedFailure>,
     /// The end of the monitoring period, once all workers are done.
     monitor_timer: Option<Timer>,
     /// The update was paused or rolled back, so it must not be marked as completed.
@@ -67,6 +65,22 @@ struct CreatedTask {
     is_counted: bool,
 }
 
+/// The failure of a task that stops the update, alone or with others of the same moment.
+#[derive(Clone, Copy, Debug)]
+struct FatalFailure {
+    task: TaskId,
+    /// The index of the task's worker, if that takes another slot before the update stops.
+    winning_worker: Option<usize>,
+}
+
+/// The failure of a task that `max_failure_ratio` allows.
+#[derive(Clone, Copy, Debug)]
+struct ToleratedFailure {
+    task: TaskId,
+    /// The index of the task's worker.
+    worker: usize,
+}
+
 /// What an update is busy with, for reports.
 #[derive(Clone, Debug)]
 pub(crate) struct UpdaterWork {
@@ -78,6 +92,33 @@ pub(crate) struct UpdaterWork {
     pub(crate) rests_until: Option<SimTime>,
     /// The end of the monitoring period, once all workers are done.
     pub(crate) monitors_until: Option<SimTime>,
+}
+
+/// Whether a slot needs an update: its task is out of date, or it has several tasks.
+fn is_slot_dirty(context: &Context, service: &Service, slot: &Slot) -> bool {
+    match &slot.tasks[..] {
+        [] => false,
+        [task] => is_task_dirty(&context.store, &context.ids, service, task),
+        _ => true,
+    }
+}
+
+fn is_rolling_back(service: &Service) -> bool {
+    let status = service.update_status.as_ref();
+    status.is_some_and(|status| status.state == UpdateState::RollbackStarted)
+}
+
+/// The settings of a service's update, or of its rollback if one has started, with defaults.
+fn effective_config(service: &Service) -> UpdateConfig {
+    let mut config = if is_rolling_back(service) {
+        service.spec.rollback.unwrap_or_default()
+    } else {
+        service.spec.update.unwrap_or_default()
+    };
+    if config.monitor_ns == 0 {
+        config.monitor_ns = UpdateConfig::default().monitor_ns;
+    }
+    config
 }
 
 impl Updater {
@@ -96,15 +137,11 @@ impl Updater {
         ) {
             return None;
         }
-        let is_dirty = |slot: &Slot| match &slot.tasks[..] {
-            [task] => is_task_dirty(&context.store, &context.ids, service, task),
-            tasks => !tasks.is_empty(),
-        };
+
         let mut dirty = slots;
         let resumed = worker::resume(context, service, &mut dirty);
-        dirty.retain(is_dirty);
-        let dirty_count = dirty.len() + resumed.len();
-        if dirty_count == 0 {
+        dirty.retain(|slot| is_slot_dirty(context, service, slot));
+        if dirty.is_empty() && resumed.is_empty() {
             if matches!(
                 state,
                 Some(UpdateState::Updating | UpdateState::RollbackStarted)
@@ -113,34 +150,34 @@ impl Updater {
             }
             return None;
         }
+
         if state.is_none() {
             status::start(context, service.id);
         }
         hand_out_order(context, &mut dirty, order);
-        let spec = &service.spec;
-        let is_rollback = state == Some(UpdateState::RollbackStarted);
-        let config = if is_rollback {
-            spec.rollback
-        } else {
-            spec.update
-        };
-        let mut config = config.unwrap_or_default();
-        if config.monitor_ns == 0 {
-            config.monitor_ns = UpdateConfig::default().monitor_ns;
-        }
+        Some(Self::new(service, dirty, resumed))
+    }
+
+    /// Creates an updater from the slots that wait for a worker and the workers that have a slot.
+    fn new(service: &Arc<Service>, dirty: Vec<Slot>, resumed: Vec<Worker>) -> Self {
+        let config = effective_config(service);
+        let dirty_count = dirty.len() + resumed.len();
         // More workers than slots would stay idle.
         let worker_count = match usize::try_from(config.parallelism) {
             Ok(0) | Err(_) => dirty_count,
             Ok(parallelism) => parallelism.min(dirty_count).max(resumed.len()),
         };
+
         let created = resumed
             .iter()
             .filter_map(Worker::task)
-            .map(|it| (it, CreatedTask::default()))
+            .map(|task| (task, CreatedTask::default()))
             .collect_tree();
-        let (busy_count, mut workers) = (resumed.len(), resumed);
+        let busy_count = resumed.len();
+        let mut workers = resumed;
         workers.resize(worker_count, Worker::Idle);
-        Some(Self {
+
+        Self {
             service: Arc::clone(service),
             config,
             dirty_count: u32::try_from(dirty_count).unwrap_or(u32::MAX),
@@ -156,7 +193,7 @@ impl Updater {
             tolerated: Vec::new(),
             monitor_timer: None,
             is_stopped: false,
-        })
+        }
     }
 
     pub(super) fn service_id(&self) -> ServiceId {
@@ -217,7 +254,7 @@ impl Updater {
             && matches!(worker, Worker::Resting { .. })
         {
             *worker = Worker::Idle;
-            self.tolerated.retain(|&(_, it)| it != index);
+            self.tolerated.retain(|failure| failure.worker != index);
             self.busy_count -= 1;
             self.due.insert(index);
         }
@@ -229,7 +266,9 @@ impl Updater {
         match self.created.get_mut(&task.id) {
             Some(created) if created.seen.is_none() => {
                 created.seen = Some(task.status.state);
-                self.due.extend(self.waiting.get(&task.id));
+                if let Some(&worker) = self.waiting.get(&task.id) {
+                    self.due.insert(worker);
+                }
                 true
             }
             _ => false,
@@ -248,32 +287,58 @@ impl Updater {
         if !is_watching || !self.created.contains_key(&task) {
             return UpdaterState::Waiting;
         }
+
         if self.monitor_timer.is_some() {
-            if !self.count_failure(context, task) {
-                return UpdaterState::Waiting;
-            }
-            if !self.is_stopped {
-                status::complete(context, self.service.id);
-            }
-            return UpdaterState::Done;
+            return self.count_monitored_failure(context, task);
         }
-        let worker = self.freed_worker(restart, task);
-        let is_racing = worker.is_some() && self.is_ratio_exceeded(self.failure_count + 1);
-        if !is_racing && self.fatal.is_empty() {
-            self.take_failure(context, task);
-            let worker = worker.filter(|_| self.others_can_stop());
-            self.tolerated.extend(worker.map(|index| (task, index)));
+
+        // A failure that both frees a worker and stops the update starts a race between the two.
+        let freed_worker = self.freed_worker(restart, task);
+        let is_racing = freed_worker.is_some() && self.is_ratio_exceeded(self.failure_count + 1);
+        if is_racing || !self.fatal.is_empty() {
+            self.join_race(context, failed, freed_worker);
             return UpdaterState::Waiting;
         }
-        let is_first = self.fatal.is_empty() && self.tolerated.is_empty();
-        for (earlier, index) in std::mem::take(&mut self.tolerated) {
-            let stored = context.store.task(earlier).cloned();
-            let wins = stored.is_some_and(|it| self.wins_slot(context, &it, false));
-            self.fatal.push((earlier, wins.then_some(index)));
+
+        self.take_failure(context, task);
+        if let Some(worker) = freed_worker
+            && self.others_can_stop()
+        {
+            self.tolerated.push(ToleratedFailure { task, worker });
         }
-        let worker = worker.filter(|_| self.wins_slot(context, failed, is_first));
-        self.fatal.push((task, worker));
         UpdaterState::Waiting
+    }
+
+    /// Adds a failure to those that stop the update, after the tolerated ones of this moment, and
+    /// decides for each whether its worker still gets a slot. `end_races` acts on the result.
+    fn join_race(&mut self, context: &mut Context, failed: &Task, freed_worker: Option<usize>) {
+        let is_first = self.fatal.is_empty() && self.tolerated.is_empty();
+
+        for earlier in std::mem::take(&mut self.tolerated) {
+            let task = context.store.task(earlier.task).cloned();
+            let wins = task.is_some_and(|task| self.wins_slot(context, &task, false));
+            self.fatal.push(FatalFailure {
+                task: earlier.task,
+                winning_worker: wins.then_some(earlier.worker),
+            });
+        }
+
+        let wins = freed_worker.is_some() && self.wins_slot(context, failed, is_first);
+        self.fatal.push(FatalFailure {
+            task: failed.id,
+            winning_worker: if wins { freed_worker } else { None },
+        });
+    }
+
+    /// Counts a failure after all workers are done, and ends the update if there are too many.
+    fn count_monitored_failure(&mut self, context: &mut Context, task: TaskId) -> UpdaterState {
+        if !self.count_failure(context, task) {
+            return UpdaterState::Waiting;
+        }
+        if !self.is_stopped {
+            status::complete(context, self.service.id);
+        }
+        UpdaterState::Done
     }
 
     /// Whether the update stops if the tasks of all other workers fail, too.
@@ -284,7 +349,8 @@ impl Updater {
 
     /// Returns the worker that asks for another slot because its task has failed.
     fn freed_worker(&self, restart: &RestartSupervisor, task: TaskId) -> Option<usize> {
-        let (index, created) = (*self.waiting.get(&task)?, self.created.get(&task)?);
+        let index = *self.waiting.get(&task)?;
+        let created = self.created.get(&task)?;
         let is_freed = !self.queue.is_empty()
             && self.config.delay_ns == 0
             && !created.is_counted
@@ -292,22 +358,37 @@ impl Updater {
         is_freed.then_some(index)
     }
 
-    /// Whether such a worker gets its slot although the update is about to stop. `is_first` says
-    /// that the first failure of this moment both frees the worker and stops the update.
+    /// Whether the worker of a failed task gets another slot although the update is about to stop.
+    /// `is_first` says that the first failure of this moment both frees the worker and stops the
+    /// update.
     fn wins_slot(&self, context: &mut Context, failed: &Task, is_first: bool) -> bool {
         if let Some(followed) = &context.followed {
-            let taken = self.fatal.iter().filter(|(_, it)| it.is_some()).count();
-            let old = self.queue.get(taken).and_then(|slot| slot.tasks.first());
+            // The worker wins if the real swarm replaced the task of the next slot at once.
+            let taken_count = self
+                .fatal
+                .iter()
+                .filter(|failure| failure.winning_worker.is_some())
+                .count();
+            let old = self
+                .queue
+                .get(taken_count)
+                .and_then(|slot| slot.tasks.first());
             let next_at = old.and_then(|old| followed.next_created_at(&context.store, old));
             return next_at.is_some_and(|at| at < context.now + SECOND);
         }
-        let (race, goes_on_mostly) = match (self.workers.len(), is_first) {
+
+        let (race, usually_wins) = match (self.workers.len(), is_first) {
             (1, _) => (&race::NEXT_SLOT_OF_ONE, false),
             (_, true) => (&race::NEXT_SLOT_OF_SEVERAL, true),
             _ => (&race::FURTHER_SLOT, false),
         };
-        let of = ChoiceSubject::Task(failed);
-        context.chooser().0.is_upset(race, of, failed.id.0, true) != goes_on_mostly
+        let (mut chooser, _) = context.chooser();
+        let is_upset = chooser.is_upset(race, ChoiceSubject::Task(failed), failed.id.0, true);
+        if is_upset {
+            !usually_wins
+        } else {
+            usually_wins
+        }
     }
 
     /// Handles a failure before the monitoring period.
@@ -322,17 +403,16 @@ impl Updater {
     /// Lets the workers that have won their races take a slot, then stops the update.
     fn end_races(&mut self, context: &mut Context, restart: &mut RestartSupervisor) {
         let fatal = std::mem::take(&mut self.fatal);
-        for index in fatal.iter().filter_map(|&(_, worker)| worker) {
+        for index in fatal.iter().filter_map(|failure| failure.winning_worker) {
             if let Worker::Resting { timer } = self.workers[index] {
                 context.queue.cancel(timer);
                 self.end_rest(index);
             }
-            self.busy_count -= usize::from(self.is_busy(index));
             self.advance_worker(context, restart, index);
-            self.busy_count += usize::from(self.is_busy(index));
         }
-        for (task, _) in fatal {
-            self.take_failure(context, task);
+
+        for failure in fatal {
+            self.take_failure(context, failure.task);
         }
     }
 
@@ -348,13 +428,14 @@ impl Updater {
         if created.is_counted || is_late {
             return false;
         }
+
         created.is_counted = true;
         self.failure_count += 1;
         if !self.is_ratio_exceeded(self.failure_count) {
             return false;
         }
-        let status = self.service.update_status.as_ref();
-        let is_rollback = status.is_some_and(|s| s.state == UpdateState::RollbackStarted);
+
+        let is_rollback = is_rolling_back(&self.service);
         let consequence = match self.config.failure_action {
             FailureAction::Continue => return false,
             FailureAction::Pause => Consequence::Pause,
@@ -384,22 +465,10 @@ impl Updater {
         if self.monitor_timer.is_some() {
             return UpdaterState::Waiting;
         }
+
         self.end_races(context, restart);
-        let mut next = 0;
-        loop {
-            let ended = restart.take_ended(self.service.id);
-            let woken = ended.iter().filter_map(|task| self.waiting.get(task));
-            self.due.extend(woken);
-            // Workers before the current one continue the next time.
-            let Some(&index) = self.due.range(next..).next() else {
-                break;
-            };
-            self.due.remove(&index);
-            next = index + 1;
-            self.busy_count -= usize::from(self.is_busy(index));
-            self.advance_worker(context, restart, index);
-            self.busy_count += usize::from(self.is_busy(index));
-        }
+        self.advance_due_workers(context, restart);
+
         if self.busy_count > 0 {
             return UpdaterState::Waiting;
         }
@@ -409,20 +478,37 @@ impl Updater {
         self.monitor(context)
     }
 
+    /// Runs the workers that are due, in the order of their indices and each at most once.
+    fn advance_due_workers(&mut self, context: &mut Context, restart: &mut RestartSupervisor) {
+        let mut next_index = 0;
+        loop {
+            let ended = restart.take_ended(self.service.id);
+            let woken = ended.iter().filter_map(|task| self.waiting.get(task));
+            self.due.extend(woken);
+
+            // Workers before the current one continue the next time.
+            let Some(&index) = self.due.range(next_index..).next() else {
+                break;
+            };
+            self.due.remove(&index);
+            next_index = index + 1;
+            self.advance_worker(context, restart, index);
+        }
+    }
+
     /// Starts the monitoring period after all workers are done.
     fn monitor(&mut self, context: &mut Context) -> UpdaterState {
         let config = &mut self.config;
         if config.delay_ns >= config.monitor_ns {
             config.monitor_ns = config.delay_ns.saturating_add(SECOND);
         }
+
         for task in std::mem::take(&mut self.uncounted) {
-            if self.count_failure(context, task) {
-                if !self.is_stopped {
-                    status::complete(context, self.service.id);
-                }
+            if self.count_monitored_failure(context, task) == UpdaterState::Done {
                 return UpdaterState::Done;
             }
         }
+
         let service = self.service.id;
         let over = Event::UpdateMonitorOver { service };
         self.monitor_timer = Some(context.after(self.config.monitor_ns, over));
@@ -438,13 +524,24 @@ impl Updater {
         !matches!(self.workers[worker], Worker::Idle)
     }
 
-    /// Runs a worker until it has to wait.
+    /// Runs a worker until it has to wait, and keeps `busy_count` up to date.
     fn advance_worker(
         &mut self,
         context: &mut Context,
         restart: &mut RestartSupervisor,
         index: usize,
     ) {
+        if self.is_busy(index) {
+            self.busy_count -= 1;
+        }
+        self.run_worker(context, restart, index);
+        if self.is_busy(index) {
+            self.busy_count += 1;
+        }
+    }
+
+    /// Takes a worker from state to state until it has to wait, or no slot is left for it.
+    fn run_worker(&mut self, context: &mut Context, restart: &mut RestartSupervisor, index: usize) {
         loop {
             let worker = std::mem::take(&mut self.workers[index]);
             if !self.may_go_on(restart, &worker) {
@@ -455,9 +552,11 @@ impl Updater {
                 self.workers[index] = worker;
                 return;
             }
+
             if let Some(task) = worker.task() {
                 self.waiting.remove(&task);
             }
+
             let next = match worker {
                 Worker::Idle => {
                     let Some(slot) = self.queue.pop_front() else {
@@ -471,6 +570,8 @@ impl Updater {
                 }
                 Worker::Keeping { .. } | Worker::Resting { .. } => Worker::Idle,
             };
+
+            // A worker that is done with its slot waits for the update delay.
             self.workers[index] = match next {
                 Worker::Idle => self.rest(context, index),
                 next => next,
@@ -520,9 +621,11 @@ impl Updater {
     /// Starts the delay after a slot. It also applies after the last one. Without a delay, the
     /// worker of a tolerated failure still waits for the other events of this moment.
     fn rest(&self, context: &mut Context, index: usize) -> Worker {
-        if self.config.delay_ns == 0 && self.tolerated.iter().all(|&(_, it)| it != index) {
+        let has_tolerated_failure = || self.tolerated.iter().any(|failure| failure.worker == index);
+        if self.config.delay_ns == 0 && !has_tolerated_failure() {
             return Worker::Idle;
         }
+
         let over = Event::UpdateDelayOver {
             service: self.service.id,
             worker: u32::try_from(index).unwrap_or(u32::MAX),
@@ -532,7 +635,7 @@ impl Updater {
     }
 }
 
-/// At rest, an update waits for tasks that find no node.
+/// An update can be part of an idle swarm: it then waits for tasks that find no node.
 impl HasStateFacts for Updater {
     fn add_facts(&self, facts: &mut StateFacts<'_>) {
         let Self {
@@ -555,6 +658,7 @@ impl HasStateFacts for Updater {
         } = self;
         facts.require(due.is_empty() && monitor_timer.is_none());
         facts.require(uncounted.is_empty() && fatal.is_empty() && tolerated.is_empty());
+
         facts.of_swarm(
             "updater",
             (
@@ -568,18 +672,22 @@ impl HasStateFacts for Updater {
         for (place, slot) in queue.iter().enumerate() {
             facts.of_slot(service.id, slot.key, "to be updated", place);
         }
+
         let store = facts.store;
         for task in workers.iter().filter_map(|it| store.task(it.task()?)) {
             facts.of_task(task, "awaited", ());
         }
-        for (task, it) in created
-            .iter()
-            .filter_map(|(id, it)| Some((store.task(*id)?, it)))
-        {
+        for (&id, created_task) in created {
+            let Some(task) = store.task(id) else {
+                continue;
+            };
             // A failure counts within the time of monitoring.
-            let age_ns = it.started_at.map(|at| facts.now.since(at));
-            let is_watched = age_ns.filter(|&it| it <= self.config.monitor_ns.max(MINUTE));
-            facts.of_task(task, "created", (it.seen, it.is_counted, is_watched));
+            let monitored_age_ns = created_task
+                .started_at
+                .map(|at| facts.now.since(at))
+                .filter(|&age_ns| age_ns <= self.config.monitor_ns.max(MINUTE));
+            let fact = (created_task.seen, created_task.is_counted, monitored_age_ns);
+            facts.of_task(task, "created", fact);
         }
     }
 }

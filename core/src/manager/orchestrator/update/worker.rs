@@ -20,30 +20,23 @@ use crate::state::store::Transaction;
 /// The state of a worker.
 #[derive(Clone, Debug, Default)]
 pub(super) enum Worker {
-    /// It has no slot.
+    /// Has no slot.
     #[default]
     Idle,
     /// Waits until a kept task may start.
-    Keeping {
-        /// The task.
-        task: TaskId,
-    },
+    Keeping { task: TaskId },
     /// Waits until a new task may start, then until it is running or has ended.
     Replacing {
-        /// The task.
         task: TaskId,
         /// The slot before the update.
         slot: Slot,
     },
     /// Waits for the update delay.
-    Resting {
-        /// The timer.
-        timer: Timer,
-    },
+    Resting { timer: Timer },
 }
 
 impl Worker {
-    /// The task that it waits for.
+    /// The task that the worker waits for.
     pub(super) fn task(&self) -> Option<TaskId> {
         match self {
             Self::Keeping { task } | Self::Replacing { task, .. } => Some(*task),
@@ -77,28 +70,27 @@ fn task_to_keep<'s>(context: &Context, service: &Service, slot: &'s Slot) -> Opt
 /// leader would not wait for them, but the real leader has not changed.
 pub(super) fn resume(context: &Context, service: &Service, slots: &mut Vec<Slot>) -> Vec<Worker> {
     let state = service.update_status.as_ref().map(|it| it.state);
-    let mut workers = Vec::new();
-    if context.now == SimTime::ZERO
-        && matches!(
-            state,
-            Some(UpdateState::Updating | UpdateState::RollbackStarted)
-        )
-    {
-        slots.retain_mut(|slot| {
-            let Some(task) = task_to_keep(context, service, slot)
-                .filter(|it| it.status.state < TaskState::Running)
-                .map(|it| it.id)
-            else {
-                return true;
-            };
-            slot.tasks.retain(|it| it.id != task);
-            workers.push(Worker::Replacing {
-                task,
-                slot: slot.clone(),
-            });
-            false
-        });
+    let is_updating = matches!(
+        state,
+        Some(UpdateState::Updating | UpdateState::RollbackStarted)
+    );
+    if context.now != SimTime::ZERO || !is_updating {
+        return Vec::new();
     }
+
+    let mut workers = Vec::new();
+    slots.retain_mut(|slot| {
+        let starting_task = match task_to_keep(context, service, slot) {
+            Some(task) if task.status.state < TaskState::Running => task.id,
+            _ => return true,
+        };
+        slot.tasks.retain(|task| task.id != starting_task);
+        workers.push(Worker::Replacing {
+            task: starting_task,
+            slot: slot.clone(),
+        });
+        false
+    });
     workers
 }
 
@@ -126,12 +118,17 @@ fn keep(
     slot: &Slot,
     kept: &Arc<Task>,
 ) -> Worker {
-    let others = slot.tasks.iter().filter(|task| task.id != kept.id);
-    let others: Vec<Arc<Task>> = others.cloned().collect();
-    let removed = context
+    let others: Vec<Arc<Task>> = slot
+        .tasks
+        .iter()
+        .filter(|task| task.id != kept.id)
+        .cloned()
+        .collect();
+    let last_shut_down = context
         .store
         .update(context.now, |tx| shut_down_old(tx, &others));
-    match removed {
+
+    match last_shut_down {
         Ok(old) if kept.desired_state != TaskState::Running => {
             let old = still_running(old);
             restart.delay_start(&mut context.queue, context.now, kept.id, 0, old);
@@ -151,7 +148,8 @@ fn replace(
 ) -> Result<TaskId, Refused> {
     let first = slot.tasks.first().ok_or(Refused)?;
     let is_global = matches!(service.spec.mode, ServiceMode::Global);
-    let node = first.node_id.filter(|_| is_global);
+    let node = if is_global { first.node_id } else { None };
+
     let now = context.now;
     let (task, old) = context.store.update(now, |tx| {
         if tx.store().service(service.id).is_none() {
@@ -166,6 +164,7 @@ fn replace(
         };
         Ok((task, old))
     })?;
+
     restart.delay_start(&mut context.queue, now, task, 0, still_running(old));
     Ok(task)
 }
@@ -201,6 +200,7 @@ fn shut_down_old(
             is_refused = true;
         }
     }
+
     if last.is_none() && is_refused {
         return Err(Refused);
     }
