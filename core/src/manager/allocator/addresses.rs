@@ -20,8 +20,11 @@ const DEFAULT_POOL: Cidr = Cidr {
 /// The range of VXLAN IDs.
 const VXLAN_FIRST: u32 = 4096;
 const VXLAN_LAST: u32 = (1 << 24) - 1;
-/// The driver option that shows them.
+/// The driver option that shows a network's VXLAN ID.
 pub(super) const VXLAN_OPTION: &str = "com.docker.network.driver.overlay.vxlanid_list";
+
+/// Subnets with a prefix this long or longer have no network and broadcast addresses (RFC 3021).
+const POINT_TO_POINT_PREFIX_BITS: u8 = 31;
 
 /// The addresses of all networks.
 #[derive(Clone, Debug)]
@@ -60,7 +63,7 @@ impl Pool {
         let (first, last) = bounds(subnet);
         let (range_first, range_last) = bounds(range);
         let mut addresses = Serial::new(range_first, range_last);
-        if subnet.prefix_bits < 31 {
+        if subnet.prefix_bits < POINT_TO_POINT_PREFIX_BITS {
             addresses.take(first);
             addresses.take(last);
         }
@@ -74,6 +77,16 @@ impl Pool {
 
     fn take(&mut self, address: Ipv4Addr) -> bool {
         self.addresses.take(address.to_bits())
+    }
+
+    /// Reserves the gateway that a config names, or else the first free address.
+    fn reserve_gateway(&mut self, config: &IpamConfig) -> Option<Ipv4Addr> {
+        if config.gateway.is_empty() {
+            return Some(self.give()?.address);
+        }
+        let gateway = config.gateway.parse().ok()?;
+        self.take(gateway);
+        Some(gateway)
     }
 
     fn cidr(&self, address: Ipv4Addr) -> Cidr {
@@ -123,68 +136,86 @@ impl Addresses {
                 options: Labels::new(),
             });
         }
+
         // A new leader reallocates exactly what the network already has.
-        let (wanted, restored) = if network.ipam.is_empty() {
-            (&network.spec.ipam, false)
+        let (configs, requested_options) = if network.ipam.is_empty() {
+            (&network.spec.ipam, &network.spec.driver_options)
         } else {
-            (&network.ipam, true)
+            (&network.ipam, &network.driver_state_options)
         };
-        let any = [IpamConfig::default()];
-        let wanted: &[IpamConfig] = if wanted.is_empty() { &any } else { wanted };
+        let any_subnet = [IpamConfig::default()];
+        let configs: &[IpamConfig] = if configs.is_empty() {
+            &any_subnet
+        } else {
+            configs
+        };
+
         let mut pools: Vec<Pool> = Vec::new();
         let mut ipam: Vec<IpamConfig> = Vec::new();
-        for config in wanted {
-            let taken_until = |subnet: Cidr| {
-                let own = pools.iter().filter(|pool| pool.subnet.overlaps(subnet));
-                let own = own.map(|pool| bounds(pool.subnet).1).max();
-                let (first, last) = bounds(subnet);
-                own.max(self.subnets.last_overlap(first, last))
-            };
-            let subnet = if config.subnet.is_empty() {
-                lowest_free(&self.founding, taken_until)?
-            } else {
-                let subnet = config.subnet.parse::<Cidr>().ok()?.subnet();
-                taken_until(subnet).is_none().then_some(subnet)?
-            };
-            let range = if config.range.is_empty() {
-                subnet
-            } else {
-                config.range.parse::<Cidr>().ok()?.subnet()
-            };
-            let mut pool = Pool::new(subnet, range);
-            let gateway = if config.gateway.is_empty() {
-                pool.give()?.address
-            } else {
-                let gateway = config.gateway.parse().ok()?;
-                pool.take(gateway);
-                gateway
-            };
+        for config in configs {
+            let mut pool = self.new_pool(config, &pools)?;
+            let gateway = pool.reserve_gateway(config)?;
             ipam.push(IpamConfig {
-                subnet: subnet.to_string(),
+                subnet: pool.subnet.to_string(),
                 range: config.range.clone(),
                 gateway: gateway.to_string(),
             });
             pools.push(pool);
         }
-        let known = if restored {
-            &network.driver_state_options
-        } else {
-            &network.spec.driver_options
-        };
-        let asked_for = known.get(VXLAN_OPTION).and_then(|text| text.parse().ok());
-        let vxlan = match asked_for {
-            Some(number) => self.vxlans.take(number).then_some(number),
-            None => self.vxlans.give(),
-        };
+
+        let vxlan = self.allocate_vxlan(requested_options)?;
         let mut options = network.spec.driver_options.clone();
-        options.insert(VXLAN_OPTION.to_owned(), vxlan?.to_string());
+        options.insert(VXLAN_OPTION.to_owned(), vxlan.to_string());
+
+        // The subnets are only reserved now that nothing can fail.
         for pool in &pools {
             let (first, last) = bounds(pool.subnet);
             self.subnets.insert(first, last);
         }
-        self.networks
-            .insert(network.id, Allocated { pools, vxlan }.into());
+        let allocated = Allocated {
+            pools,
+            vxlan: Some(vxlan),
+        };
+        self.networks.insert(network.id, allocated.into());
         Some(AllocationState { ipam, options })
+    }
+
+    /// Creates the pool for the subnet that a config names, or else for the lowest free one. The
+    /// subnet may overlap neither another network nor the `earlier_pools` of its own.
+    fn new_pool(&self, config: &IpamConfig, earlier_pools: &[Pool]) -> Option<Pool> {
+        let taken_until = |subnet: Cidr| {
+            let in_this_network = earlier_pools
+                .iter()
+                .filter(|pool| pool.subnet.overlaps(subnet))
+                .map(|pool| pool.subnet.last().to_bits())
+                .max();
+            let (first, last) = bounds(subnet);
+            in_this_network.max(self.subnets.last_overlap(first, last))
+        };
+        let subnet = if config.subnet.is_empty() {
+            lowest_free(&self.founding, taken_until)?
+        } else {
+            let subnet = config.subnet.parse::<Cidr>().ok()?.subnet();
+            if taken_until(subnet).is_some() {
+                return None;
+            }
+            subnet
+        };
+
+        let range = if config.range.is_empty() {
+            subnet
+        } else {
+            config.range.parse::<Cidr>().ok()?.subnet()
+        };
+        Some(Pool::new(subnet, range))
+    }
+
+    /// Allocates the VXLAN ID that the driver options name, or else the next free one.
+    fn allocate_vxlan(&mut self, options: &Labels) -> Option<u32> {
+        match options.get(VXLAN_OPTION).and_then(|text| text.parse().ok()) {
+            Some(number) => self.vxlans.take(number).then_some(number),
+            None => self.vxlans.give(),
+        }
     }
 
     /// Frees everything allocated to a network.
@@ -209,10 +240,15 @@ impl Addresses {
 
     /// Assigns and frees `count` addresses one after the other. False if there is no free address.
     pub(super) fn pass_over(&mut self, network: NetworkId, count: usize) -> bool {
-        let allocated = self.networks.get_mut(&network).into_iter();
-        let mut pools = allocated.flat_map(|allocated| &mut allocated.pools);
-        let pool = pools.find(|pool| !pool.addresses.is_full());
-        pool.map(|pool| pool.addresses.pass_over(count)).is_some()
+        let Some(allocated) = self.networks.get_mut(&network) else {
+            return false;
+        };
+        let mut pools = allocated.pools.iter_mut();
+        let Some(pool) = pools.find(|pool| !pool.addresses.is_full()) else {
+            return false;
+        };
+        pool.addresses.pass_over(count);
+        true
     }
 
     /// Whether a network has no free address left.
@@ -231,8 +267,9 @@ impl Addresses {
         let Some(allocated) = self.networks.get_mut(&network) else {
             return false;
         };
-        let mut pools = allocated.pools.iter_mut();
-        pools
+        allocated
+            .pools
+            .iter_mut()
             .find(|pool| pool.subnet.contains(address.address))
             .is_some_and(|pool| pool.take(address.address))
     }
@@ -262,7 +299,9 @@ fn lowest_free(founding: &Founding, taken_until: impl Fn(Cidr) -> Option<u32>) -
         pools => pools,
     };
     let bits = founding.subnet_bits;
-    let step = 1u32.checked_shl(32 - u32::from(bits.min(32)))?;
+    let host_bits = Ipv4Addr::BITS.saturating_sub(u32::from(bits));
+    let subnet_size = 1u32.checked_shl(host_bits)?;
+
     pools.iter().find_map(|pool| {
         let (first, last) = bounds(*pool);
         let mut address = first;
@@ -271,8 +310,9 @@ fn lowest_free(founding: &Founding, taken_until: impl Fn(Cidr) -> Option<u32>) -
             let Some(end) = taken_until(subnet) else {
                 return Some(subnet);
             };
-            let steps = (end.max(address) - first) / step + 1;
-            address = first.checked_add(steps.checked_mul(step)?)?;
+            // Go on with the first subnet of the pool that begins after the taken addresses.
+            let next_index = (end.max(address) - first) / subnet_size + 1;
+            address = first.checked_add(next_index.checked_mul(subnet_size)?)?;
         }
         None
     })

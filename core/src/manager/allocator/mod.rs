@@ -19,16 +19,16 @@ use std::sync::Arc;
 
 use addresses::Addresses;
 use ports::Ports;
-use waiting::{AllocationObstacle, Waiting, WaitingKey};
+use waiting::{AllocationObstacle, FailedAllocation, ServiceAtVersion, Waiting};
 
 use crate::base::collections::{BTreeSet, CopyOnWrite, FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::{NetworkId, NodeId, ServiceId, TaskId};
 use crate::base::time::{MINUTE, SimTime};
 use crate::state::context::Context;
 use crate::state::model::{
-    Cidr, Endpoint, Network, NetworkAttachment, Node, Service, Task, TaskSpec, TaskState, Text,
+    Endpoint, Network, NetworkAttachment, Node, Service, Task, TaskSpec, TaskState, Text,
 };
-use crate::state::store::{Change, Delta, Store};
+use crate::state::store::{Change, Delta, Store, Transaction};
 
 const MESSAGE_PENDING: Text = Text::constant("pending task scheduling");
 
@@ -99,40 +99,38 @@ impl Allocator {
         let mut networks: Vec<&Arc<Network>> = store.networks().collect();
         networks.order_by_key(|network| (!network.spec.ingress, network.id));
         for network in networks {
-            self.know(context, network);
+            self.register_network(context, network);
             if network.driver_state_name.is_empty() {
                 self.work.push(Work::NetworkCreated(network.id));
             } else {
                 self.addresses.allocate(network);
             }
         }
+
         for node in store.nodes() {
-            self.take_all(&node.attachments);
+            self.reserve_attachments(&node.attachments);
             self.work.push(Work::Node(node.id));
         }
+
         for service in store.services() {
-            let endpoint = service.endpoint.as_deref();
-            if let Some(endpoint) = endpoint {
-                self.ports.restore(&endpoint.ports);
-                for vip in &endpoint.virtual_ips {
-                    if let Some(address) = vip.address {
-                        self.addresses.take(vip.network, address);
-                    }
-                }
+            if let Some(endpoint) = &service.endpoint {
+                self.reserve_endpoint(endpoint);
             }
             self.work.push(Work::Service(service.id));
         }
+
         for task in store.tasks() {
             if task.status.state == TaskState::New {
                 self.waiting.insert(task);
             } else if task.status.state <= TaskState::Running && !task.networks.is_empty() {
-                self.take_all(&task.networks);
+                self.reserve_attachments(&task.networks);
                 self.holders.insert(task.id);
             }
         }
     }
 
-    fn know(&mut self, context: &Context, network: &Network) {
+    /// Makes a network known to the specs that name it, and lets all waiting tasks try again.
+    fn register_network(&mut self, context: &Context, network: &Network) {
         let text = context.ids.text(network.id);
         self.networks_by_text.insert(text, network.id);
         self.waiting.retry_all();
@@ -141,7 +139,16 @@ impl Allocator {
         }
     }
 
-    fn take_all(&mut self, attachments: &[NetworkAttachment]) {
+    fn reserve_endpoint(&mut self, endpoint: &Endpoint) {
+        self.ports.restore(&endpoint.ports);
+        for vip in &endpoint.virtual_ips {
+            if let Some(address) = vip.address {
+                self.addresses.take(vip.network, address);
+            }
+        }
+    }
+
+    fn reserve_attachments(&mut self, attachments: &[NetworkAttachment]) {
         for attachment in attachments {
             if let Some(address) = attachment.address {
                 self.addresses.take(attachment.network.id, address);
@@ -149,7 +156,7 @@ impl Allocator {
         }
     }
 
-    fn free_all(&mut self, attachments: &[NetworkAttachment]) {
+    fn free_attachments(&mut self, attachments: &[NetworkAttachment]) {
         for attachment in attachments {
             if let Some(address) = attachment.address {
                 self.addresses.free(attachment.network.id, address);
@@ -188,22 +195,26 @@ impl Allocator {
         if is_over || delta.present().is_none() {
             self.waiting.remove(task);
             if self.holders.remove(&task.id) {
-                self.free_all(&task.networks);
-                if let Some(node) = task.node_id.filter(|_| self.is_on_user_network(task)) {
+                self.free_attachments(&task.networks);
+                if let Some(node) = task.node_id
+                    && self.is_on_user_network(task)
+                {
                     self.work.push(Work::Node(node));
                 }
             }
             return;
         }
+
         if task.status.state == TaskState::New {
             self.waiting.insert(task);
             self.is_ready = true;
         }
+
         // A node gets a load balancer address in a network with its first task there.
-        let is_news = delta.before().is_none_or(|before| {
-            (before.node_id, before.networks.len()) != (task.node_id, task.networks.len())
+        let has_new_node_or_networks = delta.before().is_none_or(|before| {
+            before.node_id != task.node_id || before.networks.len() != task.networks.len()
         });
-        if is_news
+        if has_new_node_or_networks
             && let Some(node) = task.node_id
             && self.is_on_user_network(task)
         {
@@ -224,59 +235,76 @@ impl Allocator {
         for work in std::mem::take(&mut self.work) {
             match work {
                 Work::NetworkCreated(id) => self.allocate_network(context, id),
-                Work::NetworkGone(id) => {
-                    self.addresses.free_network(id);
-                    self.unallocated_networks.remove(&id);
-                    self.networks_by_text.remove(&context.ids.text(id));
-                    self.waiting.retry_all();
-                    self.is_freed = true;
-                    if self.ingress == Some(id) {
-                        self.ingress = None;
-                    }
-                }
+                Work::NetworkGone(id) => self.free_network(context, id),
                 Work::Service(id) => self.allocate_service(context, id),
                 Work::ServiceGone(service) => self.free_service(&service),
                 Work::Node(id) => self.allocate_node(context, id),
-                Work::NodeGone(node) => self.free_all(&node.attachments),
+                Work::NodeGone(node) => self.free_attachments(&node.attachments),
             }
         }
+
         self.allocate_tasks(context);
+        self.retry_unallocated(context);
+
+        // The waiting tasks can use what was freed at the next commit.
+        if std::mem::take(&mut self.is_freed) {
+            self.is_ready = true;
+        }
+    }
+
+    /// Tries again the networks and services that could not be allocated, if something was freed or
+    /// the retry interval is over.
+    fn retry_unallocated(&mut self, context: &mut Context) {
         let has_failed =
             !self.unallocated_networks.is_empty() || !self.unallocated_services.is_empty();
         let is_due = self.is_freed || context.now.since(self.last_retry) > RETRY_INTERVAL_NS;
-        if has_failed && is_due {
-            self.last_retry = context.now;
-            for id in std::mem::take(&mut self.unallocated_networks) {
-                self.allocate_network(context, id);
-            }
-            for id in std::mem::take(&mut self.unallocated_services) {
-                self.allocate_service(context, id);
-            }
+        if !has_failed || !is_due {
+            return;
         }
-        self.is_ready |= std::mem::take(&mut self.is_freed);
+
+        self.last_retry = context.now;
+        for id in std::mem::take(&mut self.unallocated_networks) {
+            self.allocate_network(context, id);
+        }
+        for id in std::mem::take(&mut self.unallocated_services) {
+            self.allocate_service(context, id);
+        }
+    }
+
+    fn free_network(&mut self, context: &Context, id: NetworkId) {
+        self.addresses.free_network(id);
+        self.unallocated_networks.remove(&id);
+        self.networks_by_text.remove(&context.ids.text(id));
+        self.waiting.retry_all();
+        self.is_freed = true;
+        if self.ingress == Some(id) {
+            self.ingress = None;
+        }
     }
 
     fn allocate_network(&mut self, context: &mut Context, id: NetworkId) {
         let Some(network) = context.store.network(id).cloned() else {
             return;
         };
-        self.know(context, &network);
+        self.register_network(context, &network);
         if self.addresses.is_allocated(id) {
             return;
         }
+
         let Some(state) = self.addresses.allocate(&network) else {
             self.unallocated_networks.insert(id);
             return;
         };
+
         self.is_ready = true;
-        let now = context.now;
-        write(context, now, |tx| {
+        write(context, |tx| {
             tx.update_network(id, |network| {
                 network.driver_state_name = network.driver().to_owned();
                 network.driver_state_options = state.options;
                 network.ipam = state.ipam;
             });
         });
+
         if network.spec.ingress {
             // All nodes are part of the ingress network.
             let nodes: Vec<NodeId> = context.store.nodes().map(|node| node.id).collect();
@@ -292,32 +320,14 @@ impl Allocator {
         let Some(node) = context.store.node(id) else {
             return;
         };
-        let mut wanted: Vec<NetworkId> = Vec::new();
-        let mut want = |network: Option<&Arc<Network>>| {
-            if let Some(network) = network
-                && self.addresses.gives_in(network.id)
-            {
-                wanted.push(network.id);
-            }
-        };
-        for task in context.store.tasks_of_node(id) {
-            if task.status.state > TaskState::Running {
-                continue;
-            }
-            let networks = task.networks.iter().map(|attachment| attachment.network.id);
-            for network in networks.filter(|network| Some(*network) != self.ingress) {
-                want(context.store.network(network));
-            }
-        }
-        want(
-            self.ingress
-                .and_then(|ingress| context.store.network(ingress)),
-        );
+        let mut wanted = self.networks_of_node(&context.store, id);
         let mut missing: FlatSet<NetworkId> = wanted.iter().copied().collect();
         let is_wanted = |attachment: &NetworkAttachment| missing.contains(&attachment.network.id);
         if missing.len() == node.attachments.len() && node.attachments.iter().all(is_wanted) {
             return;
         }
+
+        // Keep the attachments that are still wanted. Their networks are no longer missing.
         let mut attachments = node.attachments.clone();
         attachments.retain(|attachment| {
             let stays = missing.remove(&attachment.network.id);
@@ -327,6 +337,8 @@ impl Allocator {
             }
             stays
         });
+
+        // Attach the node to each missing network once, in the order of `wanted`.
         wanted.retain(|network| missing.remove(network));
         for network in wanted.iter().filter_map(|&id| context.store.network(id)) {
             // Without a free address the node is left out of the network until the next change of
@@ -338,13 +350,37 @@ impl Allocator {
                 });
             }
         }
-        if attachments == node.attachments {
-            return;
+
+        if attachments != node.attachments {
+            write(context, |tx| {
+                tx.update_node(id, |node| node.attachments = attachments);
+            });
         }
-        let now = context.now;
-        write(context, now, |tx| {
-            tx.update_node(id, |node| node.attachments = attachments);
-        });
+    }
+
+    /// The networks in which a node needs a load balancer address: those of its tasks that have not
+    /// ended, then the ingress network. A network is listed once for each task.
+    fn networks_of_node(&self, store: &Store, node: NodeId) -> Vec<NetworkId> {
+        let has_addresses = |id| store.network(id).is_some() && self.addresses.gives_in(id);
+
+        let mut networks = Vec::new();
+        for task in store.tasks_of_node(node) {
+            if task.status.state > TaskState::Running {
+                continue;
+            }
+            for attachment in &task.networks {
+                let id = attachment.network.id;
+                if Some(id) != self.ingress && has_addresses(id) {
+                    networks.push(id);
+                }
+            }
+        }
+        if let Some(ingress) = self.ingress
+            && has_addresses(ingress)
+        {
+            networks.push(ingress);
+        }
+        networks
     }
 
     /// Allocates waiting tasks.
@@ -352,91 +388,125 @@ impl Allocator {
         if self.waiting.is_empty() || !std::mem::take(&mut self.is_ready) {
             return;
         }
+
         let mut waiting = std::mem::take(&mut self.waiting);
-        let hopeful = waiting.take_hopeful(&context.store, &self.addresses);
+        let unblocked = waiting.take_unblocked(&context.store, &self.addresses);
         let mut skipped = waiting.skipped();
-        let mut failed: Vec<(Option<AllocationObstacle>, WaitingKey)> = Vec::new();
-        let mut last_failure: Option<(Arc<TaskSpec>, AllocationObstacle)> = None;
-        let now = context.now;
-        let mut batch = context.store.batch(now);
-        for &key in &hopeful {
+        let mut failed = Vec::new();
+        let mut last_failure = None;
+
+        let mut batch = context.store.batch(context.now);
+        for &key in &unblocked {
             batch.update(|tx| {
-                let Some(task) = tx.store().task(key.1) else {
+                let Some(task) = tx.store().task(key.task) else {
                     return;
                 };
                 if task.status.state != TaskState::New {
                     return;
                 }
+
+                // Blocked tasks are not tried, but their attempts would move the next free address.
                 skipped.catch_up(&mut self.addresses, Some(key));
-                // Nothing is freed in this loop, so the next task with the same spec fails in the
-                // same way.
-                if let Some((spec, obstacle)) = &last_failure
-                    && Arc::ptr_eq(spec, &task.spec)
-                    && obstacle.service.map(|(id, _)| id) == task.service_id
-                {
-                    let is_same = obstacle.repeat(&mut self.addresses, 1);
-                    return failed.push((is_same.then(|| obstacle.clone()), key));
+                match self.attempt_task(tx.store(), task, &mut last_failure) {
+                    Ok(allocation) => self.make_pending(tx, key.task, allocation),
+                    Err(obstacle) => failed.push(FailedAllocation { key, obstacle }),
                 }
-                let (endpoint, networks) = match self.needs_of(tx.store(), task) {
-                    Ok(needs) => needs,
-                    Err(obstacle) => {
-                        let spec = Arc::clone(&task.spec);
-                        last_failure = obstacle.clone().map(|obstacle| (spec, obstacle));
-                        return failed.push((obstacle, key));
-                    }
-                };
-                if !networks.is_empty() {
-                    self.holders.insert(key.1);
-                }
-                tx.update_task(key.1, |task| {
-                    if endpoint.is_some() {
-                        task.endpoint = endpoint;
-                    }
-                    task.networks = networks;
-                    task.status.state = TaskState::Pending;
-                    task.status.message = MESSAGE_PENDING;
-                    task.status.timestamp = now;
-                });
             });
         }
         batch.commit();
+
         skipped.catch_up(&mut self.addresses, None);
         waiting.block(failed);
         self.waiting = waiting;
     }
 
-    /// The endpoint of a task's service and an address in each of its networks; as an error, the
-    /// obstacle, if known.
-    fn needs_of(
+    /// Allocates a task like [`Self::allocate_task`], with a shortcut: nothing is freed during a
+    /// batch, so a task with the spec of the last one that failed fails in the same way.
+    fn attempt_task(
+        &mut self,
+        store: &Store,
+        task: &Task,
+        last_failure: &mut Option<BlockedSpec>,
+    ) -> Result<TaskAllocation, Option<AllocationObstacle>> {
+        if let Some(BlockedSpec { spec, obstacle }) = &*last_failure
+            && Arc::ptr_eq(spec, &task.spec)
+            && obstacle.service_id() == task.service_id
+        {
+            let is_same_obstacle = obstacle.repeat(&mut self.addresses, 1);
+            return Err(is_same_obstacle.then(|| obstacle.clone()));
+        }
+
+        let result = self.allocate_task(store, task);
+        if let Err(obstacle) = &result {
+            *last_failure = obstacle.clone().map(|obstacle| BlockedSpec {
+                spec: Arc::clone(&task.spec),
+                obstacle,
+            });
+        }
+        result
+    }
+
+    /// Writes the allocation of a task, and so passes the task on to the scheduler.
+    fn make_pending(&mut self, tx: &mut Transaction<'_>, id: TaskId, allocation: TaskAllocation) {
+        let TaskAllocation { endpoint, networks } = allocation;
+        if !networks.is_empty() {
+            self.holders.insert(id);
+        }
+
+        let now = tx.now();
+        tx.update_task(id, |task| {
+            if endpoint.is_some() {
+                task.endpoint = endpoint;
+            }
+            task.networks = networks;
+            task.status.state = TaskState::Pending;
+            task.status.message = MESSAGE_PENDING;
+            task.status.timestamp = now;
+        });
+    }
+
+    /// Gives a task the endpoint of its service and an address in each of its networks. The error
+    /// is the obstacle, if that is known.
+    fn allocate_task(
         &mut self,
         store: &Store,
         task: &Task,
     ) -> Result<TaskAllocation, Option<AllocationObstacle>> {
-        let service = task.service_id.map(|id| store.service(id));
+        let service = task.service_id.and_then(|id| store.service(id));
         // The service may be deleted before its tasks.
-        let service = service.map(|service| service.ok_or(None)).transpose()?;
+        if task.service_id.is_some() && service.is_none() {
+            return Err(None);
+        }
+
         let not_allocated = || AllocationObstacle {
-            service: service.map(|service| (service.id, service.meta.version)),
+            service: service.map(|service| ServiceAtVersion {
+                id: service.id,
+                version: service.meta.version,
+            }),
             full: None,
             before: Vec::new(),
         };
         if service.is_some_and(|service| !self.is_service_allocated(service)) {
             return Err(Some(not_allocated()));
         }
-        let networks = self.networks_of(store, service, task);
-        let networks = networks.ok_or_else(|| Some(not_allocated()))?;
+        let Some(networks) = self.networks_of(store, service, task) else {
+            return Err(Some(not_allocated()));
+        };
+
         match self.give_all(networks) {
-            Ok(networks) => Ok((
-                service.and_then(|service| service.endpoint.clone()),
+            Ok(networks) => Ok(TaskAllocation {
+                endpoint: service.and_then(|service| service.endpoint.clone()),
                 networks,
-            )),
-            Err(Full { network, before }) => {
-                Err(self.addresses.is_full(network).then(|| AllocationObstacle {
+            }),
+            Err(Full { network, before }) if self.addresses.is_full(network) => {
+                Err(Some(AllocationObstacle {
                     full: Some(network),
                     before,
                     ..not_allocated()
                 }))
             }
+            // The task itself had taken the network's last address, which is free again.
+            Err(_) => Err(None),
         }
     }
 
@@ -445,48 +515,58 @@ impl Allocator {
         &mut self,
         mut networks: Vec<NetworkAttachment>,
     ) -> Result<Vec<NetworkAttachment>, Full> {
-        for place in 0..networks.len() {
-            let id = networks[place].network.id;
+        for index in 0..networks.len() {
+            let id = networks[index].network.id;
             if !self.addresses.gives_in(id) {
                 continue;
             }
-            let address: Option<Cidr> = self.addresses.give(id);
-            if address.is_none() {
-                let mut before = Vec::new();
-                for attachment in &networks {
-                    if let Some(address) = attachment.address {
-                        self.addresses.free(attachment.network.id, address);
-                        before.push(attachment.network.id);
-                    }
-                }
+            let Some(address) = self.addresses.give(id) else {
+                let before = self.take_back(&networks);
                 return Err(Full {
                     network: id,
                     before,
                 });
-            }
-            networks[place].address = address;
+            };
+            networks[index].address = Some(address);
         }
         Ok(networks)
+    }
+
+    /// Frees the addresses of an attempt that has failed, and returns their networks.
+    fn take_back(&mut self, attachments: &[NetworkAttachment]) -> Vec<NetworkId> {
+        let mut networks = Vec::new();
+        for attachment in attachments {
+            if let Some(address) = attachment.address {
+                self.addresses.free(attachment.network.id, address);
+                networks.push(attachment.network.id);
+            }
+        }
+        networks
     }
 }
 
 /// What is allocated for a task.
-type TaskAllocation = (Option<Arc<Endpoint>>, Vec<NetworkAttachment>);
+struct TaskAllocation {
+    endpoint: Option<Arc<Endpoint>>,
+    networks: Vec<NetworkAttachment>,
+}
+
+/// A spec whose tasks cannot be allocated, and why.
+struct BlockedSpec {
+    spec: Arc<TaskSpec>,
+    obstacle: AllocationObstacle,
+}
 
 /// A network without a free address.
 struct Full {
     network: NetworkId,
-    /// The networks that had one.
+    /// The networks in which the task had got an address before.
     before: Vec<NetworkId>,
 }
 
 /// Runs one transaction.
-fn write(
-    context: &mut Context,
-    now: SimTime,
-    write: impl FnOnce(&mut crate::state::store::Transaction<'_>),
-) {
-    let Ok(()) = context.store.update(now, |tx| {
+fn write(context: &mut Context, write: impl FnOnce(&mut Transaction<'_>)) {
+    let Ok(()) = context.store.update(context.now, |tx| {
         write(tx);
         Ok::<_, std::convert::Infallible>(())
     });

@@ -32,12 +32,12 @@ impl Ports {
 
     /// Frees ports. Returns whether there were any.
     pub(super) fn free(&mut self, ports: &[PortConfig]) -> bool {
-        let mut any = false;
+        let mut has_freed = false;
         for port in ports.iter().filter(|port| is_ingress(port)) {
             self.space(port.protocol).free(port.published_port);
-            any = true;
+            has_freed = true;
         }
-        any
+        has_freed
     }
 
     /// Allocates the ports of a service, whose earlier ports have been freed. None if one of them
@@ -48,25 +48,27 @@ impl Ports {
         before: Option<&Endpoint>,
     ) -> Option<Vec<PortConfig>> {
         let wanted = reconcile(spec, before);
-        let mut given: Vec<PortConfig> = Vec::new();
+        let mut allocated: Vec<PortConfig> = Vec::new();
         for mut port in wanted {
             if is_ingress(&port) {
-                let space = self.space(port.protocol);
-                let number = if port.published_port == 0 {
-                    space.give()
-                } else {
-                    let number = port.published_port;
-                    space.take(number).then_some(number)
-                };
-                let Some(number) = number else {
-                    self.free(&given);
+                let Some(number) = self.allocate_number(&port) else {
+                    self.free(&allocated);
                     return None;
                 };
                 port.published_port = number;
             }
-            given.push(port);
+            allocated.push(port);
         }
-        Some(given)
+        Some(allocated)
+    }
+
+    /// Allocates the number that a port asks for, or the next dynamic one if it asks for 0.
+    fn allocate_number(&mut self, port: &PortConfig) -> Option<u32> {
+        let space = self.space(port.protocol);
+        match port.published_port {
+            0 => space.give(),
+            number => space.take(number).then_some(number),
+        }
     }
 }
 
@@ -79,27 +81,31 @@ fn reconcile(spec: &EndpointSpec, before: Option<&Endpoint>) -> Vec<PortConfig> 
     let Some(before) = before.filter(|before| before.ports.len() == spec.ports.len()) else {
         return spec.ports.clone();
     };
-    let mut chosen: Vec<PortConfig> = before.ports.iter().copied().filter(is_ingress).collect();
-    let mut take_chosen = |port: &PortConfig| {
-        let is_same = |other: &PortConfig| {
-            (other.protocol, other.target_port) == (port.protocol, port.target_port)
-                && (port.published_port == 0 || port.published_port == other.published_port)
-        };
-        let place = chosen.iter().position(is_same)?;
-        Some(chosen.remove(place))
-    };
+    let mut previous: Vec<PortConfig> = before.ports.iter().copied().filter(is_ingress).collect();
     let is_dynamic = |port: &&PortConfig| is_ingress(port) && port.published_port == 0;
+
+    // Ports with a number of their own come first, so that no dynamic one inherits that number.
     let mut ports: Vec<PortConfig> = Vec::new();
     for port in spec.ports.iter().filter(|port| !is_dynamic(port)) {
         if is_ingress(port) {
-            take_chosen(port);
+            take_previous(&mut previous, port);
         }
         ports.push(*port);
     }
     for port in spec.ports.iter().filter(is_dynamic) {
-        ports.push(take_chosen(port).unwrap_or(*port));
+        ports.push(take_previous(&mut previous, port).unwrap_or(*port));
     }
     ports
+}
+
+/// Removes and returns the previously allocated port that satisfies a request.
+fn take_previous(previous: &mut Vec<PortConfig>, request: &PortConfig) -> Option<PortConfig> {
+    let index = previous.iter().position(|port| {
+        port.protocol == request.protocol
+            && port.target_port == request.target_port
+            && (request.published_port == 0 || request.published_port == port.published_port)
+    })?;
+    Some(previous.remove(index))
 }
 
 #[cfg(test)]

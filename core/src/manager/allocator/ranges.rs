@@ -30,22 +30,25 @@ impl Ranges {
         if self.last_overlap(first, last).is_some() {
             return false;
         }
-        let mut merged = (first, last);
+
+        // Merge with the ranges that end just before and begin just after the new one.
+        let mut merged_first = first;
+        let mut merged_last = last;
         if let Some((&before, &end)) = self.last_by_first.range(..=first).next_back()
             && end.checked_add(1) == Some(first)
         {
-            merged.0 = before;
+            merged_first = before;
         }
         if let Some(next) = last.checked_add(1)
             && let Some(end) = self.last_by_first.remove(&next)
         {
-            merged.1 = end;
+            merged_last = end;
         }
-        self.last_by_first.insert(merged.0, merged.1);
+        self.last_by_first.insert(merged_first, merged_last);
         true
     }
 
-    /// The first number after `from` that is in the set, or `from` itself.
+    /// The start of the first range that begins at `from` or later.
     pub(super) fn next_from(&self, from: u32) -> Option<u32> {
         let mut ranges = self.last_by_first.range(from..);
         ranges.next().map(|(&first, _)| first)
@@ -54,10 +57,11 @@ impl Ranges {
     /// Removes the numbers from `first` to `last`. If any of them is not in the set, removes none
     /// and returns false.
     pub(super) fn remove(&mut self, first: u32, last: u32) -> bool {
-        let found = self.last_by_first.range(..=first).next_back();
-        let Some((&start, &end)) = found.filter(|(_, end)| **end >= last) else {
+        let range = self.last_by_first.range(..=first).next_back();
+        let Some((&start, &end)) = range.filter(|(_, end)| **end >= last) else {
             return false;
         };
+
         self.last_by_first.remove(&start);
         if start < first {
             self.last_by_first.insert(start, first - 1);

@@ -44,14 +44,18 @@ impl Serial {
         if self.is_full() || count == 0 {
             return;
         }
+
         // Whole cycles do not change the position.
         let mut left = (count as u64 - 1) % self.free_count + 1;
         while left > 0
             && let Some(number) = self.next_free()
         {
-            let end = self.taken.next_from(number);
-            let last = end.map_or(self.last, |end| self.last.min(end - 1));
-            let passed = left.min(u64::from(last - number) + 1);
+            // Pass a whole run of free numbers at once.
+            let last_free = match self.taken.next_from(number) {
+                Some(next_taken) => self.last.min(next_taken - 1),
+                None => self.last,
+            };
+            let passed = left.min(u64::from(last_free - number) + 1);
             let next = u64::from(number) + passed;
             self.next = u32::try_from(next).unwrap_or(u32::MAX);
             left -= passed;
@@ -76,17 +80,21 @@ impl Serial {
     /// Reserves a specific number. False if it is in use.
     pub(super) fn take(&mut self, number: u32) -> bool {
         let is_free = self.taken.insert(number, number);
-        self.free_count -= u64::from(is_free && self.has(number));
+        if is_free && self.is_in_range(number) {
+            self.free_count -= 1;
+        }
         is_free
     }
 
     /// Frees a number.
     pub(super) fn free(&mut self, number: u32) {
         let was_taken = self.taken.remove(number, number);
-        self.free_count += u64::from(was_taken && self.has(number));
+        if was_taken && self.is_in_range(number) {
+            self.free_count += 1;
+        }
     }
 
-    fn has(&self, number: u32) -> bool {
+    fn is_in_range(&self, number: u32) -> bool {
         (self.first..=self.last).contains(&number)
     }
 }
@@ -110,6 +118,7 @@ mod tests {
         assert!(!serial.is_full());
         assert_eq!(serial.give(), Some(4));
     }
+
     #[test]
     fn passing_over_numbers_is_giving_them_and_taking_them_back() {
         for count in 0..30 {

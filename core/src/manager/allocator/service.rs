@@ -29,8 +29,8 @@ impl Allocator {
         if needs_ingress(service.spec.endpoint.as_deref()) {
             networks.push(self.ingress?);
         }
-        for wish in &service.spec.task.networks {
-            networks.push(*self.networks_by_text.get(&wish.target)?);
+        for attachment in &service.spec.task.networks {
+            networks.push(*self.networks_by_text.get(&attachment.target)?);
         }
         Some(networks)
     }
@@ -53,17 +53,12 @@ impl Allocator {
                 spec.ports.is_empty() && (networks.is_empty() || spec.mode == EndpointMode::Dnsrr)
             });
         };
-        spec.is_some_and(|spec| *spec == *endpoint.spec && are_given(spec, endpoint))
-            && match mode(spec) {
-                EndpointMode::Dnsrr => endpoint.virtual_ips.is_empty(),
-                EndpointMode::Vip => {
-                    endpoint.virtual_ips.len() == networks.len()
-                        && networks.iter().all(|network| {
-                            let mut vips = endpoint.virtual_ips.iter();
-                            vips.any(|vip| vip.network == *network)
-                        })
-                }
-            }
+
+        spec.is_some_and(|spec| {
+            *spec == *endpoint.spec
+                && are_ports_allocated(spec, endpoint)
+                && are_virtual_ips_allocated(spec.mode, &networks, endpoint)
+        })
     }
 
     /// Allocates what a service lacks and frees what it no longer needs.
@@ -76,14 +71,15 @@ impl Allocator {
             self.is_ready |= self.unallocated_services.remove(&id);
             return;
         }
+
         let Ok(endpoint) = self.endpoint_for(&service) else {
             self.unallocated_services.insert(id);
             return;
         };
+
         self.unallocated_services.remove(&id);
         self.is_ready = true;
-        let now = context.now;
-        write(context, now, |tx| {
+        write(context, |tx| {
             tx.update_service(id, |service| service.endpoint = endpoint);
         });
     }
@@ -96,9 +92,12 @@ impl Allocator {
             self.is_freed |= self.ports.free(&before.ports);
         }
         let Some(spec) = &service.spec.endpoint else {
-            self.free_addresses(before);
+            if let Some(before) = before {
+                self.free_virtual_ips(before);
+            }
             return Ok(None);
         };
+
         let Some(ports) = self.ports.allocate(spec, before) else {
             // Restores the previous ports, as far as they are still free.
             if let Some(before) = before {
@@ -106,49 +105,78 @@ impl Allocator {
             }
             return Err(Missing);
         };
-        let mut kept: Vec<VirtualIp> = Vec::new();
-        let wants =
-            |vip: &VirtualIp| spec.mode == EndpointMode::Vip && networks.contains(&vip.network);
-        for vip in before.into_iter().flat_map(|before| &before.virtual_ips) {
-            if wants(vip) {
+
+        let vip_networks: &[NetworkId] = match spec.mode {
+            EndpointMode::Vip => &networks,
+            EndpointMode::Dnsrr => &[],
+        };
+        let kept = self.retain_virtual_ips(before, vip_networks);
+        let Ok(virtual_ips) = self.add_virtual_ips(kept, vip_networks) else {
+            self.ports.free(&ports);
+            return Err(Missing);
+        };
+
+        Ok(Some(Arc::new(Endpoint {
+            spec: Arc::clone(spec),
+            ports,
+            virtual_ips,
+        })))
+    }
+
+    /// Returns the virtual IPs that an endpoint has in `networks`, and frees its others.
+    fn retain_virtual_ips(
+        &mut self,
+        endpoint: Option<&Endpoint>,
+        networks: &[NetworkId],
+    ) -> Vec<VirtualIp> {
+        let mut kept = Vec::new();
+        for vip in endpoint.into_iter().flat_map(|it| &it.virtual_ips) {
+            if networks.contains(&vip.network) {
                 kept.push(*vip);
             } else if let Some(address) = vip.address {
                 self.addresses.free(vip.network, address);
                 self.is_freed = true;
             }
         }
-        if spec.mode == EndpointMode::Vip {
-            let first_new = kept.len();
-            for network in networks {
-                if kept.iter().any(|vip| vip.network == network) {
-                    continue;
-                }
-                let address = self.addresses.give(network);
-                let is_given = address.is_some() || !self.addresses.gives_in(network);
-                if !is_given || !self.addresses.is_allocated(network) {
-                    for vip in &kept[first_new..] {
-                        if let Some(address) = vip.address {
-                            self.addresses.free(vip.network, address);
-                        }
-                    }
-                    self.ports.free(&ports);
-                    return Err(Missing);
-                }
-                kept.push(VirtualIp { network, address });
-            }
-        }
-        Ok(Some(Arc::new(Endpoint {
-            spec: Arc::clone(spec),
-            ports,
-            virtual_ips: kept,
-        })))
+        kept
     }
 
-    fn free_addresses(&mut self, endpoint: Option<&Endpoint>) {
-        for vip in endpoint
-            .into_iter()
-            .flat_map(|endpoint| &endpoint.virtual_ips)
-        {
+    /// Adds a virtual IP in each of `networks` that has none yet. If one is not available, frees
+    /// those that it has added.
+    fn add_virtual_ips(
+        &mut self,
+        mut virtual_ips: Vec<VirtualIp>,
+        networks: &[NetworkId],
+    ) -> Result<Vec<VirtualIp>, Missing> {
+        let first_new = virtual_ips.len();
+        for &network in networks {
+            if virtual_ips.iter().any(|vip| vip.network == network) {
+                continue;
+            }
+
+            // In a network whose nodes assign the addresses, the virtual IP has none.
+            let address = self.addresses.give(network);
+            let is_full = address.is_none() && self.addresses.gives_in(network);
+            if is_full || !self.addresses.is_allocated(network) {
+                self.take_back_virtual_ips(&virtual_ips[first_new..]);
+                return Err(Missing);
+            }
+            virtual_ips.push(VirtualIp { network, address });
+        }
+        Ok(virtual_ips)
+    }
+
+    /// Frees the virtual IPs of an attempt that has failed, which is no reason to retry others.
+    fn take_back_virtual_ips(&mut self, virtual_ips: &[VirtualIp]) {
+        for vip in virtual_ips {
+            if let Some(address) = vip.address {
+                self.addresses.free(vip.network, address);
+            }
+        }
+    }
+
+    fn free_virtual_ips(&mut self, endpoint: &Endpoint) {
+        for vip in &endpoint.virtual_ips {
             if let Some(address) = vip.address {
                 self.addresses.free(vip.network, address);
                 self.is_freed = true;
@@ -161,7 +189,7 @@ impl Allocator {
         self.unallocated_services.remove(&service.id);
         if let Some(endpoint) = service.endpoint.as_deref() {
             self.is_freed |= self.ports.free(&endpoint.ports);
-            self.free_addresses(Some(endpoint));
+            self.free_virtual_ips(endpoint);
         }
     }
 
@@ -179,15 +207,16 @@ impl Allocator {
                 .is_allocated(id)
                 .then(|| NetworkAttachment::new(Arc::clone(network)))
         };
+
         let mut networks = Vec::new();
         let endpoint = service.and_then(|service| service.spec.endpoint.as_deref());
         if needs_ingress(endpoint) {
             networks.push(attach(self.ingress?)?);
         }
-        for wish in &task.spec.networks {
-            let id = *self.networks_by_text.get(&wish.target)?;
+        for attachment in &task.spec.networks {
+            let id = *self.networks_by_text.get(&attachment.target)?;
             networks.push(NetworkAttachment {
-                aliases: wish.aliases.clone(),
+                aliases: attachment.aliases.clone(),
                 ..attach(id)?
             });
         }
@@ -195,20 +224,33 @@ impl Allocator {
     }
 }
 
-fn mode(spec: Option<&EndpointSpec>) -> EndpointMode {
-    spec.map_or_else(EndpointMode::default, |spec| spec.mode)
+/// Whether an endpoint has exactly the virtual IPs that its mode needs in `networks`.
+fn are_virtual_ips_allocated(
+    mode: EndpointMode,
+    networks: &[NetworkId],
+    endpoint: &Endpoint,
+) -> bool {
+    let virtual_ips = &endpoint.virtual_ips;
+    let has_vip_in = |network: &NetworkId| virtual_ips.iter().any(|vip| vip.network == *network);
+    match mode {
+        EndpointMode::Dnsrr => virtual_ips.is_empty(),
+        EndpointMode::Vip => virtual_ips.len() == networks.len() && networks.iter().all(has_vip_in),
+    }
 }
 
 /// Whether exactly the ports of a spec are allocated.
-fn are_given(spec: &EndpointSpec, endpoint: &Endpoint) -> bool {
+fn are_ports_allocated(spec: &EndpointSpec, endpoint: &Endpoint) -> bool {
     let key = |port: &PortConfig| (port.protocol, port.target_port, port.publish_mode);
-    let given = endpoint.ports.iter();
-    let given: FlatSet<_> = given
+    // An allocated port satisfies a request for its number, and one for any number (0).
+    let satisfied: FlatSet<_> = endpoint
+        .ports
+        .iter()
         .flat_map(|port| [(key(port), port.published_port), (key(port), 0)])
         .collect();
+
     spec.ports.len() == endpoint.ports.len()
         && spec
             .ports
             .iter()
-            .all(|port| given.contains(&(key(port), port.published_port)))
+            .all(|port| satisfied.contains(&(key(port), port.published_port)))
 }

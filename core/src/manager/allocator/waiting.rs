@@ -11,18 +11,45 @@ use crate::base::ids::{NetworkId, ServiceId, TaskId};
 use crate::state::model::{Task, Version};
 use crate::state::store::Store;
 
-/// Tasks are processed by slot, then by age.
-pub(super) type WaitingKey = (u64, TaskId);
+/// The place of a task in the order of allocation: by slot, then by age.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct WaitingKey {
+    slot: u64,
+    pub(super) task: TaskId,
+}
 
-pub(super) fn key_of(task: &Task) -> WaitingKey {
-    (task.slot, task.id)
+impl WaitingKey {
+    const MIN: Self = Self {
+        slot: 0,
+        task: TaskId(0),
+    };
+
+    fn new(task: &Task) -> Self {
+        Self {
+            slot: task.slot,
+            task: task.id,
+        }
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct ServiceAtVersion {
+    pub(super) id: ServiceId,
+    pub(super) version: Version,
+}
+
+/// A task that could not be allocated.
+pub(super) struct FailedAllocation {
+    pub(super) key: WaitingKey,
+    /// Without a known obstacle, the task is not blocked.
+    pub(super) obstacle: Option<AllocationObstacle>,
 }
 
 /// Why a task cannot be allocated.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct AllocationObstacle {
     /// The task's service, and the version that was checked.
-    pub(super) service: Option<(ServiceId, Version)>,
+    pub(super) service: Option<ServiceAtVersion>,
     /// The network without a free address. If there is none, the service or one of its networks is
     /// not allocated yet.
     pub(super) full: Option<NetworkId>,
@@ -31,12 +58,18 @@ pub(super) struct AllocationObstacle {
 }
 
 impl AllocationObstacle {
+    pub(super) fn service_id(&self) -> Option<ServiceId> {
+        self.service.map(|service| service.id)
+    }
+
     /// Whether the obstacle may be gone. Changes of networks are handled by [`Waiting::retry_all`].
     fn may_be_gone(&self, store: &Store, addresses: &Addresses) -> bool {
-        let has_changed = self.service.is_some_and(|(id, version)| {
-            let service = store.service(id);
-            service.is_none_or(|service| service.meta.version != version)
-        });
+        let has_changed = self
+            .service
+            .is_some_and(|ServiceAtVersion { id, version }| {
+                let service = store.service(id);
+                service.is_none_or(|service| service.meta.version != version)
+            });
         has_changed || self.full.is_some_and(|full| !addresses.is_full(full))
     }
 
@@ -52,13 +85,13 @@ impl AllocationObstacle {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Waiting {
     /// Tasks to try at the next commit.
-    hopeful: SortedList<WaitingKey>,
+    unblocked: SortedList<WaitingKey>,
     blocked: FlatMap<AllocationObstacle, BTreeSet<WaitingKey>>,
 }
 
 impl Waiting {
     pub(super) fn is_empty(&self) -> bool {
-        self.hopeful.is_empty() && self.blocked.is_empty()
+        self.unblocked.is_empty() && self.blocked.is_empty()
     }
 
     /// Adds a new or changed task.
@@ -66,25 +99,16 @@ impl Waiting {
         if !self.blocked.is_empty() {
             self.remove(task);
         }
-        self.hopeful.insert(key_of(task));
+        self.unblocked.insert(WaitingKey::new(task));
     }
 
     pub(super) fn remove(&mut self, task: &Task) {
-        let key = key_of(task);
-        if self.hopeful.remove(&key) || self.blocked.is_empty() {
+        let key = WaitingKey::new(task);
+        if self.unblocked.remove(&key) || self.blocked.is_empty() {
             return;
         }
-        let first = AllocationObstacle {
-            service: task.service_id.map(|id| (id, Version::default())),
-            full: None,
-            before: Vec::new(),
-        };
-        let is_own =
-            |obstacle: &AllocationObstacle| obstacle.service.map(|(id, _)| id) == task.service_id;
-        let of_service = self.blocked.range(first..);
-        let mut of_service = of_service.take_while(|(obstacle, _)| is_own(obstacle));
-        let found = of_service.find(|(_, tasks)| tasks.contains(&key));
-        if let Some(obstacle) = found.map(|(obstacle, _)| obstacle.clone())
+
+        if let Some(obstacle) = self.obstacle_of(task).cloned()
             && let Some(tasks) = self.blocked.get_mut(&obstacle)
         {
             tasks.remove(&key);
@@ -94,49 +118,70 @@ impl Waiting {
         }
     }
 
+    /// The obstacle that blocks a task, if there is one.
+    fn obstacle_of(&self, task: &Task) -> Option<&AllocationObstacle> {
+        // Obstacles are ordered by service first, so only those from this one on have to be read.
+        let first_of_service = AllocationObstacle {
+            service: task.service_id.map(|id| ServiceAtVersion {
+                id,
+                version: Version::default(),
+            }),
+            full: None,
+            before: Vec::new(),
+        };
+        let key = WaitingKey::new(task);
+        self.blocked
+            .range(first_of_service..)
+            .take_while(|(obstacle, _)| obstacle.service_id() == task.service_id)
+            .find(|(_, tasks)| tasks.contains(&key))
+            .map(|(obstacle, _)| obstacle)
+    }
+
     /// Unblocks all tasks after a change of a network.
     pub(super) fn retry_all(&mut self) {
         let blocked = std::mem::take(&mut self.blocked);
-        self.hopeful.extend(blocked.into_values().flatten());
+        self.unblocked.extend(blocked.into_values().flatten());
     }
 
     /// Takes the tasks that are worth trying.
-    pub(super) fn take_hopeful(
+    pub(super) fn take_unblocked(
         &mut self,
         store: &Store,
         addresses: &Addresses,
     ) -> SortedList<WaitingKey> {
-        let mut hopeful = std::mem::take(&mut self.hopeful);
+        let mut unblocked = std::mem::take(&mut self.unblocked);
         self.blocked.retain(|obstacle, tasks| {
             let is_kept = !obstacle.may_be_gone(store, addresses);
             if !is_kept {
-                hopeful.extend(std::mem::take(tasks));
+                unblocked.extend(std::mem::take(tasks));
             }
             is_kept
         });
-        hopeful
+        unblocked
     }
 
     /// Adds tasks whose attempt failed.
-    pub(super) fn block(&mut self, failed: Vec<(Option<AllocationObstacle>, WaitingKey)>) {
-        for (obstacle, key) in failed {
+    pub(super) fn block(&mut self, failed: Vec<FailedAllocation>) {
+        for FailedAllocation { key, obstacle } in failed {
             match obstacle {
                 Some(obstacle) => self.blocked.entry(obstacle).or_default().insert(key),
-                None => self.hopeful.insert(key),
+                None => self.unblocked.insert(key),
             };
         }
     }
 
     /// The skipped attempts of blocked tasks.
     pub(super) fn skipped(&self) -> Skipped<'_> {
-        let blocked = self.blocked.iter();
-        let blocked = blocked.filter(|(obstacle, _)| !obstacle.before.is_empty());
-        let attempts = blocked.map(|(obstacle, tasks)| Attempts {
-            obstacle,
-            tasks,
-            made_count: 0,
-            next: (0, TaskId(0)),
-        });
+        let attempts = self
+            .blocked
+            .iter()
+            .filter(|(obstacle, _)| !obstacle.before.is_empty())
+            .map(|(obstacle, tasks)| Attempts {
+                obstacle,
+                tasks,
+                made_count: 0,
+                next: WaitingKey::MIN,
+            });
         Skipped(attempts.collect())
     }
 }
@@ -145,11 +190,13 @@ impl Waiting {
 /// addresses.
 pub(super) struct Skipped<'w>(Vec<Attempts<'w>>);
 
+/// The skipped attempts of the tasks that one obstacle blocks.
 struct Attempts<'w> {
     obstacle: &'w AllocationObstacle,
     tasks: &'w BTreeSet<WaitingKey>,
-    /// Their effect has been applied up to `next`.
+    /// The number of attempts whose effect has been applied.
     made_count: usize,
+    /// Where the remaining attempts begin.
     next: WaitingKey,
 }
 
@@ -158,13 +205,16 @@ impl Skipped<'_> {
     pub(super) fn catch_up(&mut self, addresses: &mut Addresses, until: Option<WaitingKey>) {
         for attempts in &mut self.0 {
             let Attempts { tasks, next, .. } = *attempts;
-            let until = until.filter(|key| tasks.last().is_some_and(|last| last > key));
             let count = match until {
-                Some(key) => tasks.range(next..key).count(),
-                None => tasks.len() - attempts.made_count,
+                Some(key) if tasks.last().is_some_and(|&last| last > key) => {
+                    attempts.next = key;
+                    tasks.range(next..key).count()
+                }
+                // All remaining attempts are due, so there is no need to count them one by one.
+                _ => tasks.len() - attempts.made_count,
             };
+
             attempts.made_count += count;
-            attempts.next = until.unwrap_or(next);
             if count > 0 {
                 attempts.obstacle.repeat(addresses, count);
             }
