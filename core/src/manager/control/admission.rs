@@ -8,46 +8,62 @@ use crate::base::classified::Classified;
 use crate::state::context::Context;
 use crate::state::model::{ServiceMode, ServiceSpec};
 
+/// The command and variables of a container are only charged beyond this size.
+const FREE_TEXT_BYTES: u64 = 2 * OBJECT_BYTES;
+
 /// Makes room for the tasks that a spec wants beyond those of the spec before it.
 pub(super) fn admit(
     context: &mut Context,
     spec: &ServiceSpec,
     before: Option<&ServiceSpec>,
 ) -> Result<(), Classified<ControlError>> {
-    // The scheduler makes a tree with a level for each.
+    // The scheduler makes a tree with a level for each preference.
     if spec.task.placement.preferences.len() > NESTING_MAX {
         let message = format!(
             "the placement preferences are over the limit of nesting, {NESTING_MAX} levels"
         );
         return Err(ControlError::over_limit(message));
     }
-    let wanted = |spec: &ServiceSpec| match spec.mode {
+
+    let wanted_count = task_count(context, spec);
+    // An updated job runs again, so all its tasks are new.
+    let present_count = match before {
+        Some(before) if !before.mode.is_job() => task_count(context, before),
+        _ => 0,
+    };
+
+    // Each container gets a copy of its command and its variables.
+    let bytes_per_task = text_bytes(spec).saturating_sub(FREE_TEXT_BYTES);
+    let meter = &mut context.meter;
+    meter.spend(Expense::memory(bytes_per_task.saturating_mul(wanted_count)));
+    meter.admit(wanted_count.saturating_sub(present_count));
+
+    match context.meter.exceeded() {
+        Some(part) => Err(ControlError::over_limit(part.reason())),
+        None => Ok(()),
+    }
+}
+
+/// The most tasks that a spec wants at the same time.
+fn task_count(context: &Context, spec: &ServiceSpec) -> u64 {
+    match spec.mode {
         ServiceMode::Replicated { replicas } => replicas,
         ServiceMode::ReplicatedJob {
             max_concurrent,
             total_completions,
         } => max_concurrent.min(total_completions),
         ServiceMode::Global | ServiceMode::GlobalJob => context.store.node_count() as u64,
-    };
-    let (count, present) = (
-        wanted(spec),
-        before.filter(|it| !it.mode.is_job()).map_or(0, wanted),
-    );
-    // Each container gets a copy of its command and its variables.
+    }
+}
+
+/// The size of the variables, the command and the arguments of a container.
+fn text_bytes(spec: &ServiceSpec) -> u64 {
     let container = &spec.task.container;
-    let texts = container
+    container
         .env
         .iter()
         .chain(&container.command)
-        .chain(&container.args);
-    let text_bytes: u64 = texts.map(|text| text.len() as u64).sum();
-    let beyond_bytes = text_bytes.saturating_sub(2 * OBJECT_BYTES);
-    context
-        .meter
-        .spend(Expense::memory(beyond_bytes.saturating_mul(count)));
-    context.meter.admit(count.saturating_sub(present));
-    match context.meter.exceeded() {
-        Some(part) => Err(ControlError::over_limit(part.reason())),
-        None => Ok(()),
-    }
+        .chain(&container.args)
+        .map(|text| text.len() as u64)
+        .sum()
 }

@@ -12,20 +12,20 @@ use crate::state::registry::image_of;
 /// Applies the overrides to a spec.
 pub(super) fn amend(context: &Context, mut spec: ServiceSpec) -> ServiceSpec {
     SpecEdit::apply_all(&context.edits, &mut spec);
+
     let settings = &context.settings;
     let amendment = settings.amendment;
     if amendment == Amendment::default() || spec.mode.is_job() {
         return spec;
     }
+
     let container = &spec.task.container;
     let image = image_of(settings, &spec.task);
     let has_check = container.healthcheck.is_some() || image.is_some_and(|it| it.health.is_some());
-    let is_longer = |grace_ns: &u64| container.stop_grace_period_ns < Some(*grace_ns);
-    let edits = [
-        (amendment.stop_grace_ns.filter(is_longer)).map(SpecEdit::StopGrace),
-        (amendment.start_first).then_some(SpecEdit::Order(UpdateOrder::StartFirst)),
-        amendment.parallelism.map(SpecEdit::Parallelism),
-    ];
+    let longer_stop_grace_ns = amendment
+        .stop_grace_ns
+        .filter(|&grace_ns| container.stop_grace_period_ns < Some(grace_ns));
+
     if amendment.health_check && !has_check {
         Arc::make_mut(&mut spec.task).container.healthcheck = Some(HealthConfig {
             test: vec!["CMD-SHELL".to_owned(), SpecEdit::LISTENS.to_owned()],
@@ -34,8 +34,14 @@ pub(super) fn amend(context: &Context, mut spec: ServiceSpec) -> ServiceSpec {
             ..HealthConfig::default()
         });
     }
-    for edit in edits.iter().flatten() {
-        edit.apply(&mut spec);
+    if let Some(grace_ns) = longer_stop_grace_ns {
+        SpecEdit::StopGrace(grace_ns).apply(&mut spec);
+    }
+    if amendment.start_first {
+        SpecEdit::Order(UpdateOrder::StartFirst).apply(&mut spec);
+    }
+    if let Some(parallelism) = amendment.parallelism {
+        SpecEdit::Parallelism(parallelism).apply(&mut spec);
     }
     spec
 }

@@ -4,9 +4,9 @@
 //! (`manager/controlapi/ca_rotation.go`). Left out: user-supplied certificates and external CAs.
 
 use super::error::{ControlError, GrpcCode};
-use crate::base::time::HOUR;
+use crate::base::time::{HOUR, SimTime};
 use crate::state::context::Context;
-use crate::state::model::{ClusterSpec, Version};
+use crate::state::model::{Cluster, ClusterSpec, Version};
 
 /// The minimum lifetime of a certificate (`ca/certificates.go` MinNodeCertExpiration).
 const CERTIFICATE_EXPIRY_MIN_NS: u64 = HOUR;
@@ -27,17 +27,7 @@ pub fn update_cluster(
     spec: ClusterSpec,
     rotation: Rotation,
 ) -> Result<(), ControlError> {
-    let expiry_ns = spec.ca_config.node_cert_expiry_ns;
-    // Zero means unset and keeps the current value.
-    let is_short = u64::try_from(expiry_ns).is_ok_and(|ns| ns < CERTIFICATE_EXPIRY_MIN_NS);
-    if expiry_ns < 0 || is_short && expiry_ns != 0 {
-        let message = "minimum certificate expiry time is: 1h0m0s";
-        return Err(ControlError::invalid(message));
-    }
-    if spec.dispatcher.heartbeat_period_ns < 0 {
-        let message = "heartbeat time period cannot be a negative duration";
-        return Err(ControlError::invalid(message));
-    }
+    validate_durations(&spec)?;
     let current = context.store.cluster();
     if spec.annotations.name != current.spec.annotations.name {
         let message = "modification of cluster name is not allowed";
@@ -49,29 +39,55 @@ pub fn update_cluster(
             "update out of sequence",
         ));
     }
+
     let now = context.now;
     context.store.update(now, |tx| {
         tx.update_cluster(|cluster| {
-            if spec.ca_config.force_rotate != cluster.root_ca.last_forced_rotation {
-                cluster.root_ca.last_forced_rotation = spec.ca_config.force_rotate;
-                cluster.root_ca.rotation = Some(cluster.root_ca.make_root(now));
-            }
-            if rotation.worker_token {
-                cluster.join_tokens.worker = cluster.make_secret();
-            }
-            if rotation.manager_token {
-                cluster.join_tokens.manager = cluster.make_secret();
-            }
-            let is_locked = spec.encryption_config.auto_lock_managers;
-            cluster.unlock_key = match cluster.unlock_key {
-                Some(key) if is_locked && !rotation.manager_unlock_key => Some(key),
-                _ if is_locked => Some(cluster.make_secret()),
-                _ => None,
-            };
+            rotate_secrets(cluster, &spec, rotation, now);
             cluster.spec = spec;
         });
         Ok(())
     })
+}
+
+fn validate_durations(spec: &ClusterSpec) -> Result<(), ControlError> {
+    let is_expiry_valid = match u64::try_from(spec.ca_config.node_cert_expiry_ns) {
+        // Zero means unset and keeps the current value.
+        Ok(0) => true,
+        Ok(expiry_ns) => expiry_ns >= CERTIFICATE_EXPIRY_MIN_NS,
+        Err(_) => false,
+    };
+    if !is_expiry_valid {
+        let message = "minimum certificate expiry time is: 1h0m0s";
+        return Err(ControlError::invalid(message));
+    }
+
+    if spec.dispatcher.heartbeat_period_ns < 0 {
+        let message = "heartbeat time period cannot be a negative duration";
+        return Err(ControlError::invalid(message));
+    }
+    Ok(())
+}
+
+/// Makes the root certificate, the join tokens and the unlock key that an update asks for.
+fn rotate_secrets(cluster: &mut Cluster, spec: &ClusterSpec, rotation: Rotation, now: SimTime) {
+    if spec.ca_config.force_rotate != cluster.root_ca.last_forced_rotation {
+        cluster.root_ca.last_forced_rotation = spec.ca_config.force_rotate;
+        cluster.root_ca.rotation = Some(cluster.root_ca.make_root(now));
+    }
+
+    if rotation.worker_token {
+        cluster.join_tokens.worker = cluster.make_secret();
+    }
+    if rotation.manager_token {
+        cluster.join_tokens.manager = cluster.make_secret();
+    }
+
+    if !spec.encryption_config.auto_lock_managers {
+        cluster.unlock_key = None;
+    } else if cluster.unlock_key.is_none() || rotation.manager_unlock_key {
+        cluster.unlock_key = Some(cluster.make_secret());
+    }
 }
 
 #[cfg(test)]

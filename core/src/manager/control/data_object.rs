@@ -138,24 +138,27 @@ data_object!(
 
 /// Creates a secret or a config.
 pub fn create_data<T: DataObject>(context: &mut Context, object: T) -> Result<T::Id, ControlError> {
-    let (word, end) = (T::WORD, T::BYTES_END);
-    if object.data().is_empty() || object.data().len() >= end {
+    if object.data().is_empty() || object.data().len() >= T::BYTES_END {
+        // A wrong name is reported before a wrong size.
         check_name(&object.annotations().name)?;
         return Err(ControlError::invalid(format!(
-            "{word} data must be larger than 0 and less than {end} bytes"
+            "{} data must be larger than 0 and less than {} bytes",
+            T::WORD,
+            T::BYTES_END
         )));
     }
     create_data_of_any_size(context, object)
 }
 
-/// The same without validating the data. `None` is unknown data: that of a secret of a real
-/// cluster.
+/// Creates a secret or a config without validating its data. Empty data is unknown data, such as
+/// that of a secret of a real cluster.
 pub fn create_data_of_any_size<T: DataObject>(
     context: &mut Context,
     object: T,
 ) -> Result<T::Id, ControlError> {
     let word = T::WORD;
     check_name(&object.annotations().name)?;
+
     let name = object.annotations().name.clone();
     context.store.update(context.now, |tx| {
         if by_name::<T>(tx.store(), &name).is_some() {
@@ -176,6 +179,7 @@ fn check_name(name: &str) -> Result<(), ControlError> {
     if name.is_empty() {
         return Err(ControlError::invalid("name must be provided"));
     }
+
     let is_end = |byte: Option<u8>| byte.is_some_and(|byte| byte.is_ascii_alphanumeric());
     let is_inner = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_' | b'.');
     if name.len() > NAME_BYTES_MAX
@@ -202,9 +206,10 @@ pub fn update_data<T: DataObject>(
     let Some(current) = T::get(&context.store, id) else {
         return Err(not_found::<T>(context, id));
     };
-    // Unknown data may be equal.
-    let is_other = !current.data().is_empty() && current.data() != data;
-    if current.annotations().name != annotations.name || is_other {
+
+    // Empty data is unknown, so the new data may be equal to it.
+    let changes_data = !current.data().is_empty() && current.data() != data;
+    if current.annotations().name != annotations.name || changes_data {
         return Err(ControlError::invalid("only updates to Labels are allowed"));
     }
     if current.meta().version != seen {
@@ -213,6 +218,7 @@ pub fn update_data<T: DataObject>(
             "update out of sequence",
         ));
     }
+
     let labels = annotations.labels.clone();
     context.store.update(context.now, |tx| {
         T::edit_labels(tx, id, labels);
@@ -225,13 +231,14 @@ pub fn remove_data<T: DataObject>(context: &mut Context, id: T::Id) -> Result<()
     let Some(object) = T::get(&context.store, id) else {
         return Err(not_found::<T>(context, id));
     };
+
     let object_id: ObjectId = id.into();
     let users: Vec<&str> = context
         .store
         .services()
         .filter(|service| {
             let references = T::references(&service.spec.task);
-            references.iter().any(|own| own.id == Some(object_id))
+            references.iter().any(|it| it.id == Some(object_id))
         })
         .map(|service| service.name())
         .collect();
@@ -248,6 +255,7 @@ pub fn remove_data<T: DataObject>(context: &mut Context, id: T::Id) -> Result<()
             users.join(", ")
         )));
     }
+
     context.store.update(context.now, |tx| {
         T::delete(tx, id);
         Ok(())
@@ -262,13 +270,13 @@ fn not_found<T: DataObject>(context: &Context, id: T::Id) -> ControlError {
 /// Validates the references to secrets and configs: they need names and different target files.
 /// Whether the objects exist is checked later, with the rest of the cluster.
 pub(super) fn check_targets(spec: &TaskSpec) -> Result<(), ControlError> {
-    targets::<Secret>(spec)?;
-    targets::<Config>(spec)
+    check_targets_of::<Secret>(spec)?;
+    check_targets_of::<Config>(spec)
 }
 
-fn targets<T: DataObject>(spec: &TaskSpec) -> Result<(), ControlError> {
+fn check_targets_of<T: DataObject>(spec: &TaskSpec) -> Result<(), ControlError> {
     let word = T::WORD;
-    let mut taken: FlatMap<&str, &str> = FlatMap::new();
+    let mut source_by_target: FlatMap<&str, &str> = FlatMap::new();
     for reference in T::references(spec) {
         if reference.id.is_none() || reference.source.is_empty() {
             return Err(ControlError::invalid(format!("malformed {word} reference")));
@@ -278,7 +286,7 @@ fn targets<T: DataObject>(spec: &TaskSpec) -> Result<(), ControlError> {
                 "malformed file {word} reference, no target is provided"
             )));
         }
-        if let Some(other) = taken.insert(&reference.target, &reference.source) {
+        if let Some(other) = source_by_target.insert(&reference.target, &reference.source) {
             return Err(ControlError::invalid(format!(
                 "{word} references '{other}' and '{}' have a conflicting target: '{}'",
                 reference.source, reference.target
@@ -290,12 +298,12 @@ fn targets<T: DataObject>(spec: &TaskSpec) -> Result<(), ControlError> {
 
 /// Refuses references to secrets and configs that do not exist.
 pub(super) fn check_existence(store: &Store, spec: &TaskSpec) -> Result<(), ControlError> {
-    exist::<Secret>(store, spec)?;
-    exist::<Config>(store, spec)
+    check_existence_of::<Secret>(store, spec)?;
+    check_existence_of::<Config>(store, spec)
 }
 
-fn exist<T: DataObject>(store: &Store, spec: &TaskSpec) -> Result<(), ControlError> {
-    let is_there = |reference: &&FileReference| {
+fn check_existence_of<T: DataObject>(store: &Store, spec: &TaskSpec) -> Result<(), ControlError> {
+    let exists = |reference: &&FileReference| {
         T::all(store).any(|object| {
             reference.id == Some(object.id().into())
                 && object.annotations().name == reference.source
@@ -303,12 +311,13 @@ fn exist<T: DataObject>(store: &Store, spec: &TaskSpec) -> Result<(), ControlErr
     };
     let missing: Vec<&str> = T::references(spec)
         .iter()
-        .filter(|reference| !is_there(reference))
+        .filter(|reference| !exists(reference))
         .map(|reference| reference.source.as_str())
         .collect();
     if missing.is_empty() {
         return Ok(());
     }
+
     let plural = if missing.len() == 1 { "" } else { "s" };
     Err(ControlError::invalid(format!(
         "{}{plural} not found: {}",

@@ -85,8 +85,8 @@ impl ControlError {
     pub fn no_leader() -> Self {
         Self::new(
             GrpcCode::Unknown,
-            "The swarm does not have a leader. It's possible that too few managers are online. Make \
-             sure more than half of the managers are online.",
+            "The swarm does not have a leader. It's possible that too few managers are online. \
+             Make sure more than half of the managers are online.",
         )
     }
 
@@ -168,7 +168,7 @@ impl Refusal {
         }
     }
 
-    /// Returns its message with its kind.
+    /// Returns the message, marked as unsupported if only the simulator refuses.
     pub(crate) fn classified(self) -> Classified {
         Classified {
             error: self.message,

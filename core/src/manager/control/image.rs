@@ -1,5 +1,9 @@
 //! Validation of image references (`distribution/reference`, the grammar of `reference.go`).
 
+const NAME_BYTES_MAX: usize = 255;
+const TAG_BYTES_MAX: usize = 128;
+const DIGEST_DIGITS_MIN: usize = 32;
+
 /// Whether a text is `[domain/]path[:tag][@digest]`.
 pub(crate) fn is_reference(text: &str) -> bool {
     let (name, digest) = match text.split_once('@') {
@@ -9,33 +13,41 @@ pub(crate) fn is_reference(text: &str) -> bool {
     if digest.is_some_and(|digest| !is_digest(digest)) {
         return false;
     }
+
     // A colon after the last slash begins a tag; before it, it belongs to the port of the domain.
-    let last = name.rfind('/').map_or(0, |slash| slash + 1);
-    let (name, tag) = match name[last..].split_once(':') {
+    let last_component_start = name.rfind('/').map_or(0, |slash| slash + 1);
+    let (name, tag) = match name[last_component_start..].split_once(':') {
         Some((_, tag)) => (&name[..name.len() - tag.len() - 1], Some(tag)),
         None => (name, None),
     };
-    if tag.is_some_and(|tag| !is_tag(tag)) || name.len() > 255 {
+    tag.is_none_or(is_tag) && is_name(name)
+}
+
+/// Whether a text is `[domain/]path`.
+fn is_name(text: &str) -> bool {
+    if text.len() > NAME_BYTES_MAX {
         return false;
     }
-    let mut parts = name.split('/');
-    let first = parts.next().unwrap_or_default();
-    let rest: Vec<&str> = parts.collect();
-    let is_domain = !rest.is_empty()
-        && (first == "localhost"
-            || first.contains(['.', ':'])
-            || first.bytes().any(|byte| byte.is_ascii_uppercase()));
-    let first_is_right = if is_domain {
-        is_host(first)
-    } else {
-        is_component(first)
-    };
-    first_is_right && rest.into_iter().all(is_component)
+    match text.split_once('/') {
+        Some((domain, path)) if looks_like_domain(domain) => is_host(domain) && is_path(path),
+        _ => is_path(text),
+    }
+}
+
+/// Whether the text before the first slash of a name means a registry.
+fn looks_like_domain(text: &str) -> bool {
+    text == "localhost"
+        || text.contains(['.', ':'])
+        || text.bytes().any(|byte| byte.is_ascii_uppercase())
+}
+
+fn is_path(text: &str) -> bool {
+    text.split('/').all(is_component)
 }
 
 /// Runs of lower-case letters and digits, between them `.`, `_`, `__` or any number of `-`.
 fn is_component(text: &str) -> bool {
-    let mut run_before = false;
+    let mut has_alphanumeric = false;
     let mut separator = String::new();
     for character in text.chars() {
         if character.is_ascii_lowercase() || character.is_ascii_digit() {
@@ -46,14 +58,14 @@ fn is_component(text: &str) -> bool {
                 return false;
             }
             separator.clear();
-            run_before = true;
-        } else if run_before && matches!(character, '.' | '_' | '-') {
+            has_alphanumeric = true;
+        } else if has_alphanumeric && matches!(character, '.' | '_' | '-') {
             separator.push(character);
         } else {
             return false;
         }
     }
-    run_before && separator.is_empty()
+    has_alphanumeric && separator.is_empty()
 }
 
 fn is_host(text: &str) -> bool {
@@ -73,14 +85,14 @@ fn is_tag(text: &str) -> bool {
     let mut bytes = text.bytes();
     let first = bytes.next();
     first.is_some_and(|byte| byte.is_ascii_alphanumeric() || byte == b'_')
-        && text.len() <= 128
+        && text.len() <= TAG_BYTES_MAX
         && bytes.all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'_' | b'.' | b'-'))
 }
 
 fn is_digest(text: &str) -> bool {
     text.split_once(':').is_some_and(|(algorithm, hex)| {
         algorithm.starts_with(|c: char| c.is_ascii_alphabetic())
-            && hex.len() >= 32
+            && hex.len() >= DIGEST_DIGITS_MIN
             && hex.bytes().all(|byte| byte.is_ascii_hexdigit())
     })
 }

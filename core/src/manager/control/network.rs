@@ -2,8 +2,6 @@
 //!
 //! Left out: IPAM plugins, and drivers other than the built-in ones.
 
-use std::sync::Arc;
-
 use super::error::{ControlError, GrpcCode};
 use super::validate;
 use crate::base::ids::NetworkId;
@@ -16,6 +14,7 @@ use crate::state::model::{
 /// Creates a network. The allocator assigns its addresses.
 pub fn create_network(context: &mut Context, spec: NetworkSpec) -> Result<NetworkId, ControlError> {
     check(&spec)?;
+
     let store = &context.store;
     if spec.ingress
         && let Some(present) = store.ingress_network()
@@ -24,6 +23,7 @@ pub fn create_network(context: &mut Context, spec: NetworkSpec) -> Result<Networ
         let message = format!("ingress network ({id}) is already present");
         return Err(ControlError::new(GrpcCode::AlreadyExists, message));
     }
+
     let name = &spec.annotations.name;
     // Names are compared ignoring case.
     if store.networks_by_name(name).next().is_some() {
@@ -32,6 +32,7 @@ pub fn create_network(context: &mut Context, spec: NetworkSpec) -> Result<Networ
             "name conflicts with an existing object",
         ));
     }
+
     context
         .store
         .update(context.now, |tx| Ok(tx.create_network(Network::new(spec))))
@@ -43,6 +44,7 @@ fn check(spec: &NetworkSpec) -> Result<(), ControlError> {
             "ingress network cannot be attachable",
         ));
     }
+
     validate::name(&spec.annotations.name)?;
     if spec.annotations.labels.contains_key(PREDEFINED_LABEL) {
         let message = format!(
@@ -51,6 +53,7 @@ fn check(spec: &NetworkSpec) -> Result<(), ControlError> {
         );
         return Err(ControlError::new(GrpcCode::PermissionDenied, message));
     }
+
     let driver = &spec.driver_name;
     if !driver.is_empty() && driver != OVERLAY {
         let message = format!("plugin {driver} not found");
@@ -70,22 +73,25 @@ fn check_range(config: &IpamConfig) -> Result<(), ControlError> {
             "ipam configuration: {message}"
         )))
     };
-    let Ok(whole) = subnet.parse::<Cidr>() else {
+
+    let Ok(subnet_cidr) = subnet.parse::<Cidr>() else {
         return refuse(format!("invalid subnet {subnet}"));
     };
+
     if !range.is_empty() {
         match range.parse::<Cidr>() {
             Err(_) => return refuse(format!("invalid range {range}")),
-            Ok(part) if !whole.contains(part.address) => {
+            Ok(range_cidr) if !subnet_cidr.contains(range_cidr.address) => {
                 return refuse(format!("subnet {subnet} does not contain range {range}"));
             }
             Ok(_) => {}
         }
     }
+
     if !gateway.is_empty() {
         match gateway.parse() {
             Err(_) => return refuse(format!("invalid gateway {gateway}")),
-            Ok(address) if !whole.contains(address) => {
+            Ok(address) if !subnet_cidr.contains(address) => {
                 return refuse(format!(
                     "subnet {subnet} does not contain gateway {gateway}"
                 ));
@@ -104,49 +110,58 @@ pub fn remove_network(context: &mut Context, id: NetworkId) -> Result<(), Contro
         let message = format!("network {text} not found");
         return Err(ControlError::new(GrpcCode::NotFound, message));
     };
-    let refuse = |message: String| Err(ControlError::new(GrpcCode::FailedPrecondition, message));
-    if network.is_predefined() {
-        return refuse(format!(
-            "network {} ({text}) is a swarm predefined network and cannot be removed",
-            network.name()
-        ));
+
+    if let Some(message) = obstacle_to_removal(context, network, &text) {
+        return Err(ControlError::new(GrpcCode::FailedPrecondition, message));
     }
-    if network.spec.ingress {
-        if let Some(service) = store
-            .services()
-            .find(|service| needs_ingress(service.spec.endpoint.as_deref()))
-        {
-            return refuse(format!(
-                "ingress network cannot be removed because service {} depends on it",
-                context.ids.text(service.id)
-            ));
-        }
-    } else {
-        let names_it = |service: &&Arc<Service>| {
-            let mut networks = service.spec.task.networks.iter();
-            networks.any(|wish| wish.target == text)
-        };
-        if let Some(service) = store.services().find(names_it) {
-            let service = context.ids.text(service.id);
-            return refuse(format!("network {text} is in use by service {service}"));
-        }
-        let uses_it = |task: &&Arc<Task>| {
-            task.desired_state <= TaskState::Running
-                && task.status.state <= TaskState::Running
-                && task
-                    .networks
-                    .iter()
-                    .any(|attachment| attachment.network.id == id)
-        };
-        if let Some(task) = store.tasks().find(uses_it) {
-            let task = context.ids.text(task.id);
-            return refuse(format!("network {text} is in use by task {task}"));
-        }
-    }
+
     context.store.update(context.now, |tx| {
         tx.delete_network(id);
         Ok(())
     })
+}
+
+/// Says why a network cannot be removed, if it cannot. `id_text` is its ID as users see it.
+fn obstacle_to_removal(context: &Context, network: &Network, id_text: &str) -> Option<String> {
+    let store = &context.store;
+    if network.is_predefined() {
+        return Some(format!(
+            "network {} ({id_text}) is a swarm predefined network and cannot be removed",
+            network.name()
+        ));
+    }
+
+    if network.spec.ingress {
+        let service = store
+            .services()
+            .find(|service| needs_ingress(service.spec.endpoint.as_deref()))?;
+        return Some(format!(
+            "ingress network cannot be removed because service {} depends on it",
+            context.ids.text(service.id)
+        ));
+    }
+
+    if let Some(service) = store.services().find(|it| names_network(it, id_text)) {
+        let service = context.ids.text(service.id);
+        return Some(format!("network {id_text} is in use by service {service}"));
+    }
+    if let Some(task) = store.tasks().find(|it| uses_network(it, network.id)) {
+        let task = context.ids.text(task.id);
+        return Some(format!("network {id_text} is in use by task {task}"));
+    }
+    None
+}
+
+fn names_network(service: &Service, id_text: &str) -> bool {
+    let attachments = &service.spec.task.networks;
+    attachments.iter().any(|it| it.target == id_text)
+}
+
+/// Whether a task is attached to a network, should run and has not ended.
+fn uses_network(task: &Task, network: NetworkId) -> bool {
+    task.desired_state <= TaskState::Running
+        && task.status.state <= TaskState::Running
+        && task.networks.iter().any(|it| it.network.id == network)
 }
 
 /// Whether a port is published through the routing mesh.

@@ -9,6 +9,8 @@ use crate::state::model::{
     Node, NodeRole, NodeSpec, NodeState, TaskState, TaskStatus, Text, Version,
 };
 
+const MESSAGE_ORPHANED: Text = Text::constant("Task belonged to a node that has been deleted");
+
 /// Updates the spec of a node, if the client has seen its latest version.
 pub fn update_node(
     context: &mut Context,
@@ -26,29 +28,30 @@ pub fn update_node(
             "update out of sequence",
         ));
     }
+
     context.store.update(context.now, |tx| {
         tx.update_node(id, |node| node.spec = spec);
         Ok(())
     })
 }
 
-const MESSAGE_ORPHANED: Text = Text::constant("Task belonged to a node that has been deleted");
-
 /// Refuses to demote the last manager, or one without which the others would lose their quorum.
 pub fn check_demotion(context: &Context, node: &Node, spec: &NodeSpec) -> Result<(), ControlError> {
     let is_demoted =
         node.spec.desired_role == NodeRole::Manager && spec.desired_role == NodeRole::Worker;
+    if !is_demoted {
+        return Ok(());
+    }
+
     let managers = context
         .store
         .nodes()
         .filter(|node| node.role == NodeRole::Manager);
-    if !is_demoted {
-        return Ok(());
-    }
     if managers.count() == 1 {
         let message = "attempting to demote the last manager of the swarm";
         return Err(ControlError::new(GrpcCode::FailedPrecondition, message));
     }
+
     if context.raft.is_empty() {
         return Ok(());
     }
@@ -65,23 +68,25 @@ pub fn check_demotion(context: &Context, node: &Node, spec: &NodeSpec) -> Result
 
 /// Removes a node, and orphans its tasks in the same transaction.
 pub fn remove_node(context: &mut Context, id: NodeId, force: bool) -> Result<(), ControlError> {
-    let text = context.ids.text(id);
+    let id_text = context.ids.text(id);
     let Some(node) = context.store.node(id) else {
-        let message = format!("node {text} not found");
+        let message = format!("node {id_text} not found");
         return Err(ControlError::new(GrpcCode::NotFound, message));
     };
+
     let refuse = |message: String| Err(ControlError::new(GrpcCode::FailedPrecondition, message));
     let is_member = context.raft.is_empty() || context.raft.is_member(id);
     if node.spec.desired_role == NodeRole::Manager && is_member {
         return refuse(format!(
-            "node {text} is a cluster manager and is a member of the raft cluster. It must be \
+            "node {id_text} is a cluster manager and is a member of the raft cluster. It must be \
              demoted to worker before removal"
         ));
     }
     if !force && node.status.state == NodeState::Ready {
-        return refuse(format!("node {text} is not down and can't be removed"));
+        return refuse(format!("node {id_text} is not down and can't be removed"));
     }
-    let lost: Vec<_> = context
+
+    let unfinished_tasks: Vec<_> = context
         .store
         .tasks_of_node(id)
         .filter(|task| task.status.state < TaskState::Complete)
@@ -89,7 +94,7 @@ pub fn remove_node(context: &mut Context, id: NodeId, force: bool) -> Result<(),
         .collect();
     let now = context.now;
     context.store.update(now, |tx| {
-        for task in lost {
+        for task in unfinished_tasks {
             tx.update_task(task, |task| {
                 task.status = TaskStatus {
                     timestamp: now,

@@ -3,12 +3,14 @@
 use std::mem::discriminant;
 use std::sync::Arc;
 
+use super::admission::admit;
 use super::amendment::amend;
 use super::error::{ControlError, GrpcCode};
 use super::network::needs_ingress;
 use super::{data_object, validate};
 use crate::base::classified::Classified;
 use crate::base::ids::ServiceId;
+use crate::base::time::SimTime;
 use crate::state::context::Context;
 use crate::state::engine::bugs::EngineBug;
 use crate::state::model::{
@@ -21,7 +23,7 @@ pub fn create_service(context: &mut Context, spec: ServiceSpec) -> Result<Servic
     create_service_as(context, spec, SpecForm::default()).map_err(|it| it.error)
 }
 
-/// The same for a spec that was sent in a known form.
+/// Creates a service from a spec that was sent in a known form.
 pub(crate) fn create_service_as(
     context: &mut Context,
     mut spec: ServiceSpec,
@@ -29,13 +31,16 @@ pub(crate) fn create_service_as(
 ) -> Result<ServiceId, Classified<ControlError>> {
     context.override_spec(&mut spec);
     let spec = amend(context, spec);
+
     validate::spec(&spec)?;
-    networks(context, &spec)?;
+    check_networks(context, &spec)?;
     validate::ports(&context.store, &context.ids, &spec, None)?;
-    ingress(context, &spec)?;
+    check_ingress(context, &spec)?;
     data_object::check_existence(&context.store, &spec.task)?;
-    super::admission::admit(context, &spec, None)?;
-    let (now, is_job) = (context.now, spec.mode.is_job());
+    admit(context, &spec, None)?;
+
+    let now = context.now;
+    let is_job = spec.mode.is_job();
     context.store.update(now, |tx| {
         let name = &spec.annotations.name;
         if tx.store().has_service_named(name) {
@@ -55,13 +60,13 @@ pub(crate) fn create_service_as(
 }
 
 /// The ingress network cannot be attached explicitly (`validateNetworks`).
-fn networks(context: &Context, spec: &ServiceSpec) -> Result<(), ControlError> {
+fn check_networks(context: &Context, spec: &ServiceSpec) -> Result<(), ControlError> {
     if spec.task.networks.is_empty() {
         return Ok(());
     }
     if let Some(network) = context.store.ingress_network() {
         let id = context.ids.text(network.id);
-        if spec.task.networks.iter().any(|wish| wish.target == id) {
+        if spec.task.networks.iter().any(|it| it.target == id) {
             return Err(ControlError::invalid(format!(
                 "Service cannot be explicitly attached to the ingress network {:?}",
                 network.name()
@@ -72,9 +77,8 @@ fn networks(context: &Context, spec: &ServiceSpec) -> Result<(), ControlError> {
 }
 
 /// Ports that are published through the routing mesh need the ingress network.
-fn ingress(context: &Context, spec: &ServiceSpec) -> Result<(), ControlError> {
-    let has_ingress = || context.store.ingress_network().is_some();
-    if needs_ingress(spec.endpoint.as_deref()) && !has_ingress() {
+fn check_ingress(context: &Context, spec: &ServiceSpec) -> Result<(), ControlError> {
+    if needs_ingress(spec.endpoint.as_deref()) && context.store.ingress_network().is_none() {
         let message = "service needs ingress network, but no ingress network is present";
         return Err(ControlError::new(GrpcCode::FailedPrecondition, message));
     }
@@ -92,7 +96,7 @@ pub fn update_service(
     update_service_as(context, id, seen, spec, form.unwrap_or_default()).map_err(|it| it.error)
 }
 
-/// The same for a spec that was sent in a form of its own.
+/// Updates a service like [`update_service`], from a spec that was sent in a known form.
 pub(crate) fn update_service_as(
     context: &mut Context,
     id: ServiceId,
@@ -102,28 +106,14 @@ pub(crate) fn update_service_as(
 ) -> Result<(), Classified<ControlError>> {
     let spec = amend(context, spec);
     let form = form.fitted_to(&spec);
+
     validate::spec(&spec)?;
     let Some(current) = context.store.service(id).cloned() else {
-        let message = format!("service {} not found", context.ids.text(id));
-        return Err(ControlError::new(GrpcCode::NotFound, message).into());
+        return Err(not_found(context, id).into());
     };
-    networks(context, &spec)?;
-    if spec.endpoint.is_some() && spec.endpoint != current.spec.endpoint {
-        validate::ports(&context.store, &context.ids, &spec, Some(&current))?;
-    }
-    data_object::check_existence(&context.store, &spec.task)?;
-    let refuse = |message: &str| Err(ControlError::new(GrpcCode::Unimplemented, message).into());
-    if discriminant(&spec.mode) != discriminant(&current.spec.mode) {
-        return refuse("service mode change is not allowed");
-    }
-    if spec.annotations.name != current.name() {
-        return refuse("renaming services is not supported");
-    }
-    if seen != current.meta.version {
-        return Err(ControlError::new(GrpcCode::Unknown, "update out of sequence").into());
-    }
-    ingress(context, &spec)?;
-    super::admission::admit(context, &spec, Some(&current.spec))?;
+    check_update(context, &current, seen, &spec)?;
+    admit(context, &spec, Some(&current.spec))?;
+
     note_triggers(context, &current, &spec, form);
     let now = context.now;
     context.store.update(now, |tx| {
@@ -134,47 +124,101 @@ pub(crate) fn update_service_as(
             service.spec = Arc::new(spec);
             service.spec_version = seen;
             service.update_status = None;
-            // Every update runs the job once more, whatever it changes.
-            if let Some(status) = &mut service.job_status {
-                status.iteration.0 += 1;
-                status.last_execution = now;
-            }
+            start_next_iteration(service, now);
         });
         Ok(())
     })
 }
 
+/// Checks a new spec against the current one and the rest of the cluster.
+fn check_update(
+    context: &Context,
+    current: &Service,
+    seen: Version,
+    spec: &ServiceSpec,
+) -> Result<(), ControlError> {
+    check_networks(context, spec)?;
+    if spec.endpoint.is_some() && spec.endpoint != current.spec.endpoint {
+        validate::ports(&context.store, &context.ids, spec, Some(current))?;
+    }
+    data_object::check_existence(&context.store, &spec.task)?;
+
+    let refuse = |message: &str| Err(ControlError::new(GrpcCode::Unimplemented, message));
+    if discriminant(&spec.mode) != discriminant(&current.spec.mode) {
+        return refuse("service mode change is not allowed");
+    }
+    if spec.annotations.name != current.name() {
+        return refuse("renaming services is not supported");
+    }
+
+    if seen != current.meta.version {
+        return Err(ControlError::new(
+            GrpcCode::Unknown,
+            "update out of sequence",
+        ));
+    }
+    check_ingress(context, spec)
+}
+
+/// Runs a job once more. Every update and rollback does that, whatever it changes.
+fn start_next_iteration(service: &mut Service, now: SimTime) {
+    if let Some(status) = &mut service.job_status {
+        status.iteration.0 += 1;
+        status.last_execution = now;
+    }
+}
+
 /// Notes the bugs of engines that a change of a spec can set off.
 fn note_triggers(context: &mut Context, old: &Service, new: &ServiceSpec, form: SpecForm) {
-    let tasks = context.store.tasks_of_service(old.id);
-    let task_count = tasks
-        .filter(|it| it.is_wanted() && it.node_id.is_some())
+    let task_count = context
+        .store
+        .tasks_of_service(old.id)
+        .filter(|task| task.is_wanted() && task.node_id.is_some())
         .count();
+    if task_count == 0 {
+        return;
+    }
     let mut note = |bug| context.incidents.note_trigger(bug, old.id, old.name());
-    let changes_aliases = old.spec.task.networks.iter().any(|old| {
-        let mut same = new
-            .task
-            .networks
-            .iter()
-            .filter(|it| it.target == old.target);
-        same.any(|it| it.aliases != old.aliases)
-    });
-    let has_vip = (new.endpoint.as_ref()).is_none_or(|it| it.mode == EndpointMode::Vip);
+
     // A node keeps the old aliases for as long as it knows any task of the service.
     let starts_first = new
         .update
-        .is_some_and(|it| it.order == UpdateOrder::StartFirst);
-    if changes_aliases && has_vip && task_count > usize::from(!starts_first) {
+        .is_some_and(|config| config.order == UpdateOrder::StartFirst);
+    let always_has_task = starts_first || task_count > 1;
+    let has_vip = new
+        .endpoint
+        .as_ref()
+        .is_none_or(|endpoint| endpoint.mode == EndpointMode::Vip);
+    if changes_aliases(&old.spec.task, &new.task) && has_vip && always_has_task {
         note(EngineBug::AliasChangeIgnored);
     }
-    let placement = [old.form, form].map(|it| it.has(SpecPart::Placement));
-    if placement == [Some(true), Some(false)] && task_count > 0 && !old.form.differs_in_task(form) {
-        let mut task = TaskSpec::clone(&old.spec.task);
-        task.placement.clone_from(&new.task.placement);
-        if task == *new.task {
-            note(EngineBug::MissingPlacementCrash);
-        }
+
+    if only_omits_placement(old, new, form) {
+        note(EngineBug::MissingPlacementCrash);
     }
+}
+
+/// Whether two specs have different aliases in a network that both are attached to.
+fn changes_aliases(old: &TaskSpec, new: &TaskSpec) -> bool {
+    old.networks.iter().any(|before| {
+        new.networks
+            .iter()
+            .any(|after| after.target == before.target && after.aliases != before.aliases)
+    })
+}
+
+/// Whether a new spec was sent without the placement that the old one had, and changes nothing else
+/// about the tasks.
+fn only_omits_placement(old: &Service, new: &ServiceSpec, form: SpecForm) -> bool {
+    let omits_placement = old.form.has(SpecPart::Placement) == Some(true)
+        && form.has(SpecPart::Placement) == Some(false);
+    if !omits_placement || old.form.differs_in_task(form) {
+        return false;
+    }
+
+    let mut task = TaskSpec::clone(&old.spec.task);
+    task.placement.clone_from(&new.task.placement);
+    task == *new.task
 }
 
 /// Restores the previous spec of a service, if the client has seen its latest version. The two
@@ -187,15 +231,15 @@ pub fn rollback_service(
     roll_back(context, id, seen).map_err(|it| it.error)
 }
 
-/// The same with the kind of its error.
+/// Restores the previous spec like [`rollback_service`]. The error also tells whether only the
+/// simulator refuses.
 pub(crate) fn roll_back(
     context: &mut Context,
     id: ServiceId,
     seen: Version,
 ) -> Result<(), Classified<ControlError>> {
-    let Some(current) = context.store.service(id) else {
-        let message = format!("service {} not found", context.ids.text(id));
-        return Err(ControlError::new(GrpcCode::NotFound, message).into());
+    let Some(current) = context.store.service(id).cloned() else {
+        return Err(not_found(context, id).into());
     };
     let Some(previous) = current.previous_spec.clone() else {
         let message = format!(
@@ -207,9 +251,10 @@ pub(crate) fn roll_back(
     if seen != current.meta.version {
         return Err(ControlError::new(GrpcCode::Unknown, "update out of sequence").into());
     }
-    let present = Arc::clone(current);
-    super::admission::admit(context, &previous, Some(&present.spec))?;
-    note_triggers(context, &present, &previous, present.previous_form);
+
+    admit(context, &previous, Some(&current.spec))?;
+    note_triggers(context, &current, &previous, current.previous_form);
+
     let now = context.now;
     context.store.update(now, |tx| {
         tx.update_service(id, |service| {
@@ -218,16 +263,14 @@ pub(crate) fn roll_back(
             service.previous_spec_version = Some(service.spec_version);
             service.spec_version = previous_version;
             std::mem::swap(&mut service.form, &mut service.previous_form);
+
             service.update_status = Some(UpdateStatus {
                 state: UpdateState::RollbackStarted,
                 started_at: Some(now),
                 completed_at: None,
                 message: Text::constant("manually requested rollback"),
             });
-            if let Some(status) = &mut service.job_status {
-                status.iteration.0 += 1;
-                status.last_execution = now;
-            }
+            start_next_iteration(service, now);
         });
         Ok(())
     })
@@ -235,14 +278,16 @@ pub(crate) fn roll_back(
 
 /// Removes a service. The orchestrator removes its tasks.
 pub fn remove_service(context: &mut Context, id: ServiceId) -> Result<(), ControlError> {
-    let is_known = context
+    let was_deleted = context
         .store
         .update(context.now, |tx| Ok::<_, ()>(tx.delete_service(id)));
-    match is_known {
+    match was_deleted {
         Ok(true) => Ok(()),
-        _ => {
-            let message = format!("service {} not found", context.ids.text(id));
-            Err(ControlError::new(GrpcCode::NotFound, message))
-        }
+        _ => Err(not_found(context, id)),
     }
+}
+
+fn not_found(context: &Context, id: ServiceId) -> ControlError {
+    let message = format!("service {} not found", context.ids.text(id));
+    ControlError::new(GrpcCode::NotFound, message)
 }

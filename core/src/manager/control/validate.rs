@@ -9,8 +9,8 @@ use crate::base::ids::IdTexts;
 use crate::base::time::MILLISECOND;
 use crate::state::constraint;
 use crate::state::model::{
-    EndpointMode, EndpointSpec, PublishMode, ResourceAmounts, Service, ServiceMode, ServiceSpec,
-    TaskSpec, UpdateConfig,
+    EndpointMode, EndpointSpec, HealthConfig, PortConfig, PublishMode, ResourceAmounts, Service,
+    ServiceMode, ServiceSpec, TaskSpec, UpdateConfig,
 };
 use crate::state::store::Store;
 use crate::state::template::validate_templates;
@@ -24,17 +24,19 @@ const TASKS_MAX: u64 = 100_000;
 /// Validates a spec without looking at the rest of the cluster.
 pub(super) fn spec(spec: &ServiceSpec) -> Result<(), Classified<ControlError>> {
     name(&spec.annotations.name)?;
-    let tasks = match spec.mode {
+
+    let task_count = match spec.mode {
         ServiceMode::Replicated { replicas } => replicas,
         ServiceMode::ReplicatedJob {
             total_completions, ..
         } => total_completions,
         ServiceMode::Global | ServiceMode::GlobalJob => 0,
     };
-    if tasks > TASKS_MAX {
+    if task_count > TASKS_MAX {
         let message = format!("services of more than {TASKS_MAX} tasks are not simulated");
         return Err(ControlError::over_limit(message));
     }
+
     task(&spec.task)?;
     if let Some(update) = &spec.update {
         if spec.mode.is_job() {
@@ -53,6 +55,7 @@ pub(super) fn name(name: &str) -> Result<(), ControlError> {
     if name.is_empty() {
         return Err(ControlError::invalid("meta: name must be provided"));
     }
+
     // Letters and digits, hyphens and underscores only between them.
     let is_end = |byte: Option<u8>| byte.is_some_and(|byte| byte.is_ascii_alphanumeric());
     let is_inner = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_');
@@ -61,6 +64,7 @@ pub(super) fn name(name: &str) -> Result<(), ControlError> {
             "name must be valid as a DNS name component",
         ));
     }
+
     if name.len() > NAME_BYTES_MAX {
         return Err(ControlError::invalid("name must be 63 characters or fewer"));
     }
@@ -91,11 +95,12 @@ fn resources(amounts: &ResourceAmounts) -> Result<(), ControlError> {
     Ok(())
 }
 
-/// Billionths as Go's `%g` prints the whole: `0.0005`, `1e-09`.
+/// Formats a number that is given in billionths as Go's `%g` does: `0.0005`, `1e-09`.
 fn go_float(nano: i64) -> String {
     let sign = if nano < 0 { "-" } else { "" };
     let nano = nano.unsigned_abs();
-    // From 1e-4 on it is written in full.
+
+    // From 1e-4 on, Go writes no exponent.
     if nano >= 100_000 || nano == 0 {
         let fraction = format!("{:09}", nano % 1_000_000_000);
         let fraction = fraction.trim_end_matches('0');
@@ -103,17 +108,20 @@ fn go_float(nano: i64) -> String {
         let point = if fraction.is_empty() { "" } else { "." };
         return format!("{sign}{whole}{point}{fraction}");
     }
+
     let digits = nano.to_string();
+    // One digit is 1e-09, and each further one is a power of ten more.
     let exponent = 10 - digits.len();
     let digits = digits.trim_end_matches('0');
-    let (first, rest) = digits.split_at(1);
-    let point = if rest.is_empty() { "" } else { "." };
-    format!("{sign}{first}{point}{rest}e-{exponent:02}")
+    let (first_digit, fraction) = digits.split_at(1);
+    let point = if fraction.is_empty() { "" } else { "." };
+    format!("{sign}{first_digit}{point}{fraction}e-{exponent:02}")
 }
 
 fn container(spec: &TaskSpec) -> Result<(), Classified<ControlError>> {
     let container =
         validate_templates(&spec.container).map_err(|why| why.map(ControlError::invalid))?;
+
     if container.image.is_empty() {
         return Err(
             ControlError::invalid("ContainerSpec: image reference must be provided").into(),
@@ -126,6 +134,7 @@ fn container(spec: &TaskSpec) -> Result<(), Classified<ControlError>> {
         );
         return Err(ControlError::invalid(message).into());
     }
+
     let mut targets = FlatSet::new();
     for mount in &container.mounts {
         if !targets.insert(&mount.target) {
@@ -133,19 +142,24 @@ fn container(spec: &TaskSpec) -> Result<(), Classified<ControlError>> {
             return Err(ControlError::invalid(message).into());
         }
     }
+
     if let Some(health) = &container.healthcheck {
-        for (field, duration_ns) in [
-            ("Interval", health.interval_ns),
-            ("Timeout", health.timeout_ns),
-            ("StartPeriod", health.start_period_ns),
-            ("StartInterval", health.start_interval_ns),
-        ] {
-            if duration_ns != 0 && duration_ns < MILLISECOND {
-                return Err(ControlError::invalid(format!(
-                    "ContainerSpec: {field} in HealthConfig cannot be less than 1ms"
-                ))
-                .into());
-            }
+        health_config(health)?;
+    }
+    Ok(())
+}
+
+fn health_config(health: &HealthConfig) -> Result<(), ControlError> {
+    let durations = [
+        ("Interval", health.interval_ns),
+        ("Timeout", health.timeout_ns),
+        ("StartPeriod", health.start_period_ns),
+        ("StartInterval", health.start_interval_ns),
+    ];
+    for (field, duration_ns) in durations {
+        if duration_ns != 0 && duration_ns < MILLISECOND {
+            let message = format!("ContainerSpec: {field} in HealthConfig cannot be less than 1ms");
+            return Err(ControlError::invalid(message));
         }
     }
     Ok(())
@@ -160,13 +174,16 @@ fn update_config(config: &UpdateConfig) -> Result<(), ControlError> {
 }
 
 fn endpoint(spec: &EndpointSpec) -> Result<(), ControlError> {
-    let is_ingress = |mode| mode == PublishMode::Ingress;
-    let has_ingress = spec.ports.iter().any(|port| is_ingress(port.publish_mode));
+    let has_ingress = spec
+        .ports
+        .iter()
+        .any(|port| port.publish_mode == PublishMode::Ingress);
     if spec.mode == EndpointMode::Dnsrr && has_ingress {
         let message =
             "EndpointSpec: port published with ingress mode can't be used with dnsrr mode";
         return Err(ControlError::invalid(message));
     }
+
     let mut published = FlatSet::new();
     for port in spec.ports.iter().filter(|port| port.published_port != 0) {
         if !published.insert((port.published_port, port.protocol)) {
@@ -183,30 +200,29 @@ pub(super) fn ports(
     store: &Store,
     ids: &IdTexts,
     spec: &ServiceSpec,
-    own: Option<&Service>,
+    updated: Option<&Service>,
 ) -> Result<(), ControlError> {
-    port_conflict(store, ids, spec, own).map_or(Ok(()), |(_, error)| Err(error))
+    match port_conflict(store, ids, spec, updated) {
+        Some((_, error)) => Err(error),
+        None => Ok(()),
+    }
 }
 
 /// Returns the first other service that has published a port of `spec`, with the error for it.
+/// `updated` is the service that gets the spec, unless it is a new one.
 pub(crate) fn port_conflict<'s>(
     store: &'s Store,
     ids: &IdTexts,
     spec: &ServiceSpec,
-    own: Option<&Service>,
+    updated: Option<&Service>,
 ) -> Option<(&'s Service, ControlError)> {
     let ports = spec.endpoint.as_ref()?.ports.iter();
     for port in ports.filter(|port| port.published_port != 0) {
         let others = store
             .services_by_port(port.published_port)
-            .filter(|other| own.is_none_or(|own| own.id != other.id));
+            .filter(|other| updated.is_none_or(|updated| updated.id != other.id));
         for other in others {
-            let spec_ports = other.spec.endpoint.iter().flat_map(|spec| &spec.ports);
-            let allocated = other.endpoint.iter().flat_map(|endpoint| &endpoint.ports);
-            let taken = spec_ports.chain(allocated).find(|taken| {
-                taken.published_port == port.published_port && taken.protocol == port.protocol
-            });
-            let kind = match taken.map(|taken| taken.publish_mode) {
+            let kind = match publish_mode_in(other, port) {
                 None => continue,
                 Some(PublishMode::Ingress) => "an ingress port",
                 // Host against host is left to the scheduler.
@@ -223,6 +239,16 @@ pub(crate) fn port_conflict<'s>(
         }
     }
     None
+}
+
+/// How a service publishes the number and protocol of `port`, by its spec or its allocation.
+fn publish_mode_in(service: &Service, port: &PortConfig) -> Option<PublishMode> {
+    let requested = service.spec.endpoint.iter().flat_map(|spec| &spec.ports);
+    let allocated = service.endpoint.iter().flat_map(|endpoint| &endpoint.ports);
+    let taken = requested.chain(allocated).find(|taken| {
+        taken.published_port == port.published_port && taken.protocol == port.protocol
+    })?;
+    Some(taken.publish_mode)
 }
 
 #[cfg(test)]

@@ -12,37 +12,43 @@ pub fn create_volume(context: &mut Context, volume: Volume) -> Result<VolumeId, 
     if volume.annotations.name.is_empty() {
         return Err(ControlError::invalid("meta: name must be provided"));
     }
-    let secrets = volume.request.secrets.values();
-    let missing: Vec<&str> = secrets
-        .map(String::as_str)
-        .filter(|id| {
-            !context
-                .store
-                .secrets()
-                .any(|own| context.ids.text(own.id) == *id)
-        })
-        .collect();
-    if !missing.is_empty() {
-        let word = if missing.len() == 1 {
-            "secret"
-        } else {
-            "secrets"
-        };
-        return Err(ControlError::invalid(format!(
-            "{word} not found: {}",
-            missing.join(", ")
-        )));
-    }
+    check_secrets_exist(context, &volume)?;
+
     let name = &volume.annotations.name;
-    let mut others = context.store.volumes();
-    if others.any(|other| other.annotations.name.eq_ignore_ascii_case(name)) {
+    let is_name_taken = context
+        .store
+        .volumes()
+        .any(|other| other.annotations.name.eq_ignore_ascii_case(name));
+    if is_name_taken {
         let message = "name conflicts with an existing object";
         return Err(ControlError::new(GrpcCode::Unknown, message));
     }
-    drop(others);
+
     context
         .store
         .update(context.now, |tx| Ok(tx.create_volume(volume)))
+}
+
+fn check_secrets_exist(context: &Context, volume: &Volume) -> Result<(), ControlError> {
+    let exists = |id: &str| {
+        let mut secrets = context.store.secrets();
+        secrets.any(|secret| context.ids.text(secret.id) == id)
+    };
+    let missing: Vec<&str> = volume
+        .request
+        .secrets
+        .values()
+        .map(String::as_str)
+        .filter(|id| !exists(id))
+        .collect();
+
+    let noun = match missing.len() {
+        0 => return Ok(()),
+        1 => "secret",
+        _ => "secrets",
+    };
+    let message = format!("{noun} not found: {}", missing.join(", "));
+    Err(ControlError::invalid(message))
 }
 
 /// Changes the availability of a volume. Its other fields are immutable.
@@ -64,6 +70,7 @@ pub fn remove_volume(context: &mut Context, id: VolumeId, force: bool) -> Result
         let message = "volume is still in use";
         return Err(ControlError::new(GrpcCode::FailedPrecondition, message));
     }
+
     context.store.update(context.now, |tx| {
         if force {
             tx.delete_volume(id);
