@@ -80,11 +80,13 @@ impl VolumeManager {
         let Some(volume) = context.store.volume(id).cloned() else {
             return;
         };
-        let its_own_id = format!("{}-{}", volume.driver, context.ids.text(id));
-        let written = context.store.update(context.now, |tx| {
+
+        let plugin_volume_id = format!("{}-{}", volume.driver, context.ids.text(id));
+        let Ok(()) = context.store.update(context.now, |tx| {
             if volume.plugin_volume_id.is_empty() {
+                // The plugin has created the volume.
                 tx.update_volume(id, |volume| {
-                    volume.plugin_volume_id = its_own_id;
+                    volume.plugin_volume_id = plugin_volume_id;
                     volume
                         .accessible_topology
                         .clone_from(&volume.request.requisite);
@@ -96,7 +98,6 @@ impl VolumeManager {
             }
             Ok::<_, std::convert::Infallible>(())
         });
-        let Ok(()) = written;
     }
 }
 
@@ -105,12 +106,11 @@ fn has_work(store: &Store, volume: &Volume) -> bool {
     if volume.plugin_volume_id.is_empty() {
         return is_there(store, &volume.driver);
     }
-    let is_settled = |state| state == VolumePublishState::Published;
     volume.pending_delete
         || volume
             .publish_status
             .iter()
-            .any(|status| !is_settled(status.state))
+            .any(|status| status.state != VolumePublishState::Published)
 }
 
 /// Whether any node has this CSI plugin.
@@ -127,6 +127,7 @@ fn publish(volume: &mut Volume) {
     volume
         .publish_status
         .retain(|status| status.state != PendingUnpublish);
+
     for status in &mut volume.publish_status {
         status.state = match status.state {
             PendingPublish | Published => Published,

@@ -12,8 +12,8 @@
 
 mod heartbeat;
 
-use heartbeat::Heartbeat;
 pub(crate) use heartbeat::NextHeartbeat;
+use heartbeat::{Heartbeat, HeartbeatTimeout};
 
 use crate::base::collections::{BTreeMap, DenseMap, FlatMap, SortedList};
 use crate::base::ids::{NodeId, TaskId};
@@ -22,7 +22,7 @@ use crate::base::time::{HOUR, MILLISECOND, SECOND, SimTime};
 use crate::state::chance::ChoiceKind;
 use crate::state::context::{Context, Event};
 use crate::state::engine::{Assignments, StatusReport};
-use crate::state::model::{NodeState, TaskState, TaskStatus, Text};
+use crate::state::model::{NodeState, Task, TaskState, TaskStatus, Text};
 use crate::state::store::{Change, Delta};
 
 /// Assignment changes are sent when there have been no more for this long (`batchingWaitTime`).
@@ -45,8 +45,9 @@ const ORPHAN_AFTER_NS: u64 = 24 * HOUR;
 pub struct Dispatcher {
     /// When the leader started; reports are written at multiples of the interval since then.
     started_at: SimTime,
-    /// The latest report of each task.
+    /// The latest report of each task, with the node that sent it.
     reports: DenseMap<(NodeId, TaskStatus)>,
+    /// The timer that writes the reports is running.
     is_armed: bool,
     outgoing: BTreeMap<NodeId, Outgoing>,
     /// The timers of silent nodes: first until the node is DOWN, then until its tasks are ORPHANED.
@@ -67,23 +68,29 @@ impl Dispatcher {
     pub fn start(context: &Context) -> Self {
         Self {
             started_at: context.now,
-            heartbeat: Heartbeat::of(&context.store.cluster().spec.dispatcher),
+            heartbeat: Heartbeat::new(&context.store.cluster().spec.dispatcher),
             ..Self::default()
         }
     }
 
     /// Handles a change in the store.
     pub fn on_change(&mut self, context: &mut Context, change: &Change) {
-        if let Change::Cluster(Delta::Updated { new, .. }) = change {
-            self.heartbeat.set(&new.spec.dispatcher, context.now);
+        match change {
+            Change::Cluster(Delta::Updated { new, .. }) => {
+                self.heartbeat.set(&new.spec.dispatcher, context.now);
+            }
+            Change::Task(delta) => self.task_changed(context, delta),
+            _ => {}
         }
-        let Change::Task(delta) = change else { return };
+    }
+
+    fn task_changed(&mut self, context: &mut Context, delta: &Delta<Task>) {
         match delta {
             Delta::Created(task) => {
                 if let Some(node) = task.node_id
                     && task.status.state >= TaskState::Assigned
                 {
-                    self.note(context, node, |outgoing| {
+                    self.edit_outgoing(context, node, |outgoing| {
                         outgoing.changed.insert(task.id);
                     });
                 }
@@ -92,18 +99,18 @@ impl Dispatcher {
                 let Some(node) = new.node_id else { return };
                 // Agents already know the status that they reported; only changes by managers are
                 // sent.
-                let is_news = new.status.state == TaskState::Assigned
+                let is_by_manager = new.status.state == TaskState::Assigned
                     || old.desired_state != new.desired_state
                     || old.node_id != new.node_id;
-                if new.status.state >= TaskState::Assigned && is_news {
-                    self.note(context, node, |outgoing| {
+                if new.status.state >= TaskState::Assigned && is_by_manager {
+                    self.edit_outgoing(context, node, |outgoing| {
                         outgoing.changed.insert(new.id);
                     });
                 }
             }
             Delta::Deleted(task) => {
                 if let Some(node) = task.node_id {
-                    self.note(context, node, |outgoing| {
+                    self.edit_outgoing(context, node, |outgoing| {
                         outgoing.changed.remove(&task.id);
                         outgoing.withdrawn.insert(task.id);
                     });
@@ -112,10 +119,17 @@ impl Dispatcher {
         }
     }
 
-    fn note(&mut self, context: &mut Context, node: NodeId, note: impl FnOnce(&mut Outgoing)) {
+    /// Edits the assignment changes for a node, and sets the time at which they are sent.
+    fn edit_outgoing(
+        &mut self,
+        context: &mut Context,
+        node: NodeId,
+        edit: impl FnOnce(&mut Outgoing),
+    ) {
         let is_armed = self.outgoing.contains_key(&node);
         let outgoing = self.outgoing.entry(node).or_default();
-        note(outgoing);
+        edit(outgoing);
+
         let is_full = outgoing.changed.len() + outgoing.withdrawn.len() >= ASSIGNMENT_BATCH_MAX;
         let wait_ns = if is_full { 0 } else { ASSIGNMENT_BATCH_WAIT_NS };
         outgoing.due_at = context.now + wait_ns;
@@ -134,12 +148,12 @@ impl Dispatcher {
                 .push(outgoing.due_at, Event::SendAssignments { node });
             return None;
         }
+
         let outgoing = self.outgoing.remove(&node)?;
         let changed = outgoing
             .changed
             .iter()
-            .filter_map(|&id| context.store.task(id));
-        let changed = changed
+            .filter_map(|&id| context.store.task(id))
             .filter(|task| task.node_id == Some(node))
             .cloned()
             .collect();
@@ -155,41 +169,48 @@ impl Dispatcher {
         self.miss(context, node, round_trip_ns);
     }
 
-    /// Like [`Self::lose`], and returns when the node sends the heartbeat that fails.
+    /// Starts the timeout of a silent node like [`Self::lose`], and returns when the node sends the
+    /// heartbeat that fails.
     pub(crate) fn miss(
         &mut self,
         context: &mut Context,
         node: NodeId,
         round_trip_ns: u64,
     ) -> NextHeartbeat {
+        // The node's last message is still in transit, so the timeout starts that much later.
+        let transit_ns = round_trip_ns / 2;
         let stream = &mut context.streams.heartbeats;
-        let (period_ns, grace_ns) = self.heartbeat.grace_ns(stream, context.now, round_trip_ns);
-        // Its last message is still in transit.
-        let grace_ns = grace_ns + round_trip_ns / 2;
-        let recorded_ns = Self::recorded_grace_ns(context, node);
-        let recorded_ns = recorded_ns.filter(|&grace_ns| self.heartbeat.is_possible(grace_ns));
-        // In the recording, the node may have been back before its time was up.
-        let came_ns = context
-            .recorded_session(node)
-            .map(|at| at.since(context.now) + SECOND);
-        let came_ns = came_ns.filter(|&grace_ns| self.heartbeat.is_possible(grace_ns));
-        let grace_ns = recorded_ns.unwrap_or(grace_ns.max(came_ns.unwrap_or(0)));
-        let range_ns = self.heartbeat.grace_range_ns(context.now, round_trip_ns);
-        let range_ns = range_ns.map(|it| it.saturating_add(round_trip_ns / 2));
+        let drawn = self
+            .heartbeat
+            .draw_timeout(stream, context.now, round_trip_ns);
+        let is_possible = |grace_ns| self.heartbeat.is_possible(grace_ns);
+        let default_ns = followed_grace_ns(context, node, drawn.grace_ns + transit_ns, is_possible);
+
+        let range_ns = self
+            .heartbeat
+            .grace_range_ns(context.now, round_trip_ns)
+            .map(|bound_ns| bound_ns.saturating_add(transit_ns));
         let (mut chooser, _) = context.chooser();
-        let grace_ns = chooser.delay_ns(ChoiceKind::LossNoticed, node, range_ns, grace_ns);
+        let grace_ns = chooser.delay_ns(ChoiceKind::LossNoticed, node, range_ns, default_ns);
+
         self.stop_waiting(context, node);
         let timer = context.after(grace_ns, Event::NodeSilent { node });
         self.silent.insert(node, timer);
-        let grace_ns = grace_ns.saturating_sub(round_trip_ns / 2);
-        (self.heartbeat).next(context.now, (period_ns, grace_ns), round_trip_ns)
+
+        let chosen = HeartbeatTimeout {
+            period_ns: drawn.period_ns,
+            grace_ns: grace_ns.saturating_sub(transit_ns),
+        };
+        self.heartbeat.next(context.now, chosen, round_trip_ns)
     }
 
     /// When a node is marked DOWN unless it starts a session. None if it has one, or is DOWN
     /// already.
     pub(crate) fn deadline_of(&self, context: &Context, node: NodeId) -> Option<SimTime> {
-        let is_down = context.store.node(node)?.status.state == NodeState::Down;
-        Some(self.silent.get(&node).filter(|_| !is_down)?.at())
+        if context.store.node(node)?.status.state == NodeState::Down {
+            return None;
+        }
+        Some(self.silent.get(&node)?.at())
     }
 
     /// Marks a node DOWN when its heartbeat timeout is over.
@@ -212,7 +233,7 @@ impl Dispatcher {
     /// for.
     pub fn resume(&mut self, context: &mut Context, node: NodeId) -> bool {
         let state = context.store.node(node).map(|node| node.status.state);
-        let is_waited_for = state.is_some_and(|state| state == NodeState::Ready);
+        let is_waited_for = state == Some(NodeState::Ready);
         if is_waited_for {
             self.stop_waiting(context, node);
         }
@@ -226,33 +247,16 @@ impl Dispatcher {
             .nodes()
             .map(|node| (node.id, node.status.state))
             .collect();
+
         for &(node, state) in &nodes {
             if state == NodeState::Down {
                 self.await_orphans(context, node);
             } else {
-                let stream = &mut context.streams.heartbeats;
-                let drawn_ns = self.heartbeat.grace_of_unknown_ns(stream);
-                let recorded_ns = Self::recorded_grace_ns(context, node);
-                let recorded_ns =
-                    recorded_ns.filter(|&grace_ns| self.heartbeat.is_possible_unknown(grace_ns));
-                // In the recording, the leader may have waited for this node until it reconnected.
-                let came_ns = context.recorded_session(node);
-                let came_ns = came_ns.map(|at| at.since(context.now) + SECOND);
-                let came_ns =
-                    came_ns.filter(|&grace_ns| self.heartbeat.is_possible_unknown(grace_ns));
-                let drawn_ns = drawn_ns.max(came_ns.unwrap_or(0));
-                let grace_ns = context.chooser().0.delay_ns(
-                    ChoiceKind::UnknownDown,
-                    node,
-                    self.heartbeat.unknown_range_ns(),
-                    recorded_ns.unwrap_or(drawn_ns),
-                );
-                let timer = context.after(grace_ns, Event::NodeSilent { node });
-                self.silent.insert(node, timer);
+                self.await_session(context, node);
             }
         }
-        let now = context.now;
-        let mut batch = context.store.batch(now);
+
+        let mut batch = context.store.batch(context.now);
         for (node, state) in nodes {
             if state != NodeState::Down {
                 batch.update(|tx| {
@@ -266,6 +270,21 @@ impl Dispatcher {
         batch.commit();
     }
 
+    /// Starts the time that a new leader gives a node to start a session.
+    fn await_session(&mut self, context: &mut Context, node: NodeId) {
+        let stream = &mut context.streams.heartbeats;
+        let drawn_ns = self.heartbeat.grace_of_unknown_ns(stream);
+        let is_possible = |grace_ns| self.heartbeat.is_possible_unknown(grace_ns);
+        let default_ns = followed_grace_ns(context, node, drawn_ns, is_possible);
+
+        let range_ns = self.heartbeat.unknown_range_ns();
+        let (mut chooser, _) = context.chooser();
+        let grace_ns = chooser.delay_ns(ChoiceKind::UnknownDown, node, range_ns, default_ns);
+
+        let timer = context.after(grace_ns, Event::NodeSilent { node });
+        self.silent.insert(node, timer);
+    }
+
     /// Marks the tasks of a node that has been DOWN for too long as ORPHANED
     /// (`moveTasksToOrphaned`).
     pub fn on_orphan_timeout(&mut self, context: &mut Context, node: NodeId) {
@@ -276,6 +295,7 @@ impl Dispatcher {
             .tasks_of_node(node)
             .map(|task| task.id)
             .collect();
+
         let mut batch = context.store.batch(now);
         for id in tasks {
             batch.update(|tx| {
@@ -287,16 +307,6 @@ impl Dispatcher {
             });
         }
         batch.commit();
-    }
-
-    /// How long a silent node was waited for in the recording.
-    fn recorded_grace_ns(context: &Context, node: NodeId) -> Option<u64> {
-        let hostname = context.store.node(node)?.hostname();
-        let down_at = context
-            .followed
-            .as_ref()?
-            .down_after(hostname, context.now)?;
-        Some(down_at.since(context.now))
     }
 
     fn stop_waiting(&mut self, context: &mut Context, node: NodeId) {
@@ -333,10 +343,12 @@ impl Dispatcher {
         if reports.is_empty() {
             return;
         }
+
         for report in reports {
             self.reports
                 .insert(report.task.0, (report.node, report.status));
         }
+
         if self.reports.len() >= REPORT_BATCH_MAX {
             self.apply_reports(context);
         } else if !self.is_armed {
@@ -376,6 +388,38 @@ impl Dispatcher {
         });
         batch.commit();
     }
+}
+
+/// How long to wait for a silent node so that the run agrees with the recording that it follows, as
+/// far as the heartbeat settings make that possible. Without a recording, this is `drawn_ns`.
+fn followed_grace_ns(
+    context: &Context,
+    node: NodeId,
+    drawn_ns: u64,
+    is_possible: impl Fn(u64) -> bool,
+) -> u64 {
+    if let Some(recorded_ns) = recorded_grace_ns(context, node)
+        && is_possible(recorded_ns)
+    {
+        return recorded_ns;
+    }
+
+    // In the recording, the node may have been back before its time was up.
+    if let Some(session_at) = context.recorded_session(node) {
+        let until_session_ns = session_at.since(context.now) + SECOND;
+        if is_possible(until_session_ns) {
+            return drawn_ns.max(until_session_ns);
+        }
+    }
+    drawn_ns
+}
+
+/// How long a silent node was waited for in the recording.
+fn recorded_grace_ns(context: &Context, node: NodeId) -> Option<u64> {
+    let hostname = context.store.node(node)?.hostname();
+    let followed = context.followed.as_ref()?;
+    let down_at = followed.down_after(hostname, context.now)?;
+    Some(down_at.since(context.now))
 }
 
 /// Marks a node DOWN for its missing heartbeats.
