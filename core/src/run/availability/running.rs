@@ -90,6 +90,7 @@ impl fmt::Display for Availability {
                 "no task has run"
             });
         };
+
         write!(f, "short of tasks for {}", duration(self.short_ns))?;
         if self.short_count > 1 {
             let longest = duration(self.longest_ns);
@@ -102,6 +103,7 @@ impl fmt::Display for Availability {
         if self.is_short {
             f.write_str(", and still under-replicated")?;
         }
+
         write!(f, "; lowest {} of {}", lowest.running, lowest.of)?;
         if lowest.for_ns != self.short_ns {
             write!(f, " for {}", duration(lowest.for_ns))?;
@@ -133,6 +135,7 @@ pub fn chart(services: &[Availability]) -> String {
 pub(super) fn bars(service: &str, points: &[Point]) -> String {
     /// Larger numbers of tasks are printed without a bar.
     const WIDTH_MAX: u64 = 40;
+
     let mut text = format!("{service}\n");
     for point in points {
         let Point {
@@ -166,27 +169,25 @@ struct Numbered<'a> {
 /// Returns the availability of all services as JSON. The simulation must keep its records. Services
 /// have the same numeric IDs as in a [`View`](crate::run::view::View).
 pub fn json(simulation: &Simulation) -> String {
-    let services = of(simulation.records(), simulation.moment().time);
-    let (periods, now) = (
-        simulation.swarm().degraded_periods(),
-        simulation.moment().time,
-    );
-    let uptime = |id| {
-        Some(ServiceUptime::of(
-            id,
-            periods.availability.of(id)?,
-            SimTime::ZERO,
-            now,
-        ))
-    };
-    let numbered = services.iter().map(|availability| Numbered {
-        id: availability.id,
-        uptime: uptime(availability.id),
-        availability,
-    });
-    let services: Vec<_> = numbered.collect();
+    let now = simulation.moment().time;
+    let services = of(simulation.records(), now);
+    let periods = simulation.swarm().degraded_periods();
+
+    let numbered: Vec<_> = services
+        .iter()
+        .map(|availability| {
+            let id = availability.id;
+            let history = periods.availability.of(id);
+            Numbered {
+                id,
+                availability,
+                uptime: history.map(|it| ServiceUptime::of(id, it, SimTime::ZERO, now)),
+            }
+        })
+        .collect();
+
     // Plain data: serialization cannot fail.
-    serde_json::to_string(&services).unwrap_or_default()
+    serde_json::to_string(&numbered).unwrap_or_default()
 }
 
 /// Computes the availability of services from the records of a run, in order.
@@ -210,10 +211,10 @@ struct ServiceCounts {
     running: u64,
     /// The number of wanted tasks of a global service, by node.
     wanted_on: FlatMap<NodeId, u64>,
-    is_gone: bool,
+    is_removed: bool,
     /// The most tasks that have run, up to the desired number. With fewer, the service is
     /// under-replicated.
-    due: u64,
+    baseline: u64,
     lowest: Option<Lowest>,
     /// Since when the service has been at its lowest task count, if `lowest.for_ns` does not
     /// include that time yet.
@@ -226,7 +227,7 @@ struct ServiceCounts {
     short_count: u64,
     has_served: bool,
     /// The numbers of running and desired tasks when either last changed.
-    last: Option<(u64, u64)>,
+    last_counts: Option<(u64, u64)>,
     series: Vec<Point>,
 }
 
@@ -240,14 +241,14 @@ impl AvailabilityWatch {
         }
     }
 
-    fn enter(&mut self, at: SimTime) {
+    fn advance_to(&mut self, at: SimTime) {
         if at != self.now {
             self.close_moment();
             self.now = at;
         }
     }
 
-    fn count(&mut self, task: TaskId, (service, node): (ServiceId, NodeId)) {
+    fn add_running_task(&mut self, task: TaskId, service: ServiceId, node: NodeId) {
         if let Some(counts) = self.services.get_mut(&service)
             && self.running.insert((node, task), service).is_none()
         {
@@ -258,37 +259,30 @@ impl AvailabilityWatch {
 
     /// Adds the next record.
     pub fn see(&mut self, record: &Record) {
-        self.enter(record.at);
+        self.advance_to(record.at);
         match &record.what {
             RecordKind::Change(Change::Service(delta)) => self.observe_service(delta),
             RecordKind::Change(Change::Task(delta)) => self.observe_task(delta),
             RecordKind::Change(Change::Node(delta)) => {
                 let is_down = |node: &Node| node.status.state == NodeState::Down;
                 if delta.present().is_none_or(|node| is_down(node)) {
-                    self.lose(delta.object().id);
+                    self.lose_node(delta.object().id);
                 }
             }
             RecordKind::Fault {
                 lost: Some(node), ..
-            } => self.lose(*node),
+            } => self.lose_node(*node),
             _ => {}
         }
     }
 
     /// Discards the results before `at`, but keeps how many tasks each service has and should have.
     pub fn begin_anew(&mut self, at: SimTime) {
-        self.enter(at);
+        self.advance_to(at);
         self.close_moment();
+
         for counts in self.services.values_mut() {
-            counts.under_replicated_since = counts.under_replicated_since.map(|_| self.now);
-            (counts.short_ns, counts.short_count) = (0, 0);
-            (counts.period_ns, counts.longest_ns) = (0, 0);
-            counts.lowest = None;
-            let last = counts.series.pop();
-            counts.series.clear();
-            counts
-                .series
-                .extend(last.map(|last| Point { at_ns: at, ..last }));
+            counts.begin_anew(at);
         }
     }
 
@@ -296,7 +290,7 @@ impl AvailabilityWatch {
     /// Includes services that have never run, but no jobs.
     pub fn services(&self, now: SimTime) -> Vec<Availability> {
         let mut watch = self.clone();
-        watch.enter(now);
+        watch.advance_to(now);
         watch.close_moment();
         watch
             .services
@@ -310,12 +304,13 @@ impl AvailabilityWatch {
         if service.spec.mode.is_job() {
             return;
         }
+
         let counts = self
             .services
             .entry(service.id)
-            .or_insert_with(|| ServiceCounts::of(service));
+            .or_insert_with(|| ServiceCounts::new(service));
         counts.mode = service.spec.mode;
-        counts.is_gone = delta.present().is_none();
+        counts.is_removed = delta.present().is_none();
         self.changed.insert(service.id);
     }
 
@@ -324,12 +319,14 @@ impl AvailabilityWatch {
         let (Some(service), Some(node)) = (task.service_id, task.node_id) else {
             return;
         };
+
         let is_running = |task: &Task| task.status.state == TaskState::Running;
         let did_run = delta.before().is_some_and(|old| is_running(old));
         let does_run = delta.present().is_some_and(|new| is_running(new));
         if does_run && !did_run {
-            self.count(task.id, (service, node));
+            self.add_running_task(task.id, service, node);
         }
+
         let Some(counts) = self.services.get_mut(&service) else {
             return;
         };
@@ -337,29 +334,15 @@ impl AvailabilityWatch {
             counts.running -= 1;
         }
         if counts.mode == ServiceMode::Global {
-            let is_wanted =
-                |task: &Task| task.node_id.is_some() && task.desired_state <= TaskState::Running;
-            let was_wanted = delta.before().is_some_and(|old| is_wanted(old));
-            let on_node = counts.wanted_on.entry(node).or_default();
-            match (
-                was_wanted,
-                delta.present().is_some_and(|new| is_wanted(new)),
-            ) {
-                (false, true) => *on_node += 1,
-                (true, false) => *on_node = on_node.saturating_sub(1),
-                _ => {}
-            }
-            if *on_node == 0 {
-                counts.wanted_on.remove(&node);
-            }
+            counts.count_wanted_task(node, delta);
         }
         self.changed.insert(service);
     }
 
     /// Removes the tasks of a lost node from the running ones.
-    fn lose(&mut self, node: NodeId) {
-        let own = (node, TaskId(0))..=(node, TaskId(u32::MAX));
-        while let Some((&key, &service)) = self.running.range(own.clone()).next() {
+    fn lose_node(&mut self, node: NodeId) {
+        let tasks_of_node = (node, TaskId(0))..=(node, TaskId(u32::MAX));
+        while let Some((&key, &service)) = self.running.range(tasks_of_node.clone()).next() {
             self.running.remove(&key);
             if let Some(counts) = self.services.get_mut(&service) {
                 counts.running -= 1;
@@ -373,7 +356,7 @@ impl AvailabilityWatch {
     fn close_moment(&mut self) {
         for service in std::mem::take(&mut self.changed) {
             if let Some(counts) = self.services.get_mut(&service) {
-                counts.look(self.now);
+                counts.update_totals(self.now);
                 if self.forgets_series {
                     counts.series.clear();
                 }
@@ -383,14 +366,14 @@ impl AvailabilityWatch {
 }
 
 impl ServiceCounts {
-    fn of(service: &Service) -> Self {
+    fn new(service: &Service) -> Self {
         Self {
             name: service.name().to_owned(),
             mode: service.spec.mode,
             running: 0,
             wanted_on: FlatMap::new(),
-            is_gone: false,
-            due: 0,
+            is_removed: false,
+            baseline: 0,
             lowest: None,
             lowest_since: None,
             under_replicated_since: None,
@@ -399,45 +382,86 @@ impl ServiceCounts {
             longest_ns: 0,
             short_count: 0,
             has_served: false,
-            last: None,
+            last_counts: None,
             series: Vec::new(),
+        }
+    }
+
+    /// Discards the totals and the series before `at`.
+    fn begin_anew(&mut self, at: SimTime) {
+        if let Some(since) = &mut self.under_replicated_since {
+            *since = at;
+        }
+        self.short_ns = 0;
+        self.short_count = 0;
+        self.period_ns = 0;
+        self.longest_ns = 0;
+        self.lowest = None;
+
+        if let Some(last) = self.series.pop() {
+            self.series.clear();
+            self.series.push(Point { at_ns: at, ..last });
+        }
+    }
+
+    /// Updates `wanted_on` for a change of a global service's task on `node`.
+    fn count_wanted_task(&mut self, node: NodeId, delta: &Delta<Task>) {
+        let should_run =
+            |task: &Task| task.node_id.is_some() && task.desired_state <= TaskState::Running;
+        let was_wanted = delta.before().is_some_and(|old| should_run(old));
+        let is_wanted = delta.present().is_some_and(|new| should_run(new));
+
+        let count = self.wanted_on.entry(node).or_default();
+        if is_wanted && !was_wanted {
+            *count += 1;
+        } else if was_wanted && !is_wanted {
+            *count = count.saturating_sub(1);
+        }
+        if *count == 0 {
+            self.wanted_on.remove(&node);
         }
     }
 
     fn desired(&self) -> u64 {
         match self.mode {
-            _ if self.is_gone => 0,
+            _ if self.is_removed => 0,
             ServiceMode::Replicated { replicas } => replicas,
             _ => self.wanted_on.len() as u64,
         }
     }
 
-    fn look(&mut self, now: SimTime) {
-        let (running, desired) = (self.running, self.desired());
+    /// Records the current task counts, and begins, continues or ends an under-replicated period.
+    fn update_totals(&mut self, now: SimTime) {
+        let running = self.running;
+        let desired = self.desired();
         self.has_served |= running > 0;
-        if self.last.replace((running, desired)) != Some((running, desired)) {
+        if self.last_counts != Some((running, desired)) {
+            self.last_counts = Some((running, desired));
             self.series.push(Point {
                 at_ns: now,
                 running,
                 desired,
             });
         }
-        self.due = desired.min(self.due.max(running));
+
+        self.baseline = desired.min(self.baseline.max(running));
         self.count_time(now);
-        if running >= self.due {
+        if running >= self.baseline {
             self.under_replicated_since = None;
             return;
         }
+
         if self.under_replicated_since.is_none() {
             self.under_replicated_since = Some(now);
             self.period_ns = 0;
             self.short_count += 1;
         }
+
         if self.lowest.is_none_or(|lowest| running < lowest.running) {
             self.lowest = Some(Lowest {
                 at_ns: now,
                 running,
-                of: self.due,
+                of: self.baseline,
                 for_ns: 0,
             });
         }
@@ -448,7 +472,9 @@ impl ServiceCounts {
     /// Adds the time since the last call to the totals for being under-replicated and for being at
     /// the lowest count.
     fn count_time(&mut self, now: SimTime) {
-        if let (Some(since), Some(lowest)) = (self.lowest_since.take(), &mut self.lowest) {
+        if let Some(since) = self.lowest_since.take()
+            && let Some(lowest) = &mut self.lowest
+        {
             lowest.for_ns += now.since(since);
         }
         if let Some(since) = self.under_replicated_since {

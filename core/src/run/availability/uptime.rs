@@ -98,14 +98,18 @@ pub fn of(simulation: &Simulation) -> Vec<ServiceUptime> {
 
 /// Like [`of`], but ignores the time before `since`.
 pub(crate) fn since(swarm: &Swarm, since: SimTime) -> Vec<ServiceUptime> {
-    let (periods, store) = (swarm.degraded_periods(), &swarm.kernel.store);
-    let services = periods.availability.services();
-    let lasting = services.filter(|(id, _)| {
+    let store = &swarm.kernel.store;
+    let is_periodic = |id| {
         store
-            .service(*id)
-            .is_none_or(|it| !swarm.runs_now_and_then(it))
-    });
-    lasting
+            .service(id)
+            .is_some_and(|it| swarm.runs_now_and_then(it))
+    };
+
+    let periods = swarm.degraded_periods();
+    periods
+        .availability
+        .services()
+        .filter(|(id, _)| !is_periodic(*id))
         .map(|(id, history)| ServiceUptime::of(id, history, since, swarm.kernel.now))
         .collect()
 }
@@ -113,10 +117,10 @@ pub(crate) fn since(swarm: &Swarm, since: SimTime) -> Vec<ServiceUptime> {
 /// The available tasks over time, with a line for each change: `■` is an available task, `□` a
 /// missing one.
 pub fn chart(services: &[ServiceUptime]) -> String {
-    let charts = services
+    services
         .iter()
-        .map(|it| super::running::bars(&it.service, &it.chart_points()));
-    charts.collect()
+        .map(|uptime| super::running::bars(&uptime.service, &uptime.chart_points()))
+        .collect()
 }
 
 /// Returns the task counts of a service at `since`, followed by each later change of them.
@@ -132,34 +136,65 @@ fn changes_since(history: &ServiceHistory, since: SimTime) -> Vec<(SimTime, &Tas
     changes
 }
 
+/// Returns a point for `since`, and one for each later change of the numbers of tasks.
+fn series_since(history: &ServiceHistory, since: SimTime) -> Vec<UptimePoint> {
+    let mut series: Vec<UptimePoint> = changes_since(history, since)
+        .into_iter()
+        .map(|(at_ns, counts)| UptimePoint {
+            at_ns,
+            available: counts.available,
+            desired: counts.desired,
+            expected: counts.expected,
+        })
+        .collect();
+    series.dedup_by_key(|point| (point.available, point.desired, point.expected));
+    series
+}
+
+/// Returns the total time of the under-replicated points. The last point lasts until `now`.
+fn under_replicated_ns(series: &[UptimePoint], now: SimTime) -> u64 {
+    let ends = series.iter().skip(1).map(|next| next.at_ns).chain([now]);
+    series
+        .iter()
+        .zip(ends)
+        .filter(|(point, _)| point.is_under_replicated())
+        .map(|(point, end)| end.since(point.at_ns))
+        .sum()
+}
+
+/// Returns when the task counts of a service first met a condition.
+fn first_time(history: &ServiceHistory, condition: fn(&TaskCounts) -> bool) -> Option<SimTime> {
+    let (at, _) = history.changes().find(|(_, counts)| condition(counts))?;
+    Some(*at)
+}
+
 impl ServiceOutage {
     /// Returns the outages of a service between two moments.
-    pub(crate) fn all(history: &ServiceHistory, since: SimTime, now: SimTime) -> Vec<Self> {
-        let mut all: Vec<Self> = Vec::new();
+    pub(crate) fn between(history: &ServiceHistory, since: SimTime, now: SimTime) -> Vec<Self> {
+        let mut outages: Vec<Self> = Vec::new();
         for (at, counts) in changes_since(history, since) {
             let isolated = counts.isolated.as_deref().unwrap_or_default();
-            match (
-                all.last_mut().filter(|it| it.until_ns.is_none()),
-                counts.is_outage(),
-            ) {
-                (None, true) => all.push(Self {
+            let ongoing = outages.last_mut().filter(|it| it.until_ns.is_none());
+            match ongoing {
+                None if counts.is_outage() => outages.push(Self {
                     from_ns: at,
                     until_ns: None,
                     lasting_ns: now.since(at),
                     isolated_nodes: isolated.to_vec(),
                 }),
-                (Some(open), true) => {
-                    open.isolated_nodes.extend_from_slice(isolated);
-                    open.isolated_nodes.order();
-                    open.isolated_nodes.dedup();
+                Some(ongoing) if counts.is_outage() => {
+                    ongoing.isolated_nodes.extend_from_slice(isolated);
+                    ongoing.isolated_nodes.order();
+                    ongoing.isolated_nodes.dedup();
                 }
-                (Some(open), false) => {
-                    (open.until_ns, open.lasting_ns) = (Some(at), at.since(open.from_ns));
+                Some(ongoing) => {
+                    ongoing.until_ns = Some(at);
+                    ongoing.lasting_ns = at.since(ongoing.from_ns);
                 }
-                (None, false) => {}
+                None => {}
             }
         }
-        all
+        outages
     }
 
     /// Qualifies a statement about this outage if the service could still be reached on isolated
@@ -179,38 +214,32 @@ impl ServiceUptime {
         since: SimTime,
         now: SimTime,
     ) -> Self {
-        let first = |has: fn(&TaskCounts) -> bool| {
-            history.changes().find(|(_, it)| has(it)).map(|(at, _)| *at)
+        let desired_at_ns =
+            first_time(history, |counts| counts.desired > 0 || counts.available > 0);
+        let available_at = first_time(history, |counts| counts.available > 0);
+        let startup_ns = match (desired_at_ns, available_at) {
+            (Some(desired_at), Some(available_at)) => Some(available_at.since(desired_at)),
+            _ => None,
         };
-        let desired_at_ns = first(|it| it.desired > 0 || it.available > 0);
-        let points = changes_since(history, since)
-            .into_iter()
-            .map(|(at_ns, it)| UptimePoint {
-                at_ns,
-                available: it.available,
-                desired: it.desired,
-                expected: it.expected,
-            });
-        let mut series: Vec<UptimePoint> = points.collect();
-        series.dedup_by_key(|it| (it.available, it.desired, it.expected));
-        let ends = series.iter().skip(1).map(|it| it.at_ns).chain([now]);
-        let short = series
+
+        let series = series_since(history, since);
+        let lowest = series
             .iter()
-            .zip(ends)
-            .filter(|(it, _)| it.is_under_replicated());
-        let outages = ServiceOutage::all(history, since, now);
+            .copied()
+            .filter(UptimePoint::is_under_replicated)
+            .min_by_key(|point| point.available);
+        let outages = ServiceOutage::between(history, since, now);
+
         Self {
             id,
             service: history.name.to_string(),
             desired_at_ns,
-            startup_ns: first(|it| it.available > 0)
-                .zip(desired_at_ns)
-                .map(|(at, from)| at.since(from)),
+            startup_ns,
             has_delayed_start: history.has_delayed_start,
             down_ns: outages.iter().map(|it| it.lasting_ns).sum(),
             outages,
-            short_ns: short.clone().map(|(it, end)| end.since(it.at_ns)).sum(),
-            lowest: short.map(|(it, _)| *it).min_by_key(|it| it.available),
+            short_ns: under_replicated_ns(&series, now),
+            lowest,
             series,
         }
     }
@@ -223,33 +252,39 @@ impl ServiceUptime {
 
     /// Returns the series as the points that charts draw.
     pub(crate) fn chart_points(&self) -> Vec<super::running::Point> {
-        let point = |it: &UptimePoint| super::running::Point {
-            at_ns: it.at_ns,
-            running: it.available,
-            desired: it.target(),
+        let to_chart_point = |point: &UptimePoint| super::running::Point {
+            at_ns: point.at_ns,
+            running: point.available,
+            desired: point.target(),
         };
-        self.series.iter().map(point).collect()
+        self.series.iter().map(to_chart_point).collect()
     }
 }
 
 impl fmt::Display for ServiceUptime {
     /// Writes a line such as `web was down 3 times, for 16.8s in total`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let [down, short] = [self.down_ns, self.short_ns].map(|it| format_duration(briefly(it)));
         write!(f, "{} ", self.service)?;
+        if self.startup_ns.is_none() {
+            return f.write_str("has never been available");
+        }
+
+        let down = format_duration(briefly(self.down_ns));
+        let short = format_duration(briefly(self.short_ns));
         match (self.outages.len(), self.lowest) {
-            _ if self.startup_ns.is_none() => return f.write_str("has never been available"),
             (0, None) => return f.write_str("lost no available replica"),
             (0, Some(lowest)) => {
-                let (available, desired) = (lowest.available, lowest.target());
                 return write!(
                     f,
-                    "lacked replicas for {short} in total, with {available}/{desired} available at worst"
+                    "lacked replicas for {short} in total, with {}/{} available at worst",
+                    lowest.available,
+                    lowest.target()
                 );
             }
             (1, _) => write!(f, "was down for {down}")?,
             (count, _) => write!(f, "was down {count} times, for {down} in total")?,
         }
+
         if short != down {
             write!(f, ", and lacked replicas for {short}")?;
         }

@@ -22,7 +22,7 @@ const HEADER: &str =
 
 /// The commands with which a finding ID can begin, each with the number of `/`-separated parts
 /// before the kind.
-const QUESTIONS: [(&str, usize); 6] = [
+const ID_PREFIXES: [(&str, usize); 6] = [
     ("check", 1),
     ("maintain", 1),
     ("plan", 2),
@@ -69,39 +69,72 @@ impl From<String> for EntryNote {
 
 /// Returns the finding's kind and what it is about from an ID, such as `("served", "db")` for
 /// `check/served/db`.
-fn weakness_of(id: &str) -> Option<(&str, &str)> {
-    let first = id.split('/').next()?;
-    let question = QUESTIONS.iter().find(|(name, _)| *name == first);
-    let skipped = question.map_or(0, |(_, count)| *count);
-    id.splitn(skipped + 1, '/').nth(skipped)?.split_once('/')
+fn kind_and_subject(id: &str) -> Option<(&str, &str)> {
+    let command = id.split('/').next()?;
+    let prefix_part_count = ID_PREFIXES
+        .iter()
+        .find(|(name, _)| *name == command)
+        .map_or(0, |(_, count)| *count);
+
+    let without_prefix = id
+        .splitn(prefix_part_count + 1, '/')
+        .nth(prefix_part_count)?;
+    without_prefix.split_once('/')
+}
+
+/// Whether an ID begins with the name of a command or of a kind of finding.
+fn has_known_prefix(id: &str) -> bool {
+    let first_part = id.split('/').next().unwrap_or_default();
+    let mut kind_names = FindingKind::ALL.iter().flat_map(|kind| kind.names());
+    ID_PREFIXES.iter().any(|(name, _)| *name == first_part)
+        || kind_names.any(|name| name == first_part)
 }
 
 /// Whether `id` names the kind of `finding` and what it is about, such as its service. A finding
 /// about the whole swarm matches by kind alone. If `kind` is given, it overrides the kind in the
 /// ID.
-fn names(id: &str, kind: Option<FindingKind>, finding: &RatedFinding) -> bool {
-    weakness_of(id).is_some_and(|(word, subject)| {
-        let word = kind.map_or(word, |it| it.as_str());
-        finding.kind.names().any(|it| it == word)
-            && (finding.subject.kind == SubjectKind::Swarm || finding.subject.name == subject)
-    })
+fn id_matches(id: &str, kind: Option<FindingKind>, finding: &RatedFinding) -> bool {
+    let Some((kind_in_id, subject)) = kind_and_subject(id) else {
+        return false;
+    };
+
+    let kind_name = kind.map_or(kind_in_id, |it| it.as_str());
+    finding.kind.names().any(|name| name == kind_name)
+        && (finding.subject.kind == SubjectKind::Swarm || finding.subject.name == subject)
 }
 
 impl AcceptedEntry {
     /// Returns the lowest severity that this entry needs to accept `finding`, or `None` if the
-    /// entry does not match. `id` is used in place of the entry's ID, and `question` is the ID
+    /// entry does not match. `id` is used in place of the entry's ID, and `id_prefix` is the ID
     /// prefix of the command, such as `check/`.
-    fn needs(&self, id: &str, question: &str, finding: &RatedFinding) -> Option<FindingSeverity> {
-        let is_own = id == finding.id;
-        let own = id.strip_prefix(question);
-        let former = finding.former.filter(|(word, _)| {
-            is_own || own.and_then(|it| it.split_once('/')) == Some((word, &finding.subject.name))
-        });
-        match former {
-            Some((_, severity)) => Some(severity.min(finding.severity)),
-            None => (is_own || names(id, self.kind, finding)).then_some(finding.severity),
+    fn needed_severity(
+        &self,
+        id: &str,
+        id_prefix: &str,
+        finding: &RatedFinding,
+    ) -> Option<FindingSeverity> {
+        let has_same_id = id == finding.id;
+
+        // An entry that was written for version 0.2 keeps working with the severity it had there.
+        if let Some((former_word, former_severity)) = finding.former {
+            let parts = id.strip_prefix(id_prefix).and_then(|it| it.split_once('/'));
+            let has_former_id = parts == Some((former_word, finding.subject.name.as_str()));
+            if has_same_id || has_former_id {
+                return Some(former_severity.min(finding.severity));
+            }
         }
+
+        (has_same_id || id_matches(id, self.kind, finding)).then_some(finding.severity)
     }
+}
+
+/// What the file of accepted findings says about one finding.
+#[derive(Default)]
+pub(super) struct AcceptanceLookup<'a> {
+    /// The reason of the entry that covers the finding, unless the entry has expired.
+    pub(super) reason: Option<&'a str>,
+    /// The owner, ticket and expiry date of the entry, if it has any.
+    pub(super) terms: Option<Acceptance>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
@@ -146,6 +179,7 @@ impl AcceptedFindings {
         if !has_entries(text) {
             return Ok(Self::default());
         }
+
         let mut diagnostics = Diagnostics::default();
         match YamlDocument::parse(text)?.decode::<Option<_>>(&mut diagnostics) {
             Some(entries) if !diagnostics.has_errors() => Ok(Self {
@@ -179,24 +213,26 @@ impl AcceptedFindings {
     /// fails `verdict` and is not accepted yet. Existing entries and comments are kept. Returns
     /// `None` if the result would not parse as exactly the old entries followed by the new ones.
     pub fn appended(&self, text: &str, verdict: &Verdict, reason: &str) -> Option<String> {
-        let items = self.items(verdict, reason);
+        let items = self.new_entries(verdict, reason);
         if items.is_empty() && !text.trim().is_empty() {
             return Some(text.to_owned());
         }
-        let own = text.strip_prefix(BYTE_ORDER_MARK).unwrap_or(text);
-        let mark = &text[..text.len() - own.len()];
-        let own = if own.trim().is_empty() { HEADER } else { own };
-        let whole = mark.to_owned() + &yaml::append(own, &items)?;
-        let new = Self::parse(&yaml::format_block_items("", &items, "\n")).ok()?;
-        let expected = self.entries.iter().chain(&new.entries);
-        let read = Self::parse(&whole).ok()?;
-        read.entries.iter().eq(expected).then_some(whole)
+
+        let body = text.strip_prefix(BYTE_ORDER_MARK).unwrap_or(text);
+        let byte_order_mark = &text[..text.len() - body.len()];
+        let body = if body.trim().is_empty() { HEADER } else { body };
+        let new_text = byte_order_mark.to_owned() + &yaml::append(body, &items)?;
+
+        let added = Self::parse(&yaml::format_block_items("", &items, "\n")).ok()?;
+        let expected = self.entries.iter().chain(&added.entries);
+        let reparsed = Self::parse(&new_text).ok()?;
+        reparsed.entries.iter().eq(expected).then_some(new_text)
     }
 
     /// Returns the text that [`Self::appended`] adds to a file that is empty or ends with a
     /// block-style YAML list.
     pub fn additions(&self, text: &str, verdict: &Verdict, reason: &str) -> String {
-        let items = self.items(verdict, reason);
+        let items = self.new_entries(verdict, reason);
         if text.trim().is_empty() {
             HEADER.to_owned() + &yaml::format_block_items("", &items, "\n")
         } else {
@@ -205,111 +241,140 @@ impl AcceptedFindings {
     }
 
     /// Returns an entry for each finding that fails a verdict and is not accepted.
-    fn items(&self, verdict: &Verdict, reason: &str) -> Vec<NewItem> {
-        // A JSON string is also a valid YAML string, and always fits on one line.
-        let quoted = |text: &str| serde_json::Value::from(text).to_string();
-        let item = |finding: &RatedFinding| {
-            // Mask the ID only if it names an expectation or a client, which can quote the value of
-            // a variable. Other IDs consist of plain names.
-            let has_quote = finding.kind == FindingKind::Expected
-                || finding.subject.kind == SubjectKind::Client;
-            let id = if has_quote {
-                self.mask.text(&finding.id)
-            } else {
-                finding.id.as_str().into()
-            };
-            let mut item = vec![("id", quoted(&id))];
-            if !names(&finding.id, None, finding) {
-                item.push(("kind", finding.kind.as_str().to_owned()));
-            }
-            item.push(("severity", finding.severity.to_string()));
-            item.push(("reason", quoted(reason)));
-            item
+    fn new_entries(&self, verdict: &Verdict, reason: &str) -> Vec<NewItem> {
+        let is_accepted = |finding: &RatedFinding| {
+            self.find_acceptance(&verdict.id_prefix, finding)
+                .reason
+                .is_some()
         };
-        let failing = verdict.findings.iter().filter(|it| it.fails);
-        let open = failing.filter(|it| self.find_acceptance(&verdict.question, it).0.is_none());
-        open.map(item).collect()
+        verdict
+            .findings
+            .iter()
+            .filter(|finding| finding.fails && !is_accepted(finding))
+            .map(|finding| self.new_entry(finding, reason))
+            .collect()
     }
 
-    /// Looks up the entry that covers `finding`. Returns its reason, unless it has expired, and its
-    /// owner, ticket and expiry date, if it has any. `question` is the ID prefix of the command,
-    /// such as `plan/shop/`.
+    fn new_entry(&self, finding: &RatedFinding, reason: &str) -> NewItem {
+        // A JSON string is also a valid YAML string, and always fits on one line.
+        let quoted = |text: &str| serde_json::Value::from(text).to_string();
+
+        // Mask the ID only if it names an expectation or a client, which can quote the value of
+        // a variable. Other IDs consist of plain names.
+        let has_quote =
+            finding.kind == FindingKind::Expected || finding.subject.kind == SubjectKind::Client;
+        let id = if has_quote {
+            self.mask.text(&finding.id)
+        } else {
+            finding.id.as_str().into()
+        };
+
+        let mut item = vec![("id", quoted(&id))];
+        if !id_matches(&finding.id, None, finding) {
+            item.push(("kind", finding.kind.as_str().to_owned()));
+        }
+        item.push(("severity", finding.severity.to_string()));
+        item.push(("reason", quoted(reason)));
+        item
+    }
+
+    /// Looks up the entry that covers `finding`. `id_prefix` is that of the command, such as
+    /// `plan/shop/`.
     pub(super) fn find_acceptance(
         &self,
-        question: &str,
+        id_prefix: &str,
         finding: &RatedFinding,
-    ) -> (Option<&str>, Option<Acceptance>) {
-        let needs = self.needs_of(question, finding);
-        let covering = self.entries.iter().filter(|it| {
-            let needed = needs(it);
-            needed.is_some_and(|needed| it.severity.is_none_or(|most| needed <= most))
-        });
-        let is_expired = |it: &AcceptedEntry| it.expires.is_some() && it.expires < self.today;
-        let Some(entry) = covering.min_by_key(|it| (is_expired(it), it.id != finding.id)) else {
-            return (None, None);
+    ) -> AcceptanceLookup<'_> {
+        let Some(entry) = self.covering_entry(id_prefix, finding) else {
+            return AcceptanceLookup::default();
         };
-        let text = |it: &Option<EntryNote>| it.as_ref().map(|it| it.0.clone());
-        let acceptance = Acceptance {
-            owner: text(&entry.owner),
-            ticket: text(&entry.ticket),
-            expires: entry.expires.as_ref().map(|it| it.0.clone()),
-            is_expired: is_expired(entry),
+
+        let terms = Acceptance {
+            owner: entry.owner.clone().map(|EntryNote(text)| text),
+            ticket: entry.ticket.clone().map(|EntryNote(text)| text),
+            expires: entry.expires.clone().map(|CalendarDay(day)| day),
+            is_expired: self.is_expired(entry),
         };
-        let has_more = entry.owner.is_some() || entry.ticket.is_some() || entry.expires.is_some();
-        let reason = (!acceptance.is_expired).then_some(entry.reason.0.as_str());
-        (reason, has_more.then_some(acceptance))
+        let has_terms = entry.owner.is_some() || entry.ticket.is_some() || entry.expires.is_some();
+        let AcceptedReason(reason) = &entry.reason;
+
+        AcceptanceLookup {
+            reason: (!terms.is_expired).then_some(reason.as_str()),
+            terms: has_terms.then_some(terms),
+        }
+    }
+
+    /// Returns an entry that matches `finding` and allows its severity. It prefers an entry that
+    /// has not expired, and then one with exactly the finding's ID.
+    fn covering_entry(&self, id_prefix: &str, finding: &RatedFinding) -> Option<&AcceptedEntry> {
+        let needed_severity = self.matcher(id_prefix, finding);
+        self.entries
+            .iter()
+            .filter(|entry| {
+                needed_severity(entry)
+                    .is_some_and(|needed| entry.severity.is_none_or(|allowed| needed <= allowed))
+            })
+            .min_by_key(|entry| (self.is_expired(entry), entry.id != finding.id))
+    }
+
+    fn is_expired(&self, entry: &AcceptedEntry) -> bool {
+        entry.expires.is_some() && entry.expires < self.today
     }
 
     /// Returns a function that gives the lowest severity that an entry needs to accept `finding`,
     /// or `None` if the entry does not match. The function compares both the masked and the
     /// unmasked IDs.
-    fn needs_of<'f>(
+    fn matcher<'f>(
         &'f self,
-        question: &'f str,
+        id_prefix: &'f str,
         finding: &'f RatedFinding,
     ) -> impl Fn(&AcceptedEntry) -> Option<FindingSeverity> + 'f {
-        let mut shown = finding.clone();
-        self.mask.edit(&mut shown.id);
-        self.mask.edit(&mut shown.subject.name);
-        let mut nameless = finding.clone();
-        for text in [&mut nameless.id, &mut nameless.subject.name] {
+        let mut masked = finding.clone();
+        self.mask.edit(&mut masked.id);
+        self.mask.edit(&mut masked.subject.name);
+
+        let mut masked_with_names = finding.clone();
+        for text in [
+            &mut masked_with_names.id,
+            &mut masked_with_names.subject.name,
+        ] {
             *text = self.mask.text_and_names(text).into_owned();
         }
+
         move |entry| {
-            let as_shown = || entry.needs(&self.mask.text(&entry.id), question, &shown);
             entry
-                .needs(&entry.id, question, finding)
-                .or_else(as_shown)
-                .or_else(|| entry.needs(&entry.id, question, &nameless))
+                .needed_severity(&entry.id, id_prefix, finding)
+                .or_else(|| entry.needed_severity(&self.mask.text(&entry.id), id_prefix, &masked))
+                .or_else(|| entry.needed_severity(&entry.id, id_prefix, &masked_with_names))
         }
     }
 
     /// Returns the IDs of the entries that match none of `findings`. Only entries with the
-    /// command's ID prefix `question`, or with an unknown prefix, count, because one file may serve
+    /// command's ID prefix `id_prefix`, or with an unknown prefix, count, because one file may serve
     /// all commands.
-    pub(super) fn stale(&self, question: &str, findings: &[RatedFinding]) -> Vec<String> {
-        let is_of_others = |id: &str| {
-            let first = id.split('/').next().unwrap_or_default();
-            let mut words = FindingKind::ALL.iter().flat_map(|it| it.names());
-            QUESTIONS.iter().any(|(name, _)| *name == first) || words.any(|it| it == first)
-        };
-        let needs = findings.iter().map(|it| self.needs_of(question, it));
-        let needs: Vec<_> = needs.collect();
-        let stale = self.entries.iter().filter(|it| {
-            (it.id.starts_with(question) || !is_of_others(&it.id))
-                && needs.iter().all(|needs| needs(it).is_none())
-        });
-        let stale: FlatSet<&str> = stale.map(|it| it.id.as_str()).collect();
-        stale
+    pub(super) fn stale(&self, id_prefix: &str, findings: &[RatedFinding]) -> Vec<String> {
+        let matchers: Vec<_> = findings
+            .iter()
+            .map(|finding| self.matcher(id_prefix, finding))
+            .collect();
+        let stale_ids: FlatSet<&str> = self
+            .entries
+            .iter()
+            .filter(|entry| entry.id.starts_with(id_prefix) || !has_known_prefix(&entry.id))
+            .filter(|entry| matchers.iter().all(|matcher| matcher(entry).is_none()))
+            .map(|entry| entry.id.as_str())
+            .collect();
+
+        stale_ids
             .into_iter()
             .map(|id| self.mask.text(id).into_owned())
             .collect()
     }
 }
 
+/// Whether a file has more than comments and YAML document markers.
 fn has_entries(text: &str) -> bool {
-    let mut lines = text
-        .lines()
-        .map(|it| it.split('#').next().unwrap_or_default());
-    lines.any(|line| !matches!(line.trim(), "" | "---" | "..."))
+    text.lines()
+        .map(|line| line.split('#').next().unwrap_or_default())
+        .any(|line| !matches!(line.trim(), "" | "---" | "..."))
 }

@@ -62,15 +62,15 @@ impl CertaintyKind {
 }
 
 impl Certainty {
-    /// Describes how thorough a search was. `is_whole` says that it tried every choice. `seeds` is
+    /// Describes how thorough a search was. `is_exhaustive` says that it tried every choice. `seeds` is
     /// the number of seeds if seeds decided those instead, and the result is then always a sample.
     pub(crate) fn new(
-        is_whole: bool,
+        is_exhaustive: bool,
         [runs, random_runs]: [usize; 2],
         seeds: Option<usize>,
     ) -> Self {
         Self {
-            kind: if is_whole && seeds.is_none() {
+            kind: if is_exhaustive && seeds.is_none() {
                 CertaintyKind::EveryChoice
             } else {
                 CertaintyKind::Sample
@@ -82,7 +82,7 @@ impl Certainty {
     }
 
     /// Marks the result as not decided if the search was aborted.
-    pub(crate) const fn unless(mut self, is_aborted: bool) -> Self {
+    pub(crate) const fn unless_aborted(mut self, is_aborted: bool) -> Self {
         if is_aborted {
             self.kind = CertaintyKind::NotDecided;
         }
@@ -96,36 +96,32 @@ impl Certainty {
             (CertaintyKind::EveryChoice, None) => "every placement, earliest and latest timings",
             (_, None) => "a sample of placements and timings",
         };
+
         let directed = counted(self.runs, "directed run");
-        format!(
-            "{directed} ({covered}) and {}",
-            counted(self.random_runs, "random run")
-        )
+        let random = counted(self.random_runs, "random run");
+        format!("{directed} ({covered}) and {random}")
     }
 
     /// Says in a few words how a fix was tested.
     pub(crate) fn brief(self) -> String {
+        let runs = counted(self.runs + self.random_runs, "run");
         match (self.kind, self.seeds) {
-            (CertaintyKind::EveryChoice, _) => format!(
-                "with every placement in {}",
-                counted(self.runs + self.random_runs, "run")
-            ),
-            (CertaintyKind::Sample, None) => format!(
-                "in a sample of {}",
-                counted(self.runs + self.random_runs, "run")
-            ),
+            (CertaintyKind::EveryChoice, _) => format!("with every placement in {runs}"),
+            (CertaintyKind::Sample, None) => format!("in a sample of {runs}"),
             _ => self.to_string(),
         }
     }
 
     /// Returns a note on what was not tested, if the search was a sample.
-    pub(super) const fn unknown(self) -> Option<&'static str> {
+    pub(super) const fn sample_note(self) -> Option<&'static str> {
         match (self.kind, self.seeds) {
             (CertaintyKind::Sample, None) => Some(
-                "only a sample of placements and timings was tested, so raise `--runs` to test more",
+                "only a sample of placements and timings was tested, so raise `--runs` to test \
+                 more",
             ),
             (CertaintyKind::Sample, Some(_)) => Some(
-                "other placements and timings were not tested, because `ties` or `--seeds` fixes them",
+                "other placements and timings were not tested, because `ties` or `--seeds` fixes \
+                 them",
             ),
             (CertaintyKind::EveryChoice | CertaintyKind::NotDecided, _) => None,
         }
@@ -152,8 +148,8 @@ fn counted(count: u64, noun: &str) -> String {
 
 impl fmt::Display for Odds {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        // These repetitions are not among the random runs that the verdict counts, so they do not
-        // have that name.
+        // The text says "seeds" and not "random runs", because these repetitions are not among the
+        // random runs that the verdict counts.
         match self.broken {
             0 => write!(f, "with none of {} other seeds", self.runs),
             broken => write!(f, "with {broken} of {} seeds", self.runs),

@@ -49,14 +49,14 @@ impl fmt::Display for BugExposure {
             self.what,
             shown.join(", ")
         )?;
+
         if !more.is_empty() {
             write!(f, " and {} more", more.len())?;
         }
-        f.write_str(if self.is_modelled {
-            ""
-        } else {
-            " (not simulated)"
-        })
+        if !self.is_modelled {
+            f.write_str(" (not simulated)")?;
+        }
+        Ok(())
     }
 }
 
@@ -67,23 +67,56 @@ struct SwarmEngines {
 }
 
 impl SwarmEngines {
+    fn in_run(context: &Context) -> Self {
+        let engines = context.store.nodes().filter_map(|node| {
+            let version = EngineVersion::of(node.description.as_ref()?)?;
+            Some((node.role, version))
+        });
+        Self {
+            engines: engines.collect(),
+            data_path_port: context.store.cluster().founding.data_path_port,
+        }
+    }
+
+    fn at_start_of(scenario: &ParsedScenario) -> Self {
+        let members = scenario.nodes.iter().filter(|node| node.joined);
+        let engines = members.filter_map(|node| {
+            let stated_version = scenario.engine_versions.get(&node.name);
+            let version = stated_version.map_or(ENGINE_VERSION, String::as_str);
+            Some((node.role, EngineVersion::parse(version)?))
+        });
+
+        let snapshot = scenario.existing.snapshot.as_ref();
+        let port = snapshot.and_then(|it| it.data_path_port);
+        Self {
+            engines: engines.collect(),
+            data_path_port: port.unwrap_or(Founding::default().data_path_port),
+        }
+    }
+
     /// Returns the engine versions in which `bug` can occur in this cluster. For a bug of the
     /// leader, only managers count.
     fn versions_with(&self, bug: EngineBug) -> FlatSet<EngineVersion> {
-        let counted = || {
-            let engines = self.engines.iter();
-            engines.filter(|(role, _)| *role == NodeRole::Manager || !bug.is_of_leader())
+        let versions = || {
+            self.engines
+                .iter()
+                .filter(|(role, _)| *role == NodeRole::Manager || !bug.is_of_leader())
+                .map(|&(_, version)| version)
         };
-        let can_strike = match bug {
-            EngineBug::JobRunsTwice => counted().count() > 1,
-            EngineBug::EncryptedMixedEngines => counted().any(|(_, it)| !bug.is_in(*it)),
+
+        let can_occur = match bug {
+            EngineBug::JobRunsTwice => versions().count() > 1,
+            EngineBug::EncryptedMixedEngines => versions().any(|version| !bug.is_in(version)),
             EngineBug::EncryptedCustomPort => {
                 self.data_path_port != Founding::default().data_path_port
             }
             _ => true,
         };
-        let versions = counted().map(|&(_, version)| version);
-        versions.filter(|it| can_strike && bug.is_in(*it)).collect()
+        if !can_occur {
+            return FlatSet::new();
+        }
+
+        versions().filter(|&version| bug.is_in(version)).collect()
     }
 }
 
@@ -101,73 +134,69 @@ fn uses_any(spec: &ServiceSpec, networks: &[String]) -> bool {
 /// Returns a line for each engine bug that is not simulated but could have occurred in this run,
 /// with the service that it would affect.
 pub(super) fn assumed_absent(context: &Context) -> Vec<String> {
-    let store = &context.store;
-    let encrypted = store.networks().filter(|it| is_encrypted(&it.spec));
-    let encrypted: Vec<String> = encrypted.map(|it| context.ids.text(it.id)).collect();
-    let mut met: Vec<(EngineBug, &str)> = context.incidents.triggers().collect();
-    for service in store.services().filter(|it| uses_any(&it.spec, &encrypted)) {
-        let bugs = [
-            EngineBug::EncryptedMixedEngines,
-            EngineBug::EncryptedCustomPort,
-        ];
-        met.extend(bugs.map(|bug| (bug, service.name())));
-    }
-    let rejoined = rejoined_services(context);
-    let rejoined = rejoined.iter().filter_map(|id| store.service(*id));
-    met.extend(rejoined.map(|it| (EngineBug::RejoinLosesNames, it.name())));
-    if met.is_empty() {
+    let triggered = triggered_bugs(context);
+    if triggered.is_empty() {
         return Vec::new();
     }
-    let engines = store
-        .nodes()
-        .filter_map(|it| Some((it.role, EngineVersion::of(it.description.as_ref()?)?)));
-    let fleet = SwarmEngines {
-        engines: engines.collect(),
-        data_path_port: store.cluster().founding.data_path_port,
-    };
-    let mut bugs: FlatSet<EngineBug> = met.iter().map(|&(bug, _)| bug).collect();
-    bugs.retain(|bug| !fleet.versions_with(*bug).is_empty());
-    let met = met.into_iter().filter(|(bug, _)| bugs.contains(bug));
-    met.map(|(bug, service)| format!("{service} ({}: {})", bug.as_str(), bug.what()))
+
+    let engines = SwarmEngines::in_run(context);
+    let mut possible_bugs: FlatSet<EngineBug> = triggered.iter().map(|&(bug, _)| bug).collect();
+    possible_bugs.retain(|bug| !engines.versions_with(*bug).is_empty());
+
+    triggered
+        .into_iter()
+        .filter(|(bug, _)| possible_bugs.contains(bug))
+        .map(|(bug, service)| format!("{service} ({}: {})", bug.as_str(), bug.what()))
         .collect()
+}
+
+/// Returns the bugs whose conditions a service has met, whatever the versions of the engines are,
+/// each with the name of that service.
+fn triggered_bugs(context: &Context) -> Vec<(EngineBug, &str)> {
+    let store = &context.store;
+    let mut triggered: Vec<(EngineBug, &str)> = context.incidents.triggers().collect();
+
+    let encrypted: Vec<String> = store
+        .networks()
+        .filter(|network| is_encrypted(&network.spec))
+        .map(|network| context.ids.text(network.id))
+        .collect();
+    for service in store.services().filter(|it| uses_any(&it.spec, &encrypted)) {
+        triggered.push((EngineBug::EncryptedMixedEngines, service.name()));
+        triggered.push((EngineBug::EncryptedCustomPort, service.name()));
+    }
+
+    let rejoined = rejoined_services(context);
+    for service in rejoined.iter().filter_map(|id| store.service(*id)) {
+        triggered.push((EngineBug::RejoinLosesNames, service.name()));
+    }
+    triggered
 }
 
 /// Returns the bugs that can affect the services that exist at the start of a scenario, such as
 /// imported ones.
 pub(super) fn exposures(scenario: &ParsedScenario) -> Vec<BugExposure> {
     let existing = &scenario.existing;
-    let engines = scenario
-        .nodes
+    let engines = SwarmEngines::at_start_of(scenario);
+    let encrypted: Vec<String> = existing
+        .networks
         .iter()
-        .filter(|it| it.joined)
-        .filter_map(|node| {
-            let version = scenario.engine_versions.get(&node.name);
-            Some((
-                node.role,
-                EngineVersion::parse(version.map_or(ENGINE_VERSION, String::as_str))?,
-            ))
-        });
-    let port = existing.snapshot.as_ref().and_then(|it| it.data_path_port);
-    let fleet = SwarmEngines {
-        engines: engines.collect(),
-        data_path_port: port.unwrap_or(Founding::default().data_path_port),
-    };
-    let networks = existing.networks.iter().map(|it| it.what.to_model());
-    let encrypted: Vec<String> = networks
+        .map(|network| network.what.to_model())
         .filter(is_encrypted)
-        .map(|it| it.annotations.name)
+        .map(|network| network.annotations.name)
         .collect();
     let specs: Vec<ServiceSpec> = existing
         .services
         .iter()
-        .map(|it| it.what.to_model())
+        .map(|service| service.what.to_model())
         .collect();
+
     let exposures = EngineBug::ALL.iter().map(|&bug| {
         let services = specs.iter().filter(|it| is_exposed_to(it, bug, &encrypted));
         BugExposure {
             bug: bug.as_str().to_owned(),
             what: format!("{}, if {}", bug.what(), bug.when()),
-            versions: fleet
+            versions: engines
                 .versions_with(bug)
                 .iter()
                 .map(ToString::to_string)
@@ -177,7 +206,7 @@ pub(super) fn exposures(scenario: &ParsedScenario) -> Vec<BugExposure> {
         }
     });
     exposures
-        .filter(|it| !it.versions.is_empty() && !it.services.is_empty())
+        .filter(|exposure| !exposure.versions.is_empty() && !exposure.services.is_empty())
         .collect()
 }
 
@@ -190,6 +219,7 @@ fn is_exposed_to(spec: &ServiceSpec, bug: EngineBug, encrypted: &[String]) -> bo
         .is_none_or(|it| it.mode == EndpointMode::Vip);
     let mut ports = spec.endpoint.iter().flat_map(|it| &it.ports);
     let is_published = ports.any(|it| it.publish_mode == PublishMode::Ingress);
+
     match bug {
         EngineBug::JobRunsTwice | EngineBug::RemovedJobLeavesTasks => spec.mode.is_job(),
         EngineBug::JobsHoldReservations => {

@@ -22,9 +22,19 @@ const FREE_MAPS: [&str; 4] = ["Labels", "Options", "Opts", "Sysctls"];
 /// have two ids: the one that docker prints, and the short number by which records refer to each
 /// other.
 pub fn record(record: &Record, ids: &IdTexts) -> Value {
+    let (kind, fields) = kind_and_fields(&record.what, ids);
+
     let mut object = Map::new();
     object.insert("at_ns".to_owned(), record.at.as_nanos().into());
-    let (kind, fields) = match &record.what {
+    object.insert("kind".to_owned(), kind.into());
+    if let Value::Object(fields) = fields {
+        object.extend(fields);
+    }
+    Value::Object(object)
+}
+
+fn kind_and_fields(what: &RecordKind, ids: &IdTexts) -> (&'static str, Value) {
+    match what {
         RecordKind::Change(change) => ("change", change_fields(change, ids)),
         RecordKind::OtherSwarm { swarm, change } => {
             let mut fields = change_fields(change, ids);
@@ -71,30 +81,47 @@ pub fn record(record: &Record, ids: &IdTexts) -> Value {
             "expectation",
             json!({"index": index, "holds": holds, "seen": seen.to_string()}),
         ),
-    };
-    object.insert("kind".to_owned(), kind.into());
-    if let Value::Object(fields) = fields {
-        object.extend(fields);
     }
-    Value::Object(object)
 }
 
 /// Like [`record`], but hides the values of `mask` in commands, outputs, errors and specs.
 pub fn masked_record(plain: &Record, ids: &IdTexts, mask: &ValueMask) -> Value {
-    let mut shown = record(&mask.record(plain), ids);
-    if let Some(Value::Object(fields)) = shown.get_mut("value").filter(|_| !mask.is_empty()) {
-        let written = fields
-            .iter_mut()
-            .filter(|(key, _)| !STATE_KEYS.contains(&key.as_str()));
-        written.for_each(|(_, value)| mask_spec(value, false, mask));
+    let mut masked = record(&mask.record(plain), ids);
+
+    if !mask.is_empty()
+        && let Some(Value::Object(fields)) = masked.get_mut("value")
+    {
+        for (key, value) in fields {
+            if !STATE_KEYS.contains(&key.as_str()) {
+                mask_spec(value, JsonKeys::Fixed, mask);
+            }
+        }
     }
-    if let Some(faults) = shown.get_mut("upstream") {
-        mask_spec(faults, false, mask);
+    if let Some(faults) = masked.get_mut("upstream") {
+        mask_spec(faults, JsonKeys::Fixed, mask);
     }
-    shown
+    masked
 }
 
-fn mask_spec(spec: &mut Value, has_free_keys: bool, mask: &ValueMask) {
+/// Who chooses the keys of a JSON object.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum JsonKeys {
+    Fixed,
+    UserDefined,
+}
+
+impl JsonKeys {
+    fn in_field(name: &str) -> Self {
+        if FREE_MAPS.iter().any(|suffix| name.ends_with(suffix)) {
+            Self::UserDefined
+        } else {
+            Self::Fixed
+        }
+    }
+}
+
+/// Masks all strings and all user-defined keys in a part of a spec.
+fn mask_spec(spec: &mut Value, keys: JsonKeys, mask: &ValueMask) {
     match spec {
         Value::String(text) => mask.edit(text),
         Value::Array(items) => {
@@ -102,21 +129,17 @@ fn mask_spec(spec: &mut Value, has_free_keys: bool, mask: &ValueMask) {
             for item in items {
                 match item {
                     Value::String(word) => words.push(word),
-                    other => mask_spec(other, false, mask),
+                    other => mask_spec(other, JsonKeys::Fixed, mask),
                 }
             }
             mask.edit_words(&mut words);
         }
         Value::Object(fields) => {
             for (mut key, mut value) in std::mem::take(fields) {
-                if has_free_keys {
+                if keys == JsonKeys::UserDefined {
                     mask.edit(&mut key);
                 }
-                mask_spec(
-                    &mut value,
-                    FREE_MAPS.iter().any(|it| key.ends_with(it)),
-                    mask,
-                );
+                mask_spec(&mut value, JsonKeys::in_field(&key), mask);
                 fields.insert(key, value);
             }
         }
@@ -135,6 +158,7 @@ fn change_fields(change: &Change, ids: &IdTexts) -> Value {
         Change::Config(delta) => ("config", action(delta), value(delta)),
         Change::Volume(delta) => ("volume", action(delta), value(delta)),
     };
+
     let id = match change.object_id() {
         ObjectId::Cluster => Value::Null,
         id => ids.text(id).into(),

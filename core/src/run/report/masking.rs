@@ -12,6 +12,7 @@ impl ValueMask {
             texts.extend([&mut case.name, &mut case.text]);
             texts.extend(case.place.iter_mut().map(|it| &mut it.file));
         }
+
         for part in &mut document.parts {
             match part {
                 DocumentPart::Heading(text) | DocumentPart::Paragraph(text) => texts.push(text),
@@ -34,6 +35,7 @@ impl ValueMask {
                 }
             }
         }
+
         for text in texts {
             self.edit(text);
         }

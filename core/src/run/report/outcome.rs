@@ -7,7 +7,7 @@ use super::finding::{FindingKind, RatedFinding, SwarmObserver};
 use super::problems::{self, Problem, ProblemSeverity};
 use super::stalls::{self, Stall};
 use super::traffic::{self, TrafficView};
-use crate::base::collections::{FlatMap, FlatSet};
+use crate::base::collections::FlatSet;
 use crate::base::diagnostic::Diagnostics;
 use crate::base::kernel::Fingerprint;
 use crate::base::mask::ValueMask;
@@ -118,7 +118,8 @@ impl Outcome {
         prepared: &Prepared,
         options: &RunOptions,
     ) -> Result<Self, Diagnostics> {
-        Ok(Self::with_simulation(scenario, prepared, options)?.0)
+        let (outcome, _) = Self::with_simulation(scenario, prepared, options)?;
+        Ok(outcome)
     }
 
     /// Like [`Self::run_prepared`], but also returns the finished simulation.
@@ -152,6 +153,7 @@ impl Outcome {
         };
         let mut simulation = Simulation::prepared(scenario, prepared, &options)?;
         let mut cutoff = options.loops_until.map(LoopCutoff::new);
+
         loop {
             let end = match &mut cutoff {
                 Some(cutoff) => cutoff.run_events(&mut simulation, EVENTS_PER_FLUSH),
@@ -161,6 +163,7 @@ impl Outcome {
                 watch.see(&record);
                 see(&record);
             }
+
             if let Some(end) = end {
                 let services = watch.services(simulation.moment().time);
                 let traffic = traffic::sums(&simulation);
@@ -179,32 +182,22 @@ impl Outcome {
         services: Vec<Availability>,
         traffic: Vec<TrafficView>,
     ) -> Self {
-        let moment = simulation.moment();
-        let judgements = simulation.judgements().iter();
-        let expectations = scenario.expectations.iter().zip(judgements);
         let mut problems = problems::of(simulation, &scenario.expectations);
-        // The report names that race instead, which must not fail a strict run.
+        // Tasks that only wait for a network have lost a race. The report names that race instead,
+        // which must not fail a strict run.
         problems.retain(|problem| !problem.needs_network_wait(simulation.swarm()));
-        let mut verdict = Verdict::of(
-            simulation,
-            problems
-                .iter()
-                .filter(|it| it.severity() == ProblemSeverity::Error),
-        );
-        match end {
-            End::Overtime => verdict.cut_short.push(format!(
-                "what happens after {}, when the swarm is still busy. Set `until` to run longer",
-                moment.time
-            )),
-            End::Until | End::Quiet | End::TooManyEvents => {}
-        }
-        verdict.cut_short.extend(unreached(scenario, moment.time));
-        verdict.unfollowed = super::races::unfollowed(&simulation.swarm().kernel);
-        let observer = SwarmObserver::of(simulation).after_waiting(end == End::Overtime);
-        let observed = observer.findings().into_iter().map(RatedFinding::from);
-        let unmet = problems.iter().filter_map(Problem::unmet);
-        verdict.note("run", unmet.chain(observed));
-        verdict.note_causes(simulation.swarm(), SimTime::ZERO, uptime::of(simulation));
+        let verdict = verdict_of_run(scenario, simulation, end, &problems);
+
+        let moment = simulation.moment();
+        let expectations = scenario
+            .expectations
+            .iter()
+            .zip(simulation.judgements())
+            .map(|(expectation, judgement)| {
+                Expected::new(expectation, judgement, simulation.mask())
+            })
+            .collect();
+
         Self {
             verdict,
             fingerprint: simulation.fingerprint(),
@@ -214,11 +207,7 @@ impl Outcome {
             failed_lines: simulation.failed_line_count(),
             missing_files: missing_files(&problems),
             problems,
-            expectations: expectations
-                .map(|(expectation, judgement)| {
-                    Expected::new(expectation, judgement, simulation.mask())
-                })
-                .collect(),
+            expectations,
             services,
             traffic,
             updates: updates(simulation),
@@ -230,7 +219,7 @@ impl Outcome {
     /// The expectations that do not hold.
     pub fn failed(&self) -> impl Iterator<Item = &Expected> {
         let expectations = self.expectations.iter();
-        expectations.filter(|one| one.judgement.outcome == ExpectationOutcome::Fails)
+        expectations.filter(|it| it.judgement.outcome == ExpectationOutcome::Fails)
     }
 
     /// Returns the findings about events during the run, such as outages and quorum losses, and
@@ -243,8 +232,9 @@ impl Outcome {
                 && !outage.is_over
                 && findings().any(|it| it.subject == outage.subject && it.kind.is_shortage())
         };
-        findings().filter(move |it| {
-            it.kind == FindingKind::Locked || it.kind.is_event() && !stays_down(it)
+
+        findings().filter(move |finding| {
+            finding.kind == FindingKind::Locked || (finding.kind.is_event() && !stays_down(finding))
         })
     }
 
@@ -252,23 +242,31 @@ impl Outcome {
     /// [`incidents`](Self::incidents) and the problems. For a restart loop, only the first round is
     /// explained.
     pub fn other_causes(&self) -> impl Iterator<Item = &CauseChain> {
-        let shown = self.incidents().filter_map(|it| it.cause.as_deref());
-        let shown: FlatSet<_> = shown
-            .map(|it| (it.from_ns, it.effect, &it.subject))
+        let shown_with_incidents: FlatSet<_> = self
+            .incidents()
+            .filter_map(|finding| finding.cause.as_deref())
+            .map(|chain| (chain.from_ns, chain.effect, &chain.subject))
             .collect();
-        let loops = self
+        let looping_services: FlatSet<&String> = self
             .verdict
             .findings
             .iter()
-            .filter(|it| it.kind == FindingKind::Loop);
-        let mut is_first: FlatMap<_, _> = loops.map(|it| (&it.subject.name, true)).collect();
+            .filter(|finding| finding.kind == FindingKind::Loop)
+            .map(|finding| &finding.subject.name)
+            .collect();
+        let mut explained_loops = FlatSet::new();
+
         let chains = self.verdict.causes.iter().map(|it| &**it);
-        chains.filter(move |it| {
-            let is_plain_shortage = it.triggers.is_empty() && !it.is_over && !it.parts.is_empty();
-            !is_plain_shortage
-                && !shown.contains(&(it.from_ns, it.effect, &it.subject))
-                && (it.parts.is_empty()
-                    || is_first.get_mut(&&it.subject).is_none_or(std::mem::take))
+        chains.filter(move |&chain| {
+            let has_parts = !chain.parts.is_empty();
+            let is_plain_shortage = chain.triggers.is_empty() && !chain.is_over && has_parts;
+            let key = (chain.from_ns, chain.effect, &chain.subject);
+            if is_plain_shortage || shown_with_incidents.contains(&key) {
+                return false;
+            }
+
+            let is_round_of_loop = has_parts && looping_services.contains(&&chain.subject);
+            !is_round_of_loop || explained_loops.insert(&chain.subject)
         })
     }
 
@@ -277,10 +275,10 @@ impl Outcome {
     pub fn totals(&self) -> impl Iterator<Item = &ServiceUptime> {
         let index = ChainIndex::new(&self.verdict.causes);
         self.verdict.uptime.iter().filter(move |service| {
-            let is_whole = |it: &CauseChain| {
-                it.effect != EffectKind::LateStart && it.lasting_ns == service.short_ns
+            let explains_total = |chain: &CauseChain| {
+                chain.effect != EffectKind::LateStart && chain.lasting_ns == service.short_ns
             };
-            service.lowest.is_some() && index.longest(&service.service, &is_whole).is_none()
+            service.lowest.is_some() && index.longest(&service.service, &explains_total).is_none()
         })
     }
 
@@ -294,19 +292,54 @@ impl Outcome {
     #[must_use]
     pub fn verdict_for(&self, is_strict: bool) -> Verdict {
         let mut verdict = self.verdict.clone();
-        verdict.add_problems(
-            self.problems
-                .iter()
-                .filter(|it| is_strict && it.severity() == ProblemSeverity::Warning),
-        );
-        let unfollowed = self.verdict.unfollowed.iter();
-        verdict.fail(
-            unfollowed
-                .filter(|it| is_strict && !self.verdict.failed.contains(it))
-                .cloned(),
-        );
+        if !is_strict {
+            return verdict;
+        }
+
+        let warnings = self
+            .problems
+            .iter()
+            .filter(|problem| problem.severity() == ProblemSeverity::Warning);
+        verdict.add_problems(warnings);
+
+        let unfollowed = self
+            .verdict
+            .unfollowed
+            .iter()
+            .filter(|choice| !self.verdict.failed.contains(choice));
+        verdict.fail(unfollowed.cloned());
         verdict
     }
+}
+
+/// Returns the verdict of a run that is not strict, so that only errors fail it.
+fn verdict_of_run(
+    scenario: &Scenario,
+    simulation: &Simulation,
+    end: End,
+    problems: &[Problem],
+) -> Verdict {
+    let errors = problems
+        .iter()
+        .filter(|problem| problem.severity() == ProblemSeverity::Error);
+    let mut verdict = Verdict::of(simulation, errors);
+
+    let ended_at = simulation.moment().time;
+    let is_overtime = end == End::Overtime;
+    if is_overtime {
+        verdict.cut_short.push(format!(
+            "what happens after {ended_at}, when the swarm is still busy. Set `until` to run longer"
+        ));
+    }
+    verdict.cut_short.extend(unreached(scenario, ended_at));
+    verdict.unfollowed = super::races::unfollowed(&simulation.swarm().kernel);
+
+    let observer = SwarmObserver::of(simulation).after_waiting(is_overtime);
+    let observed = observer.findings().into_iter().map(RatedFinding::from);
+    let unmet = problems.iter().filter_map(Problem::unmet);
+    verdict.note("run", unmet.chain(observed));
+    verdict.note_causes(simulation.swarm(), SimTime::ZERO, uptime::of(simulation));
+    verdict
 }
 
 /// Returns a note about the steps and expectations that are scheduled after the run has ended, if
@@ -320,13 +353,16 @@ fn unreached(scenario: &Scenario, end: SimTime) -> Option<String> {
             0 => format!("the added step at {}", step.at),
             line => format!("line {line}"),
         });
-    let expectations = scenario.expectations.iter().filter(|it| {
-        matches!(it.when, When::At(at) | When::Always { from: at, .. } | When::Within { from: at, .. }
-            if at > end)
-    });
-    let lines: Vec<String> = steps
-        .chain(expectations.map(|it| format!("line {}", it.span.line)))
-        .collect();
+    let expectations = scenario
+        .expectations
+        .iter()
+        .filter(|expectation| match expectation.when {
+            When::At(from) | When::Always { from, .. } | When::Within { from, .. } => from > end,
+            When::End | When::Eventually(_) => false,
+        })
+        .map(|expectation| format!("line {}", expectation.span.line));
+
+    let lines: Vec<String> = steps.chain(expectations).collect();
     (!lines.is_empty()).then(|| {
         format!(
             "the run ends at {end}, before the time of {}",
@@ -342,8 +378,10 @@ impl Expected {
         let mut judgement = judgement.clone();
         let observed = judgement.observed.masked(mask);
         if observed != judgement.observed {
-            (judgement.seen, judgement.observed) = (observed.to_string(), observed);
+            judgement.seen = observed.to_string();
+            judgement.observed = observed;
         }
+
         Self {
             line: expectation.span.line,
             claim: message.to_string(),
@@ -357,11 +395,12 @@ impl Expected {
 fn missing_files(problems: &[Problem]) -> Vec<String> {
     let mut names: Vec<String> = Vec::new();
     for problem in problems {
-        if let Problem::Line(line) = problem {
-            for name in &line.missing_files {
-                if !names.contains(name) {
-                    names.push(name.clone());
-                }
+        let Problem::Line(line) = problem else {
+            continue;
+        };
+        for name in &line.missing_files {
+            if !names.contains(name) {
+                names.push(name.clone());
             }
         }
     }
@@ -373,11 +412,11 @@ fn updates(simulation: &Simulation) -> Vec<Update> {
     services
         .filter_map(|service| {
             let status = service.update_status.as_ref()?;
-            let ended = status.started_at.zip(status.completed_at);
+            let period = status.started_at.zip(status.completed_at);
             Some(Update {
                 service: service.name().to_owned(),
                 state: status.state,
-                took_ns: ended.map(|(from, to)| to.since(from)),
+                took_ns: period.map(|(from, to)| to.since(from)),
             })
         })
         .collect()

@@ -113,9 +113,7 @@ impl Problem {
             }
         }
     }
-}
 
-impl Problem {
     /// Whether the problem is a command that is wrong in any cluster or that the simulator does not
     /// support. The rest of the run is then not what the scenario asked for.
     pub fn is_mistake(&self) -> bool {
@@ -145,6 +143,7 @@ impl Problem {
         let Self::Expectation(expected) = self else {
             return None;
         };
+
         let seen = finding::unmet(
             expected.message.clone(),
             expected.judgement.observed.clone(),
@@ -160,7 +159,7 @@ impl Problem {
                 Some(message::add_files(&line.missing_files))
             }
             Self::Line(line) => line.hint.as_deref().map(message::hint),
-            Self::Loop(endless) => Some(endless.remedy.clone()),
+            Self::Loop(restart_loop) => Some(restart_loop.remedy.clone()),
             Self::Fault(_) | Self::Expectation(_) | Self::Short(_) => None,
         }
     }
@@ -175,7 +174,7 @@ impl Problem {
             },
             Self::Expectation(expected) => expected.message(),
             Self::Short(under_replicated) => under_replicated.message(),
-            Self::Loop(endless) => endless.message(),
+            Self::Loop(restart_loop) => restart_loop.message(),
         }
     }
 }
@@ -217,8 +216,9 @@ impl Serialize for Problem {
             Self::Fault(idle) => ProblemData::Fault(idle),
             Self::Expectation(expected) => ProblemData::Expectation(expected),
             Self::Short(under_replicated) => ProblemData::Short(under_replicated),
-            Self::Loop(endless) => ProblemData::Loop(endless),
+            Self::Loop(restart_loop) => ProblemData::Loop(restart_loop),
         };
+
         let json = ProblemJson {
             data,
             severity: self.severity(),
@@ -266,7 +266,8 @@ impl fmt::Display for FailedLine {
 impl Expected {
     /// Returns a line such as `line 9: web: running 3: seen running 2`.
     fn message(&self) -> Message {
-        let (claim, seen) = (self.message.clone(), self.judgement.observed.clone());
+        let claim = self.message.clone();
+        let seen = self.judgement.observed.clone();
         message::expectation(u64::from(self.line), claim, seen)
     }
 }
@@ -274,12 +275,11 @@ impl Expected {
 impl ShortService {
     /// The numbers of tasks without the reasons: `web has 1 of 3 tasks running`.
     pub fn counts(&self) -> Message {
-        let count = if self.is_job {
-            message::job_incomplete
+        if self.is_job {
+            message::job_incomplete(&self.service, self.running, self.wanted)
         } else {
-            message::tasks_missing
-        };
-        count(&self.service, self.running, self.wanted)
+            message::tasks_missing(&self.service, self.running, self.wanted)
+        }
     }
 
     /// Returns a line such as `web has 1 of 3 tasks running. web.2, web.3: no suitable node (...)`.
@@ -294,12 +294,12 @@ impl ShortService {
 impl RestartLoop {
     /// Returns a line such as `web: web.1 fails every 5s, indefinitely: task: non-zero exit (1)`.
     fn message(&self) -> Message {
-        let what = match self.state {
+        let describe = match self.state {
             TaskState::Rejected => message::tasks_keep_being_rejected,
             TaskState::Complete => message::tasks_keep_exiting,
             _ => message::tasks_keep_failing,
         };
-        let what = what(&self.service, &self.tasks, Duration(self.every_ns));
+        let what = describe(&self.service, &self.tasks, Duration(self.every_ns));
         match self.error.as_str() {
             "" => what,
             error => message::with_error(what, error),
@@ -309,39 +309,32 @@ impl RestartLoop {
 
 /// All problems: commands, faults, expectations, then services in order of creation.
 pub fn of(simulation: &Simulation, expectations: &[Expectation]) -> Vec<Problem> {
-    let lines = of_commands(simulation)
-        .into_iter()
-        .chain(of_containers(simulation));
-    let faults = simulation.idle_faults().iter().cloned();
-    let faults = faults.map(Problem::Fault);
+    let mut problems = of_commands(simulation);
+    problems.extend(of_containers(simulation));
+    problems.extend(simulation.idle_faults().iter().cloned().map(Problem::Fault));
+
     let evaluated: Vec<(&Expectation, &Judgement)> =
         expectations.iter().zip(simulation.judgements()).collect();
-    let fails = evaluated
-        .iter()
-        .filter(|(_, judgement)| judgement.outcome == ExpectationOutcome::Fails);
-    let fails = fails.map(|&(expectation, judgement)| {
-        Problem::Expectation(Expected::new(expectation, judgement, simulation.mask()))
-    });
+    for &(expectation, judgement) in &evaluated {
+        if judgement.outcome == ExpectationOutcome::Fails {
+            let expected = Expected::new(expectation, judgement, simulation.mask());
+            problems.push(Problem::Expectation(expected));
+        }
+    }
+
     let swarm = simulation.swarm();
-    let services = swarm.kernel.store.services();
-    let of_services = services.flat_map(|service| {
+    for service in swarm.kernel.store.services() {
         let is_expected = is_expected(&evaluated, service.name());
-        let look = ProblemFinder::at(swarm, service, is_expected);
-        let endless = if simulation.is_quiet() {
+        let finder = ProblemFinder::new(swarm, service, is_expected);
+        let loops = if simulation.is_quiet() {
             Vec::new()
         } else {
-            look.restart_loops()
+            finder.restart_loops()
         };
-        let under_replicated = look.under_replicated(&endless).map(Problem::Short);
-        under_replicated
-            .into_iter()
-            .chain(endless.into_iter().map(Problem::Loop))
-    });
-    lines
-        .chain(faults)
-        .chain(fails)
-        .chain(of_services)
-        .collect()
+        problems.extend(finder.under_replicated(&loops).map(Problem::Short));
+        problems.extend(loops.into_iter().map(Problem::Loop));
+    }
+    problems
 }
 
 /// The restart loops of a service.
@@ -349,16 +342,16 @@ pub(crate) fn loops_of(simulation: &Simulation, service: &Service) -> Vec<Restar
     if simulation.is_settled() {
         return Vec::new();
     }
-    ProblemFinder::at(simulation.swarm(), service, false).restart_loops()
+    let is_expected = false;
+    ProblemFinder::new(simulation.swarm(), service, is_expected).restart_loops()
 }
 
 /// The commands that have failed, or should have.
 pub(crate) fn of_commands(simulation: &Simulation) -> Vec<Problem> {
-    let failed = simulation
+    simulation
         .failed_lines()
         .iter()
-        .map(|line| FailedLine::clone(line));
-    failed
+        .map(|line| FailedLine::clone(line))
         .chain(simulation.overdue_lines())
         .map(|line| Problem::Line(line.masked(simulation.mask())))
         .collect()
@@ -369,6 +362,7 @@ pub(crate) fn of_commands(simulation: &Simulation) -> Vec<Problem> {
 pub(crate) fn of_containers(simulation: &Simulation) -> Vec<Problem> {
     const HINT: &str =
         "say what the command does: `images.NAME.exits`, or `images.NAME.port` if it keeps running";
+
     let gaps = simulation.swarm().kernel.gaps.iter();
     let problems = gaps.filter_map(|(kind, subject, at_ns, details)| {
         let (command, hint) = match kind {
@@ -394,35 +388,40 @@ pub(crate) fn of_containers(simulation: &Simulation) -> Vec<Problem> {
 }
 
 /// The reason for a task that the managers count as running, although it is not.
-const DEAD: &str = "its container no longer runs";
+const CONTAINER_GONE: &str = "its container no longer runs";
 
 /// Returns why services have not converged: their problems, and updates that are not complete.
 pub(crate) fn of_unconverged(simulation: &Simulation) -> Vec<Problem> {
     let mut problems = of(simulation, &[]);
-    problems.retain(|one| matches!(one, Problem::Short(_) | Problem::Loop(_)));
+    problems.retain(|problem| matches!(problem, Problem::Short(_) | Problem::Loop(_)));
     problems.extend(of_containers(simulation));
+
     let swarm = simulation.swarm();
     for service in swarm.kernel.store.services() {
         let status = ServiceStatus::of(swarm, service);
-        if status.present() >= status.wanted && !status.is_converged() {
-            let mut reasons = vec![format!(
-                "Its update is not complete ({} outdated)",
-                status.outdated
-            )];
-            reasons.extend(
-                stalls::of_service(swarm, service)
-                    .into_iter()
-                    .map(|stall| stall.what),
-            );
-            problems.push(Problem::Short(ShortService {
-                service: service.name().to_owned(),
-                running: status.running,
-                wanted: status.wanted,
-                is_job: status.is_job,
-                reasons,
-                is_expected: false,
-            }));
+        let is_update_incomplete = status.present() >= status.wanted && !status.is_converged();
+        if !is_update_incomplete {
+            continue;
         }
+
+        let mut reasons = vec![format!(
+            "Its update is not complete ({} outdated)",
+            status.outdated
+        )];
+        reasons.extend(
+            stalls::of_service(swarm, service)
+                .into_iter()
+                .map(|stall| stall.what),
+        );
+
+        problems.push(Problem::Short(ShortService {
+            service: service.name().to_owned(),
+            running: status.running,
+            wanted: status.wanted,
+            is_job: status.is_job,
+            reasons,
+            is_expected: false,
+        }));
     }
     problems
 }
@@ -430,13 +429,23 @@ pub(crate) fn of_unconverged(simulation: &Simulation) -> Vec<Problem> {
 /// Whether an expectation about a service or its tasks at the end of the run holds.
 fn is_expected(evaluated: &[(&Expectation, &Judgement)], service: &str) -> bool {
     evaluated.iter().any(|(expectation, judgement)| {
-        let is_about = match &expectation.claim {
+        let is_about_service = match &expectation.claim {
             Claim::Service(claim) => claim.service == service && claim.counts_tasks(),
             Claim::Task(claim) => TaskName::parse(&claim.task).service == service,
             _ => false,
         };
-        is_about && expectation.when == When::End && judgement.outcome == ExpectationOutcome::Holds
+        is_about_service
+            && expectation.when == When::End
+            && judgement.outcome == ExpectationOutcome::Holds
     })
+}
+
+/// A slot that is in a restart loop.
+struct LoopingSlot<'s> {
+    newest: &'s Task,
+    last_ended: &'s Task,
+    /// The average time between the ends of two tasks.
+    interval_ns: u64,
 }
 
 /// Finds the problems of a service.
@@ -448,7 +457,7 @@ struct ProblemFinder<'s> {
 }
 
 impl<'s> ProblemFinder<'s> {
-    fn at(swarm: &'s Swarm, service: &'s Service, is_expected: bool) -> Self {
+    fn new(swarm: &'s Swarm, service: &'s Service, is_expected: bool) -> Self {
         let tasks = swarm.kernel.store.tasks_of_service(service.id);
         Self {
             swarm,
@@ -459,16 +468,17 @@ impl<'s> ProblemFinder<'s> {
     }
 
     /// The tasks of each slot, or of each node for a global service, the newest first.
-    fn places(&self) -> Vec<Vec<&'s Task>> {
-        let mut places: FlatMap<SlotKey, Vec<&Task>> = FlatMap::new();
+    fn slots(&self) -> Vec<Vec<&'s Task>> {
+        let mut slots: FlatMap<SlotKey, Vec<&Task>> = FlatMap::new();
         for task in &self.tasks {
-            places.entry(task.slot_key()).or_default().push(task);
+            slots.entry(task.slot_key()).or_default().push(task);
         }
-        let mut places: Vec<Vec<&Task>> = places.into_values().collect();
-        for place in &mut places {
-            place.order_by(|a, b| b.id.cmp(&a.id));
+
+        let mut slots: Vec<Vec<&Task>> = slots.into_values().collect();
+        for slot_tasks in &mut slots {
+            slot_tasks.order_by(|a, b| b.id.cmp(&a.id));
         }
-        places
+        slots
     }
 
     fn name(&self, task: &Task) -> String {
@@ -479,48 +489,55 @@ impl<'s> ProblemFinder<'s> {
     /// Tasks in `loops` get no reason here, because their restart loops are reported separately.
     fn under_replicated(&self, loops: &[RestartLoop]) -> Option<ShortService> {
         let status = ServiceStatus::of(self.swarm, self.service);
-        let (running, wanted) = (status.present(), status.wanted);
+        let running = status.present();
+        let wanted = status.wanted;
         if running >= wanted {
             return None;
         }
-        let mut reasons: FlatMap<String, Vec<String>> = FlatMap::new();
-        for place in self.places() {
-            let Some(newest) = place.first() else {
-                continue;
-            };
-            let name = self.name(newest);
-            let is_there = matches!(
-                newest.status.state,
-                TaskState::Running | TaskState::Complete
-            );
-            if newest.status.state == TaskState::Running && !self.swarm.is_alive(newest) {
-                reasons.entry(DEAD.to_owned()).or_default().push(name);
-                continue;
-            }
-            if is_there || loops.iter().any(|one| one.tasks.contains(&name)) {
-                continue;
-            }
-            // Use the newest error of any task in the slot. A task that has not started yet has
-            // none, but its predecessor may.
-            let errors = place
-                .iter()
-                .map(|task| task.shown_error(&self.swarm.kernel.mask));
-            let error = errors.into_iter().find(|error| !error.is_empty());
-            let state = newest.status.state;
-            let reason = error.map_or_else(|| state.to_string(), String::from);
-            reasons.entry(reason).or_default().push(name);
-        }
-        let reasons = reasons.into_iter();
+
         Some(ShortService {
             service: self.service.name().to_owned(),
             running,
             wanted,
             is_job: self.service.spec.mode.is_job(),
-            reasons: reasons
-                .map(|(reason, names)| format!("{}: {reason}", listed(&names)))
-                .collect(),
+            reasons: self.reasons_for_missing_tasks(loops),
             is_expected: self.is_expected,
         })
+    }
+
+    /// Returns each reason once, after the names of its tasks: `web.2, web.3: no suitable node`.
+    fn reasons_for_missing_tasks(&self, loops: &[RestartLoop]) -> Vec<String> {
+        let mut names_by_reason: FlatMap<String, Vec<String>> = FlatMap::new();
+        for slot_tasks in self.slots() {
+            let Some(newest) = slot_tasks.first() else {
+                continue;
+            };
+
+            let name = self.name(newest);
+            let reason = match newest.status.state {
+                TaskState::Running if !self.swarm.is_alive(newest) => CONTAINER_GONE.to_owned(),
+                TaskState::Running | TaskState::Complete => continue,
+                _ if loops.iter().any(|it| it.tasks.contains(&name)) => continue,
+                // A task that has not started yet has no error, but its predecessor may.
+                state => self
+                    .newest_error(&slot_tasks)
+                    .unwrap_or_else(|| state.to_string()),
+            };
+            names_by_reason.entry(reason).or_default().push(name);
+        }
+
+        names_by_reason
+            .into_iter()
+            .map(|(reason, names)| format!("{}: {reason}", listed(&names)))
+            .collect()
+    }
+
+    fn newest_error(&self, slot_tasks: &[&Task]) -> Option<String> {
+        slot_tasks
+            .iter()
+            .map(|task| task.shown_error(&self.swarm.kernel.mask))
+            .find(|error| !error.is_empty())
+            .map(String::from)
     }
 
     /// The restart loops, grouped by final state and error.
@@ -529,29 +546,29 @@ impl<'s> ProblemFinder<'s> {
         if self.service.spec.mode.is_job() {
             return loops;
         }
-        for place in self.places() {
-            let Some((newest, last, every_ns)) = self.repeated(&place) else {
+
+        for slot_tasks in self.slots() {
+            let Some(slot) = self.looping_slot(&slot_tasks) else {
                 continue;
             };
-            let name = self.name(newest);
-            let (state, error) = (
-                last.status.state,
-                &*last.shown_error(&self.swarm.kernel.mask),
-            );
-            let same = loops.iter_mut().find(|one| {
-                // Group restart loops by state and error but not by interval, because tasks of one
-                // service rarely fail at exactly the same pace.
-                one.state == state && one.error == error
-            });
-            match same {
-                Some(same) => same.tasks.push(name),
+            let name = self.name(slot.newest);
+            let state = slot.last_ended.status.state;
+            let error = &*slot.last_ended.shown_error(&self.swarm.kernel.mask);
+
+            // Group restart loops by state and error but not by interval, because tasks of one
+            // service rarely fail at exactly the same pace.
+            let group = loops
+                .iter_mut()
+                .find(|it| it.state == state && it.error == error);
+            match group {
+                Some(group) => group.tasks.push(name),
                 None => loops.push(RestartLoop {
                     service: self.service.name().to_owned(),
                     tasks: vec![name],
                     state,
                     error: error.to_owned(),
-                    every_ns: every_ns / MILLISECOND * MILLISECOND,
-                    remedy: stalls::possible_remedy(self.swarm, self.remedy(last)),
+                    every_ns: slot.interval_ns / MILLISECOND * MILLISECOND,
+                    remedy: stalls::possible_remedy(self.swarm, self.remedy(slot.last_ended)),
                     is_expected: self.is_expected,
                 }),
             }
@@ -559,38 +576,46 @@ impl<'s> ProblemFinder<'s> {
         loops
     }
 
-    fn remedy(&self, last: &Task) -> Message {
-        if last.status.err == ERR_REJECTED {
+    fn remedy(&self, last_ended: &Task) -> Message {
+        if last_ended.status.err == ERR_REJECTED {
             return advice::make_room_for_update();
         }
         let list = CommandLine::with("docker service ps --no-trunc", self.service.name());
         advice::list_attempts(list)
     }
 
-    /// If a slot is in a restart loop, returns its newest task, the last task that ended, and the
-    /// average time between two ends. `place` has the slot's tasks, the newest first.
-    fn repeated(&self, place: &[&'s Task]) -> Option<(&'s Task, &'s Task, u64)> {
-        let newest = *place.first()?;
-        let version = newest.spec_version;
-        let ended = place.iter().copied().filter(|task| {
-            let state = task.status.state;
-            let has_ended = matches!(
-                state,
-                TaskState::Complete | TaskState::Failed | TaskState::Rejected
-            );
-            has_ended && task.spec_version == version
-        });
-        let ended: Vec<&Task> = ended.collect();
-        let (last, first) = (*ended.first()?, *ended.last()?);
-        let is_replaced = newest.is_wanted() || last.id != newest.id;
+    /// Detects a restart loop from the tasks of a slot, which must have the newest first.
+    fn looping_slot(&self, slot_tasks: &[&'s Task]) -> Option<LoopingSlot<'s>> {
+        let newest = *slot_tasks.first()?;
+        let ended: Vec<&Task> = slot_tasks
+            .iter()
+            .copied()
+            .filter(|task| {
+                let has_ended = matches!(
+                    task.status.state,
+                    TaskState::Complete | TaskState::Failed | TaskState::Rejected
+                );
+                has_ended && task.spec_version == newest.spec_version
+            })
+            .collect();
+
+        let last_ended = *ended.first()?;
+        let is_replaced = newest.is_wanted() || last_ended.id != newest.id;
         if ended.len() < LOOP_COUNT_MIN || !is_replaced {
             return None;
         }
-        let (from, to) = (first.status.timestamp, last.status.timestamp);
-        let every_ns = to.since(from) / (ended.len() as u64 - 1);
+
+        let first_end_at = ended.last()?.status.timestamp;
+        let last_end_at = last_ended.status.timestamp;
+        let interval_ns = last_end_at.since(first_end_at) / (ended.len() as u64 - 1);
+
         // The restart loop is over if no task has ended for more than twice the average interval.
-        let now = self.swarm.kernel.now;
-        (now.since(to) <= every_ns.saturating_mul(2)).then_some((newest, last, every_ns))
+        let is_ongoing = self.swarm.kernel.now.since(last_end_at) <= interval_ns.saturating_mul(2);
+        is_ongoing.then_some(LoopingSlot {
+            newest,
+            last_ended,
+            interval_ns,
+        })
     }
 }
 

@@ -33,10 +33,15 @@ pub struct DecidingRace {
 }
 
 impl DecidingRace {
-    fn of(context: &Context, service: &str, run: &RaceRun) -> Self {
+    fn new(context: &Context, service: &str, run: &RaceRun) -> Self {
         let race = run.race;
-        let [taken, other] =
-            [run.is_upset, !run.is_upset].map(|it| &race.outcomes[usize::from(it)]);
+        let [usual, upset] = &race.outcomes;
+        let (taken, other) = if run.is_upset {
+            (upset, usual)
+        } else {
+            (usual, upset)
+        };
+
         Self {
             choice: race.kind.as_str().to_owned(),
             service: service.to_owned(),
@@ -52,14 +57,14 @@ impl DecidingRace {
         }
     }
 
-    /// Adds this race to `all`, unless `all` already has a race of the same kind for the same
+    /// Adds this race to `races`, unless `races` already has a race of the same kind for the same
     /// service.
-    pub fn merge_into(self, all: &mut Vec<Self>) {
-        if !all
+    pub fn merge_into(self, races: &mut Vec<Self>) {
+        let is_listed = races
             .iter()
-            .any(|it| (&it.choice, &it.service) == (&self.choice, &self.service))
-        {
-            all.push(self);
+            .any(|race| race.choice == self.choice && race.service == self.service);
+        if !is_listed {
+            races.push(self);
         }
     }
 }
@@ -68,27 +73,63 @@ impl DecidingRace {
 fn edit_for(context: &Context, service: &str, run: &RaceRun, word: &str) -> String {
     let kind = run.race.kind;
     let mut entry = Choice::new(kind, ChoiceValue::Word(word.to_owned()));
-    // `of` can name a service only for a choice about it or its tasks.
-    let is_of_service = matches!(kind.subject(), ChoiceScope::Service | ChoiceScope::Task);
-    entry.of = is_of_service.then(|| service.to_owned());
-    let written = || context.chance.fates().filter(|(it, _)| it.span.line > 0);
-    // A further entry might lose against the one that has decided the race, which names its subject
-    // most closely.
-    let followed = written().filter(|(it, fate)| it.kind == kind && **fate == ChoiceFate::Followed);
-    let ranked = followed.filter_map(|(it, _)| match it.of.as_deref() {
-        Some(of) if of == run.subject || !is_of_service => Some((0, it)),
-        Some(of) => (of == service).then_some((1, it)),
-        None => Some((2, it)),
-    });
-    match ranked.min_by_key(|(rank, it)| (*rank, it.nth.is_none())) {
-        Some((_, deciding)) => {
-            (entry.of, entry.nth) = (deciding.of.clone(), deciding.nth);
-            format!("replace `{deciding}` with `{entry}` in the scenario")
-        }
-        // A file cannot have the key twice.
-        None if written().next().is_some() => format!("add `{entry}` to the scenario's `choices`"),
-        None => format!("add `choices: [{entry}]` to the scenario"),
+    if can_name_service(run) {
+        entry.of = Some(service.to_owned());
     }
+
+    if let Some(deciding) = deciding_entry(context, service, run) {
+        // A further entry might lose against the one that has decided the race.
+        entry.of.clone_from(&deciding.of);
+        entry.nth = deciding.nth;
+        format!("replace `{deciding}` with `{entry}` in the scenario")
+    } else if written_choices(context).next().is_some() {
+        // A file cannot have the key twice.
+        format!("add `{entry}` to the scenario's `choices`")
+    } else {
+        format!("add `choices: [{entry}]` to the scenario")
+    }
+}
+
+/// Whether `of` in an entry for this race can name a service. It can only for a choice about a
+/// service or its tasks.
+fn can_name_service(run: &RaceRun) -> bool {
+    matches!(
+        run.race.kind.subject(),
+        ChoiceScope::Service | ChoiceScope::Task
+    )
+}
+
+/// How an entry of `choices` names the subject of a race, the most specific way first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum RaceSubjectMatch {
+    Exact,
+    ByService,
+    Unnamed,
+}
+
+/// Returns the entry in the scenario file that has decided a race: the most specific of those that
+/// the run has followed.
+fn deciding_entry<'c>(context: &'c Context, service: &str, run: &RaceRun) -> Option<&'c Choice> {
+    let subject_match = |choice: &Choice| match choice.of.as_deref() {
+        Some(of) if of == run.subject || !can_name_service(run) => Some(RaceSubjectMatch::Exact),
+        Some(of) => (of == service).then_some(RaceSubjectMatch::ByService),
+        None => Some(RaceSubjectMatch::Unnamed),
+    };
+
+    written_choices(context)
+        .filter(|(choice, fate)| choice.kind == run.race.kind && **fate == ChoiceFate::Followed)
+        .filter_map(|(choice, _)| Some((subject_match(choice)?, choice)))
+        .min_by_key(|(rank, choice)| (*rank, choice.nth.is_none()))
+        .map(|(_, choice)| choice)
+}
+
+/// Returns the entries of `choices` that are written in the scenario file. Entries that a search or
+/// a recording of a real swarm added have no line number.
+fn written_choices(context: &Context) -> impl Iterator<Item = (&Choice, &ChoiceFate)> {
+    context
+        .chance
+        .fates()
+        .filter(|(choice, _)| choice.span.line > 0)
 }
 
 impl fmt::Display for DecidingRace {
@@ -104,21 +145,19 @@ impl fmt::Display for DecidingRace {
 /// Returns the race conditions whose other outcome would have changed what happened to a service,
 /// in order of time.
 pub(super) fn deciding(context: &Context) -> Vec<DecidingRace> {
-    let all = context.chance.deciding();
-    let mut all: Vec<_> = all
-        .map(|(service, run)| DecidingRace::of(context, service, run))
+    let mut races: Vec<_> = context
+        .chance
+        .deciding()
+        .map(|(service, run)| DecidingRace::new(context, service, run))
         .collect();
-    all.order_by_key(|it| it.at_ns);
-    all
+    races.order_by_key(|race| race.at_ns);
+    races
 }
 
 /// Returns the entries of the scenario's `choices` that the run has not followed, each with the
 /// reason.
 pub(super) fn unfollowed(context: &Context) -> Vec<String> {
-    // Report only entries that are written in the scenario file. Those that a search or a recording
-    // of a real swarm added have no line number.
-    let written = context.chance.fates().filter(|(it, _)| it.span.line > 0);
-    let texts = written.filter_map(|(choice, fate)| {
+    let texts = written_choices(context).filter_map(|(choice, fate)| {
         let why = match fate {
             ChoiceFate::Followed => return None,
             ChoiceFate::Unmet => "the run has no such choice".to_owned(),

@@ -30,24 +30,26 @@ impl NodeCapacity {
     /// Returns the capacity of a node and the reservations of its tasks.
     pub(crate) fn of(store: &Store, node: &Node) -> Self {
         let description = node.description.as_deref();
-        let has = description.and_then(|description| description.resources.as_ref());
+        let resources = description.and_then(|description| description.resources.as_ref());
         let takes_room = |task: &&Arc<Task>| task.status.state <= TaskState::Running;
         let tasks: Vec<&Arc<Task>> = store.tasks_of_node(node.id).filter(takes_room).collect();
-        let sum = |amount: fn(&Task) -> i64| {
+
+        let reserved = |amount: fn(&Task) -> i64| {
             // The pending task of a global service names its node, but the scheduler reserves
             // nothing for it.
-            let placed = tasks
+            tasks
                 .iter()
-                .filter(|task| task.status.state >= TaskState::Assigned);
-            let amounts = placed.map(|task| amount(task));
-            amounts.fold(0, i64::saturating_add)
+                .filter(|task| task.status.state >= TaskState::Assigned)
+                .map(|task| amount(task))
+                .fold(0, i64::saturating_add)
         };
+
         Self {
             node: node.hostname().to_owned(),
             tasks: tasks.len(),
-            cpu_nano: has.map_or(0, |has| has.cpu_nano),
-            cpu_reserved_nano: sum(|task| task.spec.resources.reservations.cpu_nano),
-            memory_bytes: has.map_or(0, |has| has.memory_bytes),
+            cpu_nano: resources.map_or(0, |resources| resources.cpu_nano),
+            cpu_reserved_nano: reserved(|task| task.spec.resources.reservations.cpu_nano),
+            memory_bytes: resources.map_or(0, |resources| resources.memory_bytes),
             memory_reserved_bytes: sum(|task| task.spec.resources.reservations.memory_bytes),
         }
     }

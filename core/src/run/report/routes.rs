@@ -18,12 +18,17 @@ use crate::state::message::{Message, traffic as message};
 use crate::state::request_stats::{Cause, UpstreamFault};
 use crate::swarm::Swarm;
 
+/// The status of an [`UpstreamFault`] whose client gave up before it got an answer.
+const NO_STATUS: u16 = 0;
+const NOT_FOUND: u16 = 404;
+
 /// Returns the proxy settings that the simulator does not understand. This includes settings that a
 /// proxy would only see at its next refresh, because the run may end before that.
 pub(crate) fn route_assumptions(swarm: &Swarm) -> FlatSet<String> {
     let context = &swarm.kernel;
     let mut gaps = context.gaps.clone();
-    for proxy in swarm.proxies.views(swarm.cluster(), 1) {
+    let tasks_per_proxy = 1;
+    for proxy in swarm.proxies.views(swarm.cluster(), tasks_per_proxy) {
         let service = context
             .store
             .service(proxy.service)
@@ -32,14 +37,16 @@ pub(crate) fn route_assumptions(swarm: &Swarm) -> FlatSet<String> {
             gaps.note(context.now, GapKind::Route, service, assumption);
         }
     }
+
     let mut assumptions = FlatSet::new();
-    for (_, subject, _, details) in gaps.iter().filter(|it| it.0 == GapKind::Route) {
-        assumptions.extend(details.iter().map(|it| {
-            format!(
-                "{subject} ({})",
-                masked(&context.mask.text(it), TextKind::Setting)
-            )
-        }));
+    for (kind, subject, _, details) in gaps.iter() {
+        if kind != GapKind::Route {
+            continue;
+        }
+        for detail in details {
+            let detail = masked(&context.mask.text(detail), TextKind::Setting);
+            assumptions.insert(format!("{subject} ({detail})"));
+        }
     }
     assumptions
 }
@@ -70,33 +77,29 @@ impl UpstreamFailure {
         count: u64,
         mask: &ValueMask,
     ) -> Self {
-        let ns = u128::from(count) * u128::from(1_000 * SECOND) / u128::from(client.rate.0.max(1));
-        let lasting_ns = u64::try_from(ns).unwrap_or(u64::MAX);
-        let unit_ns = if lasting_ns < 10 * SECOND {
-            100 * MILLISECOND
-        } else {
-            SECOND
-        };
-        let lasting = Duration(lasting_ns.div_ceil(unit_ns).saturating_mul(unit_ns));
+        let lasting_ns = sending_time_ns(client, count);
+        let lasting = rounded_up(lasting_ns);
         let route = match client.host.as_str() {
             "" => client.name.clone(),
             host => mask
                 .text(&format!("{host}{}", client.path.trim_end_matches('/')))
                 .into_owned(),
         };
+
         // Mask the service name. It comes from the proxy's configuration, so it can be any text,
         // including the value of a variable.
         let service = &*mask.text(&fault.service);
-        let why = state_of(service, fault.cause, Some(fault.status))
+        let why = service_problem(service, fault.cause, Some(fault.status))
             .unwrap_or_else(|| message::calls_failed(service, describe(fault.cause, count)));
+
         Self {
-            status: Some(fault.status).filter(|it| *it != 0),
+            status: (fault.status != NO_STATUS).then_some(fault.status),
             service: service.to_owned(),
             cause: fault.cause,
             count,
             lasting_ns,
             message: match fault.status {
-                0 => message::route_silent(&route, lasting, why),
+                NO_STATUS => message::route_silent(&route, lasting, why),
                 status => message::route_fails(&route, &status.to_string(), lasting, why),
             },
         }
@@ -110,7 +113,7 @@ impl UpstreamFailure {
     /// Says that `count` requests failed in this way, whatever their route and status were.
     pub(super) fn reason_for(&self, count: u64) -> Message {
         let service = self.service.as_str();
-        match state_of(service, self.cause, self.status) {
+        match service_problem(service, self.cause, self.status) {
             Some(why) => message::failed_because(count, why),
             None if service.is_empty() => describe(self.cause, count),
             None if self.cause == Cause::NotReady => {
@@ -121,13 +124,30 @@ impl UpstreamFailure {
     }
 }
 
+/// Returns the time that a client takes to send `count` requests.
+fn sending_time_ns(client: &ClientSetup, count: u64) -> u64 {
+    let requests_per_1000_s = u128::from(client.rate.0.max(1));
+    let time_ns = u128::from(count) * u128::from(1_000 * SECOND) / requests_per_1000_s;
+    u64::try_from(time_ns).unwrap_or(u64::MAX)
+}
+
+/// Rounds a duration up to tenths of a second, or to whole seconds from 10 s on.
+fn rounded_up(duration_ns: u64) -> Duration {
+    let unit_ns = if duration_ns < 10 * SECOND {
+        100 * MILLISECOND
+    } else {
+        SECOND
+    };
+    Duration(duration_ns.div_ceil(unit_ns).saturating_mul(unit_ns))
+}
+
 fn lacks_port_label(cause: Cause, status: Option<u16>) -> bool {
-    (cause, status) == (Cause::NoPort, Some(404))
+    cause == Cause::NoPort && status == Some(NOT_FOUND)
 }
 
 /// Says what was wrong with the service at the end of a request's path. Returns `None` for a cause
 /// that concerns single requests, such as a busy task.
-fn state_of(service: &str, cause: Cause, status: Option<u16>) -> Option<Message> {
+fn service_problem(service: &str, cause: Cause, status: Option<u16>) -> Option<Message> {
     Some(match cause {
         Cause::NoTask => message::none_serves(service),
         Cause::NoNetwork => message::off_network(service),
@@ -169,44 +189,44 @@ impl RouteResult {
         let direct = client
             .failures
             .iter()
-            .filter(|it| it.cause != Cause::Upstream);
-        let direct = direct.map(ToString::to_string);
+            .filter(|failure| failure.cause != Cause::Upstream)
+            .map(ToString::to_string);
+        let upstream = client.upstream.iter().map(ToString::to_string);
+
         Self {
             route: client.client.clone(),
             requests: client.counts.sent,
             failed_requests: client.counts.failed(),
-            causes: direct
-                .chain(client.upstream.iter().map(ToString::to_string))
-                .collect(),
+            causes: direct.chain(upstream).collect(),
             stays_broken: false,
         }
     }
 
     /// The section of a document about the routes on which requests fail.
     pub(crate) fn section(routes: &[Self]) -> Vec<DocumentPart> {
-        let item = |it: &Self| {
-            let end = if it.stays_broken {
-                ", and they keep failing"
-            } else {
-                ""
-            };
-            let text = format!(
-                "{}: {} of {}{end}",
-                it.route, it.failed_requests, it.requests
-            );
-            ListItem::judged(Rating::Warning, text).with(it.causes.iter().cloned())
-        };
         let items: Vec<ListItem> = routes
             .iter()
             .filter(|it| it.failed_requests > 0)
-            .map(item)
+            .map(Self::list_item)
             .collect();
         if items.is_empty() {
             return Vec::new();
         }
+
         vec![
             DocumentPart::Heading("Requests that fail".to_owned()),
             DocumentPart::List(items),
         ]
+    }
+
+    fn list_item(&self) -> ListItem {
+        let mut text = format!(
+            "{}: {} of {}",
+            self.route, self.failed_requests, self.requests
+        );
+        if self.stays_broken {
+            text.push_str(", and they keep failing");
+        }
+        ListItem::judged(Rating::Warning, text).with(self.causes.iter().cloned())
     }
 }

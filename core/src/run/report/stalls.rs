@@ -108,12 +108,17 @@ pub fn of(simulation: &Simulation) -> Vec<Stall> {
     let mut stalls: Vec<Stall> = services
         .flat_map(|service| of_service(swarm, service))
         .collect();
+
     if simulation.is_quiet() {
-        let lines = simulation.waiting_lines();
-        stalls.extend(lines.map(|(node, line)| {
+        for (node, line) in simulation.waiting_lines() {
             let message = service::line_waits(CommandLine::typed(line)).masked(simulation.mask());
-            Stall::new(StallKind::Line, node, message, service::interrupt())
-        }));
+            stalls.push(Stall::new(
+                StallKind::Line,
+                node,
+                message,
+                service::interrupt(),
+            ));
+        }
     }
     stalls
 }
@@ -133,14 +138,15 @@ pub fn unplaced(swarm: &Swarm, service: &Service) -> Vec<(String, String)> {
     if tasks.all(|task| task.status.state != TaskState::Pending) {
         return Vec::new();
     }
-    let look = StallFinder::at(swarm, service);
-    let tasks = look.tasks.iter().filter_map(|task| {
-        let why = match look.reason(task)? {
+
+    let finder = StallFinder::new(swarm, service);
+    let tasks = finder.tasks.iter().filter_map(|task| {
+        let why = match finder.reason(task)? {
             Reason::NoNode(why) => why.to_owned(),
             Reason::Forgotten => FORGOTTEN.to_owned(),
             Reason::NoAddress => return None,
         };
-        Some((look.name(task), why))
+        Some((finder.name(task), why))
     });
     tasks.collect()
 }
@@ -148,20 +154,23 @@ pub fn unplaced(swarm: &Swarm, service: &Service) -> Vec<(String, String)> {
 /// Returns the updates and tasks of a service that are stuck until an operator acts, followed by
 /// its surprising but by-design behaviours.
 pub fn of_service(swarm: &Swarm, service: &Service) -> Vec<Stall> {
-    let mut look = StallFinder::at(swarm, service);
-    look.find_unaddressed();
+    let mut finder = StallFinder::new(swarm, service);
+
+    finder.find_unaddressed();
     if service.spec.mode.is_job() {
-        look.find_unplaced(&[]);
-        look.find_unfinished_job();
+        finder.find_unplaced(&[]);
+        finder.find_unfinished_job();
     } else {
-        let awaited = look.find_updates();
-        look.find_unplaced(&awaited);
-        look.find_not_restarted();
+        let awaited = finder.find_updates();
+        finder.find_unplaced(&awaited);
+        finder.find_not_restarted();
     }
-    look.found.extend(pitfalls::of_service(swarm, service));
-    let stalls = look.found.into_iter().map(|it| {
-        let remedy = possible_remedy(swarm, it.remedy);
-        Stall::new(it.kind, &it.subject, it.message, remedy)
+
+    finder.stalls.extend(pitfalls::of_service(swarm, service));
+
+    let stalls = finder.stalls.into_iter().map(|stall| {
+        let remedy = possible_remedy(swarm, stall.remedy);
+        Stall::new(stall.kind, &stall.subject, stall.message, remedy)
     });
     stalls.collect()
 }
@@ -169,7 +178,11 @@ pub fn of_service(swarm: &Swarm, service: &Service) -> Vec<Stall> {
 /// Returns a remedy that needs the managers, or else what has to come first if they have lost their
 /// quorum.
 pub(crate) fn possible_remedy(swarm: &Swarm, remedy: Message) -> Message {
-    Quorum::lost(swarm).map_or(remedy, |_| service::restore_quorum())
+    if Quorum::lost(swarm).is_some() {
+        service::restore_quorum()
+    } else {
+        remedy
+    }
 }
 
 /// Returns the word by which a docker command finds a node: its hostname, or its ID if another node
@@ -204,25 +217,32 @@ struct StallFinder<'s> {
     service: &'s Service,
     tasks: Vec<&'s Task>,
     /// The network of the service that has no free address, if a task needs one.
-    full: Option<&'s Network>,
-    found: Vec<Stall>,
+    full_network: Option<&'s Network>,
+    stalls: Vec<Stall>,
 }
 
 impl<'s> StallFinder<'s> {
-    fn at(swarm: &'s Swarm, service: &'s Service) -> Self {
+    fn new(swarm: &'s Swarm, service: &'s Service) -> Self {
         let store = &swarm.kernel.store;
-        let tasks: Vec<&Task> = (store.tasks_of_service(service.id))
+        let tasks: Vec<&Task> = store
+            .tasks_of_service(service.id)
             .map(|task| &**task)
             .collect();
-        let has_new = tasks.iter().any(|task| task.status.state == TaskState::New);
-        let allocator = swarm.leader.allocator.as_ref().filter(|_| has_new);
-        let full = allocator.and_then(|allocator| allocator.full_network(service));
+
+        let needs_address = tasks.iter().any(|task| task.status.state == TaskState::New);
+        let full_network = match &swarm.leader.allocator {
+            Some(allocator) if needs_address => allocator
+                .full_network(service)
+                .and_then(|id| store.network(id)),
+            _ => None,
+        };
+
         Self {
             swarm,
             service,
             tasks,
-            full: full.and_then(|network| store.network(network).map(|network| &**network)),
-            found: Vec::new(),
+            full_network: full_network.map(|network| &**network),
+            stalls: Vec::new(),
         }
     }
 
@@ -231,7 +251,7 @@ impl<'s> StallFinder<'s> {
         let scheduler = self.swarm.leader.scheduler.as_ref();
         match task.status.state {
             _ if !task.is_wanted() => None,
-            TaskState::New => self.full.map(|_| Reason::NoAddress),
+            TaskState::New if self.full_network.is_some() => Some(Reason::NoAddress),
             TaskState::Pending
                 if task.node_id.is_none() && scheduler.is_some_and(|it| !it.is_queued(task.id)) =>
             {
@@ -244,13 +264,13 @@ impl<'s> StallFinder<'s> {
         }
     }
 
-    fn say(&mut self, kind: StallKind, message: Message, remedy: Message) {
+    fn report(&mut self, kind: StallKind, message: Message, remedy: Message) {
         let stall = Stall::new(kind, self.service.name(), message, remedy);
-        self.found.push(stall);
+        self.stalls.push(stall);
     }
 
     /// Returns a command about the service: `docker service update web`.
-    fn line(&self, command: &str) -> CommandLine {
+    fn command_line(&self, command: &str) -> CommandLine {
         CommandLine::with(command, self.service.name())
     }
 
@@ -283,23 +303,25 @@ impl<'s> StallFinder<'s> {
             self.find_stopped_update();
             return Vec::new();
         };
-        let is_there = |id: &TaskId| self.tasks.iter().any(|task| task.id == *id);
-        if !awaited.iter().all(is_there) {
+
+        let exists = |id: &TaskId| self.tasks.iter().any(|task| task.id == *id);
+        if !awaited.iter().all(exists) {
             let update = self.update_kind();
-            self.say(
+            self.report(
                 StallKind::Update,
                 service::update_waits_for_removed_task(update),
                 service::change_service(update),
             );
         }
+
         for &id in &awaited {
             let task = self.tasks.iter().copied().find(|task| task.id == id);
-            let Some(task) = task.filter(|task| task.status.state < TaskState::Running) else {
-                continue;
-            };
-            if let Some(hostname) = self.lost_node(task) {
+            if let Some(task) = task
+                && task.status.state < TaskState::Running
+                && let Some(hostname) = self.lost_node(task)
+            {
                 let update = self.update_kind();
-                self.say(
+                self.report(
                     StallKind::Update,
                     service::update_waits_for_lost_node(update, &self.name(task), hostname),
                     service::recover_or_change_service(hostname, update),
@@ -309,9 +331,12 @@ impl<'s> StallFinder<'s> {
         awaited
     }
 
+    fn update_state(&self) -> Option<UpdateState> {
+        self.service.update_status.as_ref().map(|it| it.state)
+    }
+
     fn update_kind(&self) -> UpdateKind {
-        let status = self.service.update_status.as_ref();
-        match status.map(|status| status.state) {
+        match self.update_state() {
             Some(UpdateState::RollbackStarted | UpdateState::RollbackPaused) => {
                 UpdateKind::Rollback
             }
@@ -319,23 +344,40 @@ impl<'s> StallFinder<'s> {
         }
     }
 
+    fn tasks_to_run(&self) -> impl Iterator<Item = &'s Task> {
+        self.tasks
+            .iter()
+            .copied()
+            .filter(|task| task.desired_state <= TaskState::Running)
+    }
+
+    fn is_outdated(&self, task: &Task) -> bool {
+        let context = &self.swarm.kernel;
+        is_task_dirty(&context.store, &context.ids, self.service, task)
+    }
+
     /// Whether the last update, if any, has completed, and each slot has at most one task that
     /// should run, with the current spec.
     fn is_up_to_date(&self) -> bool {
-        let (context, own) = (&self.swarm.kernel, self.service);
-        let state = own.update_status.as_ref().map(|status| status.state);
-        let mut wanted =
-            (self.tasks.iter()).filter(|task| task.desired_state <= TaskState::Running);
+        let has_completed = matches!(
+            self.update_state(),
+            None | Some(UpdateState::Completed | UpdateState::RollbackCompleted)
+        );
+        if !has_completed {
+            return false;
+        }
+
         // The tasks are sorted by slot, so comparing each with the one before finds two tasks in
         // one slot.
-        let mut last_slot = None;
-        matches!(
-            state,
-            None | Some(UpdateState::Completed | UpdateState::RollbackCompleted)
-        ) && wanted.all(|task| {
-            last_slot.replace(task.slot_key()) != Some(task.slot_key())
-                && !is_task_dirty(&context.store, &context.ids, own, task)
-        })
+        let mut previous_slot = None;
+        for task in self.tasks_to_run() {
+            let slot = task.slot_key();
+            if previous_slot == Some(slot) || self.is_outdated(task) {
+                return false;
+            }
+            previous_slot = Some(slot);
+        }
+        true
     }
 
     /// Reports an update that is no longer in progress but has not completed, and any tasks that it
@@ -346,81 +388,109 @@ impl<'s> StallFinder<'s> {
         if self.is_up_to_date() {
             return;
         }
-        let (store, ids) = (&self.swarm.kernel.store, &self.swarm.kernel.ids);
-        let own = self.service;
-        let wanted = self.tasks.iter().copied();
-        let wanted: Vec<&Task> = wanted
-            .filter(|task| task.desired_state <= TaskState::Running)
-            .collect();
-        let old = wanted.iter().copied();
-        let old = old.filter(|task| is_task_dirty(store, ids, own, task));
-        // Updates of global services skip paused nodes, so outdated tasks on those nodes are
-        // reported separately.
-        let is_kept = |task: &Task| {
-            let node = self.node(task);
-            own.spec.mode == ServiceMode::Global
-                && node.is_some_and(|node| node.spec.availability == Availability::Pause)
-        };
-        let (kept, old): (Vec<&Task>, Vec<&Task>) = old.partition(|task| is_kept(task));
-        let (left, total) = (old.len() as u64, self.last_tasks().len() as u64);
+
+        let tasks: Vec<&Task> = self.tasks_to_run().collect();
+        let (skipped, outdated): (Vec<&Task>, Vec<&Task>) = tasks
+            .iter()
+            .copied()
+            .filter(|task| self.is_outdated(task))
+            .partition(|task| self.is_skipped_by_updates(task));
+
+        self.report_unfinished_update(outdated.len() as u64);
+        self.report_surplus_tasks(&tasks);
+        self.report_skipped_tasks(&skipped);
+    }
+
+    /// Whether a task is on a paused node, which the updates of a global service skip.
+    fn is_skipped_by_updates(&self, task: &Task) -> bool {
+        let node = self.node(task);
+        self.service.spec.mode == ServiceMode::Global
+            && node.is_some_and(|node| node.spec.availability == Availability::Pause)
+    }
+
+    /// Reports an update that is paused, never gets its final status, or has left outdated tasks.
+    fn report_unfinished_update(&mut self, outdated_count: u64) {
+        let slot_count = self.last_tasks().len() as u64;
         let update = self.update_kind();
-        let next = self.line("docker service update");
-        let paused = match left {
-            0 => service::update_paused_at_end(update),
-            _ => service::update_paused(update, left, total),
-        };
-        match own.update_status.as_ref().map(|status| status.state) {
+        let command = self.command_line("docker service update");
+
+        match self.update_state() {
             Some(state @ (UpdateState::Paused | UpdateState::RollbackPaused)) => {
+                let message = match outdated_count {
+                    0 => service::update_paused_at_end(update),
+                    _ => service::update_paused(update, outdated_count, slot_count),
+                };
                 let remedy = self.paused_update_advice(state);
-                self.say(StallKind::Stopped, paused, remedy);
+                self.report(StallKind::Stopped, message, remedy);
             }
-            Some(UpdateState::Updating | UpdateState::RollbackStarted) if old.is_empty() => {
+            Some(UpdateState::Updating | UpdateState::RollbackStarted) if outdated_count == 0 => {
                 let message = service::update_never_complete(update);
-                self.say(StallKind::Status, message, service::next_update(next));
+                self.report(StallKind::Status, message, service::next_update(command));
             }
-            _ if !old.is_empty() => {
-                let message = service::outdated_tasks(left, total);
-                self.say(StallKind::Stopped, message, service::resume_update(next));
+            _ if outdated_count > 0 => {
+                let message = service::outdated_tasks(outdated_count, slot_count);
+                self.report(StallKind::Stopped, message, service::resume_update(command));
             }
             _ => {}
         }
-        // Report extra tasks in a slot as stuck, because the orchestrator removes them only when
-        // the service next changes.
-        let places: FlatSet<(u64, Option<NodeId>)> = wanted
+    }
+
+    /// Reports extra tasks in a slot as stuck, because the orchestrator removes them only when the
+    /// service next changes.
+    fn report_surplus_tasks(&mut self, tasks: &[&Task]) {
+        // All tasks of a global service have slot 0, so their nodes tell them apart.
+        let slots: FlatSet<(u64, Option<NodeId>)> = tasks
             .iter()
-            .map(|task| (task.slot, task.node_id.filter(|_| task.slot == 0)))
+            .map(|task| match task.slot {
+                0 => (0, task.node_id),
+                slot => (slot, None),
+            })
             .collect();
-        if wanted.len() > places.len() {
-            let surplus = service::surplus_tasks((wanted.len() - places.len()) as u64);
-            let next = self.line("docker service update");
-            self.say(StallKind::Stopped, surplus, service::next_update(next));
+
+        if tasks.len() > slots.len() {
+            let message = service::surplus_tasks((tasks.len() - slots.len()) as u64);
+            let command = self.command_line("docker service update");
+            self.report(StallKind::Stopped, message, service::next_update(command));
         }
-        if let Some(node) = kept.first().and_then(|task| self.node(task)) {
-            let activate = "docker node update --availability active";
-            let activate = CommandLine::with(activate, &node_reference(self.swarm, node));
-            self.say(
-                StallKind::Stopped,
-                service::outdated_tasks_on_paused_node(&self.names(&kept)),
-                service::activate_for_update(activate),
-            );
-        }
+    }
+
+    /// Reports outdated tasks on paused nodes. The remedy names the first of those nodes.
+    fn report_skipped_tasks(&mut self, tasks: &[&Task]) {
+        let Some(node) = tasks.first().and_then(|task| self.node(task)) else {
+            return;
+        };
+
+        let activate = CommandLine::with(
+            "docker node update --availability active",
+            &node_reference(self.swarm, node),
+        );
+        self.report(
+            StallKind::Stopped,
+            service::outdated_tasks_on_paused_node(&self.names(tasks)),
+            service::activate_for_update(activate),
+        );
     }
 
     /// Returns what to do about a paused update or rollback. Resuming is no advice while the new
     /// version fails: the update would pause again, and docker would forget the version that
     /// worked.
     fn paused_update_advice(&self, state: UpdateState) -> Message {
-        let (own, resume) = (self.service, self.line("docker service update"));
-        let roll_back = (state == UpdateState::Paused
-            && own.previous_spec.is_some()
-            && !pitfalls::is_own_predecessor(own))
-        .then(|| self.line("docker service rollback"));
-        match (pitfalls::keeps_failing(self.swarm, own), roll_back) {
-            _ if self.swarm.runs_now_and_then(own) => service::ignore_early_end(),
-            (true, Some(roll_back)) => service::roll_back(roll_back),
-            (true, None) => service::set_working_version(),
-            (false, Some(roll_back)) => service::resume_or_roll_back(resume, roll_back),
-            (false, None) => service::resume_update(resume),
+        if self.swarm.runs_now_and_then(self.service) {
+            return service::ignore_early_end();
+        }
+
+        let keeps_failing = pitfalls::keeps_failing(self.swarm, self.service);
+        let can_roll_back = state == UpdateState::Paused
+            && self.service.previous_spec.is_some()
+            && !pitfalls::is_own_predecessor(self.service);
+        let roll_back = can_roll_back.then(|| self.command_line("docker service rollback"));
+        let resume = self.command_line("docker service update");
+
+        match roll_back {
+            Some(roll_back) if keeps_failing => service::roll_back(roll_back),
+            None if keeps_failing => service::set_working_version(),
+            Some(roll_back) => service::resume_or_roll_back(resume, roll_back),
+            None => service::resume_update(resume),
         }
     }
 
@@ -428,35 +498,38 @@ impl<'s> StallFinder<'s> {
     /// advice of its own: every node needs an address in it, so a large swarm needs a larger subnet
     /// than docker's default.
     fn find_unaddressed(&mut self) {
-        let Some(network) = self.full else {
+        let Some(network) = self.full_network else {
             return;
         };
-        let waits = |task: &&Task| matches!(self.reason(task), Some(Reason::NoAddress));
-        let tasks: Vec<&Task> = self.tasks.iter().copied().filter(waits).collect();
+        let lacks_address = |task: &&Task| matches!(self.reason(task), Some(Reason::NoAddress));
+        let tasks: Vec<&Task> = self.tasks.iter().copied().filter(lacks_address).collect();
         if tasks.is_empty() {
             return;
         }
-        let (names, name) = (self.names(&tasks), network.name());
+
+        let task_names = self.names(&tasks);
+        let network_name = network.name();
         let subnets: Vec<&str> = network.ipam.iter().map(|ipam| &*ipam.subnet).collect();
         let subnets = subnets.join(", ");
+
         let (message, remedy) = if network.spec.ingress {
-            let nodes = self.swarm.kernel.store.nodes().count() as u64;
-            let remove = CommandLine::with("echo y | docker network rm", name);
+            let node_count = self.swarm.kernel.store.nodes().count() as u64;
+            let remove = CommandLine::with("echo y | docker network rm", network_name);
             let create =
                 format!("docker network create -d overlay --ingress --subnet {LARGE_SUBNET}");
             (
-                service::ingress_full(&names, name, &subnets, nodes),
-                service::enlarge_ingress(remove, CommandLine::with(&create, name)),
+                service::ingress_full(&task_names, network_name, &subnets, node_count),
+                service::enlarge_ingress(remove, CommandLine::with(&create, network_name)),
             )
         } else {
             let create = format!("docker network create -d overlay --subnet {OTHER_LARGE_SUBNET}");
-            let create = CommandLine::with(&create, &format!("{name}-large"));
+            let create = CommandLine::with(&create, &format!("{network_name}-large"));
             (
-                service::network_full(&names, name, &subnets),
+                service::network_full(&task_names, network_name, &subnets),
                 service::enlarge_network(create),
             )
         };
-        self.say(StallKind::NoAddress, message, remedy);
+        self.report(StallKind::NoAddress, message, remedy);
     }
 
     /// Finds tasks that fit on no node, grouped by the scheduler's error.
@@ -464,39 +537,39 @@ impl<'s> StallFinder<'s> {
         if self.tasks.iter().all(|task| self.reason(task).is_none()) {
             return;
         }
-        let mut by_reason: FlatMap<(bool, &str), Vec<&Task>> = FlatMap::new();
+
+        // The groups that hold up an update sort first.
+        let mut by_reason: FlatMap<(StallKind, &str), Vec<&Task>> = FlatMap::new();
         let mut forgotten = Vec::new();
         for task in self.tasks.iter().copied() {
             match self.reason(task) {
                 Some(Reason::Forgotten) => forgotten.push(task),
                 Some(Reason::NoNode(why)) => {
-                    let is_awaited = awaited.contains(&task.id);
-                    by_reason.entry((!is_awaited, why)).or_default().push(task);
+                    let kind = if awaited.contains(&task.id) {
+                        StallKind::Update
+                    } else {
+                        StallKind::Unplaced
+                    };
+                    by_reason.entry((kind, why)).or_default().push(task);
                 }
                 _ => {}
             }
         }
         self.report_forgotten(&forgotten, awaited);
-        for ((is_alone, reason), tasks) in by_reason {
+
+        for ((kind, reason), tasks) in by_reason {
             let names = self.names(&tasks);
             let first = self.swarm.kernel.store.task(tasks[0].id);
             let advice = first
                 .and_then(|task| self.swarm.advice_for(task))
                 .unwrap_or_else(|| service::explain_task(CommandLine::with("explain", &names[0])));
 
-            if is_alone {
-                self.say(
-                    StallKind::Unplaced,
-                    service::waits_for_node(&names, reason),
-                    advice,
-                );
+            let message = if kind == StallKind::Update {
+                service::update_waits_for_room(self.update_kind(), &names, reason)
             } else {
-                self.say(
-                    StallKind::Update,
-                    service::update_waits_for_room(self.update_kind(), &names, reason),
-                    advice,
-                );
-            }
+                service::waits_for_node(&names, reason)
+            };
+            self.report(kind, message, advice);
         }
     }
 
@@ -514,12 +587,13 @@ impl<'s> StallFinder<'s> {
         // New tasks would get stuck in the same way, unless a node fits by then.
         let mut replacement = Task::clone(tasks[0]);
         replacement.spec = Arc::clone(&self.service.spec.task);
-        let force = service::replace_unscheduled(self.line("docker service update --force"));
+        let force =
+            service::replace_unscheduled(self.command_line("docker service update --force"));
         let remedy = match self.swarm.advice_for(&Arc::new(replacement)) {
             Some(advice) => reason::first_then(advice, force),
             None => force,
         };
-        self.say(kind, service::never_scheduled(&self.names(tasks)), remedy);
+        self.report(kind, service::never_scheduled(&self.names(tasks)), remedy);
     }
 
     /// Returns one task for each slot, or for each node of a global service: the newest that should
@@ -527,16 +601,13 @@ impl<'s> StallFinder<'s> {
     fn last_tasks(&self) -> Vec<&'s Task> {
         let mut last: FlatMap<SlotKey, &Task> = FlatMap::new();
         for task in self.tasks.iter().copied() {
-            let key = match task
-                .node_id
-                .filter(|_| self.service.spec.mode.is_of_nodes())
-            {
-                Some(node) => SlotKey::Node(node),
-                None => SlotKey::Slot(task.slot),
+            let key = match task.node_id {
+                Some(node) if self.service.spec.mode.is_of_nodes() => SlotKey::Node(node),
+                _ => SlotKey::Slot(task.slot),
             };
-            let place = last.entry(key).or_insert(task);
-            if (task.is_wanted(), task.id) > (place.is_wanted(), place.id) {
-                *place = task;
+            let chosen = last.entry(key).or_insert(task);
+            if (task.is_wanted(), task.id) > (chosen.is_wanted(), chosen.id) {
+                *chosen = task;
             }
         }
         last.into_values().collect()
@@ -546,9 +617,15 @@ impl<'s> StallFinder<'s> {
     /// 0 is reported too, because it does not show that the end was intended: a container that is
     /// stopped as unhealthy can exit with 0.
     fn find_not_restarted(&mut self) {
-        if (self.tasks.iter()).all(|task| task.desired_state != TaskState::Shutdown) {
+        if self
+            .tasks
+            .iter()
+            .all(|task| task.desired_state != TaskState::Shutdown)
+        {
             return;
         }
+
+        // A global service only lacks a task on a node that is still eligible.
         let constraints = parse_constraints(&self.service.spec.task.placement.constraints);
         let may_run = |task: &Task| {
             let node = self.node(task);
@@ -559,25 +636,28 @@ impl<'s> StallFinder<'s> {
                         && node_meets(&constraints, node, &self.swarm.kernel.ids)
                 })
         };
-        let last = self.last_tasks().into_iter();
-        let last = last.filter(|task| task.desired_state == TaskState::Shutdown);
+
         // Report at most as many slots as replicas are missing, because a slot that was removed by
         // scaling down can look like one that the restart policy gave up.
-        let missing = match self.service.spec.mode {
-            ServiceMode::Replicated { replicas } => {
-                let wanted = self
-                    .last_tasks()
-                    .into_iter()
-                    .filter(|task| task.is_wanted());
-                replicas.saturating_sub(wanted.count() as u64)
-            }
-            _ => u64::MAX,
-        };
-        let lost = last.filter(|task| self.is_given_up(task) && may_run(task));
-        let lost: Vec<&Task> = lost
-            .take(usize::try_from(missing).unwrap_or(usize::MAX))
+        let given_up: Vec<&Task> = self
+            .last_tasks()
+            .into_iter()
+            .filter(|task| task.desired_state == TaskState::Shutdown)
+            .filter(|task| self.is_given_up(task) && may_run(task))
+            .take(self.missing_replica_count().unwrap_or(usize::MAX))
             .collect();
-        self.report_not_restarted(&lost);
+        self.report_not_restarted(&given_up);
+    }
+
+    /// Returns how many replicas have no task that should run, if the service is replicated.
+    fn missing_replica_count(&self) -> Option<usize> {
+        let ServiceMode::Replicated { replicas } = self.service.spec.mode else {
+            return None;
+        };
+
+        let wanted_count = self.last_tasks().iter().filter(|it| it.is_wanted()).count();
+        let missing_count = replicas.saturating_sub(wanted_count as u64);
+        Some(usize::try_from(missing_count).unwrap_or(usize::MAX))
     }
 
     /// Whether the restart supervisor does not replace a task.
@@ -588,38 +668,44 @@ impl<'s> StallFinder<'s> {
 
     fn report_not_restarted(&mut self, tasks: &[&Task]) {
         let Some(first) = tasks.first() else { return };
-        let (names, policy) = (self.names(tasks), restart_policy(first));
+
+        let names = self.names(tasks);
+        let policy = restart_policy(first);
         let message = if self.service.spec.mode.is_job() {
             service::job_gives_up(&names, policy)
         } else {
             service::not_replaced(&names, policy)
         };
-        let force = self.line("docker service update --force");
-        self.say(StallKind::GivenUp, message, service::force_update(force));
+
+        let force = self.command_line("docker service update --force");
+        self.report(StallKind::GivenUp, message, service::force_update(force));
     }
 
     /// Finds tasks of a job that wait for a lost node, and a job that gave up.
     fn find_unfinished_job(&mut self) {
         let iteration = self.service.job_status.map(|status| status.iteration);
         self.tasks.retain(|task| task.job_iteration == iteration);
+
         let is_active = |task: &&Task| task.is_wanted() && task.status.state < TaskState::Complete;
         let active: Vec<&Task> = self.tasks.iter().copied().filter(is_active).collect();
-        let mut by_node: FlatMap<&str, Vec<&Task>> = FlatMap::new();
+        let mut by_lost_node: FlatMap<&str, Vec<&Task>> = FlatMap::new();
         for task in &active {
             if let Some(hostname) = self.lost_node(task) {
-                by_node.entry(hostname).or_default().push(task);
+                by_lost_node.entry(hostname).or_default().push(task);
             }
         }
-        for (hostname, tasks) in by_node {
-            self.say(
+        for (hostname, tasks) in by_lost_node {
+            self.report(
                 StallKind::Job,
                 service::job_waits_for_lost_node(&self.names(&tasks), hostname),
                 service::recover_or_remove_node(hostname),
             );
         }
+
         if active.is_empty() {
-            let last = self.last_tasks().into_iter();
-            let failed: Vec<&Task> = last
+            let failed: Vec<&Task> = self
+                .last_tasks()
+                .into_iter()
                 .filter(|task| !task.is_wanted() && task.status.state > TaskState::Complete)
                 .collect();
             self.report_not_restarted(&failed);

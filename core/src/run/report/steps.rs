@@ -113,6 +113,7 @@ fn describe(scenario: &ParsedScenario, steps: &[&Step], length_max: usize) -> St
         }
         Action::Interrupt { .. } => format!("Ctrl-C is pressed on {nodes}"),
         Action::Run { line, .. } if line == "reboot" => nodes_do("reboots", "reboot"),
+        // A command names its node only if that is not the first one of the scenario.
         Action::Run { on, line } if scenario.nodes.first().is_some_and(|it| it.name != *on) => {
             format!(
                 "{} `{}`",
@@ -124,12 +125,14 @@ fn describe(scenario: &ParsedScenario, steps: &[&Step], length_max: usize) -> St
     }
 }
 
+/// Returns a command for a sentence: masked, and without `--detach`, or shortened if it is long.
 fn command(scenario: &ParsedScenario, line: &str, length_max: usize) -> String {
     let line = scenario.mask.text(line);
     let words: Vec<&str> = line
         .split_whitespace()
         .filter(|it| *it != "--detach")
         .collect();
+
     let whole = words.join(" ");
     if whole.len() <= length_max {
         whole

@@ -1,5 +1,6 @@
 //! The results of client requests: in total, by task and node, and for each second.
 
+use std::cmp::Reverse;
 use std::fmt;
 
 use serde::Serialize;
@@ -70,7 +71,7 @@ pub struct RequestFailure {
 impl RequestFailure {
     /// What happened to the requests.
     pub fn message(self) -> Message {
-        let say = match self.cause {
+        let describe_count = match self.cause {
             Cause::NoNode => message::no_node,
             Cause::NoTask => message::no_task,
             Cause::NoHostPort => message::no_host_port,
@@ -88,7 +89,7 @@ impl RequestFailure {
             Cause::Upstream | Cause::NoRoute | Cause::NoNetwork | Cause::Cycle => message::upstream,
             Cause::PortChange => message::port_change,
         };
-        say(self.count)
+        describe_count(self.count)
     }
 
     /// The usual remedy, if there is one.
@@ -188,6 +189,7 @@ impl fmt::Display for RequestView {
         };
         let took = rounded(self.ended_ns - self.sent_ns);
         write!(f, "{} {outcome} in {took}", SimTime(self.sent_ns))?;
+
         if let Some(node) = &self.node {
             write!(f, ", through {node}")?;
         }
@@ -250,12 +252,6 @@ pub(crate) fn view(swarm: &Swarm, setup: &ClientSetup, sums: &Sums) -> TrafficVi
             .map_or("?", |node| node.hostname())
             .to_owned()
     };
-    let is_updated = !sums.causes.is_empty() && is_updated(swarm, setup);
-    let upstream = sums.upstream.iter();
-    let upstream = upstream
-        .map(|(fault, &count)| UpstreamFailure::new(setup, fault, count, &swarm.kernel.mask));
-    let mut upstream: Vec<UpstreamFailure> = upstream.collect();
-    upstream.order_by_key(|failure| std::cmp::Reverse(failure.count));
     let tasks = sums.tasks.iter().map(|(&task, &(node, count))| Share {
         name: swarm.traffic.task_name(task).to_owned(),
         node: Some(node_name(node)),
@@ -266,21 +262,13 @@ pub(crate) fn view(swarm: &Swarm, setup: &ClientSetup, sums: &Sums) -> TrafficVi
         node: None,
         count,
     });
-    let failures = sums.causes.iter();
-    let mut failures: Vec<RequestFailure> = failures
-        .map(|(&cause, &count)| RequestFailure {
-            cause,
-            count,
-            is_updated,
-        })
-        .collect();
-    failures.order_by_key(|failure| std::cmp::Reverse(failure.count));
+
     TrafficView {
         client: setup.name.clone(),
         counts: sums.counts,
         latency: Latency::of(&sums.latencies),
-        failures,
-        upstream,
+        failures: failures_by_cause(swarm, setup, sums),
+        upstream: upstream_failures(swarm, setup, sums),
         tasks: tasks.collect(),
         nodes: nodes.collect(),
         seconds: Vec::new(),
@@ -288,30 +276,95 @@ pub(crate) fn view(swarm: &Swarm, setup: &ClientSetup, sums: &Sums) -> TrafficVi
     }
 }
 
+/// Returns the failures of a client by cause, the most frequent first.
+fn failures_by_cause(swarm: &Swarm, setup: &ClientSetup, sums: &Sums) -> Vec<RequestFailure> {
+    let is_updated = !sums.causes.is_empty() && is_updated(swarm, setup);
+    let mut failures: Vec<RequestFailure> = sums
+        .causes
+        .iter()
+        .map(|(&cause, &count)| RequestFailure {
+            cause,
+            count,
+            is_updated,
+        })
+        .collect();
+    failures.order_by_key(|failure| Reverse(failure.count));
+    failures
+}
+
+/// Returns the failures of a client in proxies and called services, the most frequent first.
+fn upstream_failures(swarm: &Swarm, setup: &ClientSetup, sums: &Sums) -> Vec<UpstreamFailure> {
+    let mut failures: Vec<UpstreamFailure> = sums
+        .upstream
+        .iter()
+        .map(|(fault, &count)| UpstreamFailure::new(setup, fault, count, &swarm.kernel.mask))
+        .collect();
+    failures.order_by_key(|failure| Reverse(failure.count));
+    failures
+}
+
+/// A reason for failed requests, with their number over all clients.
+struct CountedReason {
+    count: u64,
+    message: Message,
+}
+
 /// Says why the requests of `clients` failed, the most frequent reason first. A request that failed
 /// in a proxy or in a call counts for the service at the end of its path. Returns `None` if no
 /// request failed.
 pub(crate) fn why_requests_failed(clients: &[TrafficView]) -> Option<Message> {
-    let mut direct: FlatMap<Cause, u64> = FlatMap::new();
-    let all = clients.iter().flat_map(|it| &it.failures);
-    for one in all.filter(|it| it.cause != Cause::Upstream) {
-        *direct.entry(one.cause).or_default() += one.count;
+    let mut reasons: Vec<CountedReason> = direct_reasons(clients)
+        .chain(upstream_reasons(clients))
+        .collect();
+    reasons.order_by_key(|reason| Reverse(reason.count));
+
+    let other_count: u64 = reasons
+        .iter()
+        .skip(REASON_COUNT_MAX)
+        .map(|it| it.count)
+        .sum();
+    let others = (other_count > 0).then(|| message::other_reasons(other_count));
+    let named = reasons
+        .into_iter()
+        .take(REASON_COUNT_MAX)
+        .map(|it| it.message);
+    joined(named.chain(others), message::reasons)
+}
+
+/// Adds up by cause the requests that failed neither in a proxy nor in a call.
+fn direct_reasons(clients: &[TrafficView]) -> impl Iterator<Item = CountedReason> {
+    let mut counts: FlatMap<Cause, u64> = FlatMap::new();
+    for failure in clients.iter().flat_map(|client| &client.failures) {
+        if failure.cause != Cause::Upstream {
+            *counts.entry(failure.cause).or_default() += failure.count;
+        }
     }
-    let mut called: FlatMap<_, (&UpstreamFailure, u64)> = FlatMap::new();
-    for one in clients.iter().flat_map(|it| &it.upstream) {
-        let reason = (one.service.as_str(), one.cause, one.lacks_port_label());
-        called.entry(reason).or_insert((one, 0)).1 += one.count;
+
+    counts.into_iter().map(|(cause, count)| CountedReason {
+        count,
+        message: describe(cause, count),
+    })
+}
+
+/// Adds up by service and cause the requests that failed in a proxy or in a call.
+fn upstream_reasons(clients: &[TrafficView]) -> impl Iterator<Item = CountedReason> {
+    let mut groups: FlatMap<_, (&UpstreamFailure, u64)> = FlatMap::new();
+    for failure in clients.iter().flat_map(|client| &client.upstream) {
+        let key = (
+            failure.service.as_str(),
+            failure.cause,
+            failure.lacks_port_label(),
+        );
+        let (_, count) = groups.entry(key).or_insert((failure, 0));
+        *count += failure.count;
     }
-    let direct = (direct.into_iter()).map(|(cause, count)| (count, describe(cause, count)));
-    let called = (called.into_values()).map(|(one, count)| (count, one.reason_for(count)));
-    let mut reasons: Vec<(u64, Message)> = direct.chain(called).collect();
-    reasons.order_by_key(|(count, _)| std::cmp::Reverse(*count));
-    let rest: u64 = reasons.iter().skip(REASON_COUNT_MAX).map(|it| it.0).sum();
-    let named = reasons.into_iter().take(REASON_COUNT_MAX).map(|it| it.1);
-    joined(
-        named.chain((rest > 0).then(|| message::other_reasons(rest))),
-        message::reasons,
-    )
+
+    groups
+        .into_values()
+        .map(|(first_failure, count)| CountedReason {
+            count,
+            message: first_failure.reason_for(count),
+        })
 }
 
 /// Says what happened to `count` requests that failed for one cause.
@@ -336,6 +389,7 @@ pub(crate) fn is_updated(swarm: &Swarm, setup: &ClientSetup) -> bool {
             store.service_by_name(service.strip_prefix("tasks.").unwrap_or(service))
         }
     };
+
     service.is_some_and(|service| {
         let mut tasks = store.tasks_of_service(service.id);
         tasks.any(|task| task.desired_state > TaskState::Running && task.spec != service.spec.task)
@@ -361,23 +415,27 @@ pub fn json(simulation: &Simulation) -> String {
 /// Collects per-second request counts and individual requests from the records of a run.
 #[derive(Clone, Debug, Default)]
 pub struct TrafficWatch {
+    /// The counts of each second, with the index of their client.
     seconds: Vec<(u32, Second)>,
+    /// The logged requests, each with the index of its client.
     requests: Vec<(u32, LoggedRequest)>,
 }
 
 impl TrafficWatch {
     /// Adds the next record.
     pub fn see(&mut self, record: &Record) {
-        if let RecordKind::Traffic(interval) = &record.what {
-            let second = Second {
-                from_ns: interval.from_ns.as_nanos(),
-                counts: interval.counts,
-                latency: Latency::of_buckets(&interval.latencies),
-            };
-            self.seconds.push((interval.client, second));
-            let ended = interval.requests.iter();
-            self.requests
-                .extend(ended.map(|&ended| (interval.client, ended)));
+        let RecordKind::Traffic(interval) = &record.what else {
+            return;
+        };
+
+        let second = Second {
+            from_ns: interval.from_ns.as_nanos(),
+            counts: interval.counts,
+            latency: Latency::of_buckets(&interval.latencies),
+        };
+        self.seconds.push((interval.client, second));
+        for &request in &interval.requests {
+            self.requests.push((interval.client, request));
         }
     }
 
@@ -385,27 +443,29 @@ impl TrafficWatch {
     /// requests collected so far.
     pub fn with_sums(self, simulation: &Simulation) -> Vec<TrafficView> {
         let swarm = simulation.swarm();
-        let mut sums = sums(simulation);
+        let mut views = sums(simulation);
+
         for (client, second) in self.seconds {
-            if let Some(view) = sums.get_mut(client as usize) {
+            if let Some(view) = views.get_mut(client as usize) {
                 view.seconds.push(second);
             }
         }
-        for (client, ended) in self.requests {
-            if let Some(view) = sums.get_mut(client as usize) {
-                let node = ended.node.and_then(|node| swarm.kernel.store.node(node));
-                let task = ended.task.map(|task| swarm.traffic.task_name(task));
+
+        for (client, request) in self.requests {
+            if let Some(view) = views.get_mut(client as usize) {
+                let node = request.node.and_then(|node| swarm.kernel.store.node(node));
+                let task = request.task.map(|task| swarm.traffic.task_name(task));
                 view.requests.push(RequestView {
-                    sent_ns: ended.sent_ns.0,
-                    ended_ns: ended.ended_ns.0,
-                    outcome: ended.outcome,
+                    sent_ns: request.sent_ns.0,
+                    ended_ns: request.ended_ns.0,
+                    outcome: request.outcome,
                     node: node.map(|node| node.hostname().to_owned()),
                     task: task.map(str::to_owned),
-                    retries: ended.retries,
+                    retries: request.retries,
                 });
             }
         }
-        sums
+        views
     }
 }
 
@@ -420,13 +480,13 @@ pub fn failures(counts: &Counts) -> String {
 
 /// Returns a message such as `3 refused` for each kind of failure that occurred.
 fn failure_messages(counts: &Counts) -> Vec<Message> {
-    let some = |count: u64, message: fn(u64) -> Message| (count > 0).then(|| message(count));
+    let if_any = |count: u64, message: fn(u64) -> Message| (count > 0).then(|| message(count));
     let parts = [
-        some(counts.refused, message::refused),
-        some(counts.reset, message::reset),
-        some(counts.timed_out, message::timed_out),
-        some(counts.unresolved, message::unresolved),
-        some(counts.errors, message::errors),
+        if_any(counts.refused, message::refused),
+        if_any(counts.reset, message::reset),
+        if_any(counts.timed_out, message::timed_out),
+        if_any(counts.unresolved, message::unresolved),
+        if_any(counts.errors, message::errors),
     ];
     parts.into_iter().flatten().collect()
 }
@@ -452,6 +512,7 @@ impl fmt::Display for TrafficView {
             "{}: {} requests, {} ok",
             self.client, counts.sent, counts.ok
         )?;
+
         let failures = failures(counts);
         if !failures.is_empty() {
             write!(f, ", {failures}")?;
@@ -462,9 +523,11 @@ impl fmt::Display for TrafficView {
         if counts.retried > 0 {
             write!(f, "; {} attempts repeated", counts.retried)?;
         }
+
         if counts.ok > 0 {
             let Latency { p50_ns, p99_ns, .. } = self.latency;
-            let (half, most) = (rounded(p50_ns), rounded(p99_ns));
+            let half = rounded(p50_ns);
+            let most = rounded(p99_ns);
             write!(
                 f,
                 "; half were answered within {half}, and 99% within {most}"
@@ -484,7 +547,7 @@ pub(super) struct FailurePeriod {
     counts: Counts,
     /// The request counts since `to_ns`. They are added to `counts` only if another request fails
     /// within the period.
-    since: Counts,
+    counts_after: Counts,
 }
 
 impl FailurePeriod {
@@ -497,7 +560,7 @@ impl FailurePeriod {
             from_ns,
             to_ns: from_ns,
             counts: Counts::default(),
-            since: Counts::default(),
+            counts_after: Counts::default(),
         }
     }
 
@@ -505,13 +568,14 @@ impl FailurePeriod {
     /// request has failed for [`Self::RECOVERY_NS`]. Failures after such a pause are not added.
     pub(super) fn see(&mut self, from_ns: u64, counts: &Counts) -> bool {
         if counts.failed() == 0 {
-            self.since.add(counts);
+            self.counts_after.add(counts);
             return from_ns + INTERVAL_NS < self.to_ns + Self::RECOVERY_NS;
         }
         if from_ns >= self.to_ns + Self::RECOVERY_NS {
             return false;
         }
-        self.counts.add(&std::mem::take(&mut self.since));
+
+        self.counts.add(&std::mem::take(&mut self.counts_after));
         self.counts.add(counts);
         self.to_ns = from_ns + INTERVAL_NS;
         true

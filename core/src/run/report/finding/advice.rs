@@ -8,6 +8,9 @@ use crate::run::report::certainty::Certainty;
 use crate::run::report::document::verbatim;
 use crate::shell::quoted;
 
+const LABEL_CAUTION: &str =
+    "This labels the node where the task runs now, the wrong one if it has left its data.";
+
 /// A change that was tested, and has removed a finding.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -90,11 +93,16 @@ impl StackEdit {
         } else {
             ""
         };
+
         let mut lines = vec![format!("{place},{within} {action}")];
-        lines.extend((!self.yaml.is_empty()).then(|| verbatim(&self.yaml)));
-        lines.extend(self.is_shared.then(|| {
-            "This part comes from a YAML anchor. Copy it into the service first.".to_owned()
-        }));
+        if !self.yaml.is_empty() {
+            lines.push(verbatim(&self.yaml));
+        }
+        if self.is_shared {
+            lines.push(
+                "This part comes from a YAML anchor. Copy it into the service first.".to_owned(),
+            );
+        }
         lines
     }
 }
@@ -102,58 +110,70 @@ impl StackEdit {
 impl Advice {
     /// Returns the sentences that have to be read before the command that labels a node is typed.
     pub(crate) fn label_cautions(&self) -> [String; 2] {
-        let on_node =
-            "This labels the node where the task runs now, the wrong one if it has left its data.";
-        let on_name = match &self.guessed_stack {
+        let name_caution = match &self.guessed_stack {
             Some(stack) => format!(
-                "The stack name {stack} is a guess. If no such service runs, write the node for $(...)."
+                "The stack name {stack} is a guess. If no such service runs, write the node for \
+                 $(...)."
             ),
             None => "If the service does not run, write the node for $(...).".to_owned(),
         };
-        [on_node.to_owned(), on_name]
+        [LABEL_CAUTION.to_owned(), name_caution]
     }
 
     /// Returns the report lines for this fix: the change, what to type, its costs and its
     /// assumption.
     pub(crate) fn lines(&self) -> Vec<String> {
-        let scope = self
-            .certainty
-            .map(|it| format!(" {}", it.brief()))
-            .unwrap_or_default();
-        let mut lines = vec![format!("→ Fix, tested{scope}: {}.", self.what)];
+        let mut lines = vec![match self.certainty {
+            Some(certainty) => format!("→ Fix, tested {}: {}.", certainty.brief(), self.what),
+            None => format!("→ Fix, tested: {}.", self.what),
+        }];
+
         if self.edits.is_empty() {
-            if self.preparation.is_some() {
-                let [on_node, _] = self.label_cautions();
-                lines.push(on_node);
-            }
-            lines.extend(self.command.iter().map(|it| verbatim(it)));
-            lines.extend(
-                self.stack_line
-                    .iter()
-                    .map(|it| format!("In a stack file, that is `{it}`.")),
-            );
-        } else if let Some(command) = &self.preparation {
-            lines.push(format!(
-                "First run the command below. {}",
-                self.label_cautions().join(" ")
-            ));
-            lines.push(verbatim(command));
+            lines.extend(self.command_lines());
+        } else {
+            lines.extend(self.stack_edit_lines());
         }
-        lines.extend(self.edits.iter().flat_map(StackEdit::lines));
+
         if !self.settings.is_empty() {
             let flags = self
                 .settings
                 .iter()
-                .map(|it| format!("--set {}", quoted(it)));
+                .map(|setting| format!("--set {}", quoted(setting)));
             lines.push("To try it in the simulator, add:".to_owned());
             lines.push(verbatim(&flags.collect::<Vec<_>>().join(" ")));
         }
+
         lines.extend(self.costs.iter().map(|it| format!("Cost: {it}.")));
-        lines.extend(
-            self.assumes
-                .iter()
-                .map(|it| format!("The fix assumes that {it}.")),
-        );
+        if let Some(assumption) = &self.assumes {
+            lines.push(format!("The fix assumes that {assumption}."));
+        }
+        lines
+    }
+
+    /// Says how to make the change with a docker command.
+    fn command_lines(&self) -> Vec<String> {
+        let mut lines = Vec::new();
+        if self.preparation.is_some() {
+            lines.push(LABEL_CAUTION.to_owned());
+        }
+        if let Some(command) = &self.command {
+            lines.push(verbatim(command));
+        }
+        if let Some(stack_line) = &self.stack_line {
+            lines.push(format!("In a stack file, that is `{stack_line}`."));
+        }
+        lines
+    }
+
+    /// Says how to make the change in the stack files.
+    fn stack_edit_lines(&self) -> Vec<String> {
+        let mut lines = Vec::new();
+        if let Some(command) = &self.preparation {
+            let cautions = self.label_cautions().join(" ");
+            lines.push(format!("First run the command below. {cautions}"));
+            lines.push(verbatim(command));
+        }
+        lines.extend(self.edits.iter().flat_map(StackEdit::lines));
         lines
     }
 }
@@ -166,19 +186,22 @@ pub fn untested(advice: impl Display) -> String {
 /// Returns the report lines for the fix that was found. Without a fix, they list the rejected and
 /// untried changes.
 pub(crate) fn trial_lines(
-    found: Option<&Advice>,
+    fix: Option<&Advice>,
     rejected: &[String],
     untried: &[String],
 ) -> Vec<String> {
-    if let Some(advice) = found {
+    if let Some(advice) = fix {
         return advice.lines();
     }
-    let lists = [
-        ("→ No fix was found. Tried", rejected),
-        ("Not tried, for lack of `--runs`", untried),
-    ];
-    let lists = lists.into_iter().filter(|(_, changes)| !changes.is_empty());
-    lists
-        .map(|(start, changes)| format!("{start}: {}.", changes.join("; ")))
-        .collect()
+
+    let mut lines = Vec::new();
+    if !rejected.is_empty() {
+        let changes = rejected.join("; ");
+        lines.push(format!("→ No fix was found. Tried: {changes}."));
+    }
+    if !untried.is_empty() {
+        let changes = untried.join("; ");
+        lines.push(format!("Not tried, for lack of `--runs`: {changes}."));
+    }
+    lines
 }

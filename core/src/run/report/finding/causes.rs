@@ -37,8 +37,11 @@ pub fn of(simulation: &Simulation) -> Vec<CauseChain> {
 
 /// Returns the chains of causes for the problems that began at or after `moment`.
 pub(crate) fn since(simulation: &Simulation, moment: SimTime) -> Vec<CauseChain> {
-    let findings = SwarmObserver::of(simulation).findings();
-    let findings: Vec<_> = findings.into_iter().map(Into::into).collect();
+    let findings: Vec<_> = SwarmObserver::of(simulation)
+        .findings()
+        .into_iter()
+        .map(RatedFinding::from)
+        .collect();
     CauseFinder::new(simulation.swarm(), moment)
         .chains(&uptime::of(simulation), &symptoms(&findings))
 }
@@ -46,7 +49,7 @@ pub(crate) fn since(simulation: &Simulation, moment: SimTime) -> Vec<CauseChain>
 /// Returns what the findings say about each service, as far as a [`CauseFinder`] cannot see it by
 /// itself.
 fn symptoms(findings: &[RatedFinding]) -> Vec<(&str, ServiceSymptom)> {
-    let all = findings.iter().filter_map(|finding| {
+    let symptoms = findings.iter().filter_map(|finding| {
         let symptom = match finding.kind {
             FindingKind::UpdateStuck => ServiceSymptom::UpdateStuck,
             FindingKind::UpdatePaused => ServiceSymptom::UpdatePaused,
@@ -56,61 +59,75 @@ fn symptoms(findings: &[RatedFinding]) -> Vec<(&str, ServiceSymptom)> {
         };
         Some((finding.subject.name.as_str(), symptom))
     });
-    all.collect()
+    symptoms.collect()
 }
 
 /// The explanations of a run's outages and other problems, indexed by the service or command that
 /// each is about.
-pub(crate) struct ChainIndex<'v>(FlatMap<&'v str, Vec<&'v Arc<CauseChain>>>);
+pub(crate) struct ChainIndex<'v> {
+    by_subject: FlatMap<&'v str, Vec<&'v Arc<CauseChain>>>,
+}
 
 impl<'v> ChainIndex<'v> {
     pub(crate) fn new(chains: &'v [Arc<CauseChain>]) -> Self {
-        let mut index = FlatMap::<_, Vec<_>>::new();
+        let mut by_subject = FlatMap::<_, Vec<_>>::new();
         for chain in chains {
-            index.entry(chain.subject.as_str()).or_default().push(chain);
+            by_subject
+                .entry(chain.subject.as_str())
+                .or_default()
+                .push(chain);
         }
-        Self(index)
+        Self { by_subject }
     }
 
     /// Returns the chain that explains a finding of the same run.
     pub(crate) fn of_finding(&self, finding: &RatedFinding) -> Option<Arc<CauseChain>> {
         // Times cannot be matched exactly for lost data. A moved task's finding is dated just
         // before its chain of causes, and a wiped disk's finding after it.
-        let is_later =
-            |it: &CauseChain| it.effect == EffectKind::Data && it.from_ns >= finding.from;
-        let has_moved = self.longest(&finding.subject.name, &is_later).is_some();
-        let is_same = |chain: &CauseChain| match finding.kind {
+        let is_later_data_loss =
+            |chain: &CauseChain| chain.effect == EffectKind::Data && chain.from_ns >= finding.from;
+        let has_moved = self
+            .longest(&finding.subject.name, &is_later_data_loss)
+            .is_some();
+
+        let has_matching_time = |chain: &CauseChain| match finding.kind {
             FindingKind::Outage if chain.effect == EffectKind::LateStart => !chain.is_over,
             FindingKind::Outage | FindingKind::Quorum => chain.from_ns == finding.from,
             FindingKind::Short | FindingKind::RestartsUsedUp => !chain.is_over,
-            FindingKind::DataLeftBehind if has_moved => is_later(chain),
+            FindingKind::DataLeftBehind if has_moved => is_later_data_loss(chain),
             _ => true,
         };
         let effects = EffectKind::of(finding.kind);
-        self.longest(&finding.subject.name, &|it| {
-            effects.contains(&it.effect) && is_same(it)
+        self.longest(&finding.subject.name, &|chain| {
+            effects.contains(&chain.effect) && has_matching_time(chain)
         })
     }
 
-    /// Returns the longest-lasting chain of causes about `subject` that `is_meant` accepts. Of
-    /// equal ones, the first wins.
+    /// Returns the longest-lasting of the selected chains of causes about `subject`. Of equal ones,
+    /// the first wins.
     pub(crate) fn longest(
         &self,
         subject: &str,
-        is_meant: &dyn Fn(&CauseChain) -> bool,
+        is_selected: &dyn Fn(&CauseChain) -> bool,
     ) -> Option<Arc<CauseChain>> {
-        let own = self.0.get(subject)?.iter().rev().filter(|it| is_meant(it));
-        own.max_by_key(|it| it.lasting_ns).map(|it| Arc::clone(it))
+        self.by_subject
+            .get(subject)?
+            .iter()
+            .rev()
+            .filter(|chain| is_selected(chain))
+            .max_by_key(|chain| chain.lasting_ns)
+            .map(|chain| Arc::clone(chain))
     }
 }
 
 /// Attaches to each finding its chain of causes, if it has one. The run must have kept its trace.
 pub(crate) fn explain_findings(run: &Simulation, findings: &mut [RatedFinding]) {
     let mut services = uptime::of(run);
-    services.retain(|own| findings.iter().any(|it| it.subject.name == own.service));
+    services.retain(|uptime| findings.iter().any(|it| it.subject.name == uptime.service));
     let chains =
         CauseFinder::new(run.swarm(), SimTime::ZERO).chains(&services, &symptoms(findings));
     let chains: Vec<_> = chains.into_iter().map(Arc::new).collect();
+
     let index = ChainIndex::new(&chains);
     for finding in findings {
         finding.cause = index.of_finding(finding);
@@ -127,11 +144,14 @@ impl Verdict {
         uptime: Vec<ServiceUptime>,
     ) {
         let chains = CauseFinder::new(swarm, since).chains(&uptime, &symptoms(&self.findings));
-        (self.causes, self.uptime) = (chains.into_iter().map(Arc::new).collect(), uptime);
+        self.causes = chains.into_iter().map(Arc::new).collect();
+        self.uptime = uptime;
+
         let index = ChainIndex::new(&self.causes);
         for finding in &mut self.findings {
             finding.cause = index.of_finding(finding);
         }
+
         if swarm.causes.is_full() {
             self.cut_short.push(
                 "the causes of late events were not recorded, because the run is too long"

@@ -29,20 +29,22 @@ pub enum SubjectKind {
 /// The properties of one [`FindingKind`].
 struct KindRow {
     id: &'static str,
-    /// Aliases of `id`. An entry in the file of accepted findings also matches this kind if its ID has one of them.
-    also: &'static [&'static str],
+    /// Other names for `id`. An entry in the file of accepted findings also matches this kind if
+    /// its ID has one of them.
+    aliases: &'static [&'static str],
     subject: SubjectKind,
     severities: [FindingSeverity; 2],
     about: &'static str,
     remedy: Option<fn() -> Message>,
 }
 
-/// Declares [`FindingKind`]. A row has the ID with its other names, the subject, the lowest and the highest severity,
-/// and an optional generic remedy. The doc comment of a row is also the text that [`FindingKind::about`] returns.
+/// Declares [`FindingKind`]. A row has the ID with its other names, the subject, the lowest and the
+/// highest severity, and an optional generic remedy. The doc comment of a row is also the text that
+/// [`FindingKind::about`] returns.
 macro_rules! findings {
     ($(
         #[doc = $about:literal]
-        $name:ident $id:literal $(or $also:expr)?, $subject:ident, $least:ident..=$most:ident $(, $remedy:path)?;
+        $name:ident $id:literal $(or $aliases:expr)?, $subject:ident, $least:ident..=$most:ident $(, $remedy:path)?;
     )*) => {
         /// A kind of thing that is wrong with a swarm.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -57,7 +59,7 @@ macro_rules! findings {
 
             const ROWS: &[KindRow] = &[$(KindRow {
                 id: $id,
-                also: findings!(@or $($also)?; &[]),
+                aliases: findings!(@or $($aliases)?; &[]),
                 subject: SubjectKind::$subject,
                 severities: [$least, $most],
                 about: $about,
@@ -233,14 +235,16 @@ impl FindingKind {
         self.row().severities
     }
 
-    /// Returns the words that match this kind in the ID of an accepted finding: its stable name, then its aliases.
+    /// Returns the words that match this kind in the ID of an accepted finding: its stable name,
+    /// then its aliases.
     pub fn names(self) -> impl Iterator<Item = &'static str> {
-        let KindRow { id, also, .. } = self.row();
-        let others = also.iter().filter(move |it| *it != id);
+        let KindRow { id, aliases, .. } = self.row();
+        let others = aliases.iter().filter(move |it| *it != id);
         [id].into_iter().chain(others).copied()
     }
 
-    /// Returns the generic remedy for this kind, which does not depend on the cause, if there is one.
+    /// Returns the generic remedy for this kind, which does not depend on the cause, if there is
+    /// one.
     pub fn remedy(self) -> Option<Message> {
         self.row().remedy.map(|remedy| remedy())
     }
@@ -250,7 +254,8 @@ impl FindingKind {
         matches!(self, Self::Short | Self::RestartsUsedUp | Self::Loop)
     }
 
-    /// Whether findings of this kind are only remarks: every report has them, but they pass even with `--fail-on`.
+    /// Whether findings of this kind are only remarks: every report has them, but they pass even
+    /// with `--fail-on`.
     pub(crate) const fn is_remark(self) -> bool {
         matches!(
             self,
@@ -262,7 +267,8 @@ impl FindingKind {
         )
     }
 
-    /// Whether this kind is found in the service specs without a run, and has no equivalent among the risks of a plan.
+    /// Whether this kind is found in the service specs without a run, and has no equivalent among
+    /// the risks of a plan.
     pub(crate) const fn is_of_specs(self) -> bool {
         matches!(
             self,
@@ -283,7 +289,8 @@ impl FindingKind {
         )
     }
 
-    /// Whether this kind is found in the history of a run. The other kinds are found in its current state.
+    /// Whether this kind is found in the history of a run. The other kinds are found in its current
+    /// state.
     pub(crate) const fn is_event(self) -> bool {
         matches!(
             self,

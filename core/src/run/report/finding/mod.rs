@@ -30,6 +30,7 @@ pub(crate) use service_problems::ServiceProblem;
 pub use severity::FindingSeverity;
 pub(crate) use severity::OUTAGE_MIN_NS;
 
+use super::certainty::Odds;
 use super::document::FileLocation;
 use crate::base::time::SimTime;
 use crate::run::cause::{CauseChain, SWARM};
@@ -88,13 +89,15 @@ impl SwarmFinding {
             SubjectKind::Swarm => SWARM,
             _ => subject,
         };
+        let [_, highest_severity] = kind.severities();
+
         Self {
             kind,
             subject: FindingSubject {
                 kind: kind.subject(),
                 name: name.to_owned(),
             },
-            severity: kind.severities()[1],
+            severity: highest_severity,
             message,
             remedy: kind.remedy(),
             lasting_ns: 0,
@@ -289,13 +292,22 @@ impl RatedFinding {
         }
     }
 
+    /// See [`FindingReview::change`].
+    pub(super) fn tested_fix(&self) -> Option<&Advice> {
+        self.review.as_ref()?.change.as_ref()
+    }
+
+    /// See [`FindingReview::odds`].
+    pub(super) fn odds(&self) -> Option<Odds> {
+        self.review.as_ref()?.odds
+    }
+
     /// Returns the advice for this finding, or `None` if tested changes have settled the matter.
     pub(crate) fn untested_remedy(&self) -> Option<&Message> {
-        let review = self.review.as_deref();
-        self.remedy_after_trials(
-            review.and_then(|it| it.change.as_ref()),
-            review.map_or(&[], |it| &it.rejected),
-        )
+        match &self.review {
+            Some(review) => self.remedy_after_trials(review.change.as_ref(), &review.rejected),
+            None => self.fitting_remedy(),
+        }
     }
 
     /// Returns the advice that is left once changes were tested. A fix takes its place. If all
@@ -303,10 +315,15 @@ impl RatedFinding {
     /// about what to do after the harm.
     pub(crate) fn remedy_after_trials(
         &self,
-        found: Option<&Advice>,
+        fix: Option<&Advice>,
         rejected: &[String],
     ) -> Option<&Message> {
         use FindingKind as Kind;
+
+        if fix.is_some() {
+            return None;
+        }
+
         let is_never_tried = self.cause.as_ref().is_some_and(|it| it.remedy.is_some())
             || matches!(
                 self.kind,
@@ -319,16 +336,19 @@ impl RatedFinding {
                     | Kind::UpdatePaused
                     | Kind::RolledBack
             );
-        self.fitting_remedy()
-            .filter(|_| found.is_none() && (rejected.is_empty() || is_never_tried))
+        if rejected.is_empty() || is_never_tried {
+            self.fitting_remedy()
+        } else {
+            None
+        }
     }
 
     /// Returns the report lines for the changes that were tested against this finding.
     pub(crate) fn trial_lines(&self) -> Vec<String> {
-        let review = self.review.as_deref();
-        review.map_or_else(Vec::new, |it| {
-            trial_lines(it.change.as_ref(), &it.rejected, &[])
-        })
+        match &self.review {
+            Some(review) => trial_lines(review.change.as_ref(), &review.rejected, &[]),
+            None => Vec::new(),
+        }
     }
 
     /// Returns the lines of the counterexample that a search has attached to this finding.
@@ -369,11 +389,7 @@ impl RatedFinding {
     /// Whether the finding is probably intended, needs a slow node, or occurred in none of the
     /// random runs.
     pub(crate) fn is_minor(&self) -> bool {
-        self.needs_slow_node
-            || self
-                .review
-                .as_ref()
-                .is_some_and(|it| it.is_intended || it.odds.is_some_and(|it| it.broken == 0))
+        self.needs_slow_node || self.is_intended() || self.odds().is_some_and(|it| it.broken == 0)
     }
 
     /// See [`FindingReview::is_old`].

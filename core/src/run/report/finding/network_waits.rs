@@ -32,17 +32,21 @@ struct ProlongedOutage {
 }
 
 /// The downtime that waits for networks have added to a run.
-pub(crate) struct AddedDowntime(Vec<ProlongedOutage>);
+pub(crate) struct AddedDowntime {
+    outages: Vec<ProlongedOutage>,
+}
 
 impl AddedDowntime {
     pub(crate) fn new(swarm: &Swarm, since: SimTime) -> Self {
         if swarm.kernel.incidents.network_waits().next().is_none() {
-            return Self(Vec::new());
+            return Self {
+                outages: Vec::new(),
+            };
         }
 
         let mut outages = Vec::new();
         for (service, history) in swarm.degraded_periods().availability.services() {
-            for outage in ServiceOutage::all(history, since, swarm.kernel.now) {
+            for outage in ServiceOutage::between(history, since, swarm.kernel.now) {
                 outages.push((service, outage.from_ns..outage.from_ns + outage.lasting_ns));
             }
         }
@@ -61,16 +65,19 @@ impl AddedDowntime {
         }
 
         direct.append(&mut indirect);
-        Self(direct)
+        Self { outages: direct }
     }
 
     /// Returns how much shorter an outage would have been without the waits.
     pub(super) fn added_ns(&self, service: ServiceId, outage: &ServiceOutage) -> u64 {
-        let matching = self
-            .0
+        self.outages
             .iter()
-            .filter(|it| it.service == service && it.began_at == outage.from_ns);
-        matching.map(|it| it.added_ns).max().unwrap_or(0)
+            .filter(|prolonged| {
+                prolonged.service == service && prolonged.began_at == outage.from_ns
+            })
+            .map(|prolonged| prolonged.added_ns)
+            .max()
+            .unwrap_or(0)
     }
 
     /// Whether a service has had outages, and would have had none without the waits.
@@ -79,8 +86,8 @@ impl AddedDowntime {
         let mut services = periods.availability.services();
         services.any(|(service, history)| {
             *history.name == *name
-                && self.0.iter().any(|it| it.service == service)
-                && ServiceOutage::all(history, SimTime::ZERO, swarm.kernel.now)
+                && self.outages.iter().any(|it| it.service == service)
+                && ServiceOutage::between(history, SimTime::ZERO, swarm.kernel.now)
                     .iter()
                     .all(|outage| self.added_ns(service, outage) == outage.lasting_ns)
         })
@@ -88,12 +95,14 @@ impl AddedDowntime {
 
     /// Whether the requests of a client have begun and ceased to fail during the added downtime.
     pub(crate) fn explains_requests(&self, swarm: &Swarm, client: &str) -> bool {
-        let periods = || self.0.iter().map(|outage| &outage.affected);
-        swarm.traffic.failure_times(client).is_some_and(|failures| {
-            [failures.first, failures.last].iter().all(|request| {
-                periods().any(|it| {
-                    it.start < request.ended_at && request.sent_at <= it.end + ANNOUNCEMENT_NS
-                })
+        let Some(failures) = swarm.traffic.failure_times(client) else {
+            return false;
+        };
+
+        [failures.first, failures.last].iter().all(|request| {
+            self.outages.iter().any(|outage| {
+                outage.affected.start < request.ended_at
+                    && request.sent_at <= outage.affected.end + ANNOUNCEMENT_NS
             })
         })
     }
@@ -108,11 +117,11 @@ impl ProlongedOutage {
             .filter_map(|(task, wait)| {
                 let serves_at = swarm.container(task).and_then(Container::serves_from);
                 let missing_until = serves_at.unwrap_or(wait.time.end);
-                let delay_ns = wait
-                    .time
-                    .end
-                    .min(outage.end)
-                    .since(wait.time.start.min(outage.end));
+
+                // Only the part of the wait before the end of the outage counts.
+                let wait_start = wait.time.start.min(outage.end);
+                let wait_end = wait.time.end.min(outage.end);
+                let delay_ns = wait_end.since(wait_start);
 
                 (outage.start < missing_until && delay_ns > 0).then(|| Self {
                     service,

@@ -62,73 +62,98 @@ impl<'s> SwarmObserver<'s> {
     pub(crate) fn findings(&self) -> Vec<SwarmFinding> {
         let swarm = self.simulation.swarm();
         let services = swarm.kernel.store.services();
-        let troubles: Vec<ServiceProblem> = services.flat_map(|it| self.troubles(it)).collect();
-        let mut all = self.events(&troubles);
-        all.extend(troubles.iter().map(ServiceProblem::finding));
-        all.extend(swarm.kernel.raft.hosts().filter_map(|host| {
-            swarm.kernel.raft.awaited_key(host)?;
-            Some(SwarmFinding::locked(&hostname(swarm, host)))
-        }));
+        let problems: Vec<ServiceProblem> = services.flat_map(|it| self.troubles(it)).collect();
+
+        let mut findings = self.events(&problems);
+        findings.extend(problems.iter().map(ServiceProblem::finding));
+
+        for host in swarm.kernel.raft.hosts() {
+            if swarm.kernel.raft.awaited_key(host).is_some() {
+                findings.push(SwarmFinding::locked(&hostname(swarm, host)));
+            }
+        }
+
+        findings.extend(self.failed_requests());
+        worst_first(findings)
+    }
+
+    /// Returns a finding for each client with failed requests, unless waits for networks explain
+    /// them.
+    fn failed_requests(&self) -> impl Iterator<Item = SwarmFinding> {
+        let swarm = self.simulation.swarm();
         let added = AddedDowntime::new(swarm, self.since);
-        all.extend(swarm.traffic.counts().filter_map(|(client, counts)| {
+
+        swarm.traffic.counts().filter_map(move |(client, counts)| {
             let mut finding = SwarmFinding::requests(&client.name, counts.failed(), counts.sent)?;
-            finding.remedy.take_if(|_| client.retries > 0);
+            // The generic remedy is to retry.
+            if client.retries > 0 {
+                finding.remedy = None;
+            }
             (!added.explains_requests(swarm, &client.name)).then_some(finding)
-        }));
-        worst_first(all)
+        })
     }
 
     /// Returns the findings that are new or more severe since `before`, an earlier state of the
     /// run.
     pub(crate) fn new_findings(self, before: &Simulation) -> Vec<SwarmFinding> {
         let since = before.moment().time;
-        let known = SwarmObserver::of(before)
+        let old_findings = SwarmObserver::of(before)
             .since(since)
             .after_waiting(self.has_waited)
             .findings();
-        let mut found = self.since(since).findings();
-        found.retain(|it| {
-            let mut known = known.iter().filter(|known| known.is_like(it));
-            known.all(|known| known.severity < it.severity)
+
+        let mut findings = self.since(since).findings();
+        findings.retain(|new| {
+            old_findings
+                .iter()
+                .filter(|old| old.is_like(new))
+                .all(|old| old.severity < new.severity)
         });
-        found
+        findings
     }
 
     /// Returns the findings in the history of the run: outages, quorum losses, duplicate tasks and
-    /// data left behind. `troubles` are the current problems of the services.
-    pub(crate) fn events(&self, troubles: &[ServiceProblem]) -> Vec<SwarmFinding> {
+    /// data left behind. `problems` are the current problems of the services.
+    pub(crate) fn events(&self, problems: &[ServiceProblem]) -> Vec<SwarmFinding> {
         let swarm = self.simulation.swarm();
         let periods = swarm.degraded_periods();
-        let of_quorum = periods.of_quorum().iter();
-        let mut all: Vec<_> = of_quorum
-            .filter_map(|it| self.of_degraded_period("", it))
-            .collect();
-        all.extend(
-            periods
-                .of_services()
-                .filter_map(|(name, period)| self.of_degraded_period(name, period)),
-        );
-        let services = periods
-            .availability
-            .services()
-            .filter(|(_, it)| it.may_have_been_down());
+        let mut findings = Vec::new();
+
+        // A lost quorum belongs to no service.
+        for period in periods.of_quorum() {
+            findings.extend(self.of_degraded_period("", period));
+        }
+        for (service, period) in periods.of_services() {
+            findings.extend(self.of_degraded_period(service, period));
+        }
+
         let added = AddedDowntime::new(swarm, self.since);
-        all.extend(services.flat_map(|(id, history)| self.outages(id, history, troubles, &added)));
-        let incidents = &swarm.kernel.incidents;
-        let mut left: Vec<_> = incidents.left_data(self.since).collect();
+        for (id, history) in periods.availability.services() {
+            if history.may_have_been_down() {
+                findings.extend(self.outages(id, history, problems, &added));
+            }
+        }
+
+        findings.extend(self.data_left_behind());
+        worst_first(findings)
+    }
+
+    fn data_left_behind(&self) -> impl Iterator<Item = SwarmFinding> {
+        let incidents = &self.simulation.swarm().kernel.incidents;
+        let mut left_data: Vec<_> = incidents.left_data(self.since).collect();
         // Sort by time, so that only a service's first move is reported. Later tasks find the
         // volumes that it left behind.
-        left.order_by_key(|it| incidents.time_of(it));
-        all.extend(left.into_iter().map(|it| {
+        left_data.order_by_key(|data| incidents.time_of(data));
+
+        left_data.into_iter().map(move |data| {
             let mut finding =
-                SwarmFinding::new(FindingKind::DataLeftBehind, &it.service, it.message());
-            finding.remedy.take_if(|_| it.is_wiped());
-            SwarmFinding {
-                from: incidents.time_of(it),
-                ..finding
+                SwarmFinding::new(FindingKind::DataLeftBehind, &data.service, data.message());
+            finding.from = incidents.time_of(data);
+            if data.is_wiped() {
+                finding.remedy = None;
             }
-        }));
-        worst_first(all)
+            finding
+        })
     }
 
     /// Returns a finding for each outage of a service, or one if its tasks run but have never been
@@ -138,15 +163,18 @@ impl<'s> SwarmObserver<'s> {
         &self,
         id: ServiceId,
         history: &ServiceHistory,
-        troubles: &[ServiceProblem],
+        problems: &[ServiceProblem],
         added: &AddedDowntime,
     ) -> Vec<SwarmFinding> {
-        let (swarm, name) = (self.simulation.swarm(), &*history.name);
+        let swarm = self.simulation.swarm();
+        let name = &*history.name;
         let service = swarm.kernel.store.service(id);
-        let mut own = troubles
-            .iter()
-            .filter(|it| service.is_some() && it.service == name);
-        let shortage = own.find(|it| it.kind.is_shortage()).map(|it| it.kind);
+        let shortage = match service {
+            Some(_) => shortage_kind(problems, name),
+            // The problems under this name belong to a later service.
+            None => None,
+        };
+
         // Report no outage for a restart loop, which is its own finding, or for a periodic task,
         // whose downtime is intended.
         if shortage == Some(FindingKind::Loop)
@@ -154,146 +182,200 @@ impl<'s> SwarmObserver<'s> {
         {
             return Vec::new();
         }
-        let finding = |message| {
-            SwarmFinding::new(FindingKind::Outage, name, message).rated(FindingSeverity::High)
-        };
-        // Detect tasks that run but accept no connections. They get no remedy, because more
-        // replicas would not help.
-        let is_deaf = self.has_waited
-            && shortage.is_none()
-            && history.available_since().is_none()
-            && swarm
-                .kernel
-                .store
-                .tasks_of_service(id)
-                .any(|it| it.is_wanted() && swarm.is_alive(it));
-        if is_deaf && !history.has_started {
-            return vec![SwarmFinding {
-                remedy: None,
-                ..finding(cause::never_available(name))
-            }];
+
+        // Tasks that run but accept no connections get no remedy, because more replicas would not
+        // help.
+        let is_unresponsive = shortage.is_none() && self.runs_without_answering(id, history);
+        if is_unresponsive && !history.has_started {
+            return vec![SwarmFinding::never_available(name)];
         }
-        let remedy = service
-            .filter(|_| !is_deaf)
-            .and_then(|it| outage_remedy(swarm, it));
-        let outages = ServiceOutage::all(history, self.since, swarm.kernel.now);
+        let remedy = match service {
+            Some(service) if !is_unresponsive => outage_remedy(swarm, service),
+            _ => None,
+        };
 
         let mut findings = Vec::new();
-        for outage in &outages {
-            let (lasting_ns, is_over) = (outage.lasting_ns, outage.until_ns.is_some());
-            let is_permanent = !is_over && (shortage.is_some() || is_deaf);
-            let added_ns = added.added_ns(id, outage);
-            if added_ns > 0 && !is_permanent {
-                findings.push(SwarmFinding::network_wait(name, outage, added_ns));
-                if added_ns == lasting_ns {
-                    continue;
-                }
-            }
-
-            // The duration of a permanent outage only depends on when the run ended, so the message
-            // omits it.
-            let one = if is_permanent {
-                finding(outage.with_place(message::still_down(name)))
+        for outage in &ServiceOutage::between(history, self.since, swarm.kernel.now) {
+            let is_permanent = outage.until_ns.is_none() && (shortage.is_some() || is_unresponsive);
+            let finding = if is_permanent {
+                SwarmFinding::permanent_outage(name, outage)
             } else {
-                let say = if is_over {
-                    message::outage
-                } else {
-                    cause::is_down
-                };
-                let message = say(name, Duration(briefly(lasting_ns)));
-                finding(outage.with_place(message))
-                    .rated(FindingSeverity::of_outage(lasting_ns - added_ns))
+                let network_wait_ns = added.added_ns(id, outage);
+                if network_wait_ns > 0 {
+                    findings.push(SwarmFinding::network_wait(name, outage, network_wait_ns));
+                    if network_wait_ns == outage.lasting_ns {
+                        continue;
+                    }
+                }
+                SwarmFinding::temporary_outage(name, outage, network_wait_ns)
             };
             findings.push(SwarmFinding {
                 remedy: remedy.clone(),
-                lasting_ns,
-                from: outage.from_ns,
-                is_over,
-                ..one
+                ..finding
             });
         }
         findings
     }
 
-    fn of_degraded_period(&self, service: &str, period: &DegradedPeriod) -> Option<SwarmFinding> {
+    /// Whether a service has live tasks but no available one, although it has had time to start.
+    fn runs_without_answering(&self, id: ServiceId, history: &ServiceHistory) -> bool {
+        if !self.has_waited || history.available_since().is_some() {
+            return false;
+        }
+
         let swarm = self.simulation.swarm();
-        let lasting_ns = period.lasting_ns(self.since, swarm.kernel.now);
-        if lasting_ns == 0 && period.until.is_some() {
+        let mut tasks = swarm.kernel.store.tasks_of_service(id);
+        tasks.any(|task| task.is_wanted() && swarm.is_alive(task))
+    }
+
+    /// Returns the finding for a period with duplicate tasks or without a quorum, unless the period
+    /// is over and has taken none of the observed time.
+    fn of_degraded_period(&self, service: &str, period: &DegradedPeriod) -> Option<SwarmFinding> {
+        let lasting_ns = period.lasting_ns(self.since, self.simulation.swarm().kernel.now);
+        let is_over = period.until.is_some();
+        if lasting_ns == 0 && is_over {
             return None;
         }
-        let lasting = Duration(briefly(lasting_ns));
-        let finding = |kind, message| SwarmFinding::new(kind, service, message);
-        let finding = match &period.kind {
-            Degradation::Twice { is_unreachable } => SwarmFinding {
-                remedy: is_unreachable.then(check::refuse_second),
-                ..finding(
-                    FindingKind::RunsTwice,
-                    message::runs_twice(service, lasting),
-                )
-            },
-            Degradation::Overlap => SwarmFinding {
-                remedy: None,
-                ..finding(FindingKind::RunsTwice, message::overlap(service, lasting))
-                    .rated(FindingSeverity::Low)
-            },
-            Degradation::TwoWriters(storage) => {
-                let text = message::two_writers(service, storage, lasting);
-                let mut one = finding(FindingKind::TwoWriters, text.masked(self.simulation.mask()));
-                let update = swarm
-                    .kernel
-                    .store
-                    .service_by_name(service)
-                    .and_then(|it| it.spec.update);
-                if update.unwrap_or_default().order == UpdateOrder::StopFirst {
-                    one.remedy = Some(message::lock_storage());
-                }
-                one
-            }
-            Degradation::NoQuorum(quorum, down) => {
-                let (left, total) = (quorum.left() as u64, quorum.total as u64);
-                let message = message::quorum_lost(lasting, down, left, total);
-                SwarmFinding {
-                    remedy: Some(quorum_remedy(total)),
-                    ..finding(FindingKind::Quorum, message)
-                }
-            }
-        };
+
         Some(SwarmFinding {
             lasting_ns,
             from: period.from.max(self.since),
-            is_over: period.until.is_some(),
-            ..finding
+            is_over,
+            ..self.of_degradation(service, &period.kind, Duration(briefly(lasting_ns)))
         })
+    }
+
+    /// Chooses the kind, the message and the remedy of the finding for a degradation.
+    fn of_degradation(
+        &self,
+        service: &str,
+        degradation: &Degradation,
+        lasting: Duration,
+    ) -> SwarmFinding {
+        match degradation {
+            Degradation::Twice { is_unreachable } => {
+                let message = message::runs_twice(service, lasting);
+                SwarmFinding {
+                    remedy: is_unreachable.then(check::refuse_second),
+                    ..SwarmFinding::new(FindingKind::RunsTwice, service, message)
+                }
+            }
+            Degradation::Overlap => {
+                let message = message::overlap(service, lasting);
+                SwarmFinding {
+                    remedy: None,
+                    severity: FindingSeverity::Low,
+                    ..SwarmFinding::new(FindingKind::RunsTwice, service, message)
+                }
+            }
+            Degradation::TwoWriters(storage) => {
+                let message =
+                    message::two_writers(service, storage, lasting).masked(self.simulation.mask());
+                let mut finding = SwarmFinding::new(FindingKind::TwoWriters, service, message);
+
+                let store = &self.simulation.swarm().kernel.store;
+                let update = store.service_by_name(service).and_then(|it| it.spec.update);
+                if update.unwrap_or_default().order == UpdateOrder::StopFirst {
+                    finding.remedy = Some(message::lock_storage());
+                }
+                finding
+            }
+            Degradation::NoQuorum(quorum, down) => {
+                let total = quorum.total as u64;
+                let message = message::quorum_lost(lasting, down, quorum.left() as u64, total);
+                SwarmFinding {
+                    remedy: Some(quorum_remedy(total)),
+                    ..SwarmFinding::new(FindingKind::Quorum, service, message)
+                }
+            }
+        }
     }
 }
 
 impl SwarmFinding {
     /// Returns the finding about the requests of a client, if any have failed.
     pub(crate) fn requests(client: &str, failed: u64, sent: u64) -> Option<Self> {
-        let message = || message::requests_fail(client, failed, sent);
-        (failed > 0).then(|| Self {
+        if failed == 0 {
+            return None;
+        }
+
+        let message = message::requests_fail(client, failed, sent);
+        Some(Self {
             failed_count: failed,
-            ..Self::new(FindingKind::Requests, client, message())
+            ..Self::new(FindingKind::Requests, client, message)
         })
     }
 
     pub(crate) fn locked(node: &str) -> Self {
         Self::new(FindingKind::Locked, node, message::locked(node))
     }
+
+    fn never_available(service: &str) -> Self {
+        let message = cause::never_available(service);
+        Self {
+            remedy: None,
+            severity: FindingSeverity::High,
+            ..Self::new(FindingKind::Outage, service, message)
+        }
+    }
+
+    /// Returns the finding for an outage that will not end by itself. Its duration only depends on
+    /// when the run ended, so the message omits it.
+    fn permanent_outage(service: &str, outage: &ServiceOutage) -> Self {
+        Self::from_outage(service, outage, message::still_down(service))
+            .rated(FindingSeverity::High)
+    }
+
+    /// Returns the finding for an outage that has ended or may still end. It is rated without the
+    /// time that a wait for a network has added.
+    fn temporary_outage(service: &str, outage: &ServiceOutage, network_wait_ns: u64) -> Self {
+        let lasting = Duration(briefly(outage.lasting_ns));
+        let message = if outage.until_ns.is_some() {
+            message::outage(service, lasting)
+        } else {
+            cause::is_down(service, lasting)
+        };
+
+        let severity = FindingSeverity::of_outage(outage.lasting_ns - network_wait_ns);
+        Self::from_outage(service, outage, message).rated(severity)
+    }
+
+    fn from_outage(service: &str, outage: &ServiceOutage, message: Message) -> Self {
+        Self {
+            lasting_ns: outage.lasting_ns,
+            from: outage.from_ns,
+            is_over: outage.until_ns.is_some(),
+            ..Self::new(FindingKind::Outage, service, outage.with_place(message))
+        }
+    }
+}
+
+/// Returns the kind of the problem that keeps a service under-replicated, if it has one.
+fn shortage_kind(problems: &[ServiceProblem], service: &str) -> Option<FindingKind> {
+    problems
+        .iter()
+        .find(|problem| problem.service == service && problem.kind.is_shortage())
+        .map(|problem| problem.kind)
 }
 
 /// Keeps the worst finding of each kind and subject, and sorts the result by descending severity.
-pub(crate) fn worst_first(mut all: Vec<SwarmFinding>) -> Vec<SwarmFinding> {
-    all.order_by(|a, b| {
-        ((a.kind, &a.subject).cmp(&(b.kind, &b.subject))).then(b.harm().cmp(&a.harm()))
+pub(crate) fn worst_first(mut findings: Vec<SwarmFinding>) -> Vec<SwarmFinding> {
+    findings.order_by(|a, b| {
+        let by_kind_and_subject = (a.kind, &a.subject).cmp(&(b.kind, &b.subject));
+        by_kind_and_subject.then(b.harm().cmp(&a.harm()))
     });
-    all.dedup_by(|a, b| {
-        // The merged finding is ongoing if either one is, even if the worse one has ended.
-        b.is_over &= !a.is_like(b) || a.is_over;
-        a.is_like(b)
+
+    findings.dedup_by(|finding, kept| {
+        let is_duplicate = finding.is_like(kept);
+        if is_duplicate {
+            // The merged finding is ongoing if either one is, even if the worse one has ended.
+            kept.is_over &= finding.is_over;
+        }
+        is_duplicate
     });
-    all.order_by(|a, b| b.severity.cmp(&a.severity));
-    all
+
+    findings.order_by(|a, b| b.severity.cmp(&a.severity));
+    findings
 }
 
 fn hostname(swarm: &Swarm, node: NodeId) -> String {
@@ -309,14 +391,16 @@ pub(crate) fn outage_remedy(swarm: &Swarm, service: &Service) -> Option<Message>
         .filter(|it| it.is_wanted())
         .map(|it| it.node_id)
         .collect();
-    if nodes.windows(2).any(|pair| pair[0] != pair[1]) {
+
+    let is_spread = nodes.windows(2).any(|pair| pair[0] != pair[1]);
+    if is_spread {
         None
     } else if has_local_data(&service.spec.task) {
         Some(check::share_data())
     } else if let [node, _, ..] = nodes[..] {
         // Suggest allowing more nodes only if the tasks share a real node, not if they are all
         // pending.
-        node.map(|_| check::allow_more_nodes())
+        node.is_some().then(check::allow_more_nodes)
     } else {
         Some(check::spread_replicas())
     }
@@ -324,8 +408,9 @@ pub(crate) fn outage_remedy(swarm: &Swarm, service: &Service) -> Option<Message>
 
 /// Returns advice against a lost quorum for a swarm with `total` managers.
 pub(crate) fn quorum_remedy(total: u64) -> Message {
-    match total.saturating_sub(1) / 2 {
+    let tolerated_failures = total.saturating_sub(1) / 2;
+    match tolerated_failures {
         0 => message::more_managers(),
-        spare => cluster::keep_majority(total, spare),
+        _ => cluster::keep_majority(total, tolerated_failures),
     }
 }

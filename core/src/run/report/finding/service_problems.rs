@@ -3,8 +3,9 @@
 use super::{FindingKind, FindingSeverity, SwarmFinding, SwarmObserver};
 use crate::base::units::Duration;
 use crate::node::proxy_config;
+use crate::run::report::pitfalls;
+use crate::run::report::problems::{self, RestartLoop};
 use crate::run::report::stalls::{self, Stall, StallKind};
-use crate::run::report::{pitfalls, problems};
 use crate::state::message::{
     CommandLine, Message, finding, joined, placement, problem, service as message,
 };
@@ -29,37 +30,15 @@ pub(crate) struct ServiceProblem {
 }
 
 impl ServiceProblem {
-    /// Describes a trouble by the reasons in `first`, followed by those of the stalls whose kinds
-    /// are in `causes`. The caller fills in the numbers of tasks.
-    fn of_stalls(
-        kind: FindingKind,
-        service: &Service,
-        stalls: &[Stall],
-        causes: &[StallKind],
-        first: Vec<Message>,
-    ) -> Self {
-        let own = || stalls.iter().filter(|it| causes.contains(&it.kind));
-        let reasons = first.into_iter().chain(own().map(|it| it.message.clone()));
-        Self {
-            kind,
-            service: service.name().to_owned(),
-            running: 0,
-            wanted: 0,
-            why: joined(reasons, placement::reasons),
-            remedy: own().next_back().map(|it| it.remedy.clone()),
-            is_unplaced: false,
-            awaits_health: false,
-        }
-    }
-
     pub(crate) fn finding(&self) -> SwarmFinding {
-        let (service, why) = (&self.service, self.why.clone());
+        let service = &self.service;
         let counts = || problem::tasks_missing(service, self.running, self.wanted);
-        let message = match why {
+        let message = match self.why.clone() {
             Some(why) if self.kind.is_shortage() => placement::reasons(counts(), why),
             Some(why) => finding::within(service, why),
             None => counts(),
         };
+
         let mut finding = SwarmFinding::new(self.kind, service, message);
         finding.remedy = self.remedy.clone().or(finding.remedy);
         if self.kind.is_shortage() {
@@ -69,6 +48,59 @@ impl ServiceProblem {
             finding.severity = FindingSeverity::High;
         }
         finding
+    }
+}
+
+/// The task counts and the stalls of a service, from which its problems are made.
+struct ServiceDiagnosis<'s> {
+    service: &'s Service,
+    status: ServiceStatus,
+    stalls: Vec<Stall>,
+}
+
+impl<'s> ServiceDiagnosis<'s> {
+    fn new(swarm: &Swarm, service: &'s Service) -> Self {
+        Self {
+            service,
+            status: ServiceStatus::of(swarm, service),
+            stalls: stalls::of_service(swarm, service),
+        }
+    }
+
+    fn has_stall(&self, kind: StallKind) -> bool {
+        self.stalls.iter().any(|stall| stall.kind == kind)
+    }
+
+    /// Whether tasks are stuck for another reason than that no node fits them.
+    fn has_blocked_tasks(&self) -> bool {
+        self.has_stall(StallKind::NoAddress)
+            || self.has_stall(StallKind::GivenUp)
+            || self.has_stall(StallKind::Job)
+    }
+
+    /// Describes a problem by `first_reasons`, followed by the stalls whose kinds are in `causes`.
+    /// The last of those stalls gives the remedy.
+    fn problem(
+        &self,
+        kind: FindingKind,
+        causes: &[StallKind],
+        first_reasons: Vec<Message>,
+    ) -> ServiceProblem {
+        let stalls = || self.stalls.iter().filter(|it| causes.contains(&it.kind));
+        let reasons = first_reasons
+            .into_iter()
+            .chain(stalls().map(|it| it.message.clone()));
+
+        ServiceProblem {
+            kind,
+            service: self.service.name().to_owned(),
+            running: self.status.started(),
+            wanted: self.status.wanted,
+            why: joined(reasons, placement::reasons),
+            remedy: stalls().next_back().map(|it| it.remedy.clone()),
+            is_unplaced: false,
+            awaits_health: false,
+        }
     }
 }
 
@@ -95,71 +127,94 @@ impl SwarmObserver<'_> {
         if swarm.runs_now_and_then(service) {
             return Vec::new();
         }
-        let status = ServiceStatus::of(swarm, service);
-        let stalls = stalls::of_service(swarm, service);
+
+        let diagnosis = ServiceDiagnosis::new(swarm, service);
         let loops = problems::loops_of(self.simulation, service);
-        let has = |kind| stalls.iter().any(|it| it.kind == kind);
-        let trouble = |kind, causes: &[StallKind], first: Vec<Message>| ServiceProblem {
-            running: status.started(),
-            wanted: status.wanted,
-            ..ServiceProblem::of_stalls(kind, service, &stalls, causes, first)
+        let shortage = self
+            .loop_problem(&diagnosis, &loops)
+            .or_else(|| self.shortage_problem(&diagnosis));
+        let reports_pitfalls = shortage.is_none() && diagnosis.has_stall(StallKind::Pitfall);
+
+        let mut problems = Vec::from_iter(shortage);
+        problems.extend(self.update_problem(&diagnosis));
+        if reports_pitfalls {
+            let causes = [StallKind::Pitfall];
+            problems.push(diagnosis.problem(FindingKind::Pitfall, &causes, Vec::new()));
+        }
+        problems
+    }
+
+    /// Returns one problem for all restart loops of a service, if it has any.
+    fn loop_problem(
+        &self,
+        diagnosis: &ServiceDiagnosis<'_>,
+        loops: &[RestartLoop],
+    ) -> Option<ServiceProblem> {
+        let first_loop = loops.first()?;
+        let symptom = if first_loop.state == TaskState::Rejected {
+            message::keeps_being_rejected()
+        } else {
+            message::keeps_restarting()
         };
-        let error = || self.last_error(service).into_iter();
-        let mut found = Vec::new();
+        let mut reasons = vec![symptom];
+        reasons.extend(self.last_error(diagnosis.service));
 
-        let lacks_tasks = status.started() < status.wanted;
-        let is_held_up =
-            has(StallKind::NoAddress) || has(StallKind::GivenUp) || has(StallKind::Job);
-        if let Some(endless) = loops.first() {
-            let what = if endless.state == TaskState::Rejected {
-                message::keeps_being_rejected()
-            } else {
-                message::keeps_restarting()
-            };
-            let reasons = [what].into_iter().chain(error());
-            let mut one = trouble(FindingKind::Loop, SHORTAGE, reasons.collect());
-            // Do not count tasks in a restart loop as running, even if one happens to run right
-            // now.
-            let lost: usize = loops.iter().map(|it| it.tasks.len()).sum();
-            one.running = one.running.min(one.wanted.saturating_sub(lost as u64));
-            one.remedy = one.remedy.or_else(|| Some(endless.remedy.clone()));
-            found.push(one);
-        } else if is_held_up
-            || has(StallKind::Unplaced)
-            || lacks_tasks
-                && (self.has_waited || has(StallKind::Update) || Quorum::lost(swarm).is_some())
+        let mut problem = diagnosis.problem(FindingKind::Loop, SHORTAGE, reasons);
+        problem.remedy = problem.remedy.or_else(|| Some(first_loop.remedy.clone()));
+
+        // Do not count tasks in a restart loop as running, even if one happens to run right now.
+        let looping_count: usize = loops.iter().map(|it| it.tasks.len()).sum();
+        let running_max = problem.wanted.saturating_sub(looping_count as u64);
+        problem.running = problem.running.min(running_max);
+        Some(problem)
+    }
+
+    /// Whether a service lacks tasks that do not count as still starting.
+    fn stays_under_replicated(&self, diagnosis: &ServiceDiagnosis<'_>) -> bool {
+        if diagnosis.has_blocked_tasks() || diagnosis.has_stall(StallKind::Unplaced) {
+            return true;
+        }
+        if diagnosis.status.started() >= diagnosis.status.wanted {
+            return false;
+        }
+
+        self.has_waited
+            || diagnosis.has_stall(StallKind::Update)
+            || Quorum::lost(self.simulation.swarm()).is_some()
+    }
+
+    /// Returns the problem of a service that stays under-replicated without a restart loop.
+    fn shortage_problem(&self, diagnosis: &ServiceDiagnosis<'_>) -> Option<ServiceProblem> {
+        if !self.stays_under_replicated(diagnosis) {
+            return None;
+        }
+
+        let service = diagnosis.service;
+        let unplaced_count = stalls::unplaced(self.simulation.swarm(), service).len() as u64;
+        let is_only_unplaced = unplaced_count > 0
+            && diagnosis.status.started() + unplaced_count >= diagnosis.status.wanted
+            && !diagnosis.has_blocked_tasks();
+
+        let kind = if diagnosis.has_stall(StallKind::GivenUp) {
+            FindingKind::RestartsUsedUp
+        } else {
+            FindingKind::Short
+        };
+        let mut reasons = Vec::new();
+        if !is_only_unplaced {
+            reasons.extend(self.last_error(service));
+        }
+        let mut problem = diagnosis.problem(kind, SHORTAGE, reasons);
+        problem.is_unplaced = is_only_unplaced;
+
+        if problem.why.is_none()
+            && let Some(wait_ns) = self.health_wait_ns(service)
         {
-            let unplaced = stalls::unplaced(swarm, service).len() as u64;
-            let is_unplaced =
-                unplaced > 0 && status.started() + unplaced >= status.wanted && !is_held_up;
-            let kind = if has(StallKind::GivenUp) {
-                FindingKind::RestartsUsedUp
-            } else {
-                FindingKind::Short
-            };
-            let reasons = error().filter(|_| !is_unplaced);
-            let mut one = trouble(kind, SHORTAGE, reasons.collect());
-            if let Some(wait_ns) = self.health_wait_ns(service).filter(|_| one.why.is_none()) {
-                one.why = Some(finding::awaits_health(Duration(wait_ns)));
-                (one.remedy, one.awaits_health) = (Some(finding::add_start_period()), true);
-            }
-            found.push(ServiceProblem { is_unplaced, ..one });
+            problem.why = Some(finding::awaits_health(Duration(wait_ns)));
+            problem.remedy = Some(finding::add_start_period());
+            problem.awaits_health = true;
         }
-
-        found.extend(
-            self.update_problem(service, &stalls)
-                .map(|it| ServiceProblem {
-                    running: status.started(),
-                    wanted: status.wanted,
-                    ..it
-                }),
-        );
-
-        if has(StallKind::Pitfall) && !found.iter().any(|it| it.kind.is_shortage()) {
-            let pitfalls = &[StallKind::Pitfall];
-            found.push(trouble(FindingKind::Pitfall, pitfalls, Vec::new()));
-        }
-        found
+        Some(problem)
     }
 
     /// Returns the failed update of a service whose tasks run only now and then. [`Self::troubles`]
@@ -171,46 +226,45 @@ impl SwarmObserver<'_> {
         if !swarm.runs_now_and_then(service) || matches!(state, Updating | Completed) {
             return None;
         }
-        // Its tasks are meant to end, so none is missing.
-        let wanted = ServiceStatus::of(swarm, service).wanted;
+
+        let diagnosis = ServiceDiagnosis::new(swarm, service);
         Some(ServiceProblem {
-            running: wanted,
-            wanted,
+            // The tasks of this service are meant to end, so none is missing.
+            running: diagnosis.status.wanted,
             remedy: Some(message::ignore_early_end()),
-            ..self.update_problem(service, &stalls::of_service(swarm, service))?
+            ..self.update_problem(&diagnosis)?
         })
     }
 
-    /// Returns the update of a service that is stuck, paused or rolled back, without the numbers of
-    /// tasks.
-    fn update_problem(&self, service: &Service, stalls: &[Stall]) -> Option<ServiceProblem> {
+    /// Returns the problem of a service whose update is stuck, paused or rolled back.
+    fn update_problem(&self, diagnosis: &ServiceDiagnosis<'_>) -> Option<ServiceProblem> {
         let swarm = self.simulation.swarm();
-        let has = |kind| stalls.iter().any(|it| it.kind == kind);
-        let trouble = |kind, causes: &[StallKind], first| {
-            ServiceProblem::of_stalls(kind, service, stalls, causes, first)
-        };
-        let error = || self.last_error(service).into_iter();
-        let state = service.update_status.as_ref().map(|it| it.state);
-        if has(StallKind::Update) {
-            Some(trouble(FindingKind::UpdateStuck, UPDATE, Vec::new()))
-        } else if has(StallKind::Stopped) {
-            let reasons = error().filter(|_| state == Some(UpdateState::Paused));
-            Some(trouble(
-                FindingKind::UpdatePaused,
-                UPDATE,
-                reasons.collect(),
-            ))
-        } else if swarm.kernel.incidents.has_rollback(service.id, self.since) {
-            let reasons = error().chain([message::deployment_rolled_back()]);
+        let service = diagnosis.service;
+
+        if diagnosis.has_stall(StallKind::Update) {
+            return Some(diagnosis.problem(FindingKind::UpdateStuck, UPDATE, Vec::new()));
+        }
+
+        if diagnosis.has_stall(StallKind::Stopped) {
+            let reasons = match service.update_status.as_ref().map(|it| it.state) {
+                Some(UpdateState::Paused) => Vec::from_iter(self.last_error(service)),
+                _ => Vec::new(),
+            };
+            return Some(diagnosis.problem(FindingKind::UpdatePaused, UPDATE, reasons));
+        }
+
+        if swarm.kernel.incidents.has_rollback(service.id, self.since) {
+            let mut reasons = Vec::from_iter(self.last_error(service));
+            reasons.push(message::deployment_rolled_back());
             let list = CommandLine::with("docker service ps --no-trunc", service.name());
             let remedy = stalls::possible_remedy(swarm, message::see_failed_tasks(list));
-            Some(ServiceProblem {
+            return Some(ServiceProblem {
                 remedy: Some(remedy),
-                ..trouble(FindingKind::RolledBack, &[], reasons.collect())
-            })
-        } else {
-            None
+                ..diagnosis.problem(FindingKind::RolledBack, &[], reasons)
+            });
         }
+
+        None
     }
 
     /// Returns the delay before the first health check, if a task of the service is still waiting
@@ -219,10 +273,10 @@ impl SwarmObserver<'_> {
         let context = &self.simulation.swarm().kernel;
         context.store.tasks_of_service(service.id).find_map(|task| {
             let wait_ns = task.spec.container.healthcheck.as_ref()?.first_wait_ns()?;
-            (task.is_wanted()
+            let is_waiting = task.is_wanted()
                 && task.status.state == TaskState::Starting
-                && context.now.since(task.status.timestamp) <= wait_ns)
-                .then_some(wait_ns)
+                && context.now.since(task.status.timestamp) <= wait_ns;
+            is_waiting.then_some(wait_ns)
         })
     }
 
@@ -230,19 +284,21 @@ impl SwarmObserver<'_> {
     /// image or proxy config.
     fn last_error(&self, service: &Service) -> Option<Message> {
         let context = &self.simulation.swarm().kernel;
-        let tasks = context.store.tasks_of_service(service.id);
-        let failed =
-            tasks.filter(|it| it.status.state > TaskState::Complete && !it.status.err.is_empty());
-        let last = failed.max_by_key(|it| it.status.timestamp)?;
-        let mut mistakes = image_mistakes(service.name(), &last.spec.container);
-        mistakes.retain(|_| uses_well_known(&context.settings));
-        let error = [finding::task_failed(&last.shown_error(&context.mask))]
-            .into_iter()
-            .chain(mistakes);
-        joined(
-            error.chain(proxy_config::refusal(context, last).map(|it| it.masked(&context.mask))),
-            placement::reasons,
-        )
+        let last_failed = context
+            .store
+            .tasks_of_service(service.id)
+            .filter(|task| task.status.state > TaskState::Complete && !task.status.err.is_empty())
+            .max_by_key(|task| task.status.timestamp)?;
+
+        let error = last_failed.shown_error(&context.mask);
+        let mut reasons = vec![finding::task_failed(&error)];
+        if uses_well_known(&context.settings) {
+            reasons.extend(image_mistakes(service.name(), &last_failed.spec.container));
+        }
+        if let Some(refusal) = proxy_config::refusal(context, last_failed) {
+            reasons.push(refusal.masked(&context.mask));
+        }
+        joined(reasons, placement::reasons)
     }
 }
 
@@ -261,14 +317,20 @@ const UPDATE: &[StallKind] = &[StallKind::Update, StallKind::Stopped];
 /// healthy. It is false for zero replicas, and for a restart limit that its window makes
 /// unreachable. This is a fast path: in a large swarm, a failure leaves most services untouched.
 fn is_untouched(swarm: &Swarm, service: &Service) -> bool {
-    let mut tasks = swarm.kernel.store.tasks_of_service(service.id);
-    let count = tasks.try_fold(0, |count, task| {
-        let runs = [task.desired_state, task.status.state] == [TaskState::Running; 2];
-        (runs && swarm.is_healthy(task)).then_some(count + 1)
-    });
-    count.is_some_and(|replicas| {
-        replicas > 0 && service.spec.mode == ServiceMode::Replicated { replicas }
-    }) && service.update_status.is_none()
-        && service.previous_spec.is_none()
+    let mut replicas = 0;
+    for task in swarm.kernel.store.tasks_of_service(service.id) {
+        let is_running =
+            task.desired_state == TaskState::Running && task.status.state == TaskState::Running;
+        if !is_running || !swarm.is_healthy(task) {
+            return false;
+        }
+        replicas += 1;
+    }
+
+    let has_desired_tasks =
+        replicas > 0 && service.spec.mode == ServiceMode::Replicated { replicas };
+    let was_updated = service.update_status.is_some() || service.previous_spec.is_some();
+    has_desired_tasks
+        && !was_updated
         && !pitfalls::endless_attempts(&service.spec.task.restart.unwrap_or_default())
 }

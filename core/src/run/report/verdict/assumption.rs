@@ -10,6 +10,13 @@ use crate::state::context::GapKind;
 /// and skipped files are all named.
 const SUBJECTS_SHOWN: usize = 4;
 
+/// The texts of one [`AssumptionKind`].
+struct AssumptionRow {
+    id: &'static str,
+    what: &'static str,
+    remedy: &'static str,
+}
+
 /// Declares [`AssumptionKind`]. A row has the ID, what is assumed, and how the user can avoid the
 /// assumption.
 macro_rules! assumptions {
@@ -25,7 +32,11 @@ macro_rules! assumptions {
             /// All kinds.
             pub const ALL: &[Self] = &[$(Self::$name),*];
 
-            const ROWS: &[[&str; 3]] = &[$([$id, $what, $remedy]),*];
+            const ROWS: &[AssumptionRow] = &[$(AssumptionRow {
+                id: $id,
+                what: $what,
+                remedy: $remedy,
+            }),*];
         }
     };
 }
@@ -193,17 +204,17 @@ assumptions! {
 impl AssumptionKind {
     /// Returns the stable name of this kind, such as `health-check`.
     pub const fn as_str(self) -> &'static str {
-        Self::ROWS[self as usize][0]
+        Self::ROWS[self as usize].id
     }
 
     /// Returns a clause that states the assumption.
     pub const fn what(self) -> &'static str {
-        Self::ROWS[self as usize][1]
+        Self::ROWS[self as usize].what
     }
 
     /// Returns how the user can avoid the assumption, usually with an option or a scenario key.
     pub const fn remedy(self) -> &'static str {
-        Self::ROWS[self as usize][2]
+        Self::ROWS[self as usize].remedy
     }
 
     /// Returns the assumption that a run makes for something that it cannot simulate. Returns
@@ -248,28 +259,34 @@ impl std::fmt::Display for Assumption {
             || self.is(AssumptionKind::ComposeFiles)
             || self.is(AssumptionKind::Unstated)
             || self.is(AssumptionKind::Unsearched);
-        let count = if self.is_of_variables() || is_of_files {
+        let shown_max = if self.is_of_variables() || is_of_files {
             usize::MAX
         } else {
             SUBJECTS_SHOWN
         };
-        let (shown, more) = self.subjects.split_at(self.subjects.len().min(count));
-        write!(
-            f,
-            "{}{}{}",
-            self.what,
-            if shown.is_empty() { "" } else { ": " },
-            shown.join(", ")
-        )?;
-        if more.is_empty() {
-            Ok(())
-        } else {
-            write!(f, " and {} more", more.len())
+        let (shown, more) = self.subjects.split_at(self.subjects.len().min(shown_max));
+
+        f.write_str(&self.what)?;
+        if !shown.is_empty() {
+            write!(f, ": {}", shown.join(", "))?;
         }
+        if !more.is_empty() {
+            write!(f, " and {} more", more.len())?;
+        }
+        Ok(())
     }
 }
 
 impl Assumption {
+    fn new(kind: AssumptionKind, subjects: Vec<String>) -> Self {
+        Self {
+            kind: kind.as_str().to_owned(),
+            what: kind.what().to_owned(),
+            subjects,
+            remedy: kind.remedy().to_owned(),
+        }
+    }
+
     /// Whether the assumption names variables that are not set.
     pub fn is_of_variables(&self) -> bool {
         self.is(AssumptionKind::Variable) || self.is(AssumptionKind::MadeUpVariable)
@@ -279,14 +296,16 @@ impl Assumption {
         self.kind == kind.as_str()
     }
 
-    /// Merges this assumption into `all`, which has one entry for each kind.
-    pub fn merge_into(self, all: &mut Vec<Self>) {
-        let Some(known) = all.iter_mut().find(|it| it.kind == self.kind) else {
-            return all.push(self);
+    /// Merges this assumption into `assumptions`, which has one entry for each kind.
+    pub fn merge_into(self, assumptions: &mut Vec<Self>) {
+        let Some(existing) = assumptions.iter_mut().find(|it| it.kind == self.kind) else {
+            assumptions.push(self);
+            return;
         };
+
         for subject in self.subjects {
-            if !known.subjects.contains(&subject) {
-                known.subjects.push(subject);
+            if !existing.subjects.contains(&subject) {
+                existing.subjects.push(subject);
             }
         }
     }
@@ -302,24 +321,16 @@ impl Verdict {
     ) {
         let subjects: FlatSet<String> = subjects.into_iter().collect();
         match self.assumed.iter_mut().find(|it| it.is(kind)) {
-            Some(known) => known.subjects.extend(subjects),
+            Some(existing) => existing.subjects.extend(subjects),
             None if subjects.is_empty() => {}
-            None => self.assumed.push(Assumption {
-                kind: kind.as_str().to_owned(),
-                what: kind.what().to_owned(),
-                subjects: subjects.into_iter().collect(),
-                remedy: kind.remedy().to_owned(),
-            }),
+            None => self
+                .assumed
+                .push(Assumption::new(kind, subjects.into_iter().collect())),
         }
     }
 
     /// Adds an assumption that names no particular service, image or file.
     pub(crate) fn assume_in_general(&mut self, kind: AssumptionKind) {
-        self.assumed.push(Assumption {
-            kind: kind.as_str().to_owned(),
-            what: kind.what().to_owned(),
-            subjects: Vec::new(),
-            remedy: kind.remedy().to_owned(),
-        });
+        self.assumed.push(Assumption::new(kind, Vec::new()));
     }
 }

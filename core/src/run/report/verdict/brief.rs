@@ -18,6 +18,38 @@ const WIDTH: usize = 100;
 const OFFER_LINE_COUNT: usize = 3;
 /// The most names of variables or services in a line.
 const NAME_COUNT_MAX: usize = 12;
+/// The most open questions that are spelled out, unless the command was aborted.
+const OPEN_QUESTION_COUNT_MAX: usize = 2;
+/// A finding without an explanation names at most this many similar ones, and else counts them.
+const SIMILAR_NAME_COUNT_MAX: usize = 2;
+
+/// How much a short report shows.
+struct BriefLayout {
+    /// The number of findings that are explained.
+    explained_count: usize,
+    /// Whether the parts of the command have their compact form.
+    is_compact: bool,
+}
+
+/// The layouts that are tried in order until the report fits [`LINE_COUNT_MAX`].
+const LAYOUTS: [BriefLayout; 4] = [
+    BriefLayout {
+        explained_count: WORST_COUNT,
+        is_compact: false,
+    },
+    BriefLayout {
+        explained_count: WORST_COUNT,
+        is_compact: true,
+    },
+    BriefLayout {
+        explained_count: 2,
+        is_compact: true,
+    },
+    BriefLayout {
+        explained_count: 1,
+        is_compact: true,
+    },
+];
 
 /// The assumptions that even the short report spells out, because they mean that the simulated
 /// input may not be what the user thinks.
@@ -41,18 +73,38 @@ const NEVER_FOLDED: &[AssumptionKind] = &[
     AssumptionKind::DeployOrder,
 ];
 
+/// The kind of report that a list of findings opens.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum ReportLength {
+    Full,
+    /// The short report, which explains only the first findings.
+    Short {
+        explained_count: usize,
+    },
+}
+
+/// The errors and findings with which a report opens.
+struct OpeningList {
+    items: Vec<ListItem>,
+    /// The number of minor findings that are left out.
+    hidden_count: usize,
+}
+
 impl Verdict {
     /// Inserts the worst findings at the start of a document that has been through
     /// [`Self::append_to`].
     pub(crate) fn with_worst_first(&self, mut document: Document) -> Document {
-        let (items, _) = self.items(WORST_COUNT, true);
-        self.conclude(&mut document, &items);
+        let items = self.opening_list(ReportLength::Full).items;
+        self.set_headline(&mut document, &items);
         self.drop_repetitions(&mut document);
         document.parts.splice(..0, self.opening(items));
+
         // If the command passes, turn failing test cases into warnings. That includes those of a
         // requirement whose violation is intended.
-        for case in document.cases.iter_mut().filter(|_| self.passes) {
-            case.verdict = case.verdict.min(Rating::Warning);
+        if self.passes {
+            for case in &mut document.cases {
+                case.verdict = case.verdict.min(Rating::Warning);
+            }
         }
         document
     }
@@ -60,33 +112,36 @@ impl Verdict {
     /// Removes from a document the findings, counterexamples and tested fixes that its opening
     /// explains, and each section that has nothing else.
     fn drop_repetitions(&self, document: &mut Document) {
-        let explained = self.ranked().into_iter().map(|it| it[0]);
-        let explained: Vec<_> = explained
-            .filter(|it| it.is_explained_in_full())
-            .map(|it| (it.item(), [it.trial_lines(), it.counterexample_lines()]))
-            .collect();
-        let is_new = |item: &mut ListItem| {
-            if explained.iter().any(|(own, _)| own == item) {
+        let mut explained_items = Vec::new();
+        let mut explained_passages = Vec::new();
+        for finding in self.worst_of_each_group() {
+            if finding.is_explained_in_full() {
+                explained_items.push(finding.item());
+                explained_passages.push(finding.trial_lines());
+                explained_passages.push(finding.counterexample_lines());
+            }
+        }
+
+        let keep_what_is_new = |item: &mut ListItem| {
+            if explained_items.contains(item) {
                 return false;
             }
-            let had_details = !item.details.is_empty();
-            let passages = explained.iter().flat_map(|(_, passages)| passages);
-            for passage in passages.filter(|it| !it.is_empty()) {
-                if let Some(at) = item
-                    .details
-                    .windows(passage.len())
-                    .position(|it| it == passage)
-                {
-                    item.details.drain(at..at + passage.len());
-                }
+            if item.details.is_empty() {
+                return true;
             }
-            !had_details || !item.details.is_empty()
+            for passage in &explained_passages {
+                remove_passage(&mut item.details, passage);
+            }
+            !item.details.is_empty()
         };
+
         for mut part in std::mem::take(&mut document.parts) {
             if let DocumentPart::List(items) = &mut part {
-                items.retain_mut(is_new);
+                items.retain_mut(keep_what_is_new);
                 if items.is_empty() {
-                    (document.parts).pop_if(|it| matches!(it, DocumentPart::Heading(_)));
+                    document
+                        .parts
+                        .pop_if(|previous| matches!(previous, DocumentPart::Heading(_)));
                     continue;
                 }
             }
@@ -94,43 +149,42 @@ impl Verdict {
         }
     }
 
-    /// Returns the short form of a document that has been through [`Self::append_to`]. `own`
-    /// returns the command-specific parts to keep, in a more compact form if its argument is true.
+    /// Returns the short form of a document that has been through [`Self::append_to`].
+    /// `command_parts` returns the command-specific parts to keep, in a more compact form if its
+    /// argument is true.
     pub(crate) fn folded(
         &self,
         mut document: Document,
-        own: &dyn Fn(bool) -> Vec<DocumentPart>,
+        command_parts: &dyn Fn(bool) -> Vec<DocumentPart>,
     ) -> Document {
-        let reserved = if self.fails_only_for_trade_offs() {
+        let reserved_line_count = if self.fails_only_for_trade_offs() {
             OFFER_LINE_COUNT
         } else {
             0
         };
-        let headline = (document.headline.clone(), document.verdict);
-        for (count, is_tight) in [
-            (WORST_COUNT, false),
-            (WORST_COUNT, true),
-            (2, true),
-            (1, true),
-        ] {
-            let (items, hidden_count) = self.items(count, false);
-            let code = items
-                .iter()
-                .flat_map(|it| &it.details)
-                .filter_map(|it| code_of(it));
-            let allowed = LINE_COUNT_MAX - reserved + code.flat_map(str::lines).count();
-            (document.headline, document.verdict) = headline.clone();
-            self.conclude(&mut document, &items);
-            document.parts = self.opening(items);
+        let original_headline = document.headline.clone();
+        let original_rating = document.verdict;
+
+        for layout in LAYOUTS {
+            let list = self.opening_list(ReportLength::Short {
+                explained_count: layout.explained_count,
+            });
+            let line_limit = LINE_COUNT_MAX - reserved_line_count + code_line_count(&list.items);
+
+            document.headline.clone_from(&original_headline);
+            document.verdict = original_rating;
+            self.set_headline(&mut document, &list.items);
+
+            document.parts = self.opening(list.items);
             if self.is_passed_search() {
                 let assumptions = self.unusual_assumptions().map(ListItem::new).collect();
                 document.parts.splice(..0, self.held_under(assumptions));
             }
-            document.parts.extend(own(is_tight));
-            document
-                .parts
-                .push(DocumentPart::List(self.notes(hidden_count)));
-            if text(&document, WIDTH).lines().count() <= allowed {
+            document.parts.extend(command_parts(layout.is_compact));
+            let notes = self.closing_notes(list.hidden_count);
+            document.parts.push(DocumentPart::List(notes));
+
+            if text(&document, WIDTH).lines().count() <= line_limit {
                 break;
             }
         }
@@ -140,49 +194,50 @@ impl Verdict {
     /// Sets the headline and the rating of the document. If a search has findings, its headline
     /// counts the failures and warnings in `items`. Otherwise the headline is kept, and a serious
     /// finding is appended if there is one.
-    fn conclude(&self, document: &mut Document, items: &[ListItem]) {
+    fn set_headline(&self, document: &mut Document, items: &[ListItem]) {
         let count = |rating| items.iter().filter(|it| it.verdict == Some(rating)).count();
-        let (failing, warnings) = (count(Rating::Bad), count(Rating::Warning));
-        match self.certainty {
-            Some(certainty)
-                if certainty.kind != CertaintyKind::NotDecided
-                    && (failing > 0 || !self.findings.is_empty()) =>
-            {
-                let start = match failing {
-                    0 => "The check passes".to_owned(),
-                    1 => "1 finding fails the check".to_owned(),
-                    _ => format!("{failing} findings fail the check"),
-                };
-                let with = match (failing, warnings) {
-                    (_, 0) => String::new(),
-                    (0, _) => format!(" with {}", counted(warnings, "warning")),
-                    (_, 1) => ", and 1 is a warning".to_owned(),
-                    _ => format!(", and {warnings} are warnings"),
-                };
-                // A check also passes if its broken requirements are accepted or intended.
-                let is_any_broken = self.findings.iter().any(|it| it.requirement_word.is_some());
-                document.headline = match failing {
-                    0 if !is_any_broken => {
-                        format!("{start}{with}. No requirement broke {certainty}.")
-                    }
-                    _ if self.error_count() > 0 => format!("{start}{with}."),
-                    _ => format!("{start}{with}. The search played {}.", certainty.played()),
-                };
-                if warnings > 0 {
-                    document.verdict = document.verdict.max(Rating::Warning);
-                }
+        let failing = count(Rating::Bad);
+        let warnings = count(Rating::Warning);
+
+        if let Some(certainty) = self.certainty
+            && certainty.kind != CertaintyKind::NotDecided
+            && (failing > 0 || !self.findings.is_empty())
+        {
+            document.headline = self.search_headline(certainty, failing, warnings);
+            if warnings > 0 {
+                document.verdict = document.verdict.max(Rating::Warning);
             }
-            _ if let Some(worst) = self.headline_finding(document.verdict) => {
-                if !document.headline.contains(&worst.text) {
-                    document.headline = format!(
-                        "{}. But {}.",
-                        document.headline.trim_end_matches('.'),
-                        worst.text
-                    );
-                }
-                document.verdict = Rating::Warning;
+        } else if let Some(worst) = self.headline_finding(document.verdict) {
+            if !document.headline.contains(&worst.text) {
+                let headline = document.headline.trim_end_matches('.');
+                document.headline = format!("{headline}. But {}.", worst.text);
             }
-            _ => {}
+            document.verdict = Rating::Warning;
+        }
+    }
+
+    /// Returns the headline of a search with these numbers of failing findings and of warnings.
+    fn search_headline(&self, certainty: Certainty, failing: usize, warnings: usize) -> String {
+        let result = match failing {
+            0 => "The check passes".to_owned(),
+            1 => "1 finding fails the check".to_owned(),
+            _ => format!("{failing} findings fail the check"),
+        };
+        let summary = match warnings {
+            0 => result,
+            _ if failing == 0 => format!("{result} with {}", counted(warnings, "warning")),
+            1 => format!("{result}, and 1 is a warning"),
+            _ => format!("{result}, and {warnings} are warnings"),
+        };
+
+        // A check also passes if its broken requirements are accepted or intended.
+        let is_any_broken = self.findings.iter().any(|it| it.requirement_word.is_some());
+        if failing == 0 && !is_any_broken {
+            format!("{summary}. No requirement broke {certainty}.")
+        } else if self.error_count() > 0 {
+            format!("{summary}.")
+        } else {
+            format!("{summary}. The search played {}.", certainty.played())
         }
     }
 
@@ -190,174 +245,130 @@ impl Verdict {
     /// without it.
     fn headline_finding(&self, rating: Rating) -> Option<&RatedFinding> {
         use FindingKind as Kind;
-        self.ranked()
-            .iter()
-            .map(|it| it[0])
-            .find(|it| match it.kind {
+        self.worst_of_each_group()
+            .find(|finding| match finding.kind {
                 Kind::Exits | Kind::SharedData | Kind::NoNode | Kind::LargeMachine => {
                     rating != Rating::Bad
                 }
                 Kind::Requests | Kind::Route | Kind::TwoWriters => rating == Rating::Good,
-                _ => rating == Rating::Good && it.severity >= FindingSeverity::High && !it.is_old(),
+                _ => {
+                    rating == Rating::Good
+                        && finding.severity >= FindingSeverity::High
+                        && !finding.is_old()
+                }
             })
     }
 
+    /// Returns the first parts of a report: the generated cluster, if there is one, and `items`.
     fn opening(&self, items: Vec<ListItem>) -> Vec<DocumentPart> {
-        let cluster = self
+        let mut parts: Vec<DocumentPart> = self
             .assumed
             .iter()
-            .filter(|it| it.is(AssumptionKind::Cluster))
-            .flat_map(|it| &it.subjects);
-        let cluster =
-            cluster.map(|it| DocumentPart::Paragraph(format!("Generated cluster: {it}.")));
-        cluster
-            .chain((!items.is_empty()).then_some(DocumentPart::List(items)))
-            .collect()
+            .filter(|assumption| assumption.is(AssumptionKind::Cluster))
+            .flat_map(|assumption| &assumption.subjects)
+            .map(|cluster| DocumentPart::Paragraph(format!("Generated cluster: {cluster}.")))
+            .collect();
+        if !items.is_empty() {
+            parts.push(DocumentPart::List(items));
+        }
+        parts
     }
 
-    /// Returns list items for the errors and findings, and the number of minor findings left out.
-    /// Of the notable findings, the first `explained_count` are explained, or all of them if
-    /// `shows_all`.
-    fn items(&self, explained_count: usize, shows_all: bool) -> (Vec<ListItem>, usize) {
+    /// Lists the errors, the findings, the single points of failure, the stale accepted entries and
+    /// the remarks, in that order.
+    fn opening_list(&self, length: ReportLength) -> OpeningList {
         let mut items = self.error_items();
-        let (mut hidden_count, mut fixes, mut remarks) = (0, FlatSet::new(), Vec::new());
-        for (index, group) in self.ranked().iter().enumerate() {
-            let first = group[0];
-            let is_explained = if shows_all {
-                first.is_explained_in_full()
-            } else {
-                index < explained_count && first.is_notable()
+        let mut remarks = Vec::new();
+        let mut shown_fixes = FlatSet::new();
+        let mut hidden_count = 0;
+
+        for (rank, group) in self.ranked().iter().enumerate() {
+            let worst = group[0];
+            let is_explained = match length {
+                ReportLength::Full => worst.is_explained_in_full(),
+                ReportLength::Short { explained_count } => {
+                    rank < explained_count && worst.is_notable()
+                }
             };
-            if is_explained
-                || first.fails
-                || first.needs_slow_node
-                || first.is_notable() && first.severity > FindingSeverity::Low
-            {
-                let fix = first
-                    .review
-                    .as_ref()
-                    .and_then(|it| it.change.as_ref())
-                    .filter(|_| is_explained);
-                let mut item = item_of(
-                    group,
-                    is_explained,
-                    fix.is_some_and(|it| !fixes.insert(&it.what)),
-                );
-                item.details.extend(self.entry_lines(group));
-                items.push(item);
-            } else if let (FindingKind::Exits, Some(remedy)) = (first.kind, &first.remedy) {
-                remarks.push(ListItem::new(format!("Note: {}. So {remedy}.", first.text)));
-            } else if !shows_all && first.kind.is_remark() && !first.is_intended() {
-                remarks.push(ListItem::new(format!("Note: {}.", first.text)));
+
+            if is_explained {
+                items.push(explained_item(group, &mut shown_fixes).with(self.entry_lines(group)));
+            } else if worst.is_always_listed() {
+                items.push(unexplained_item(group).with(self.entry_lines(group)));
+            } else if let Some(remark) = worst.remark(length) {
+                remarks.push(ListItem::new(remark));
             } else {
                 hidden_count += 1;
             }
         }
-        items.extend(
-            [true, false]
-                .into_iter()
-                .filter_map(|fails| self.single_points_of_failure(fails)),
-        );
-        let stale = self.stale.iter().map(|id| {
-            format!("The accepted entry {id} is stale. Remove it if its finding is fixed.")
-        });
-        items.extend(stale.map(|it| ListItem::judged(Rating::Warning, it)));
+
+        items.extend(self.single_point_items());
+        for id in &self.stale {
+            let text =
+                format!("The accepted entry {id} is stale. Remove it if its finding is fixed.");
+            items.push(ListItem::judged(Rating::Warning, text));
+        }
         items.append(&mut remarks);
-        (items, hidden_count)
+
+        OpeningList {
+            items,
+            hidden_count,
+        }
     }
 
     /// Returns the lines that help to maintain the file of accepted findings: the ID and severity
     /// of each finding that fails, or whose entry has an owner, ticket or expiry date. Returns none
     /// unless [`Self::gate`] was called.
     fn entry_lines(&self, findings: &[&RatedFinding]) -> Vec<String> {
-        let failing = findings
+        if !self.is_gated {
+            return Vec::new();
+        }
+
+        findings
             .iter()
-            .filter(|it| self.is_gated && (it.fails || it.acceptance.is_some()));
-        let line = |it: &&RatedFinding| {
-            let expiry = it.acceptance.as_ref().map(|it| format!(", {}", it.line()));
-            format!(
-                "ID: {} ({}){}",
-                it.id,
-                it.severity,
-                expiry.unwrap_or_default()
-            )
-        };
-        failing.map(line).collect()
+            .filter(|finding| finding.fails || finding.acceptance.is_some())
+            .map(|finding| {
+                let line = format!("ID: {} ({})", finding.id, finding.severity);
+                match &finding.acceptance {
+                    Some(terms) => format!("{line}, {}", terms.line()),
+                    None => line,
+                }
+            })
+            .collect()
     }
 
-    /// Returns one list item that sums up the single points of failure. `fails` selects either the
-    /// services that fail the verdict or the services that only get a warning.
-    fn single_points_of_failure(&self, fails: bool) -> Option<ListItem> {
-        let obvious = || {
-            self.findings
-                .iter()
-                .filter(|it| it.accepted.is_none() && it.is_obvious())
-        };
-        let failing: FlatSet<_> = obvious()
-            .filter(|it| it.fails)
-            .map(RatedFinding::service)
-            .collect();
-        let accepted = self
+    /// Sums up the single points of failure, which are the findings that follow from having one
+    /// replica or one node. One item has the services that fail the verdict, and one has those that
+    /// only get a warning.
+    fn single_point_items(&self) -> Vec<ListItem> {
+        let (accepted, open): (Vec<&RatedFinding>, Vec<&RatedFinding>) = self
             .findings
             .iter()
-            .filter(|it| it.accepted.is_some() && it.is_obvious());
-        let accepted: FlatSet<_> = accepted.map(RatedFinding::service).collect();
-        let all = obvious().filter(|it| {
-            failing.contains(&it.service()) == fails && (fails || !accepted.contains(&it.service()))
-        });
-        let all: Vec<&RatedFinding> = all.collect();
-        let scalable = all
+            .filter(|finding| finding.is_obvious())
+            .partition(|finding| finding.accepted.is_some());
+        let accepted_services: FlatSet<_> =
+            accepted.into_iter().map(RatedFinding::service).collect();
+        let failing_services: FlatSet<_> = open
             .iter()
-            .filter(|it| fails && it.review.as_ref().is_some_and(|it| it.may_scale));
-        let scalable: FlatSet<&str> = scalable.filter_map(|it| it.service()).collect();
-        let scalable: Vec<&str> = scalable.into_iter().collect();
-        let hint = (!scalable.is_empty()).then(|| {
-            untested(format_args!(
-                "set `replicas: 2` for {}, if two tasks may run at once",
-                named(&scalable)
-            ))
-        });
-        let services = |kinds: &[FindingKind]| {
-            let names: FlatSet<&str> = all
-                .iter()
-                .filter(|it| kinds.contains(&it.kind))
-                .filter_map(|it| it.service())
-                .collect();
-            (names.len(), named(&names.into_iter().collect::<Vec<_>>()))
-        };
-        let (count, names) = services(FindingKind::ALL);
-        let mut text = match count {
-            0 => return None,
-            1 => format!("{names} is a single point of failure. It is down when its node fails."),
-            _ => format!("{names} are single points of failure. Each is down when its node fails."),
-        };
-        for (kind, start, end) in [
-            (FindingKind::UpdateGap, "Each update of", "drops requests."),
-            (
-                FindingKind::RunsTwice,
-                "If a node is cut off,",
-                "can run twice.",
-            ),
-            (
-                FindingKind::TwoWriters,
-                "The old and the new task of",
-                "can write to the same volume, as when a node comes back.",
-            ),
-        ] {
-            if let (own_count @ 1.., names) = services(&[kind]) {
-                let names = if own_count == count && count > 1 {
-                    "any of them"
-                } else {
-                    &names
-                };
-                text = format!("{text} {start} {names} {end}");
-            }
+            .filter(|finding| finding.fails)
+            .map(|finding| finding.service())
+            .collect();
+
+        let (failing, mut warnings): (Vec<&RatedFinding>, Vec<&RatedFinding>) = open
+            .iter()
+            .partition(|finding| failing_services.contains(&finding.service()));
+        // A service that is accepted as a single point of failure gets no further warning.
+        warnings.retain(|finding| !accepted_services.contains(&finding.service()));
+
+        let mut items = Vec::new();
+        if let Some(text) = single_point_text(&failing) {
+            let item = ListItem::judged(Rating::Bad, text).with(scaling_hint(&failing));
+            items.push(item.with(self.entry_lines(&failing)));
         }
-        Some(
-            ListItem::judged(if fails { Rating::Bad } else { Rating::Warning }, text)
-                .with(hint)
-                .with(self.entry_lines(&all)),
-        )
+        if let Some(text) = single_point_text(&warnings) {
+            items.push(ListItem::judged(Rating::Warning, text).with(self.entry_lines(&warnings)));
+        }
+        items
     }
 
     /// Whether even the short report spells out an assumption.
@@ -367,7 +378,7 @@ impl Verdict {
         let is_exhaustive = self
             .certainty
             .is_some_and(|it| it.kind == CertaintyKind::EveryChoice);
-        is_exhaustive && assumption.is(AssumptionKind::Straggler)
+        (is_exhaustive && assumption.is(AssumptionKind::Straggler))
             || NEVER_FOLDED.iter().any(|&kind| assumption.is(kind))
     }
 
@@ -380,61 +391,72 @@ impl Verdict {
 
     /// Returns the closing notes of the short report: open questions, unusual assumptions, and a
     /// line that counts what only `--all` shows.
-    fn notes(&self, hidden_count: usize) -> Vec<ListItem> {
-        let mut lines = Vec::from_iter(self.snapshot.map(|it| format!("{it}.")));
+    fn closing_notes(&self, hidden_finding_count: usize) -> Vec<ListItem> {
+        let mut lines = Vec::new();
+        if let Some(snapshot) = self.snapshot {
+            lines.push(format!("{snapshot}."));
+        }
+
         // Skip the note that only a sample of placements and timings was tested, because the
         // headline says so.
-        let sample = self.certainty.and_then(Certainty::unknown);
-        let mut unknown = self
+        let sample_note = self.certainty.and_then(Certainty::sample_note);
+        let mut questions = self
             .cut_short
             .iter()
-            .filter(|it| Some(it.as_str()) != sample);
-        let shown_count = if self.is_aborted { usize::MAX } else { 2 };
-        lines.extend(
-            unknown
-                .by_ref()
-                .take(shown_count)
-                .map(|it| format!("Not known: {it}")),
-        );
-        lines.extend(
-            self.races
-                .first()
-                .map(|it| format!("Decided by a race: {it}")),
-        );
+            .filter(|question| Some(question.as_str()) != sample_note);
+        let shown_count = if self.is_aborted {
+            usize::MAX
+        } else {
+            OPEN_QUESTION_COUNT_MAX
+        };
+        for question in questions.by_ref().take(shown_count) {
+            lines.push(format!("Not known: {question}"));
+        }
+
+        if let Some(race) = self.races.first() {
+            lines.push(format!("Decided by a race: {race}"));
+        }
+        // A search that passes has its assumptions at the start of its report.
         if !self.is_passed_search() {
             lines.extend(self.unusual_assumptions());
         }
 
-        let routine = self
-            .assumed
-            .iter()
-            .filter(|it| !it.is(AssumptionKind::Cluster) && !self.is_unusual(it));
+        let hidden_race_count = self.races.len().saturating_sub(1);
+        let hidden_question_count = questions.count() + self.unfollowed.len() + hidden_race_count;
+        lines.push(self.full_report_hint(hidden_finding_count, hidden_question_count));
+        lines.into_iter().map(ListItem::new).collect()
+    }
+
+    /// Returns the line that counts what only `--all` shows.
+    fn full_report_hint(&self, minor_finding_count: usize, open_question_count: usize) -> String {
+        let routine = self.assumed.iter().filter(|assumption| {
+            !assumption.is(AssumptionKind::Cluster) && !self.is_unusual(assumption)
+        });
         let accepted: FlatSet<_> = self
             .findings
             .iter()
-            .filter(|it| it.accepted.is_some())
+            .filter(|finding| finding.accepted.is_some())
             .map(RatedFinding::weakness)
             .collect();
-        let folded = [
-            (hidden_count, "minor finding"),
+
+        let counts = [
+            (minor_finding_count, "minor finding"),
             (accepted.len(), "accepted finding"),
             (routine.count(), "routine assumption"),
-            (
-                unknown.count() + self.unfollowed.len() + self.races.len().saturating_sub(1),
-                "open question",
-            ),
+            (open_question_count, "open question"),
             (self.engine_bugs.len(), "known engine bug"),
         ];
-        let folded: Vec<String> = folded
+        let hidden: Vec<String> = counts
             .iter()
             .filter(|(count, _)| *count > 0)
             .map(|(count, what)| counted(*count, what))
             .collect();
-        lines.push(match folded.len() {
-            0 => "`--all` shows the whole report.".to_owned(),
-            _ => format!("`--all` shows the whole report, with {}.", named(&folded)),
-        });
-        lines.into_iter().map(ListItem::new).collect()
+
+        if hidden.is_empty() {
+            "`--all` shows the whole report.".to_owned()
+        } else {
+            format!("`--all` shows the whole report, with {}.", named(&hidden))
+        }
     }
 }
 
@@ -444,18 +466,128 @@ impl RatedFinding {
         self.is_notable() || self.place.is_some()
     }
 
+    /// Whether this finding gets a line of its own even if it is not explained.
+    fn is_always_listed(&self) -> bool {
+        self.fails
+            || self.needs_slow_node
+            || (self.is_notable() && self.severity > FindingSeverity::Low)
+    }
+
+    /// Returns the neutral note, if any, that this finding gets when it is not listed.
+    fn remark(&self, length: ReportLength) -> Option<String> {
+        if self.kind == FindingKind::Exits
+            && let Some(remedy) = &self.remedy
+        {
+            return Some(format!("Note: {}. So {remedy}.", self.text));
+        }
+
+        let is_shown = length != ReportLength::Full && self.kind.is_remark() && !self.is_intended();
+        is_shown.then(|| format!("Note: {}.", self.text))
+    }
+
+    /// Returns a sentence, after a space, on how often this finding occurred, or else on whether it
+    /// is older than the deployment. Empty if there is nothing to say.
+    fn occurrence_note(&self) -> String {
+        match self.odds() {
+            Some(odds) => format!(" That happened {odds}."),
+            None if self.is_old() => " The cluster has this already.".to_owned(),
+            None => String::new(),
+        }
+    }
+
     /// Returns the text of the finding, prefixed with `file:line: ` if its position in a stack file
     /// is known.
     pub(crate) fn placed_text(&self) -> String {
-        let place = self
-            .review
-            .as_ref()
-            .and_then(|it| it.file.as_ref().zip(it.line));
-        place
-            .map(|(file, line)| format!("{file}:{line}: "))
-            .unwrap_or_default()
-            + &self.text
+        if let Some(review) = &self.review
+            && let Some(file) = &review.file
+            && let Some(line) = review.line
+        {
+            format!("{file}:{line}: {}", self.text)
+        } else {
+            self.text.clone()
+        }
     }
+}
+
+/// Removes the first occurrence of `passage` from `lines`.
+fn remove_passage(lines: &mut Vec<String>, passage: &[String]) {
+    if !passage.is_empty()
+        && let Some(start) = lines.windows(passage.len()).position(|it| it == passage)
+    {
+        lines.drain(start..start + passage.len());
+    }
+}
+
+fn code_line_count(items: &[ListItem]) -> usize {
+    items
+        .iter()
+        .flat_map(|item| &item.details)
+        .filter_map(|detail| code_of(detail))
+        .flat_map(str::lines)
+        .count()
+}
+
+/// Names the services of `findings` as single points of failure, and says what else can happen to
+/// them. Returns `None` if there are no such services.
+fn single_point_text(findings: &[&RatedFinding]) -> Option<String> {
+    let services = service_names(findings, |_| true);
+    let names = named(&services);
+    let mut sentences = vec![match services.len() {
+        0 => return None,
+        1 => format!("{names} is a single point of failure. It is down when its node fails."),
+        _ => format!("{names} are single points of failure. Each is down when its node fails."),
+    }];
+
+    let affected_by = |kind: FindingKind| {
+        let affected = service_names(findings, |finding| finding.kind == kind);
+        match affected.len() {
+            0 => None,
+            count if count == services.len() && count > 1 => Some("any of them".to_owned()),
+            _ => Some(named(&affected)),
+        }
+    };
+
+    if let Some(names) = affected_by(FindingKind::UpdateGap) {
+        sentences.push(format!("Each update of {names} drops requests."));
+    }
+    if let Some(names) = affected_by(FindingKind::RunsTwice) {
+        sentences.push(format!("If a node is cut off, {names} can run twice."));
+    }
+    if let Some(names) = affected_by(FindingKind::TwoWriters) {
+        sentences.push(format!(
+            "The old and the new task of {names} can write to the same volume, as when a node \
+             comes back."
+        ));
+    }
+    Some(sentences.join(" "))
+}
+
+/// Suggests a second replica for those services of `findings` whose specs allow one.
+fn scaling_hint(findings: &[&RatedFinding]) -> Option<String> {
+    let scalable = service_names(findings, |finding| {
+        finding.review.as_ref().is_some_and(|it| it.may_scale)
+    });
+    if scalable.is_empty() {
+        return None;
+    }
+
+    Some(untested(format_args!(
+        "set `replicas: 2` for {}, if two tasks may run at once",
+        named(&scalable)
+    )))
+}
+
+/// Returns the services of the selected findings, sorted and without duplicates.
+fn service_names<'f>(
+    findings: &[&'f RatedFinding],
+    is_selected: impl Fn(&RatedFinding) -> bool,
+) -> Vec<&'f str> {
+    let names: FlatSet<&str> = findings
+        .iter()
+        .filter(|finding| is_selected(finding))
+        .filter_map(|finding| finding.service())
+        .collect();
+    names.into_iter().collect()
 }
 
 fn counted(count: usize, what: &str) -> String {
@@ -480,73 +612,86 @@ pub(crate) fn named(names: &[impl AsRef<str>]) -> String {
 
 /// Formats an assumption. Unset variables are listed, up to [`NAME_COUNT_MAX`], together with the
 /// remedy, because the user has to set each of them.
-fn with_all_names(one: &Assumption) -> String {
-    if !one.is_of_variables() {
-        return one.to_string();
+fn with_all_names(assumption: &Assumption) -> String {
+    if !assumption.is_of_variables() {
+        return assumption.to_string();
     }
-    let (names, others) = one
+
+    let (names, others) = assumption
         .subjects
-        .split_at(one.subjects.len().min(NAME_COUNT_MAX));
+        .split_at(assumption.subjects.len().min(NAME_COUNT_MAX));
     let more = if others.is_empty() {
         String::new()
     } else {
         format!(" and {} more", others.len())
     };
-    format!("{}: {}{more} → {}", one.what, names.join(", "), one.remedy)
+    format!(
+        "{}: {}{more} → {}",
+        assumption.what,
+        names.join(", "),
+        assumption.remedy
+    )
 }
 
-/// Returns the list item for a group of similar findings. The item describes the first finding, and
-/// names or counts the others.
-fn item_of(group: &[&RatedFinding], is_explained: bool, is_fix_shown: bool) -> ListItem {
-    let (one, review) = (
-        group[0],
-        group[0].review.as_deref().cloned().unwrap_or_default(),
-    );
-    let note = match review.odds {
-        Some(_) if is_explained && !review.steps.is_empty() => String::new(),
-        Some(odds) => format!(" That happened {odds}."),
-        None if review.is_old => " The cluster has this already.".to_owned(),
-        None => String::new(),
+/// Returns the list item for a group of similar findings, with the causes and the remedy of the
+/// first one. A fix is spelled out only once; `shown_fixes` has those of earlier items.
+fn explained_item<'f>(group: &[&'f RatedFinding], shown_fixes: &mut FlatSet<&'f str>) -> ListItem {
+    let worst = group[0];
+    let counterexample = worst.counterexample_lines();
+
+    // A counterexample states the odds itself.
+    let note = if worst.odds().is_some() && !counterexample.is_empty() {
+        String::new()
+    } else {
+        worst.occurrence_note()
     };
-    let others: Vec<&str> = group[1..]
-        .iter()
-        .map(|it| it.subject.name.as_str())
-        .collect();
-    let others = (!others.is_empty()).then(|| {
-        let names = if is_explained || others.len() <= 2 {
-            listed(&others)
-        } else {
-            format!("{} more", others.len())
-        };
-        format!(" The same was found for {names}.")
-    });
-    let item = ListItem::judged(
-        one.rating(),
-        format!("{}.{note}{}", one.placed_text(), others.unwrap_or_default()),
-    );
-    if !is_explained {
-        return item.with(
-            review
-                .change
-                .map(|_| "→ `--all` shows a tested fix.".to_owned()),
-        );
+    let similar = similar_findings_note(&group[1..], usize::MAX);
+    let text = format!("{}.{note}{similar}", worst.placed_text());
+
+    let mut details = counterexample;
+    if details.is_empty() && worst.cause.as_deref().is_none_or(says_more_than_finding) {
+        details = worst.cause_lines();
     }
-    let mut lines = review.steps;
-    // The finding's text already names the failure or change that caused it. So list its causes
-    // only if they add what the swarm waited for, or later events that no step of the scenario
-    // caused.
-    let says_more = |chain: &CauseChain| {
-        !chain.parts.is_empty() || chain.triggers.iter().skip(1).any(|it| it.steps.is_empty())
-    };
-    if lines.is_empty() && one.cause.as_deref().is_none_or(says_more) {
-        lines = one.cause_lines();
+
+    if let Some(fix) = worst.tested_fix()
+        && !shown_fixes.insert(&fix.what)
+    {
+        details.push(format!("→ The fix above ({}) removes this too.", fix.what));
+    } else {
+        details.extend(worst.trial_lines());
+        details.extend(worst.untested_remedy().map(untested));
     }
-    if let Some(fix) = review.change.as_ref().filter(|_| is_fix_shown) {
-        return item
-            .with(lines)
-            .with([format!("→ The fix above ({}) removes this too.", fix.what)]);
+    ListItem::judged(worst.rating(), text).with(details)
+}
+
+/// Returns the list item for a group of similar findings, without causes and remedies.
+fn unexplained_item(group: &[&RatedFinding]) -> ListItem {
+    let worst = group[0];
+    let note = worst.occurrence_note();
+    let similar = similar_findings_note(&group[1..], SIMILAR_NAME_COUNT_MAX);
+    let text = format!("{}.{note}{similar}", worst.placed_text());
+
+    let mut item = ListItem::judged(worst.rating(), text);
+    if worst.tested_fix().is_some() {
+        item.details
+            .push("→ `--all` shows a tested fix.".to_owned());
     }
-    lines.extend(one.trial_lines());
-    lines.extend(one.untested_remedy().map(untested));
-    item.with(lines)
+    item
+}
+
+/// Returns a sentence, after a space, that names the subjects of `findings`, or counts them if they
+/// are more than `name_count_max`. Empty if there are none.
+fn similar_findings_note(findings: &[&RatedFinding], name_count_max: usize) -> String {
+    let names: Vec<&str> = findings.iter().map(|it| it.subject.name.as_str()).collect();
+    match names.len() {
+        0 => String::new(),
+        count if count > name_count_max => format!(" The same was found for {count} more."),
+        _ => format!(" The same was found for {}.", listed(&names)),
+    }
+}
+
+/// Whether a chain has what the swarm waited for, or later events that no step of the scenario
+/// caused. The text of its finding already names the failure or change that caused it.
+fn says_more_than_finding(chain: &CauseChain) -> bool {
+    !chain.parts.is_empty() || chain.triggers.iter().skip(1).any(|it| it.steps.is_empty())
 }

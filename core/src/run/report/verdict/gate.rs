@@ -1,6 +1,7 @@
 //! Decides which findings fail a command, given the accepted findings and `--fail-on`, and shows
 //! that in the report.
 
+use std::cmp::Reverse;
 use std::sync::Arc;
 
 use super::Verdict;
@@ -11,53 +12,49 @@ use crate::run::report::finding::{
     Acceptance, FindingKind, FindingSeverity, RatedFinding, untested,
 };
 
+/// What the report says about an entry in the file of accepted findings that matches no finding.
+const STALE_ENTRY: &str = "this run has no such finding. Remove the entry if it is fixed";
+
 impl Verdict {
-    /// Sets the findings, and updates whether the verdict passes. `question` is the prefix for
-    /// their IDs, such as `check` or `plan/shop`. Of several findings with the same ID, only the
-    /// worst is kept.
-    pub(crate) fn find(
-        &mut self,
-        question: &str,
-        findings: impl IntoIterator<Item = RatedFinding>,
-    ) {
-        self.note(question, findings);
+    /// Sets the findings, and updates whether the verdict passes. `command` is the prefix for their
+    /// IDs, such as `check` or `plan/shop`. Of several findings with the same ID, only the worst is
+    /// kept.
+    pub(crate) fn find(&mut self, command: &str, findings: impl IntoIterator<Item = RatedFinding>) {
+        self.note(command, findings);
         self.count_findings();
     }
 
     /// Like [`Self::find`], but does not change whether the verdict passes.
-    pub(crate) fn note(
-        &mut self,
-        question: &str,
-        findings: impl IntoIterator<Item = RatedFinding>,
-    ) {
-        self.question = format!("{question}/");
+    pub(crate) fn note(&mut self, command: &str, findings: impl IntoIterator<Item = RatedFinding>) {
+        self.id_prefix = format!("{command}/");
+
         let mut by_id: FlatMap<String, RatedFinding> = FlatMap::new();
         for mut finding in findings {
-            finding.id.insert_str(0, &self.question);
+            finding.id.insert_str(0, &self.id_prefix);
             let rank = |it: &RatedFinding| (it.fails, it.severity);
-            if by_id
+            let is_worst_so_far = by_id
                 .get(&finding.id)
-                .is_none_or(|known| rank(known) < rank(&finding))
-            {
+                .is_none_or(|earlier| rank(earlier) < rank(&finding));
+            if is_worst_so_far {
                 by_id.insert(finding.id.clone(), finding);
             }
         }
+
         self.findings = by_id.into_values().collect();
-        self.findings
-            .order_by_key(|it| std::cmp::Reverse(it.severity));
+        self.findings.order_by_key(|it| Reverse(it.severity));
     }
 
     /// Adds findings to the verdict, skipping any whose ID is already present.
     pub(crate) fn add_findings(&mut self, findings: Vec<RatedFinding>) {
         for mut finding in findings {
-            finding.id.insert_str(0, &self.question);
+            finding.id.insert_str(0, &self.id_prefix);
             if self.findings.iter().any(|it| it.id == finding.id) {
                 continue;
             }
-            let place = self
+            let index = self
                 .findings
                 .partition_point(|it| it.severity >= finding.severity);
-            self.findings.insert(place, finding);
+            self.findings.insert(index, finding);
         }
         self.count_findings();
     }
@@ -67,15 +64,19 @@ impl Verdict {
     /// that kept the command from reaching a result always fail it.
     pub fn gate(&mut self, accepted: &AcceptedFindings, fail_on: Option<FindingSeverity>) {
         for finding in &mut self.findings {
-            let (reason, acceptance) = accepted.find_acceptance(&self.question, finding);
-            finding.accepted = reason.map(str::to_owned);
-            finding.acceptance = acceptance.map(Arc::new);
-            finding.fails = finding.accepted.is_none()
-                && !finding.kind.is_remark()
-                && fail_on.map_or(finding.fails, |least| finding.severity >= least);
+            let lookup = accepted.find_acceptance(&self.id_prefix, finding);
+            finding.accepted = lookup.reason.map(str::to_owned);
+            finding.acceptance = lookup.terms.map(Arc::new);
+
+            let would_fail = match fail_on {
+                Some(threshold) => finding.severity >= threshold,
+                None => finding.fails,
+            };
+            finding.fails = would_fail && finding.accepted.is_none() && !finding.kind.is_remark();
         }
+
         self.accept_dropped_requests();
-        self.stale = accepted.stale(&self.question, &self.findings);
+        self.stale = accepted.stale(&self.id_prefix, &self.findings);
         self.is_gated = true;
         self.count_findings();
     }
@@ -83,19 +84,23 @@ impl Verdict {
     /// Marks a finding about failed requests as accepted if the outage of the same service is
     /// accepted.
     fn accept_dropped_requests(&mut self) {
-        let outages = self.findings.iter().filter(|it| {
-            it.kind == FindingKind::Outage && it.lasting_ns > 0 && it.accepted.is_some()
-        });
-        let outages: Vec<RatedFinding> = outages.cloned().collect();
-        for requests in self
+        let accepted_outages: Vec<RatedFinding> = self
             .findings
-            .iter_mut()
-            .filter(|it| it.kind == FindingKind::Requests && it.accepted.is_none())
-        {
-            if let Some(outage) = outages
+            .iter()
+            .filter(|finding| finding.kind == FindingKind::Outage && finding.lasting_ns > 0)
+            .filter(|outage| outage.accepted.is_some())
+            .cloned()
+            .collect();
+
+        for requests in &mut self.findings {
+            if requests.kind != FindingKind::Requests || requests.accepted.is_some() {
+                continue;
+            }
+
+            let outage = accepted_outages
                 .iter()
-                .find(|it| requests.service() == Some(&it.subject.name))
-            {
+                .find(|outage| requests.service() == Some(&outage.subject.name));
+            if let Some(outage) = outage {
                 requests.accepted.clone_from(&outage.accepted);
                 requests.acceptance.clone_from(&outage.acceptance);
                 requests.fails = false;
@@ -125,21 +130,26 @@ impl Verdict {
         is_reported: impl Fn(&RatedFinding) -> bool,
         has_remedies: bool,
     ) -> Vec<DocumentPart> {
+        // After `gate`, `show_gate` lists all findings, so this section would repeat them.
+        if self.is_gated {
+            return Vec::new();
+        }
+
         let reported = self.findings.iter().filter(|it| is_reported(it));
         let mut seen: FlatSet<_> = reported.map(RatedFinding::weakness).collect();
         let others = self.findings.iter().filter(|it| seen.insert(it.weakness()));
-        let item = |it: &RatedFinding| {
+        let item = |finding: &RatedFinding| {
             if has_remedies {
-                it.item()
+                finding.item()
             } else {
-                ListItem::judged(it.rating(), &it.text)
+                ListItem::judged(finding.rating(), &finding.text)
             }
         };
         let items: Vec<ListItem> = others.map(item).collect();
-        // After `gate`, `show_gate` lists all findings, so this section would repeat them.
-        if items.is_empty() || self.is_gated {
+        if items.is_empty() {
             return Vec::new();
         }
+
         let heading = DocumentPart::Heading("Also found".to_owned());
         vec![heading, DocumentPart::List(items)]
     }
@@ -148,33 +158,16 @@ impl Verdict {
     /// cases by the findings. Also counts the findings in the headline, and resets the document's
     /// rating.
     pub(super) fn show_gate(&self, document: &mut Document) {
-        let rating = RatedFinding::rating;
-        let lines = |it: &RatedFinding| {
-            let reason = it
-                .accepted
-                .as_ref()
-                .map(|reason| format!("accepted: {reason}"));
-            [it.text.clone()]
-                .into_iter()
-                .chain(reason)
-                .chain(it.acceptance.as_deref().map(Acceptance::line))
-                .collect::<Vec<_>>()
-        };
         let mut findings: Vec<&RatedFinding> = self.findings.iter().collect();
-        findings.order_by_key(|it| (std::cmp::Reverse(rating(it)), it.repeats.is_some()));
-        let stale = "this run has no such finding. Remove the entry if it is fixed";
+        findings.order_by_key(|it| (Reverse(it.rating()), it.repeats.is_some()));
+
         // List findings of the same kind about the same thing, such as a service, only once, even
         // if their IDs differ.
         let mut seen = FlatSet::new();
         let mut distinct = findings.clone();
         distinct.retain(|it| seen.insert(it.weakness()));
-        let items = distinct.iter().map(|it| {
-            ListItem::judged(rating(it), format!("{} ({})", it.id, it.severity)).with(lines(it))
-        });
-        let items = items.chain(self.stale.iter().map(|id| {
-            ListItem::judged(Rating::Warning, format!("{id} (stale)")).with([stale.to_owned()])
-        }));
-        let items: Vec<ListItem> = items.collect();
+
+        let items = self.gate_items(&distinct);
         if !items.is_empty() {
             document.parts.splice(
                 ..0,
@@ -185,51 +178,12 @@ impl Verdict {
                 ],
             );
         }
-        document.cases.retain(|it| it.verdict == Rating::Good);
-        let case = |name: &str, verdict, text: String, place| TestCase {
-            name: name.to_owned(),
-            verdict,
-            text,
-            place,
-        };
-        document.cases.extend(
-            (!self.errors.is_empty())
-                .then(|| case("Verdict", Rating::Bad, self.errors.join("\n"), None)),
-        );
-        document.cases.extend(
-            findings
-                .iter()
-                .map(|it| case(&it.id, rating(it), lines(it).join("\n"), it.place.clone())),
-        );
-        document.cases.extend(
-            self.stale
-                .iter()
-                .map(|id| case(id, Rating::Warning, stale.to_owned(), None)),
-        );
-        let count = |of: Rating| distinct.iter().filter(|it| rating(it) == of).count();
-        let is_expired =
-            |it: &&&RatedFinding| it.acceptance.as_ref().is_some_and(|it| it.is_expired);
-        let counts = [
-            (count(Rating::Bad), "failing"),
-            (count(Rating::Good), "accepted"),
-            (count(Rating::Warning), "below --fail-on"),
-            (
-                distinct.iter().filter(is_expired).count(),
-                "no longer accepted",
-            ),
-            (self.stale.len(), "stale"),
-        ];
-        let counts = counts
-            .iter()
-            .filter(|(count, _)| *count > 0)
-            .map(|(count, what)| format!("{count} {what}"));
-        let counts: Vec<String> = counts.collect();
+        self.replace_cases(&mut document.cases, &findings);
+
+        let counts = self.gate_counts(&distinct);
         if !counts.is_empty() {
-            document.headline = format!(
-                "{}. Findings: {}.",
-                document.headline.trim_end_matches('.'),
-                counts.join(", ")
-            );
+            let headline = document.headline.trim_end_matches('.');
+            document.headline = format!("{headline}. Findings: {}.", counts.join(", "));
         }
         document.verdict = if self.has_notable_findings() || !self.stale.is_empty() {
             Rating::Warning
@@ -237,42 +191,117 @@ impl Verdict {
             Rating::Good
         };
     }
+
+    /// Lists `findings` and the stale entries by their IDs.
+    fn gate_items(&self, findings: &[&RatedFinding]) -> Vec<ListItem> {
+        let mut items = Vec::new();
+        for finding in findings {
+            let title = format!("{} ({})", finding.id, finding.severity);
+            items.push(ListItem::judged(finding.rating(), title).with(finding.gate_lines()));
+        }
+        for id in &self.stale {
+            let title = format!("{id} (stale)");
+            items.push(ListItem::judged(Rating::Warning, title).with([STALE_ENTRY.to_owned()]));
+        }
+        items
+    }
+
+    /// Replaces the test cases that fail or warn by the errors, `findings` and the stale entries.
+    fn replace_cases(&self, cases: &mut Vec<TestCase>, findings: &[&RatedFinding]) {
+        cases.retain(|case| case.verdict == Rating::Good);
+
+        if !self.errors.is_empty() {
+            cases.push(TestCase {
+                name: "Verdict".to_owned(),
+                verdict: Rating::Bad,
+                text: self.errors.join("\n"),
+                place: None,
+            });
+        }
+        cases.extend(findings.iter().map(|finding| TestCase {
+            name: finding.id.clone(),
+            verdict: finding.rating(),
+            text: finding.gate_lines().join("\n"),
+            place: finding.place.clone(),
+        }));
+        cases.extend(self.stale.iter().map(|id| TestCase {
+            name: id.clone(),
+            verdict: Rating::Warning,
+            text: STALE_ENTRY.to_owned(),
+            place: None,
+        }));
+    }
+
+    /// Returns the counts for the headline, such as `2 failing`, except those that are zero.
+    fn gate_counts(&self, findings: &[&RatedFinding]) -> Vec<String> {
+        let count_rated = |rating| findings.iter().filter(|it| it.rating() == rating).count();
+        let expired_count = findings
+            .iter()
+            .filter_map(|finding| finding.acceptance.as_ref())
+            .filter(|terms| terms.is_expired)
+            .count();
+
+        let counts = [
+            (count_rated(Rating::Bad), "failing"),
+            (count_rated(Rating::Good), "accepted"),
+            (count_rated(Rating::Warning), "below --fail-on"),
+            (expired_count, "no longer accepted"),
+            (self.stale.len(), "stale"),
+        ];
+        counts
+            .iter()
+            .filter(|(count, _)| *count > 0)
+            .map(|(count, what)| format!("{count} {what}"))
+            .collect()
+    }
 }
 
 impl Acceptance {
     /// Returns a line such as `owner: ops, ticket: OPS-12, expires: 2027-03-01`.
     pub(super) fn line(&self) -> String {
-        let terms = [
-            ("owner", &self.owner),
-            ("ticket", &self.ticket),
-            (
-                if self.is_expired {
-                    "expired"
-                } else {
-                    "expires"
-                },
-                &self.expires,
-            ),
-        ];
-        let terms = terms
-            .iter()
-            .filter_map(|(key, it)| Some(format!("{key}: {}", it.as_ref()?)));
-        let start = if self.is_expired {
-            "no longer accepted; "
+        let mut terms = Vec::new();
+        if let Some(owner) = &self.owner {
+            terms.push(format!("owner: {owner}"));
+        }
+        if let Some(ticket) = &self.ticket {
+            terms.push(format!("ticket: {ticket}"));
+        }
+        match &self.expires {
+            Some(day) if self.is_expired => terms.push(format!("expired: {day}")),
+            Some(day) => terms.push(format!("expires: {day}")),
+            None => {}
+        }
+
+        let line = terms.join(", ");
+        if self.is_expired {
+            format!("no longer accepted; {line}")
         } else {
-            ""
-        };
-        start.to_owned() + &terms.collect::<Vec<_>>().join(", ")
+            line
+        }
     }
 }
 
 impl RatedFinding {
     pub(super) const fn rating(&self) -> Rating {
-        match (self.fails, &self.accepted) {
-            (true, _) => Rating::Bad,
-            (false, None) => Rating::Warning,
-            (false, Some(_)) => Rating::Good,
+        if self.fails {
+            Rating::Bad
+        } else if self.accepted.is_some() {
+            Rating::Good
+        } else {
+            Rating::Warning
         }
+    }
+
+    /// Returns the text of the finding, followed by the reason and the terms of its acceptance.
+    fn gate_lines(&self) -> Vec<String> {
+        let mut lines = vec![self.text.clone()];
+        if let Some(reason) = &self.accepted {
+            lines.push(format!("accepted: {reason}"));
+        }
+        if let Some(terms) = &self.acceptance {
+            lines.push(terms.line());
+        }
+        lines
     }
 
     /// Returns a list item with the finding, its causes and its remedy.

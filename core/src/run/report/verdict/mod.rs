@@ -90,7 +90,7 @@ pub struct Verdict {
     pub(super) is_aborted: bool,
     /// The prefix of all finding IDs, such as `check/` or `plan/shop/`.
     #[serde(skip)]
-    pub(super) question: String,
+    pub(super) id_prefix: String,
     /// Whether [`Self::gate`] has applied the accepted findings and `--fail-on`.
     #[serde(skip)]
     pub(super) is_gated: bool,
@@ -137,7 +137,7 @@ impl Verdict {
             setup: Vec::new(),
             errors: Vec::new(),
             is_aborted: false,
-            question: String::new(),
+            id_prefix: String::new(),
             is_gated: false,
         }
     }
@@ -162,21 +162,26 @@ impl Verdict {
 
     /// Adds `problems` to the verdict. Any problem fails it.
     pub(crate) fn add_problems<'p>(&mut self, problems: impl IntoIterator<Item = &'p Problem>) {
-        let mut known: FlatSet<String> = self
+        let mut listed: FlatSet<String> = self
             .failed
             .iter()
             .chain(&self.not_simulated)
             .cloned()
             .collect();
+
         for problem in problems {
-            let text = Some(problem.to_string()).filter(|text| known.insert(text.clone()));
+            self.passes = false;
+            let text = problem.to_string();
+            if !listed.insert(text.clone()) {
+                continue;
+            }
+
             match problem {
                 Problem::Line(line) if line.failure == Some(Failure::NotSimulated) => {
-                    self.not_simulated.extend(text);
+                    self.not_simulated.push(text);
                 }
-                _ => self.fail(text),
+                _ => self.fail([text]),
             }
-            self.passes = false;
         }
     }
 
@@ -193,7 +198,8 @@ impl Verdict {
     /// goes into `cut_short`.
     pub(crate) fn abort(&mut self, why: String) {
         self.cut_short.push(why);
-        (self.is_aborted, self.passes) = (true, false);
+        self.is_aborted = true;
+        self.passes = false;
     }
 
     /// Whether the command reached no result, for example because it hit a limit or was
@@ -216,22 +222,19 @@ impl Verdict {
     /// Merges in the result of a later deployment to the same cluster. The merged result passes
     /// only if both do.
     pub(crate) fn join(&mut self, later: Self) {
-        for (own, mut more) in [
-            (&mut self.failed, later.failed),
-            (&mut self.not_simulated, later.not_simulated),
-            (&mut self.cut_short, later.cut_short),
-            (&mut self.stale, later.stale),
-            (&mut self.errors, later.errors),
-        ] {
-            more.retain(|it| !own.contains(it));
-            own.append(&mut more);
+        append_new(&mut self.failed, later.failed);
+        append_new(&mut self.not_simulated, later.not_simulated);
+        append_new(&mut self.cut_short, later.cut_short);
+        append_new(&mut self.stale, later.stale);
+        append_new(&mut self.errors, later.errors);
+        for assumption in later.assumed {
+            assumption.merge_into(&mut self.assumed);
         }
-        for one in later.assumed {
-            one.merge_into(&mut self.assumed);
-        }
+
         self.findings.extend(later.findings);
         self.findings
             .order_by_key(|it| std::cmp::Reverse(it.severity));
+
         self.races = later.races;
         self.passes &= later.passes;
         self.is_aborted |= later.is_aborted;
@@ -250,35 +253,40 @@ impl Verdict {
             &mut self.errors,
         ];
         lists.into_iter().chain(subjects).flatten().for_each(edit);
+
         for race in &mut self.races {
-            [&mut race.service, &mut race.what, &mut race.otherwise]
-                .into_iter()
-                .for_each(edit);
+            edit(&mut race.service);
+            edit(&mut race.what);
+            edit(&mut race.otherwise);
         }
+
         for finding in &mut self.findings {
-            let file = finding.place.iter_mut().map(|it| &mut it.file);
-            let names = [
-                &mut finding.id,
-                &mut finding.subject.name,
-                &mut finding.text,
-            ];
-            file.chain(names).for_each(edit);
-            for message in finding.remedy.iter_mut().chain([&mut finding.message]) {
-                message.edit_texts(edit);
+            if let Some(place) = &mut finding.place {
+                edit(&mut place.file);
             }
+            edit(&mut finding.id);
+            edit(&mut finding.subject.name);
+            edit(&mut finding.text);
+            if let Some(remedy) = &mut finding.remedy {
+                remedy.edit_texts(edit);
+            }
+            finding.message.edit_texts(edit);
         }
     }
 
     /// Records how thorough a search was. If it was a sample and `is_any_sampled` is set, also
     /// notes what was not tested. Call this last, once it is known whether the search was aborted.
     pub(crate) fn set_certainty(&mut self, certainty: Certainty, is_any_sampled: bool) {
-        let certainty = certainty.unless(self.is_aborted);
-        self.cut_short.extend(
-            certainty
-                .unknown()
-                .filter(|_| is_any_sampled)
-                .map(str::to_owned),
-        );
+        let certainty = certainty.unless_aborted(self.is_aborted);
+        if is_any_sampled && let Some(note) = certainty.sample_note() {
+            self.cut_short.push(note.to_owned());
+        }
         self.certainty = Some(certainty);
     }
+}
+
+/// Appends the `additions` that `lines` does not have yet.
+fn append_new(lines: &mut Vec<String>, mut additions: Vec<String>) {
+    additions.retain(|line| !lines.contains(line));
+    lines.append(&mut additions);
 }

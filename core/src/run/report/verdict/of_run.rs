@@ -11,6 +11,7 @@ use crate::shell::is_inert_system_file;
 use crate::state::context::{Context, GapKind};
 use crate::state::observed::INFO;
 use crate::state::registry::{assumed_version, doubts, image_of, uses_well_known};
+use crate::swarm::Swarm;
 
 impl Verdict {
     /// Returns the verdict on a simulation, with its limits and assumptions. Each problem in
@@ -19,76 +20,92 @@ impl Verdict {
         simulation: &Simulation,
         failures: impl IntoIterator<Item = &'p Problem>,
     ) -> Self {
+        let swarm = simulation.swarm();
+        let context = &swarm.kernel;
         let mut verdict = Self {
-            races: races::deciding(&simulation.swarm().kernel),
+            races: races::deciding(context),
             ..Self::empty()
         };
         verdict.add_problems(failures);
-        verdict.note_snapshot(&simulation.swarm().kernel);
+        verdict.note_snapshot(context);
+
         if let Some((at, why)) = simulation.over_budget() {
             verdict.abort(format!("what happens after {at}: {why}"));
         }
-        let context = &simulation.swarm().kernel;
         for why in context.untried_changes() {
             verdict.abort(why);
         }
         verdict.cut_short.extend(context.idle_removals());
-        verdict.assume(
-            AssumptionKind::Variants,
-            context.unplayed_variants.iter().cloned(),
-        );
-        let written = context
+
+        let variants = context.unplayed_variants.iter().cloned();
+        verdict.assume(AssumptionKind::Variants, variants);
+        let system_files = context
             .client
             .changed_paths()
-            .filter(|it| is_inert_system_file(it));
-        verdict.assume(AssumptionKind::SystemFile, written.map(str::to_owned));
-        let specs = context.store.services().map(|service| &service.spec.task);
-        let unknown = specs.filter(|spec| {
-            spec.container.command.is_empty()
-                && spec.container.args.is_empty()
-                && !is_well_known(spec)
-                && image_of(&context.settings, spec).is_none()
-        });
-        verdict.assume(
-            AssumptionKind::Image,
-            unknown.map(|spec| spec.container.image.clone()),
-        );
-        let services = context.store.services();
-        let idle_spreads = services.flat_map(|it| simulation.swarm().idle_spreads(it));
-        verdict.assume(
-            AssumptionKind::IdleSpread,
-            idle_spreads.map(|it| it.to_string()),
-        );
-        let versions = context
-            .store
-            .services()
-            .filter_map(|it| assumed_version(it));
-        verdict.assume(AssumptionKind::ImageVersion, versions);
-        if !uses_well_known(&context.settings) {
-            let doubts = context.store.services().flat_map(|it| doubts(context, it));
-            verdict.assume(
-                AssumptionKind::WellKnownImage,
-                doubts.map(|doubt| doubt.to_string()),
-            );
-        }
-        for (kind, subject, _, details) in context.gaps.iter().filter(|it| it.0 != GapKind::Route) {
-            if let Some(kind) = AssumptionKind::of_gap(kind) {
-                let details: Vec<String> = details
-                    .iter()
-                    .map(|it| masked(&context.mask.text(it), TextKind::Setting))
-                    .collect();
-                verdict.assume(kind, [format!("{subject} ({})", details.join(", "))]);
-            }
-        }
-        verdict.assume(
-            AssumptionKind::Route,
-            routes::route_assumptions(simulation.swarm()),
-        );
+            .filter(|path| is_inert_system_file(path));
+        verdict.assume(AssumptionKind::SystemFile, system_files.map(str::to_owned));
+
+        verdict.note_service_assumptions(swarm);
+        verdict.note_gaps(swarm);
         verdict.assume(
             AssumptionKind::EngineBug,
             engine_bugs::assumed_absent(context),
         );
         verdict
+    }
+
+    /// Adds the assumptions about the images and the spread preferences of the services.
+    fn note_service_assumptions(&mut self, swarm: &Swarm) {
+        let context = &swarm.kernel;
+        let store = &context.store;
+
+        let unknown_images = store
+            .services()
+            .map(|service| &service.spec.task)
+            .filter(|spec| {
+                spec.container.command.is_empty()
+                    && spec.container.args.is_empty()
+                    && !is_well_known(spec)
+                    && image_of(&context.settings, spec).is_none()
+            })
+            .map(|spec| spec.container.image.clone());
+        self.assume(AssumptionKind::Image, unknown_images);
+
+        let idle_spreads = store
+            .services()
+            .flat_map(|service| swarm.idle_spreads(service))
+            .map(|note| note.to_string());
+        self.assume(AssumptionKind::IdleSpread, idle_spreads);
+
+        let versions = store.services().filter_map(|it| assumed_version(it));
+        self.assume(AssumptionKind::ImageVersion, versions);
+
+        if !uses_well_known(&context.settings) {
+            let likely_mistakes = store
+                .services()
+                .flat_map(|service| doubts(context, service))
+                .map(|mistake| mistake.to_string());
+            self.assume(AssumptionKind::WellKnownImage, likely_mistakes);
+        }
+    }
+
+    /// Adds the assumptions that the run has made for what it could not simulate.
+    fn note_gaps(&mut self, swarm: &Swarm) {
+        let context = &swarm.kernel;
+        for (gap, subject, _, details) in context.gaps.iter() {
+            if gap != GapKind::Route
+                && let Some(kind) = AssumptionKind::of_gap(gap)
+            {
+                let details: Vec<String> = details
+                    .iter()
+                    .map(|detail| masked(&context.mask.text(detail), TextKind::Setting))
+                    .collect();
+                self.assume(kind, [format!("{subject} ({})", details.join(", "))]);
+            }
+        }
+
+        // The assumptions about routes also cover settings that no proxy has read yet.
+        self.assume(AssumptionKind::Route, routes::route_assumptions(swarm));
     }
 
     /// Adds the known bugs of engines that concern the services with which a scenario starts.
@@ -99,32 +116,29 @@ impl Verdict {
     /// Adds the date of an imported snapshot, and assumptions for what the snapshot does not show.
     fn note_snapshot(&mut self, context: &Context) {
         let observed = &context.observed;
-        self.snapshot = observed.taken.map(|it| SnapshotDate {
-            unix_s: it.unix_s,
-            is_exact: it.is_exact,
+        self.snapshot = observed.taken.map(|taken| SnapshotDate {
+            unix_s: taken.unix_s,
+            is_exact: taken.is_exact,
         });
         self.assume(AssumptionKind::LeftOut, observed.left_out.iter().cloned());
-        self.assume(
-            AssumptionKind::Unread,
-            observed.unread.iter().filter(|it| *it != INFO).cloned(),
-        );
-        self.assume(
-            AssumptionKind::Settings,
-            observed
-                .unread
-                .iter()
-                .filter(|it| *it == INFO)
-                .map(|_| "no autolock".to_owned()),
-        );
+
+        // The swarm's settings come from `docker info`, whose absence has its own assumption.
+        let unread = observed.unread.iter().filter(|it| *it != INFO);
+        self.assume(AssumptionKind::Unread, unread.cloned());
+        if observed.unread.iter().any(|it| it == INFO) {
+            self.assume(AssumptionKind::Settings, ["no autolock".to_owned()]);
+        }
+
         self.assume(
             AssumptionKind::Unfinished,
             observed.unfinished.iter().cloned(),
         );
+
         let failing = observed
             .failures
             .iter()
-            .filter(|it| !it.error.is_empty())
-            .filter_map(|it| context.store.service(it.service));
+            .filter(|failure| !failure.error.is_empty())
+            .filter_map(|failure| context.store.service(failure.service));
         self.assume(
             AssumptionKind::Failing,
             failing.map(|it| it.name().to_owned()),
@@ -142,6 +156,7 @@ impl Verdict {
     ) -> Self {
         let setup = problems::of_commands(cluster);
         let mut verdict = Self::of(end, setup.iter().chain(&problems::of_containers(end)));
+
         let claims = expectations
             .iter()
             .map(|it| it.claim.message().masked(end.mask()).to_string());

@@ -18,32 +18,93 @@ impl RatedFinding {
     /// Others are not if they are general remarks, probably intended, very rare, or of low severity
     /// and older than the deployment.
     pub(crate) fn is_notable(&self) -> bool {
-        let is_general = self.kind.is_remark() && self.place.is_none()
+        if self.fails {
+            return true;
+        }
+
+        let is_general = (self.kind.is_remark() && self.place.is_none())
             || matches!(
                 self.kind,
                 FindingKind::DependsOn | FindingKind::BusyManagers
             );
-        self.fails
-            || !is_general
-                && !self.is_minor()
-                && (!self.is_old() || self.severity > FindingSeverity::Low)
+        let is_new_or_serious = !self.is_old() || self.severity > FindingSeverity::Low;
+        !is_general && !self.is_minor() && is_new_or_serious
     }
 
     /// Whether `other` is about the same thing, such as a service, and makes this finding
     /// redundant.
     fn is_implied_by(&self, other: &Self) -> bool {
         use FindingKind as Kind;
-        self.subject == other.subject
-            && (other.fails || !self.fails)
-            && match self.kind {
-                Kind::Outage | Kind::LateHealthCheck => {
-                    other.kind.is_shortage() && (self.is_minor() || !other.is_minor())
-                }
-                Kind::LocalVolume => other.kind == Kind::DataLeftBehind,
-                Kind::BindMount => other.kind == Kind::HostData,
-                Kind::NeverRestarts | Kind::NoRestartWindow => other.kind == Kind::RestartsUsedUp,
-                _ => false,
+
+        let would_hide_failure = self.fails && !other.fails;
+        if self.subject != other.subject || would_hide_failure {
+            return false;
+        }
+
+        match self.kind {
+            Kind::Outage | Kind::LateHealthCheck => {
+                other.kind.is_shortage() && (self.is_minor() || !other.is_minor())
             }
+            Kind::LocalVolume => other.kind == Kind::DataLeftBehind,
+            Kind::BindMount => other.kind == Kind::HostData,
+            Kind::NeverRestarts | Kind::NoRestartWindow => other.kind == Kind::RestartsUsedUp,
+            _ => false,
+        }
+    }
+
+    /// Returns a key for sorting. A greater key is more important.
+    fn importance(&self) -> impl Ord + use<> {
+        let is_grave = self.severity > FindingSeverity::Low && !self.is_minor();
+        (
+            self.is_notable(),
+            self.fails || !self.is_old(),
+            is_grave,
+            self.fails,
+            self.severity,
+            self.place.is_some(),
+            self.lasting_ns,
+            self.kind,
+        )
+    }
+
+    /// Whether a report can show both findings as one item.
+    fn is_similar_to(&self, other: &Self) -> bool {
+        let is_rated_alike = self.kind == other.kind
+            && self.fails == other.fails
+            && self.is_notable() == other.is_notable()
+            && self.needs_slow_node == other.needs_slow_node;
+        if !is_rated_alike {
+            return false;
+        }
+
+        match self.kind {
+            FindingKind::Expected | FindingKind::Exits => false,
+            // Findings about under-replicated services are only grouped if they share a remedy.
+            kind if kind.is_shortage() => {
+                self.remedy.as_ref().map(Message::code) == other.remedy.as_ref().map(Message::code)
+            }
+            _ => true,
+        }
+    }
+
+    /// Whether the user may well choose to live with this finding.
+    fn is_trade_off(&self) -> bool {
+        let Some(review) = &self.review else {
+            return false;
+        };
+        if review.is_obvious {
+            return true;
+        }
+
+        let is_tolerable_kind = matches!(
+            self.kind,
+            FindingKind::Outage | FindingKind::Requests | FindingKind::RunsTwice
+        );
+        let is_worth_fixing = review.change.is_some() && !self.is_minor();
+        is_tolerable_kind
+            && self.severity <= FindingSeverity::Medium
+            && review.file.is_some()
+            && !is_worth_fixing
     }
 }
 
@@ -51,49 +112,42 @@ impl Verdict {
     /// Returns groups of similar findings, the most important first. Leaves out accepted and
     /// redundant ones, and those due to having one replica or one node.
     pub(crate) fn ranked(&self) -> Vec<Vec<&RatedFinding>> {
-        let mut all: Vec<&RatedFinding> = self.findings.iter().collect();
-        all.order_by(|a, b| a.subject.cmp(&b.subject));
-        let distinct = all.chunk_by(|a, b| a.subject == b.subject).flat_map(|own| {
-            own.iter()
-                .filter(|it| !own.iter().any(|other| it.is_implied_by(other)))
-        });
-        let mut all: Vec<&RatedFinding> = distinct
-            .copied()
-            .filter(|it| it.accepted.is_none() && !it.is_obvious())
-            .collect();
-        all.order_by_key(|it| {
-            let is_grave = it.severity > FindingSeverity::Low && !it.is_minor();
-            Reverse((
-                it.is_notable(),
-                it.fails || !it.is_old(),
-                is_grave,
-                it.fails,
-                it.severity,
-                it.place.is_some(),
-                it.lasting_ns,
-                it.kind,
-            ))
-        });
+        let mut findings = self.findings_without_implied();
+        findings.retain(|it| it.accepted.is_none() && !it.is_obvious());
+        findings.order_by_key(|it| Reverse(it.importance()));
+
         let mut seen = FlatSet::new();
-        all.retain(|&it| seen.insert(it.weakness()));
+        findings.retain(|&it| seen.insert(it.weakness()));
+
         let mut groups: Vec<Vec<&RatedFinding>> = Vec::new();
-        for one in all {
-            // Findings about under-replicated services are only grouped if they share a remedy.
-            // Those about expectations or about tasks that exit are never grouped.
-            let remedy =
-                |it: &RatedFinding| it.remedy.as_ref().map(Message::code).map(str::to_owned);
-            let is_alike = |it: &RatedFinding| {
-                (it.kind, it.fails, it.is_notable()) == (one.kind, one.fails, one.is_notable())
-                    && it.needs_slow_node == one.needs_slow_node
-                    && !matches!(one.kind, FindingKind::Expected | FindingKind::Exits)
-                    && (!one.kind.is_shortage() || remedy(it) == remedy(one))
-            };
-            match groups.iter_mut().find(|it| is_alike(it[0])) {
-                Some(group) => group.push(one),
-                None => groups.push(vec![one]),
+        for finding in findings {
+            match groups.iter_mut().find(|it| it[0].is_similar_to(finding)) {
+                Some(group) => group.push(finding),
+                None => groups.push(vec![finding]),
             }
         }
         groups
+    }
+
+    /// Returns the findings that no other one makes redundant, sorted by their subjects.
+    fn findings_without_implied(&self) -> Vec<&RatedFinding> {
+        let mut by_subject: Vec<&RatedFinding> = self.findings.iter().collect();
+        by_subject.order_by(|a, b| a.subject.cmp(&b.subject));
+
+        let mut kept = Vec::new();
+        for same_subject in by_subject.chunk_by(|a, b| a.subject == b.subject) {
+            for &finding in same_subject {
+                if !same_subject.iter().any(|it| finding.is_implied_by(it)) {
+                    kept.push(finding);
+                }
+            }
+        }
+        kept
+    }
+
+    /// Returns the first finding of each group of [`Self::ranked`].
+    pub(super) fn worst_of_each_group(&self) -> impl Iterator<Item = &RatedFinding> {
+        self.ranked().into_iter().map(|group| group[0])
     }
 
     /// Whether any finding has a [`FindingReview`], which relates it to the input of the command.
@@ -104,9 +158,7 @@ impl Verdict {
     /// Returns the findings that a report begins with: the worst of each of the first
     /// [`WORST_COUNT`] groups of similar findings, if it is important enough to be explained.
     pub(crate) fn worst_findings(&self) -> Vec<&RatedFinding> {
-        self.ranked()
-            .iter()
-            .map(|it| it[0])
+        self.worst_of_each_group()
             .take(WORST_COUNT)
             .filter(|it| it.is_notable())
             .collect()
@@ -126,41 +178,31 @@ impl Verdict {
     /// of failure, and outages of less than a minute, failed requests or duplicate tasks that have
     /// no tested fix, are probably intended, or occurred in no random run.
     pub fn fails_only_for_trade_offs(&self) -> bool {
-        let is_trade_off = |it: &RatedFinding| {
-            it.is_obvious()
-                || matches!(
-                    it.kind,
-                    FindingKind::Outage | FindingKind::Requests | FindingKind::RunsTwice
-                ) && it.severity <= FindingSeverity::Medium
-                    && it.review.as_ref().is_some_and(|review| {
-                        review.file.is_some() && (review.change.is_none() || it.is_minor())
-                    })
-        };
-        !self.passes
-            && self.error_count() == 0
-            && self.findings.iter().filter(|it| it.fails).all(is_trade_off)
+        let mut failing = self.findings.iter().filter(|it| it.fails);
+        !self.passes && self.error_count() == 0 && failing.all(RatedFinding::is_trade_off)
     }
 
-    /// Records the tested fix and the rejected changes on the findings that `is_meant` selects.
+    /// Records the tested fix and the rejected changes on the selected findings.
     /// Skips findings that already have a fix, or have no [`FindingReview`].
     pub(crate) fn note_trial(
         &mut self,
-        is_meant: &dyn Fn(&RatedFinding) -> bool,
+        is_selected: &dyn Fn(&RatedFinding) -> bool,
         change: Option<&Advice>,
         rejected: &[String],
     ) {
-        for review in self.reviews(is_meant).filter(|it| it.change.is_none()) {
-            (review.change, review.rejected) = (change.cloned(), rejected.to_vec());
+        for review in self.reviews(is_selected).filter(|it| it.change.is_none()) {
+            review.change = change.cloned();
+            review.rejected = rejected.to_vec();
         }
     }
 
     pub(crate) fn reviews(
         &mut self,
-        is_meant: &dyn Fn(&RatedFinding) -> bool,
+        is_selected: &dyn Fn(&RatedFinding) -> bool,
     ) -> impl Iterator<Item = &mut FindingReview> {
         self.findings
             .iter_mut()
-            .filter(|it| is_meant(it))
+            .filter(|it| is_selected(it))
             .filter_map(|it| it.review.as_deref_mut())
     }
 }

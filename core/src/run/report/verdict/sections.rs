@@ -3,6 +3,12 @@
 use super::Verdict;
 use crate::run::report::document::{Document, DocumentPart, ListItem, Rating, TestCase};
 
+/// An assumption or a race in words, with what the user can do about it.
+struct VerdictNote<'v> {
+    text: String,
+    remedy: &'v str,
+}
+
 impl Verdict {
     /// Returns a list item for each failure that is not a finding, such as a refused command.
     pub(crate) fn error_items(&self) -> Vec<ListItem> {
@@ -32,17 +38,64 @@ impl Verdict {
         let notes: Vec<_> = self
             .assumed
             .iter()
-            .map(|it| (it.to_string(), &it.remedy))
+            .map(|assumption| VerdictNote {
+                text: assumption.to_string(),
+                remedy: &assumption.remedy,
+            })
             .collect();
         if !self.is_passed_search() {
-            return add_notes(document, "Assumed", &notes);
+            add_notes(document, "Assumed", &notes);
+            return;
         }
 
         let items = notes
             .iter()
-            .map(|(text, remedy)| note_item(&format!("Assumed: {text}"), remedy));
+            .map(|note| note_item(&format!("Assumed: {}", note.text), note.remedy));
         document.parts.splice(..0, self.held_under(items.collect()));
         document.cases.extend(notes_case("Assumed", &notes));
+    }
+
+    fn add_open_questions(&self, document: &mut Document) {
+        let fails_for_lack_of_result = !self.passes && self.failed.is_empty();
+        let rating = if fails_for_lack_of_result {
+            Rating::Bad
+        } else {
+            Rating::Warning
+        };
+        add_section(document, "Not known", rating, &self.cut_short);
+        add_section(
+            document,
+            "Choices not made",
+            Rating::Warning,
+            &self.unfollowed,
+        );
+    }
+
+    fn add_races(&self, document: &mut Document) {
+        let notes: Vec<_> = self
+            .races
+            .iter()
+            .map(|race| VerdictNote {
+                text: race.to_string(),
+                remedy: &race.otherwise,
+            })
+            .collect();
+        add_notes(document, "Decided by a race", &notes);
+    }
+
+    fn add_engine_bugs(&self, document: &mut Document) {
+        if self.engine_bugs.is_empty() {
+            return;
+        }
+
+        let items = self
+            .engine_bugs
+            .iter()
+            .map(|bug| ListItem::new(bug.to_string()));
+        document.parts.extend([
+            DocumentPart::Heading("Known bugs of these engines".to_owned()),
+            DocumentPart::List(items.collect()),
+        ]);
     }
 
     /// Adds the verdict's limits, races, engine bugs and assumptions to a document, and updates its
@@ -51,58 +104,27 @@ impl Verdict {
         if self.is_gated {
             self.show_gate(&mut document);
         }
-        document.parts.splice(
-            ..0,
-            self.snapshot
-                .map(|it| DocumentPart::Paragraph(format!("{it}."))),
-        );
-        let limit = if self.passes {
-            Rating::Warning
-        } else {
-            Rating::Bad
-        };
-        add_section(
-            &mut document,
-            "Not known",
-            if self.failed.is_empty() {
-                limit
-            } else {
-                Rating::Warning
-            },
-            &self.cut_short,
-        );
-        add_section(
-            &mut document,
-            "Choices not made",
-            Rating::Warning,
-            &self.unfollowed,
-        );
-        let races = self.races.iter().map(|it| (it.to_string(), &it.otherwise));
-        add_notes(
-            &mut document,
-            "Decided by a race",
-            &races.collect::<Vec<_>>(),
-        );
-        let bugs: Vec<String> = self.engine_bugs.iter().map(ToString::to_string).collect();
-        if !bugs.is_empty() {
-            let items = bugs.iter().map(ListItem::new);
-            document.parts.extend([
-                DocumentPart::Heading("Known bugs of these engines".to_owned()),
-                DocumentPart::List(items.collect()),
-            ]);
+        if let Some(snapshot) = self.snapshot {
+            let date = DocumentPart::Paragraph(format!("{snapshot}."));
+            document.parts.insert(0, date);
         }
+
+        self.add_open_questions(&mut document);
+        self.add_races(&mut document);
+        self.add_engine_bugs(&mut document);
         self.add_assumptions(&mut document);
-        if !self.passes || !self.cut_short.is_empty() {
-            document.verdict = document.verdict.max(limit);
+
+        if !self.passes {
+            document.verdict = Rating::Bad;
+        } else if !self.cut_short.is_empty() {
+            document.verdict = document.verdict.max(Rating::Warning);
         }
+
         // A test report shows only the test cases, so a failing verdict needs at least one failing
         // case.
         if !self.passes && document.cases.iter().all(|it| it.verdict != Rating::Bad) {
-            document.cases.push(case(
-                "Verdict",
-                Rating::Bad,
-                &[&self.failed[..], &self.not_simulated].concat(),
-            ));
+            let reasons = [&self.failed[..], &self.not_simulated].concat();
+            document.cases.push(case("Verdict", Rating::Bad, &reasons));
         }
         document
     }
@@ -110,33 +132,28 @@ impl Verdict {
     /// Like [`Self::append_to`], for `plan`, `maintain` and `size`. Their documents list no
     /// problems, so this also adds the commands that failed during the set-up or are not simulated.
     pub(crate) fn append_to_rehearsal(&self, mut document: Document) -> Document {
-        let others: Vec<String> = self
+        let not_simulated: Vec<String> = self
             .not_simulated
             .iter()
             .filter(|it| !self.setup.contains(it))
             .cloned()
             .collect();
-        for (heading, lines, why) in [
-            (
-                "Not simulated",
-                &others,
-                "a container's command is not simulated",
-            ),
-            (
-                "The set-up failed",
-                &self.setup,
-                "the cluster could not be set up as its scenario says",
-            ),
-        ] {
-            if !lines.is_empty() {
-                add_section(&mut document, heading, Rating::Bad, lines);
-                document.headline = format!("No verdict: {why}.");
-            }
+        if !not_simulated.is_empty() {
+            add_section(&mut document, "Not simulated", Rating::Bad, &not_simulated);
+            document.headline = String::from("No verdict: a container's command is not simulated.");
         }
+
+        if !self.setup.is_empty() {
+            add_section(&mut document, "The set-up failed", Rating::Bad, &self.setup);
+            document.headline =
+                String::from("No verdict: the cluster could not be set up as its scenario says.");
+        }
+
         self.append_to(document)
     }
 }
 
+/// Adds a section with a rated list, and a test case for it. Does nothing if `lines` is empty.
 fn add_section(document: &mut Document, heading: &str, rating: Rating, lines: &[String]) {
     if !lines.is_empty() {
         let items = lines.iter().map(|line| ListItem::judged(rating, line));
@@ -150,12 +167,12 @@ fn add_section(document: &mut Document, heading: &str, rating: Rating, lines: &[
 
 /// Adds a section of notes, each with what the user can do about it, and a test case with a
 /// warning. Does nothing if `notes` is empty.
-fn add_notes(document: &mut Document, heading: &str, notes: &[(String, &String)]) {
+fn add_notes(document: &mut Document, heading: &str, notes: &[VerdictNote<'_>]) {
     if notes.is_empty() {
         return;
     }
 
-    let items = notes.iter().map(|(text, remedy)| note_item(text, remedy));
+    let items = notes.iter().map(|note| note_item(&note.text, note.remedy));
     document.parts.extend([
         DocumentPart::Heading(heading.to_owned()),
         DocumentPart::List(items.collect()),
@@ -167,10 +184,10 @@ fn note_item(text: &str, remedy: &str) -> ListItem {
     ListItem::new(text).with([format!("→ {remedy}")])
 }
 
-fn notes_case(name: &str, notes: &[(String, &String)]) -> Option<TestCase> {
+fn notes_case(name: &str, notes: &[VerdictNote<'_>]) -> Option<TestCase> {
     let lines: Vec<String> = notes
         .iter()
-        .map(|(text, remedy)| format!("{text} → {remedy}"))
+        .map(|VerdictNote { text, remedy }| format!("{text} → {remedy}"))
         .collect();
     (!lines.is_empty()).then(|| case(name, Rating::Warning, &lines))
 }
