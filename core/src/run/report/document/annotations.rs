@@ -2,45 +2,47 @@
 
 use std::fmt::Write as _;
 
-use super::{Document, Rating};
+use super::{Document, Rating, TestCase};
 
 /// Returns an annotation for the headline, then one for each test case that fails or warns. The
 /// headline comes first because GitHub shows only the first ten annotations of a kind.
 pub fn annotations(document: &Document) -> String {
-    let command = |rating| match rating {
-        Rating::Good => "notice",
-        Rating::Warning => "warning",
-        Rating::Bad => "error",
-    };
-    let (title, headline) = (property(&document.title), message(&document.headline));
-    let mut text = format!(
-        "::{} title={title}::{headline}\n",
-        command(document.verdict)
-    );
-    for case in document
-        .cases
-        .iter()
-        .filter(|it| it.verdict != Rating::Good)
-    {
-        let _ = write!(text, "::{} ", command(case.verdict));
-        if let Some(place) = &case.place {
-            let _ = write!(text, "file={},", property(&place.file));
-            if let Some(line) = place.line {
-                let _ = write!(text, "line={line},");
-            }
+    let command = workflow_command(document.verdict);
+    let title = escape_property(&document.title);
+    let headline = escape_message(&document.headline);
+    let mut text = format!("::{command} title={title}::{headline}\n");
+
+    for case in &document.cases {
+        if case.verdict != Rating::Good {
+            write_case(&mut text, case);
         }
-        let _ = writeln!(
-            text,
-            "title={}::{}",
-            property(&case.name),
-            message(&case.text)
-        );
     }
     text
 }
 
+fn write_case(text: &mut String, case: &TestCase) {
+    let _ = write!(text, "::{} ", workflow_command(case.verdict));
+    if let Some(place) = &case.place {
+        let _ = write!(text, "file={},", escape_property(&place.file));
+        if let Some(line) = place.line {
+            let _ = write!(text, "line={line},");
+        }
+    }
+
+    let title = escape_property(&case.name);
+    let _ = writeln!(text, "title={title}::{}", escape_message(&case.text));
+}
+
+const fn workflow_command(rating: Rating) -> &'static str {
+    match rating {
+        Rating::Good => "notice",
+        Rating::Warning => "warning",
+        Rating::Bad => "error",
+    }
+}
+
 /// The escapes for a message, as in `@actions/core`.
-fn message(text: &str) -> String {
+fn escape_message(text: &str) -> String {
     text.trim_end()
         .replace('%', "%25")
         .replace('\r', "%0D")
@@ -48,6 +50,6 @@ fn message(text: &str) -> String {
 }
 
 /// The escapes for a property, as in `@actions/core`.
-fn property(text: &str) -> String {
-    message(text).replace(':', "%3A").replace(',', "%2C")
+fn escape_property(text: &str) -> String {
+    escape_message(text).replace(':', "%3A").replace(',', "%2C")
 }

@@ -12,14 +12,16 @@ const BYTES_MAX: usize = 65_000;
 const COUNTS_TRIED: [usize; 6] = [200, 80, 30, 10, 3, 1];
 /// The maximum length of each text in a shortened document.
 const LINE_BYTES_MAX: usize = 400;
+/// The width of a chart in characters.
+const CHART_WIDTH: usize = 78;
 const SHORTENED: &str = "Shortened to fit a comment. `--report FILE.html` has everything.";
 
 /// Writes a document as GitHub-flavoured Markdown that fits a comment on a pull request.
 pub fn markdown(document: &Document) -> String {
-    let mut text = whole(document);
+    let mut text = render(document);
     for count_max in COUNTS_TRIED {
         if text.len() > BYTES_MAX {
-            text = whole(&shortened(document, count_max));
+            text = render(&shortened(document, count_max));
         }
     }
     text
@@ -28,59 +30,63 @@ pub fn markdown(document: &Document) -> String {
 /// Returns a copy of the document with at most `count_max` entries of each list, and with long
 /// texts cut off.
 fn shortened(document: &Document, count_max: usize) -> Document {
-    let clip = |text: &mut String| {
-        if text.len() > LINE_BYTES_MAX {
-            text.truncate(text.floor_char_boundary(LINE_BYTES_MAX));
-            text.push('…');
-        }
-    };
     let mut short = document.clone();
-    [&mut short.title, &mut short.headline]
-        .into_iter()
-        .for_each(clip);
+    clip(&mut short.title);
+    clip(&mut short.headline);
     for part in &mut short.parts {
-        match part {
-            DocumentPart::Heading(text) | DocumentPart::Paragraph(text) => clip(text),
-            DocumentPart::List(items) => {
-                cut(items, count_max, ListItem::new);
-                for item in items {
-                    cut(&mut item.details, count_max, |more| more);
-                    item.details
-                        .iter_mut()
-                        .chain([&mut item.text])
-                        .for_each(clip);
-                }
-            }
-            DocumentPart::Table(table) => {
-                cut(&mut table.rows, count_max, |more| vec![more]);
-                table.rows.iter_mut().flatten().for_each(clip);
-            }
-            DocumentPart::Chart(chart) => chart.lines.truncate(count_max),
-            // Leave a long script out entirely instead of cutting it, because a partial script is
-            // not safe to run.
-            DocumentPart::Commands(lines)
-                if lines.iter().map(String::len).sum::<usize>() > BYTES_MAX / 2 =>
-            {
-                *part =
-                    DocumentPart::Paragraph("The commands are too long for a comment.".to_owned());
-            }
-            DocumentPart::Commands(_) | DocumentPart::Picture { .. } => {}
-        }
+        shorten_part(part, count_max);
     }
+
     short
         .parts
         .push(DocumentPart::Paragraph(SHORTENED.to_owned()));
     short
 }
 
-fn cut<T>(all: &mut Vec<T>, count_max: usize, rest: impl FnOnce(String) -> T) {
-    if let Some(more @ 1..) = all.len().checked_sub(count_max) {
-        all.truncate(count_max);
-        all.push(rest(format!("and {more} more")));
+fn shorten_part(part: &mut DocumentPart, count_max: usize) {
+    match part {
+        DocumentPart::Heading(text) | DocumentPart::Paragraph(text) => clip(text),
+        DocumentPart::List(items) => {
+            cut(items, count_max, ListItem::new);
+            for item in items {
+                cut(&mut item.details, count_max, |more| more);
+                item.details.iter_mut().for_each(clip);
+                clip(&mut item.text);
+            }
+        }
+        DocumentPart::Table(table) => {
+            cut(&mut table.rows, count_max, |more| vec![more]);
+            table.rows.iter_mut().flatten().for_each(clip);
+        }
+        DocumentPart::Chart(chart) => chart.lines.truncate(count_max),
+        // Leave a long script out entirely instead of cutting it, because a partial script is
+        // not safe to run.
+        DocumentPart::Commands(lines)
+            if lines.iter().map(String::len).sum::<usize>() > BYTES_MAX / 2 =>
+        {
+            *part = DocumentPart::Paragraph("The commands are too long for a comment.".to_owned());
+        }
+        DocumentPart::Commands(_) | DocumentPart::Picture { .. } => {}
     }
 }
 
-fn whole(document: &Document) -> String {
+fn clip(text: &mut String) {
+    if text.len() > LINE_BYTES_MAX {
+        text.truncate(text.floor_char_boundary(LINE_BYTES_MAX));
+        text.push('…');
+    }
+}
+
+/// Keeps the first `count_max` entries, and replaces the others by one that counts them.
+fn cut<T>(entries: &mut Vec<T>, count_max: usize, new_entry: impl FnOnce(String) -> T) {
+    if entries.len() > count_max {
+        let more = entries.len() - count_max;
+        entries.truncate(count_max);
+        entries.push(new_entry(format!("and {more} more")));
+    }
+}
+
+fn render(document: &Document) -> String {
     let mut text = format!("## {}\n\n", escaped(&document.title));
     let _ = writeln!(
         text,
@@ -88,6 +94,7 @@ fn whole(document: &Document) -> String {
         emoji(document.verdict),
         escaped(&document.headline)
     );
+
     // Leave out SVG pictures, because GitHub removes them from comments.
     for part in document.written_parts() {
         text.push('\n');
@@ -98,13 +105,17 @@ fn whole(document: &Document) -> String {
             DocumentPart::Paragraph(paragraph) => {
                 let _ = writeln!(text, "{}", escaped(paragraph));
             }
-            DocumentPart::List(items) => items.iter().for_each(|item| list(&mut text, item)),
+            DocumentPart::List(items) => {
+                for item in items {
+                    write_item(&mut text, item);
+                }
+            }
             DocumentPart::Table(table) => write_table(&mut text, table),
-            DocumentPart::Commands(lines) => fenced(&mut text, "sh", lines),
+            DocumentPart::Commands(lines) => write_fenced(&mut text, "sh", lines),
             DocumentPart::Chart(chart) => {
-                let chart = chart.text(78);
+                let chart = chart.text(CHART_WIDTH);
                 let lines: Vec<String> = chart.lines().map(str::to_owned).collect();
-                fenced(&mut text, "text", &lines);
+                write_fenced(&mut text, "text", &lines);
             }
             DocumentPart::Picture { .. } => {}
         }
@@ -120,16 +131,18 @@ const fn emoji(verdict: Rating) -> &'static str {
     }
 }
 
-fn list(text: &mut String, item: &ListItem) {
+fn write_item(text: &mut String, item: &ListItem) {
     text.push_str("- ");
     if let Some(verdict) = item.verdict {
         let _ = write!(text, "{} ", emoji(verdict));
     }
     let _ = writeln!(text, "{}", escaped(&item.text));
+
     for detail in &item.details {
         if let Some(code) = code_of(detail) {
-            let (mut block, lines) = (String::new(), code.split(['\n', '\r']).map(str::to_owned));
-            fenced(&mut block, "", &lines.collect::<Vec<_>>());
+            let lines: Vec<String> = code.split(['\n', '\r']).map(str::to_owned).collect();
+            let mut block = String::new();
+            write_fenced(&mut block, "", &lines);
             text.extend(block.lines().flat_map(|line| ["    ", line, "\n"]));
         } else {
             let _ = writeln!(text, "  - {}", escaped(detail));
@@ -142,10 +155,12 @@ fn write_table(text: &mut String, table: &Table) {
         let _ = write!(text, "| {} ", escaped(title));
     }
     text.push_str("|\n");
+
     for (_, is_number) in &table.columns {
         text.push_str(if *is_number { "| ---: " } else { "| --- " });
     }
     text.push_str("|\n");
+
     for row in &table.rows {
         for cell in row {
             let _ = write!(text, "| {} ", escaped(cell));
@@ -155,10 +170,11 @@ fn write_table(text: &mut String, table: &Table) {
 }
 
 /// Writes a code block. Its fence is longer than any row of backticks in it.
-fn fenced(text: &mut String, language: &str, lines: &[String]) {
+fn write_fenced(text: &mut String, language: &str, lines: &[String]) {
     let runs = lines.iter().flat_map(|line| line.split(|it| it != '`'));
     let longest = runs.map(str::len).max().unwrap_or(0);
     let fence = "`".repeat(longest.max(2) + 1);
+
     let _ = writeln!(text, "{fence}{language}");
     for line in lines {
         let _ = writeln!(text, "{line}");
@@ -169,8 +185,9 @@ fn fenced(text: &mut String, language: &str, lines: &[String]) {
 /// Escapes text on one line: nothing in it is markup, a mention or a link to an issue.
 fn escaped(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
-    let mut last = ' ';
+    let mut previous = ' ';
     let mut letters = text.trim().chars().peekable();
+
     while let Some(letter) = letters.next() {
         match letter {
             '\n' | '\r' => escaped.push(' '),
@@ -188,13 +205,14 @@ fn escaped(text: &str) -> String {
             }
             // Escape an underscore only at the start of a word. Inside one, as in many service
             // names, it is not markup.
-            '_' if !last.is_alphanumeric() => escaped.push_str("\\_"),
+            '_' if !previous.is_alphanumeric() => escaped.push_str("\\_"),
             // Escape these characters at the start of a line, where they could begin a list or
             // underline a heading.
             '-' | '+' | '=' if escaped.is_empty() => {
                 escaped.push('\\');
                 escaped.push(letter);
             }
+            // After a number at the start of a line, these characters would begin an ordered list.
             '.' | ')'
                 if letters.peek().is_none_or(|next| next.is_whitespace())
                     && escaped.bytes().all(|it| it.is_ascii_digit()) =>
@@ -204,7 +222,7 @@ fn escaped(text: &str) -> String {
             }
             _ => escaped.push(letter),
         }
-        last = letter;
+        previous = letter;
     }
     escaped
 }

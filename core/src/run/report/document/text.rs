@@ -8,6 +8,8 @@ use super::{Document, DocumentPart, ListItem, Table, code_of, label_of};
 const INDENT: &str = "    ";
 /// Details of items are indented by this much.
 const DETAIL: &str = "      ";
+/// Continuation lines of details are indented by this much.
+const DETAIL_CONTINUATION: &str = "        ";
 /// The labels of details are padded to this width.
 const LABEL_WIDTH: usize = 9;
 
@@ -17,6 +19,7 @@ pub fn text(document: &Document, width: usize) -> String {
     let mut text = String::new();
     wrap(&mut text, &document.title, "", "", width);
     write_parts(&mut text, &mut document.written_parts(), "  ", width);
+
     if !document.headline.is_empty() {
         text.push('\n');
         let mark = format!("{} ", document.verdict.mark());
@@ -37,12 +40,17 @@ pub(crate) fn write_parts(
         if !text.ends_with(":\n") {
             text.push('\n');
         }
+
         match part {
             DocumentPart::Heading(heading) => {
                 let _ = writeln!(text, "{heading}:");
             }
             DocumentPart::Paragraph(paragraph) => wrap(text, paragraph, "", "", width),
-            DocumentPart::List(items) => items.iter().for_each(|item| list(text, item, width)),
+            DocumentPart::List(items) => {
+                for item in items {
+                    write_item(text, item, width);
+                }
+            }
             DocumentPart::Table(table) => text.push_str(&aligned(table, margin)),
             DocumentPart::Commands(lines) => {
                 for line in lines {
@@ -55,12 +63,13 @@ pub(crate) fn write_parts(
     }
 }
 
-fn list(text: &mut String, item: &ListItem, width: usize) {
+fn write_item(text: &mut String, item: &ListItem, width: usize) {
     let mark = match item.verdict {
         Some(verdict) => format!("  {} ", verdict.mark()),
         None => "  ".to_owned(),
     };
     wrap(text, &item.text, &mark, INDENT, width);
+
     for detail in &item.details {
         if let Some(code) = code_of(detail) {
             text.extend(code.lines().flat_map(|line| [DETAIL, INDENT, line, "\n"]));
@@ -68,7 +77,7 @@ fn list(text: &mut String, item: &ListItem, width: usize) {
             let first = format!("{DETAIL}{label:<LABEL_WIDTH$} ");
             wrap(text, line, &first, &" ".repeat(first.len()), width);
         } else {
-            wrap(text, detail, DETAIL, "        ", width);
+            wrap(text, detail, DETAIL, DETAIL_CONTINUATION, width);
         }
     }
 }
@@ -82,45 +91,49 @@ pub fn wrapped(text: &str, indent: &str, width: usize) -> String {
 }
 
 /// Writes a paragraph, wrapped at words. Existing line breaks are kept.
-fn wrap(text: &mut String, paragraph: &str, first: &str, next: &str, width: usize) {
-    let mut indent = first;
+fn wrap(text: &mut String, paragraph: &str, first_indent: &str, later_indent: &str, width: usize) {
+    let mut indent = first_indent;
     for line in paragraph.lines() {
         let mut column = indent.chars().count();
         text.push_str(indent);
-        let mut is_first = true;
+
+        let mut is_first_word = true;
         for word in line.split_whitespace() {
             let length = word.chars().count();
-            if !is_first && column + 1 + length > width {
+            if !is_first_word && column + 1 + length > width {
                 text.push('\n');
-                text.push_str(next);
-                column = next.chars().count();
-            } else if !is_first {
+                text.push_str(later_indent);
+                column = later_indent.chars().count();
+            } else if !is_first_word {
                 text.push(' ');
                 column += 1;
             }
             text.push_str(word);
             column += length;
-            is_first = false;
+            is_first_word = false;
         }
+
         text.push('\n');
-        indent = next;
+        indent = later_indent;
     }
 }
 
+/// Formats a table with padded columns. Each line begins with `margin`.
 pub(crate) fn aligned(table: &Table, margin: &str) -> String {
     let titles: Vec<String> = table
         .columns
         .iter()
         .map(|(title, _)| title.clone())
         .collect();
-    let all = || std::iter::once(&titles).chain(&table.rows);
-    let width = |column: usize| {
-        let cells = all().filter_map(|row| row.get(column));
+    let rows = || std::iter::once(&titles).chain(&table.rows);
+    let column_width = |column: usize| {
+        let cells = rows().filter_map(|row| row.get(column));
         cells.map(|cell| cell.chars().count()).max().unwrap_or(0)
     };
-    let widths: Vec<usize> = (0..table.columns.len()).map(width).collect();
+    let widths: Vec<usize> = (0..table.columns.len()).map(column_width).collect();
+
     let mut text = String::new();
-    for row in all() {
+    for row in rows() {
         let mut line = String::new();
         for ((cell, width), (_, is_number)) in row.iter().zip(&widths).zip(&table.columns) {
             let _ = if *is_number {
@@ -129,6 +142,7 @@ pub(crate) fn aligned(table: &Table, margin: &str) -> String {
                 write!(line, "  {cell:<width$}")
             };
         }
+        // The margin takes the place of the gap before the first column.
         text.extend([line.replacen("  ", margin, 1).trim_end(), "\n"]);
     }
     text

@@ -84,12 +84,12 @@ impl DocumentView {
             html: html(&document),
             headline: document.headline,
             mark: document.verdict.mark().into(),
-            parts: document.parts.into_iter().map(part).collect(),
+            parts: document.parts.into_iter().map(part_view).collect(),
         }
     }
 }
 
-fn part(part: DocumentPart) -> PartView {
+fn part_view(part: DocumentPart) -> PartView {
     match part {
         DocumentPart::Heading(text) => PartView::Heading { text },
         DocumentPart::Paragraph(text) => PartView::Paragraph { text },
@@ -100,17 +100,17 @@ fn part(part: DocumentPart) -> PartView {
             text: chart.text(CHART_WIDTH),
         },
         DocumentPart::List(items) => {
-            let items = items.into_iter().map(|it| ItemView {
-                mark: it.verdict.map(Rating::mark).into_iter().collect(),
-                text: it.text,
-                details: it.details,
+            let items = items.into_iter().map(|item| ItemView {
+                mark: item.verdict.map(Rating::mark).into_iter().collect(),
+                text: item.text,
+                details: item.details,
             });
             PartView::List {
                 items: items.collect(),
             }
         }
         DocumentPart::Table(table) => PartView::Table {
-            columns: table.columns.into_iter().map(|it| it.0).collect(),
+            columns: table.columns.into_iter().map(|(title, _)| title).collect(),
             rows: table.rows,
         },
         DocumentPart::Picture { svg, caption } => PartView::Picture { svg, caption },

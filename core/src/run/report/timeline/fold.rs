@@ -31,21 +31,38 @@ pub(super) enum Repeat {
     Counted(Message),
 }
 
-/// A line that is held back, with the tasks that it is about.
-type Held = (TimelineEntry, Repeat, Vec<String>);
+/// A line of a restart loop that is held back.
+#[derive(Clone, Debug)]
+pub(super) struct HeldLoopLine {
+    pub(super) line: TimelineEntry,
+    pub(super) repeat: Repeat,
+    /// The names of the tasks that the line is about.
+    pub(super) tasks: Vec<String>,
+}
 
 /// The restart loops of a run, and their timeline lines, which are held back in case a summary
 /// replaces them.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Fold {
-    /// For each slot, how often its tasks have ended with each error, and whether the slot is in a
-    /// restart loop.
-    slots: FlatMap<(ServiceId, SlotKey), (FlatMap<String, u64>, bool)>,
-    held: VecDeque<Held>,
-    /// The number of lines that the summary of restart loops replaces, with the times of the first
-    /// and the last.
-    dropped: Option<(u64, SimTime, SimTime)>,
+    slots: FlatMap<(ServiceId, SlotKey), SlotEndings>,
+    held: VecDeque<HeldLoopLine>,
+    dropped: Option<DroppedLoopLines>,
     counts: Vec<FoldedCount>,
+}
+
+/// How the tasks of a slot have ended.
+#[derive(Clone, Debug, Default)]
+struct SlotEndings {
+    count_by_error: FlatMap<String, u64>,
+    is_looping: bool,
+}
+
+/// The lines that the summary of restart loops replaces.
+#[derive(Clone, Copy, Debug)]
+struct DroppedLoopLines {
+    count: u64,
+    first_at: SimTime,
+    last_at: SimTime,
 }
 
 /// How often an event, such as the failure of a task, occurred in the lines that the summary
@@ -58,25 +75,44 @@ struct FoldedCount {
     times: u64,
 }
 
+impl FoldedCount {
+    fn into_line(self, at: SimTime) -> TimelineEntry {
+        let mut tasks: Vec<String> = self.tasks.into_iter().collect();
+        tasks.order_by(|a, b| natural(a, b));
+
+        let what = if tasks.is_empty() {
+            self.what
+        } else {
+            event::tasks(&tasks, self.what)
+        };
+        TimelineEntry::of_message(at, self.kind, event::repeated(what, self.times))
+    }
+}
+
 impl Fold {
     /// Records a change of a task. Returns its role in a restart loop, or `None` if the slot is not
     /// in a loop.
     pub(super) fn see(&mut self, delta: &Delta<Task>) -> Option<Repeat> {
         let task = delta.object();
-        let (slot, state) = ((task.service_id?, task.slot_key()), task.status.state);
+        let slot = (task.service_id?, task.slot_key());
+        let state = task.status.state;
+
         let has_ended = matches!(
             state,
             TaskState::Complete | TaskState::Failed | TaskState::Rejected
-        ) && matches!(delta, Delta::Updated { old, .. } if old.status.state != state);
-        if !has_ended {
-            return self.slots.get(&slot)?.1.then_some(Repeat::Step);
+        );
+        let is_new_state = matches!(delta, Delta::Updated { old, .. } if old.status.state != state);
+        if !(has_ended && is_new_state) {
+            return self.slots.get(&slot)?.is_looping.then_some(Repeat::Step);
         }
+
         let error = without_ids(&task.status.err);
-        let (ends, is_looping) = self.slots.entry(slot).or_default();
-        let count = ends.entry(error.clone()).or_default();
+        let endings = self.slots.entry(slot).or_default();
+        let count = endings.count_by_error.entry(error.clone()).or_default();
         *count += 1;
-        *is_looping = *count > ROUNDS_SHOWN;
-        is_looping.then(|| {
+        endings.is_looping = *count > ROUNDS_SHOWN;
+
+        endings.is_looping.then(|| {
             Repeat::Counted(match error.as_str() {
                 "" => event::state(state),
                 error => event::error(state, error),
@@ -87,7 +123,7 @@ impl Fold {
     /// Forgets the restart loops of a service that has changed, so that its next restarts are shown
     /// again.
     pub(super) fn reset(&mut self, service: ServiceId) {
-        self.slots.retain(|(own, _), _| *own != service);
+        self.slots.retain(|(id, _), _| *id != service);
     }
 
     /// Whether lines of a restart loop are being held back.
@@ -97,65 +133,62 @@ impl Fold {
 
     /// Holds back a line of a restart loop. Once there are too many, all but the last few are
     /// dropped and only counted for the summary.
-    pub(super) fn hold(&mut self, held: Held) {
+    pub(super) fn hold(&mut self, held: HeldLoopLine) {
         self.held.push_back(held);
         if self.dropped.is_none() && self.held.len() <= UNFOLDED_MAX {
             return;
         }
+
         while self.held.len() > TAIL_LENGTH
-            && let Some((line, repeat, tasks)) = self.held.pop_front()
+            && let Some(oldest) = self.held.pop_front()
         {
-            let (count, from, _) = self.dropped.unwrap_or((0, line.at, line.at));
-            self.dropped = Some((count + 1, from, line.at));
-            let Repeat::Counted(what) = repeat else {
-                continue;
-            };
-            let times = tasks.len().max(1) as u64;
-            match self.counts.iter_mut().find(|count| count.what == what) {
-                Some(count) => {
-                    count.times += times;
-                    count.tasks.extend(tasks);
-                }
-                None => self.counts.push(FoldedCount {
-                    what,
-                    kind: line.kind,
-                    tasks: tasks.into_iter().collect(),
-                    times,
-                }),
+            self.add_to_summary(oldest);
+        }
+    }
+
+    fn add_to_summary(&mut self, held: HeldLoopLine) {
+        let HeldLoopLine {
+            line,
+            repeat,
+            tasks,
+        } = held;
+        let dropped = self.dropped.get_or_insert(DroppedLoopLines {
+            count: 0,
+            first_at: line.at,
+            last_at: line.at,
+        });
+        dropped.count += 1;
+        dropped.last_at = line.at;
+
+        let Repeat::Counted(what) = repeat else {
+            return;
+        };
+        // A line without tasks, such as one about failed requests, counts once.
+        let times = tasks.len().max(1) as u64;
+        match self.counts.iter_mut().find(|count| count.what == what) {
+            Some(count) => {
+                count.times += times;
+                count.tasks.extend(tasks);
             }
+            None => self.counts.push(FoldedCount {
+                what,
+                kind: line.kind,
+                tasks: tasks.into_iter().collect(),
+                times,
+            }),
         }
     }
 
     /// Appends the summary, if lines were dropped, and the lines that were held back.
     pub(super) fn release(&mut self, lines: &mut Vec<TimelineEntry>) {
-        if let Some((count, from, at)) = self.dropped.take() {
-            lines.push(TimelineEntry::of_message(
-                at,
-                EntryKind::Change,
-                event::folded(count, Duration(from.0)),
-            ));
-            for FoldedCount {
-                what,
-                kind,
-                tasks,
-                times,
-            } in self.counts.drain(..)
-            {
-                let mut tasks: Vec<String> = tasks.into_iter().collect();
-                tasks.order_by(|a, b| natural(a, b));
-                let what = if tasks.is_empty() {
-                    what
-                } else {
-                    event::tasks(&tasks, what)
-                };
-                lines.push(TimelineEntry::of_message(
-                    at,
-                    kind,
-                    event::repeated(what, times),
-                ));
-            }
+        if let Some(dropped) = self.dropped.take() {
+            let at = dropped.last_at;
+            let heading = event::folded(dropped.count, Duration(dropped.first_at.as_nanos()));
+            lines.push(TimelineEntry::of_message(at, EntryKind::Change, heading));
+            lines.extend(self.counts.drain(..).map(|count| count.into_line(at)));
         }
-        lines.extend(self.held.drain(..).map(|(line, ..)| line));
+
+        lines.extend(self.held.drain(..).map(|held| held.line));
     }
 }
 

@@ -26,7 +26,7 @@ use crate::state::model::{
 };
 use crate::state::request_stats::Interval;
 use crate::state::store::{Change, Delta, Store};
-use fold::{Fold, Repeat};
+use fold::{Fold, HeldLoopLine, Repeat};
 use names::ObjectNames;
 
 /// A command with more than this many lines between its first and its last is shortened to those
@@ -54,17 +54,20 @@ pub fn lines_since(
 /// Formats the lines as plain text. Consecutive lines with the same time print that time once.
 pub fn text(lines: &[TimelineEntry]) -> String {
     let mut text = String::new();
-    let mut last = None;
+    let mut previous_at = None;
     for line in lines {
-        let at = (last != Some(line.at)).then(|| line.at.to_string());
-        let mut at = at.unwrap_or_default();
+        let mut at = if previous_at == Some(line.at) {
+            String::new()
+        } else {
+            line.at.to_string()
+        };
         let mut mark = line.kind.mark();
         for row in line.text.lines() {
             let _ = writeln!(text, "{at:>9}  {mark} {row}");
             at.clear();
             mark = ' ';
         }
-        last = Some(line.at);
+        previous_at = Some(line.at);
     }
     text
 }
@@ -114,6 +117,7 @@ pub(crate) fn together(pieces: impl IntoIterator<Item = Piece>) -> Vec<TimelineE
             Piece::Shared(pending) => shared.add(pending),
         }
     }
+
     lines.extend(shared.take().map(|mut pending| {
         // Remove duplicate names. Two tasks of a slot have the same name, and can have the same
         // event.
@@ -127,27 +131,27 @@ pub(crate) fn together(pieces: impl IntoIterator<Item = Piece>) -> Vec<TimelineE
 /// Events in the order in which they first happened. Equal ones are merged.
 #[derive(Clone, Debug, Default)]
 struct PendingEvents {
-    all: Vec<Pending>,
-    /// The index of each event in `all`. A linear search would be too slow when 10,000 nodes have
+    events: Vec<Pending>,
+    /// The index of each event in `events`. A linear search would be too slow when 10,000 nodes have
     /// an event at once.
-    places: BTreeMap<String, usize>,
+    indices: BTreeMap<String, usize>,
 }
 
 impl PendingEvents {
-    fn add(&mut self, one: Pending) {
-        let key = format!("{:?}", (one.at, one.kind, &one.what));
-        let place = *self.places.entry(key).or_insert(self.all.len());
-        match self.all.get_mut(place) {
-            Some(same) => {
-                same.repeat = same.repeat.take().and(one.repeat);
-                same.names.extend(one.names);
+    fn add(&mut self, event: Pending) {
+        let key = format!("{:?}", (event.at, event.kind, &event.what));
+        let index = *self.indices.entry(key).or_insert(self.events.len());
+        match self.events.get_mut(index) {
+            Some(equal) => {
+                equal.repeat = equal.repeat.take().and(event.repeat);
+                equal.names.extend(event.names);
             }
-            None => self.all.push(one),
+            None => self.events.push(event),
         }
     }
 
     fn take(&mut self) -> std::vec::IntoIter<Pending> {
-        std::mem::take(self).all.into_iter()
+        std::mem::take(self).events.into_iter()
     }
 }
 
@@ -335,7 +339,11 @@ impl<'s> TimelineBuilder<'s> {
             let message = in_swarm(self.swarm, pending.message());
             let line = TimelineEntry::of_message(pending.at, pending.kind, message);
             match (&mut self.fold, pending.repeat) {
-                (Some(fold), Some(repeat)) => fold.hold((line, repeat, pending.names)),
+                (Some(fold), Some(repeat)) => fold.hold(HeldLoopLine {
+                    line,
+                    repeat,
+                    tasks: pending.names,
+                }),
                 (Some(fold), None) if fold.is_holding() => {
                     fold.release(&mut self.lines);
                     self.lines.push(line);
@@ -361,35 +369,13 @@ impl<'s> TimelineBuilder<'s> {
         let record = &*self.mask.record(record);
         let at = record.at;
         self.now = at;
-        let scenario = self.scenario;
-        let swarm = match record.what {
-            RecordKind::OtherSwarm { swarm, .. } => Some(swarm),
-            _ => None,
-        };
-        if swarm != self.swarm {
-            self.flush_pending();
-            self.swarm = swarm;
-        }
-        // Add the notes of the scenario's steps that have begun. A change of the store at the exact
-        // time of a step does not show that the step has begun, because the change may come first.
-        let is_change = matches!(record.what, RecordKind::Change(_));
-        while let Some(step) = scenario.steps.get(self.steps_noted)
-            && (step.at < at || step.at == at && !is_change)
-        {
-            self.steps_noted += 1;
-            if let Some(note) = &step.note {
-                self.push(step.at, EntryKind::Note, note.trim().to_owned());
-            }
-        }
+        self.switch_to_swarm_of(record);
+        self.add_step_notes(record);
+
         match &record.what {
-            RecordKind::Change(change) | RecordKind::OtherSwarm { change, .. } => match change {
-                Change::Task(delta) => self.add_task(at, delta),
-                Change::Node(delta) => self.add_node(at, delta),
-                Change::Service(delta) => self.add_service(at, delta),
-                Change::Volume(delta) => self.add_volume(at, delta),
-                _ => {}
-            },
-            RecordKind::Exit { code: 0, .. } => {}
+            RecordKind::Change(change) | RecordKind::OtherSwarm { change, .. } => {
+                self.add_change(at, change);
+            }
             RecordKind::Traffic(interval) => self.add_traffic(at, interval),
             RecordKind::Command {
                 process,
@@ -414,27 +400,73 @@ impl<'s> TimelineBuilder<'s> {
                 };
                 self.print(*process, kind, text.trim_end().to_owned());
             }
+            RecordKind::Exit { code: 0, .. } => {}
             RecordKind::Exit { process, code } => {
                 self.print(*process, EntryKind::Error, format!("exit code {code}"));
             }
             RecordKind::Fault { what, .. } => self.push_message(at, EntryKind::Fault, what.clone()),
             RecordKind::Raft { node, term, step } => self.add_raft(at, *node, *term, *step),
             RecordKind::Expectation { index, holds, seen } => {
-                let Some(expectation) = scenario.expectations.get(*index as usize) else {
-                    return;
-                };
-                let (claim, seen) = (expectation.claim.message().masked(&self.mask), seen.clone());
-                let (kind, message) = match (holds, &expectation.why) {
-                    (true, _) => (EntryKind::Holds, claim),
-                    (false, None) => (EntryKind::Fails, expect::fails(claim, seen)),
-                    (false, Some(why)) => (
-                        EntryKind::Fails,
-                        expect::fails_though(claim, seen, why.trim()),
-                    ),
-                };
-                self.push_message(at, kind, message);
+                self.add_expectation(at, *index, *holds, seen);
             }
         }
+    }
+
+    /// Makes the swarm of `record` the current one. Events of different swarms never share a line.
+    fn switch_to_swarm_of(&mut self, record: &Record) {
+        let swarm = match record.what {
+            RecordKind::OtherSwarm { swarm, .. } => Some(swarm),
+            _ => None,
+        };
+        if swarm != self.swarm {
+            self.flush_pending();
+            self.swarm = swarm;
+        }
+    }
+
+    /// Adds the notes of the scenario's steps that have begun by the time of `record`.
+    fn add_step_notes(&mut self, record: &Record) {
+        let scenario = self.scenario;
+        // A change of the store at the exact time of a step does not show that the step has begun,
+        // because the change may come first.
+        let is_change = matches!(record.what, RecordKind::Change(_));
+
+        while let Some(step) = scenario.steps.get(self.steps_noted)
+            && (step.at < record.at || (step.at == record.at && !is_change))
+        {
+            self.steps_noted += 1;
+            if let Some(note) = &step.note {
+                self.push(step.at, EntryKind::Note, note.trim().to_owned());
+            }
+        }
+    }
+
+    fn add_change(&mut self, at: SimTime, change: &Change) {
+        match change {
+            Change::Task(delta) => self.add_task(at, delta),
+            Change::Node(delta) => self.add_node(at, delta),
+            Change::Service(delta) => self.add_service(at, delta),
+            Change::Volume(delta) => self.add_volume(at, delta),
+            _ => {}
+        }
+    }
+
+    fn add_expectation(&mut self, at: SimTime, index: u32, holds: bool, seen: &Message) {
+        let Some(expectation) = self.scenario.expectations.get(index as usize) else {
+            return;
+        };
+
+        let claim = expectation.claim.message().masked(&self.mask);
+        if holds {
+            self.push_message(at, EntryKind::Holds, claim);
+            return;
+        }
+
+        let message = match &expectation.why {
+            Some(why) => expect::fails_though(claim, seen.clone(), why.trim()),
+            None => expect::fails(claim, seen.clone()),
+        };
+        self.push_message(at, EntryKind::Fails, message);
     }
 
     /// Adds a line for a Raft event. A manager without a leader campaigns again and again, so only
@@ -456,15 +488,17 @@ impl<'s> TimelineBuilder<'s> {
     /// Tracks one second of a client's requests. A period of failing requests gets one line when it
     /// is over, not one every second.
     fn add_traffic(&mut self, at: SimTime, interval: &Interval) {
-        let (client, from_ns) = (interval.client, interval.from_ns.as_nanos());
+        let client = interval.client;
+        let from_ns = interval.from_ns.as_nanos();
         let has_failed = interval.counts.failed() > 0;
-        let known = self.failing.remove(&client);
-        let mut period = match known {
+        let mut period = match self.failing.remove(&client) {
             None if !has_failed => return,
             None => FailurePeriod::new(from_ns),
             Some(period) => period,
         };
-        if !period.see(from_ns, &interval.counts) {
+
+        let continues = period.see(from_ns, &interval.counts);
+        if !continues {
             self.add_failure_period(client, &period, at);
             if !has_failed {
                 return;
@@ -479,13 +513,14 @@ impl<'s> TimelineBuilder<'s> {
         let client = self.scenario.traffic.get(client as usize);
         let name = client.map_or("?", |client| client.name.as_str());
         self.flush_pending();
+
         let line = TimelineEntry::of_message(at, EntryKind::Trouble, period.message(name));
         match self.fold.as_mut().filter(|fold| fold.is_holding()) {
-            Some(fold) => fold.hold((
+            Some(fold) => fold.hold(HeldLoopLine {
                 line,
-                Repeat::Counted(event::requests_failed(name)),
-                Vec::new(),
-            )),
+                repeat: Repeat::Counted(event::requests_failed(name)),
+                tasks: Vec::new(),
+            }),
             None => self.lines.push(line),
         }
     }
@@ -512,12 +547,14 @@ impl<'s> TimelineBuilder<'s> {
             }
             Delta::Deleted(_) => Some(event::service_removed(name)),
         };
+
         if let Some(message) = message {
             if let Some(fold) = &mut self.fold {
                 fold.reset(service.id);
             }
             self.push_message(at, EntryKind::Change, message);
         }
+
         if let Delta::Updated { old, new } = delta
             && let Some(status) = &new.update_status
             && old.update_status.as_ref().map(|status| status.state) != Some(status.state)
@@ -550,40 +587,44 @@ impl<'s> TimelineBuilder<'s> {
             Delta::Deleted(_) => {
                 self.push_message(at, EntryKind::Trouble, event::node_removed(name));
             }
-            Delta::Updated { old, new } => {
-                if old.spec.availability != new.spec.availability {
-                    let availability = new.spec.availability.as_str();
-                    let message = event::node_availability(name, availability);
-                    self.push_message(at, EntryKind::Change, message);
-                }
-                if old.status.state != new.status.state {
-                    let state = new.status.state;
-                    let reason = new.status.message.to_string();
-                    let kind = match state {
-                        NodeState::Ready => EntryKind::Change,
-                        _ => EntryKind::Trouble,
-                    };
-                    self.gather(
-                        at,
-                        kind,
-                        Shared::Nodes { state, reason },
-                        name.to_owned(),
-                        None,
-                    );
-                }
-                let labels = |node: &Node| node.spec.annotations.labels.clone();
-                if labels(old) != labels(new) {
-                    let labels = format!("{:?}", labels(new));
-                    self.push_message(at, EntryKind::Change, event::node_labels(name, &labels));
-                }
-            }
+            Delta::Updated { old, new } => self.add_node_update(at, old, new),
+        }
+    }
+
+    fn add_node_update(&mut self, at: SimTime, old: &Node, new: &Node) {
+        let name = new.hostname();
+        if old.spec.availability != new.spec.availability {
+            let availability = new.spec.availability.as_str();
+            let message = event::node_availability(name, availability);
+            self.push_message(at, EntryKind::Change, message);
+        }
+
+        if old.status.state != new.status.state {
+            let state = new.status.state;
+            let reason = new.status.message.to_string();
+            let kind = match state {
+                NodeState::Ready => EntryKind::Change,
+                _ => EntryKind::Trouble,
+            };
+            self.add_pending(Pending {
+                at,
+                kind,
+                what: Shared::Nodes { state, reason },
+                names: vec![name.to_owned()],
+                repeat: None,
+            });
+        }
+
+        if old.spec.annotations.labels != new.spec.annotations.labels {
+            let labels = format!("{:?}", new.spec.annotations.labels);
+            self.push_message(at, EntryKind::Change, event::node_labels(name, &labels));
         }
     }
 
     /// Reports changes of cluster volumes.
     fn add_volume(&mut self, at: SimTime, delta: &Delta<Volume>) {
         let volume = delta.object();
-        let (name, driver) = (&volume.annotations.name, &volume.driver);
+        let name = &volume.annotations.name;
         let message = match delta {
             Delta::Created(_) => event::volume_requested(name),
             Delta::Deleted(_) => event::volume_removed(name),
@@ -591,7 +632,7 @@ impl<'s> TimelineBuilder<'s> {
                 event::volume_availability(name, new.availability.as_str())
             }
             Delta::Updated { old, new } if old.plugin_volume_id != new.plugin_volume_id => {
-                event::volume_created(name, driver)
+                event::volume_created(name, &volume.driver)
             }
             Delta::Updated { .. } => return,
         };
@@ -606,43 +647,33 @@ impl<'s> TimelineBuilder<'s> {
             }
             Delta::Created(_) => Some((EntryKind::Change, event::created())),
             Delta::Deleted(_) => Some((EntryKind::Change, event::deleted())),
-            Delta::Updated { old, new } => self.describe(old, new),
+            Delta::Updated { old, new } => self.describe_task_update(old, new),
         };
         let Some((kind, what)) = entry else { return };
+
         let name = self.names.task(task);
         let repeat = self.fold.as_mut().and_then(|fold| fold.see(delta));
-        self.gather(at, kind, Shared::Tasks(what), name, repeat);
-    }
-
-    /// Adds an event that can be merged with others.
-    fn gather(
-        &mut self,
-        at: SimTime,
-        kind: EntryKind,
-        what: Shared,
-        name: String,
-        repeat: Option<Repeat>,
-    ) {
-        let one = Pending {
+        self.add_pending(Pending {
             at,
             kind,
-            what,
+            what: Shared::Tasks(what),
             names: vec![name],
             repeat,
-        };
-        if self
-            .pending
-            .all
-            .first()
-            .is_some_and(|pending| pending.at != at)
+        });
+    }
+
+    /// Adds an event that can be merged with others of the same time.
+    fn add_pending(&mut self, event: Pending) {
+        if let Some(first) = self.pending.events.first()
+            && first.at != event.at
         {
             self.flush_pending();
         }
-        self.pending.add(one);
+        self.pending.add(event);
     }
 
     /// The event of a changed task, if it deserves a line.
-    fn describe(&self, old: &Task, new: &Task) -> Option<(EntryKind, Message)> {
+    fn describe_task_update(&self, old: &Task, new: &Task) -> Option<(EntryKind, Message)> {
         let state = new.status.state;
         if old.desired_state != new.desired_state {
             let what = match new.desired_state {
@@ -653,9 +684,11 @@ impl<'s> TimelineBuilder<'s> {
             };
             return Some((EntryKind::Change, what));
         }
+
         if !new.status.err.is_empty() && old.status.err != new.status.err {
             return Some((EntryKind::Trouble, event::error(state, &new.status.err)));
         }
+
         if old.status.state == state {
             return None;
         }

@@ -25,6 +25,8 @@ impl ObjectNames {
         for node in store.nodes() {
             names.nodes.insert(node.id, Arc::clone(node));
         }
+
+        // The store lacks the objects that were removed, and those of other swarms.
         for record in records {
             if let RecordKind::Change(
                 Change::Service(Delta::Deleted(_)) | Change::Node(Delta::Deleted(_)),
@@ -63,6 +65,6 @@ impl ObjectNames {
     pub(super) fn task(&self, task: &Task) -> String {
         let service = task.service_id.and_then(|id| self.services.get(&id));
         let node = task.node_id.and_then(|id| self.nodes.get(&id));
-        task.name_in(service.map(|own| &**own), node.map(|own| &**own))
+        task.name_in(service.map(|it| &**it), node.map(|it| &**it))
     }
 }

@@ -56,7 +56,7 @@ impl TaskAbsence {
     /// Adds `name` to the entry with this reason, or to a new one.
     pub(super) fn add(absences: &mut Vec<Self>, name: &str, can_take_task: bool, why: String) {
         match absences.iter_mut().find(|it| it.why == why) {
-            Some(known) => known.names.push(name.to_owned()),
+            Some(absence) => absence.names.push(name.to_owned()),
             None => absences.push(Self {
                 names: vec![name.to_owned()],
                 can_take_task,

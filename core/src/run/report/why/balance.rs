@@ -70,7 +70,8 @@ impl Distribution {
                     .filter(|group| group.loads.iter().any(|load| load.is_eligible))
                     .min_by_key(|it| it.task_count());
 
-                if let Some((fullest, emptiest)) = fullest.zip(emptiest)
+                if let Some(fullest) = fullest
+                    && let Some(emptiest) = emptiest
                     && fullest.task_count() > emptiest.task_count() + 1
                 {
                     return Some(Imbalance {
@@ -85,6 +86,8 @@ impl Distribution {
         None
     }
 
+    /// Groups nodes by the spread with the index `level`. After the last spread, each node is a
+    /// group of its own.
     fn divide<'d>(&self, loads: &[&'d NodeLoad], level: usize) -> Vec<LoadGroup<'d>> {
         let mut by_name: BTreeMap<String, Vec<&NodeLoad>> = BTreeMap::new();
         for &load in loads {

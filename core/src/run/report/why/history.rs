@@ -1,6 +1,6 @@
 //! Reads from the trace which events have changed the placement of a service.
 //!
-//! A task that comes or goes is put down to the event that caused it, and not to the latest one,
+//! A task that comes or goes is attributed to the event that caused it, and not to the latest one,
 //! so a node that joins during an update is not blamed for what the update does.
 
 use std::sync::Arc;
@@ -23,8 +23,8 @@ use crate::state::model::{
 use crate::state::store::{Change, Delta};
 use crate::swarm::cause_log::ShutdownReason;
 
-/// Nodes to which the same happens within this time are one event. The managers notice the loss of
-/// a zone node by node.
+/// Equal events of several nodes within this time count as one, because the managers notice the
+/// loss of a zone node by node.
 const SAME_EVENT_NS: u64 = 10 * SECOND;
 
 /// A kind of event that changes where the tasks of a service are, or where they could be.
@@ -69,10 +69,10 @@ pub enum PlacementEventKind {
     Several,
 }
 
-/// An event to which tasks are put down.
+/// An event to which tasks that come or go are attributed.
 #[derive(Clone, Copy)]
 struct Occasion {
-    /// The index of its record, which orders the events of one moment.
+    /// The index of the event's record, which orders the events of one moment.
     index: usize,
     at: SimTime,
     kind: PlacementEventKind,
@@ -91,19 +91,21 @@ pub(super) struct Episode {
     /// When the event has had this further effect, if later events came between.
     pub(super) resumed_at: Option<SimTime>,
     pub(super) kind: PlacementEventKind,
-    /// The hostnames of the nodes to which it happened.
+    /// The hostnames of the nodes to which the event happened.
     pub(super) nodes: BTreeSet<String>,
     pub(super) service: Arc<Service>,
     pub(super) assigned: Vec<AssignedTask>,
     /// The tasks that have left their nodes.
     pub(super) departed: Vec<Arc<Task>>,
     pub(super) after: Distribution,
+    /// The index of the event's record.
     index: usize,
 }
 
 /// Returns the events of a service up to a moment. The last one has the placement at that moment.
 pub(super) fn episodes(run: &Simulation, service: ServiceId, until: SimTime) -> Vec<Episode> {
     let records = run.records().iter().take_while(|it| it.at <= until);
+    // Until the service is created, only the nodes are tracked.
     let mut nodes = BTreeMap::new();
     let mut reader: Option<EpisodeReader<'_>> = None;
 
@@ -129,6 +131,7 @@ pub(super) fn episodes(run: &Simulation, service: ServiceId, until: SimTime) -> 
     reader.episodes
 }
 
+/// Follows the changes of the store after the creation of a service, and collects its episodes.
 struct EpisodeReader<'r> {
     run: &'r Simulation,
     /// The index and the time of the record that is being read.
@@ -140,6 +143,7 @@ struct EpisodeReader<'r> {
     task_counts: BTreeMap<NodeId, usize>,
     /// The tasks that wait for a node, each with the event that created it.
     pending: BTreeMap<TaskId, Occasion>,
+    /// The creation of the service, or its latest change.
     last_of_service: Occasion,
     last_of_node: BTreeMap<NodeId, Occasion>,
     /// Why each slot has last lost a task.
@@ -175,6 +179,7 @@ impl<'r> EpisodeReader<'r> {
             last_of_slot: BTreeMap::new(),
             episodes: Vec::new(),
         };
+
         reader.episode_for(created);
         reader
     }
@@ -198,6 +203,7 @@ impl<'r> EpisodeReader<'r> {
         let old = &self.service.spec;
         let has_new_policy = old.update != new.spec.update;
         let has_new_tasks = old.task != new.spec.task || old.endpoint != new.spec.endpoint;
+
         if has_new_tasks || old.mode != new.spec.mode {
             let kind = match new.update_status.as_ref().map(|it| it.state) {
                 Some(UpdateState::RollbackStarted) => PlacementEventKind::RolledBack,
@@ -208,9 +214,10 @@ impl<'r> EpisodeReader<'r> {
             self.episode_for(self.last_of_service).service = Arc::clone(new);
             self.constraints = parse_constraints(&new.spec.task.placement.constraints);
         } else if has_new_policy {
-            // This only gets a row if it lets a stuck update go on.
+            // A new update config only gets an episode if it lets a stuck update go on.
             self.last_of_service = self.occasion(PlacementEventKind::Updated, None);
         }
+
         self.service = Arc::clone(new);
     }
 
@@ -276,16 +283,8 @@ impl<'r> EpisodeReader<'r> {
 
     fn add_task(&mut self, task: &Arc<Task>, node: NodeId, has_waited: bool) {
         let mut cause = *self.pending.get(&task.id).unwrap_or(&self.last_of_service);
-        // A task that only waits for its predecessor to stop still belongs to that event.
-        let follows_predecessor = task.desired_state == TaskState::Ready;
         if has_waited {
-            cause = match self.last_of_node.get(&node) {
-                Some(&of_node) if of_node.index > cause.index => of_node,
-                _ if follows_predecessor || self.last_of_service.index > cause.index => {
-                    self.latest([&cause])
-                }
-                _ => self.occasion(PlacementEventKind::RoomFreed, Some(node)),
-            };
+            cause = self.end_of_wait_cause(task, node, cause);
         }
 
         let at = self.now;
@@ -316,6 +315,24 @@ impl<'r> EpisodeReader<'r> {
         self.latest(of_slot.into_iter().chain(of_node))
     }
 
+    /// Returns the event that has let a task onto `node` after no node had fitted it.
+    fn end_of_wait_cause(&self, task: &Task, node: NodeId, created_by: Occasion) -> Occasion {
+        if let Some(&of_node) = self.last_of_node.get(&node)
+            && of_node.index > created_by.index
+        {
+            return of_node;
+        }
+
+        // A task that only waits for its predecessor to stop still belongs to the event that
+        // created it.
+        let follows_predecessor = task.desired_state == TaskState::Ready;
+        if follows_predecessor || self.last_of_service.index > created_by.index {
+            self.latest([&created_by])
+        } else {
+            self.occasion(PlacementEventKind::RoomFreed, Some(node))
+        }
+    }
+
     fn departure_cause(&self, task: &Task, node: NodeId) -> Occasion {
         use ShutdownReason::{
             NodeDown, NodeDrained, ScaledDown, ServiceRemoved, Unsuited, Updated,
@@ -328,6 +345,7 @@ impl<'r> EpisodeReader<'r> {
             }
             _ => Some(Unsuited),
         };
+
         match reason {
             Some(ServiceRemoved | ScaledDown | Updated) => self.last_of_service,
             Some(NodeDown | NodeDrained) => *of_node.unwrap_or(&self.last_of_service),
@@ -365,7 +383,7 @@ impl<'r> EpisodeReader<'r> {
             let is_resumed = self
                 .episodes
                 .last()
-                .is_some_and(|it| occasion.at < it.resumed_at.unwrap_or(it.at));
+                .is_some_and(|previous| occasion.at < previous.resumed_at.unwrap_or(previous.at));
             self.episodes.push(Episode {
                 at: occasion.at,
                 resumed_at: is_resumed.then_some(self.now),
@@ -386,6 +404,7 @@ impl<'r> EpisodeReader<'r> {
         episode
     }
 
+    /// Stores the current placement in the last episode.
     fn close_episode(&mut self) {
         let loads = self.nodes.values().map(|node| NodeLoad {
             node: Arc::clone(node),

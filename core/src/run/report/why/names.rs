@@ -58,13 +58,15 @@ pub fn ask_about(run: &Simulation, name: &str) -> Result<AnyExplanation, String>
             }
         }
     }
+
     match ask_with_causes(run, name) {
         Ok(mut answer) => {
             answer.other_meanings = meanings;
             Ok(AnyExplanation::Task(Box::new(answer)))
         }
-        Err(of_task) if name.contains('.') => Err(of_task),
-        Err(_) => Err(unknown(
+        // A name with a dot looks like that of a task, so its error suggests only tasks.
+        Err(task_error) if name.contains('.') => Err(task_error),
+        Err(_) => Err(unknown_name_error(
             run,
             "task, service or node",
             name,
@@ -78,7 +80,12 @@ pub fn ask_about_service(run: &Simulation, name: &str) -> Result<ServiceExplanat
     let store = &run.swarm().kernel.store;
     match store.service_by_name(name) {
         Some(service) => ServiceExplanation::new(run, service),
-        None => Err(unknown(run, "service", name, &service_names(store))),
+        None => Err(unknown_name_error(
+            run,
+            "service",
+            name,
+            &service_names(store),
+        )),
     }
 }
 
@@ -87,7 +94,7 @@ pub fn ask_about_node(run: &Simulation, name: &str) -> Result<NodeExplanation, S
     let store = &run.swarm().kernel.store;
     match find_node(store, name) {
         Some(node) => Ok(NodeExplanation::new(run, node)),
-        None => Err(unknown(run, "node", name, &node_names(store))),
+        None => Err(unknown_name_error(run, "node", name, &node_names(store))),
     }
 }
 
@@ -97,7 +104,8 @@ pub fn explainable_names(run: &Simulation) -> Vec<String> {
     [service_names(store), node_names(store), task_names(store)].concat()
 }
 
-/// A machine that has joined again has several nodes, of which the newest is meant.
+/// Finds a node by its hostname. A machine that has joined again has several nodes, and the newest
+/// one is returned.
 pub(super) fn find_node<'s>(store: &'s Store, name: &str) -> Option<&'s Node> {
     store
         .nodes()
@@ -118,18 +126,24 @@ pub(super) fn task_names(store: &Store) -> Vec<String> {
     Vec::from_iter(names)
 }
 
-pub(super) fn unknown(run: &Simulation, what: &str, name: &str, known: &[String]) -> String {
-    let hint = if known.is_empty() {
+/// Returns the error for a name that means nothing, with the nearest name or the first ones.
+pub(super) fn unknown_name_error(
+    run: &Simulation,
+    what: &str,
+    name: &str,
+    names: &[String],
+) -> String {
+    let hint = if names.is_empty() {
         ", nor any other".to_owned()
-    } else if let Some(near) = nearest(name, known.iter().map(String::as_str)) {
+    } else if let Some(near) = nearest(name, names.iter().map(String::as_str)) {
         format!("; did you mean {near}?")
-    } else if known.len() <= NAME_COUNT_MAX {
-        format!("; there are {}", known.join(", "))
+    } else if names.len() <= NAME_COUNT_MAX {
+        format!("; there are {}", names.join(", "))
     } else {
-        let shown = known[..NAME_COUNT_MAX].join(", ");
+        let shown = names[..NAME_COUNT_MAX].join(", ");
         format!(
             "; there are {shown} and {} more",
-            known.len() - NAME_COUNT_MAX
+            names.len() - NAME_COUNT_MAX
         )
     };
     format!("there is no {what} {name} at {}{hint}", run.moment().time)

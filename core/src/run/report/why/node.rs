@@ -8,7 +8,7 @@ use super::ABSENCE_COUNT_MAX;
 use super::absence::{AbsenceFinder, TaskAbsence, unavailability};
 use super::caveats::outdated_view;
 use super::history::counted_node;
-use super::summary::{PlacementHistory, tasks};
+use super::summary::{PlacementHistory, counted_tasks};
 use crate::base::collections::{BTreeMap, StableSort as _};
 use crate::base::time::{SimTime, format_briefly};
 use crate::manager::scheduler::filters::host_port::port_text;
@@ -103,13 +103,14 @@ impl NodeTenant {
             .iter()
             .map(|it| format!("{it} (told to stop)"));
         let names: Vec<String> = self.tasks.iter().cloned().chain(stopping).collect();
-        let amount = |value, text: fn(i64) -> String| {
+        let amount = |value, format_amount: fn(i64) -> String| {
             if value == 0 {
                 "-".to_owned()
             } else {
-                text(value)
+                format_amount(value)
             }
         };
+
         [
             self.service.clone(),
             listed(&names),
@@ -141,15 +142,20 @@ fn tenants(store: &Store, node: &Node) -> Vec<NodeTenant> {
     tenants
 }
 
+/// Says which tasks a node has, whether it takes new ones, and how much of it is reserved.
 fn summarize(node: &Node, tenants: &[NodeTenant]) -> String {
     let name = node.hostname();
     let present = || tenants.iter().filter(|it| !it.tasks.is_empty());
     let services: Vec<String> = present()
-        .map(|it| format!("{} of {}", it.tasks.len(), it.service))
+        .map(|tenant| format!("{} of {}", tenant.tasks.len(), tenant.service))
         .collect();
     let mut summary = match present().map(|it| it.tasks.len()).sum() {
         0 => format!("{name} has no task."),
-        count => format!("{name} has {}: {}.", tasks(count), listed(&services)),
+        count => format!(
+            "{name} has {}: {}.",
+            counted_tasks(count),
+            listed(&services)
+        ),
     };
 
     if let Some(state) = unavailability(node) {
@@ -194,7 +200,7 @@ fn services_without(run: &Simulation, node: &Node) -> Vec<TaskAbsence> {
         let why = match obstacle {
             Some(obstacle) => obstacle,
             None if service.spec.mode.is_of_nodes() => finder.of_global(service, node),
-            // Each of these reasons takes a replay, and the text shows only the first ones.
+            // `why_elsewhere` takes a replay, and the text shows only the first reasons.
             None if absences.len() >= ABSENCE_COUNT_MAX => {
                 "no task was placed here, or none has stayed".to_owned()
             }

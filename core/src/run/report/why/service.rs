@@ -23,6 +23,8 @@ use crate::swarm::Swarm;
 const LATEST_EVENT_COUNT: usize = 4;
 /// The table has a column for each node, or else for each group, up to this number.
 const COLUMN_COUNT_MAX: usize = 7;
+/// The indent of the reason below a row of the table.
+const REASON_INDENT: &str = "            ";
 
 /// Where the tasks of a service are, and which events have put them there. It implements `Display`.
 #[derive(Clone, Debug, Serialize)]
@@ -95,12 +97,11 @@ impl ServiceExplanation {
             )
         })?;
 
-        let used = history
-            .last()
-            .after
-            .loads
+        let loads = &history.last().after.loads;
+        let used_nodes = loads
             .iter()
-            .filter(|it| it.task_count > 0);
+            .filter(|load| load.task_count > 0)
+            .map(|load| &*load.node);
         let mut stalls = stalls::of_service(swarm, service);
         stalls.retain(|it| it.kind != StallKind::Pitfall);
 
@@ -112,7 +113,7 @@ impl ServiceExplanation {
             events: events(run, &history),
             nodes_without: nodes_without(swarm, service, &history),
             notes: swarm.idle_spreads(service),
-            caveats: outdated_view(swarm, used.map(|it| &*it.node)),
+            caveats: outdated_view(swarm, used_nodes),
             stalls,
         })
     }
@@ -138,39 +139,34 @@ impl ServiceExplanation {
 
     /// Returns the counts after each event: by node, by group or in all, whichever fits a screen.
     fn table(&self) -> Table {
-        let by_node: ColumnOf = |it| Some(&it.node);
-        let by_group: ColumnOf = |it| it.group.as_deref();
-        let in_all: ColumnOf = |_| Some("tasks");
-        let has_all_nodes = self.columns(by_node).is_some();
-        let (column_of, columns) = [by_node, by_group, in_all]
-            .into_iter()
-            .find_map(|it| Some((it, self.columns(it)?)))
-            .unwrap_or((in_all, Vec::new()));
+        let (grouping, columns) = self.finest_columns();
+        let shows_range = grouping != CountGrouping::Node;
         let has_pending = self.events.iter().any(|it| it.pending > 0);
 
-        let mut table = Table::new(&["#", ""]);
-        let titles = columns
+        let mut titles: Vec<&str> = columns
             .iter()
-            .map(|&it| if it.is_empty() { "no label" } else { it });
-        table.columns.extend(titles.map(|it| (it.to_owned(), true)));
-        if !has_all_nodes {
-            table.columns.push(("per node".to_owned(), true));
+            .map(|&title| if title.is_empty() { "no label" } else { title })
+            .collect();
+        if shows_range {
+            titles.push("per node");
         }
         if has_pending {
-            table.columns.push(("pending".to_owned(), true));
+            titles.push("pending");
+        }
+
+        // The columns for the time and the event have no titles.
+        let mut table = Table::new(&["#", ""]);
+        let holds_numbers = true;
+        for title in titles {
+            table.columns.push((title.to_owned(), holds_numbers));
         }
 
         for event in &self.events {
             let mut row = vec![format_briefly(event.at_ns.0), event.what.clone()];
             for &column in &columns {
-                let nodes = event
-                    .nodes
-                    .iter()
-                    .filter(|it| column_of(it) == Some(column));
-                let sum = nodes.map(|it| it.tasks).reduce(|a, b| a + b);
-                row.push(sum.map_or_else(|| "-".to_owned(), |it| it.to_string()));
+                row.push(event.cell(grouping, column));
             }
-            if !has_all_nodes {
+            if shows_range {
                 row.push(event.range_per_node());
             }
             if has_pending {
@@ -181,19 +177,69 @@ impl ServiceExplanation {
         table
     }
 
+    /// Returns the finest grouping that fits a screen, with the titles of its columns.
+    fn finest_columns(&self) -> (CountGrouping, Vec<&str>) {
+        for grouping in [CountGrouping::Node, CountGrouping::SpreadGroup] {
+            if let Some(columns) = self.columns(grouping) {
+                return (grouping, columns);
+            }
+        }
+
+        let columns = self.columns(CountGrouping::Total).unwrap_or_default();
+        (CountGrouping::Total, columns)
+    }
+
     /// Returns the titles of the columns, unless there are too many or a node has none.
-    fn columns(&self, column_of: ColumnOf) -> Option<Vec<&str>> {
+    fn columns(&self, grouping: CountGrouping) -> Option<Vec<&str>> {
         let nodes = self.events.iter().flat_map(|it| &it.nodes);
-        let titles: BTreeSet<&str> = nodes.map(column_of).collect::<Option<_>>()?;
+        let titles: BTreeSet<&str> = nodes
+            .map(|node| grouping.column_of(node))
+            .collect::<Option<_>>()?;
 
         let mut titles = Vec::from_iter(titles);
         titles.order_by(|a, b| natural(a, b));
         (titles.len() <= COLUMN_COUNT_MAX).then_some(titles)
     }
+
+    /// Writes the table, with each reason below the first event that has it. The reason of the
+    /// deciding event is left out, because it stands above the table.
+    fn write_table(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let table = aligned(&self.table(), "  ");
+        let mut lines = table.lines();
+        writeln!(f, "\n{}", lines.next().unwrap_or_default())?;
+
+        let mut shown_reasons = Vec::from_iter(self.deciding_reason());
+        for (line, event) in lines.zip(&self.events) {
+            writeln!(f, "{line}")?;
+            if let Some(why) = &event.why
+                && !shown_reasons.contains(&why)
+            {
+                writeln!(f, "{REASON_INDENT}{}", wrapped(why, REASON_INDENT, WIDTH))?;
+                shown_reasons.push(why);
+            }
+        }
+        Ok(())
+    }
 }
 
-/// Returns the title of the column in which a node is counted.
-type ColumnOf = fn(&NodeTaskCount) -> Option<&str>;
+/// What a column of task counts stands for.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum CountGrouping {
+    Node,
+    SpreadGroup,
+    Total,
+}
+
+impl CountGrouping {
+    /// Returns the title of the column in which a node is counted.
+    fn column_of(self, count: &NodeTaskCount) -> Option<&str> {
+        match self {
+            Self::Node => Some(&count.node),
+            Self::SpreadGroup => count.group.as_deref(),
+            Self::Total => Some("tasks"),
+        }
+    }
+}
 
 impl PlacementEvent {
     fn new(episode: &Episode) -> Self {
@@ -203,6 +249,7 @@ impl PlacementEvent {
             group: spread.map(|it| it.value(&load.node).to_owned()),
             tasks: load.task_count,
         });
+
         Self {
             at_ns: episode.resumed_at.unwrap_or(episode.at),
             kind: episode.kind,
@@ -215,6 +262,17 @@ impl PlacementEvent {
             nodes: nodes.collect(),
             pending: episode.after.pending_count,
         }
+    }
+
+    /// Returns the number of tasks in a column, or `-` if the event has no node for that column.
+    fn cell(&self, grouping: CountGrouping, column: &str) -> String {
+        let sum = self
+            .nodes
+            .iter()
+            .filter(|node| grouping.column_of(node) == Some(column))
+            .map(|node| node.tasks)
+            .reduce(|a, b| a + b);
+        sum.map_or_else(|| "-".to_owned(), |it| it.to_string())
     }
 
     fn range_per_node(&self) -> String {
@@ -239,33 +297,40 @@ fn events(run: &Simulation, history: &PlacementHistory<'_>) -> Vec<PlacementEven
 
     let mut replay = run.replay();
     let mut events = Vec::new();
-    for folded in indices.chunk_by(|&a, &b| !is_shown(a) && !is_shown(b)) {
-        let index = folded[folded.len() - 1];
+    // Consecutive episodes that are not shown form one chunk. Every other chunk has one episode.
+    for chunk in indices.chunk_by(|&a, &b| !is_shown(a) && !is_shown(b)) {
+        let index = chunk[chunk.len() - 1];
         let mut event = PlacementEvent::new(&episodes[index]);
-        if folded.len() == 1 {
+        if chunk.len() == 1 {
             event.is_deciding = index == deciding;
             if event.is_deciding || !episodes[index].is_routine() {
                 event.why = history.note(&episodes[index], &mut replay);
             }
         } else {
-            let first = &episodes[folded[0]];
+            let first = &episodes[chunk[0]];
             event.at_ns = first.resumed_at.unwrap_or(first.at);
             event.kind = PlacementEventKind::Several;
-            event.what = format!("{} more events", folded.len());
+            event.what = format!("{} more events", chunk.len());
         }
         events.push(event);
     }
     events
 }
 
+/// Says why each node without a task of the service has none. Nodes that cannot take one come
+/// first.
 fn nodes_without(
     swarm: &Swarm,
     service: &Service,
     history: &PlacementHistory<'_>,
 ) -> Vec<TaskAbsence> {
-    let now = &history.last().after;
-    let used = now.loads.iter().filter(|it| it.task_count > 0);
-    let used: BTreeSet<_> = used.map(|it| it.node.id).collect();
+    let placement = &history.last().after;
+    let used: BTreeSet<_> = placement
+        .loads
+        .iter()
+        .filter(|load| load.task_count > 0)
+        .map(|load| load.node.id)
+        .collect();
     let mut nodes: Vec<&Node> = swarm.kernel.store.nodes().map(|it| &**it).collect();
     nodes.retain(|it| !used.contains(&it.id));
     nodes.order_by(|a, b| natural(a.hostname(), b.hostname()));
@@ -274,7 +339,7 @@ fn nodes_without(
         "no task of the job was placed there"
     } else if !history.is_even() {
         "all tasks were placed elsewhere, and stay there until they are replaced"
-    } else if now.task_count() < now.loads.len() {
+    } else if placement.task_count() < placement.loads.len() {
         "there are fewer tasks than eligible nodes"
     } else {
         "the node's group has fewer tasks than nodes"
@@ -301,8 +366,6 @@ fn nodes_without(
 
 impl fmt::Display for ServiceExplanation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut told: Vec<&String> = Vec::from_iter(self.deciding_reason());
-
         writeln!(f, "{}", self.summary)?;
         for caveat in &self.caveats {
             writeln!(f, "! {caveat}")?;
@@ -311,25 +374,14 @@ impl fmt::Display for ServiceExplanation {
             writeln!(f, "Note: {note}.")?;
         }
         f.write_str(&stalls::render(&self.stalls))?;
-        for why in &told {
+
+        if let Some(why) = self.deciding_reason() {
             writeln!(f, "{why}")?;
         }
-
         for line in self.absence_lines() {
             writeln!(f, "{line}")?;
         }
 
-        let table = aligned(&self.table(), "  ");
-        let mut lines = table.lines();
-        writeln!(f, "\n{}", lines.next().unwrap_or_default())?;
-        for (line, event) in lines.zip(&self.events) {
-            writeln!(f, "{line}")?;
-            if let Some(why) = event.why.as_ref().filter(|it| !told.contains(it)) {
-                const INDENT: &str = "            ";
-                writeln!(f, "{INDENT}{}", wrapped(why, INDENT, WIDTH))?;
-                told.push(why);
-            }
-        }
-        Ok(())
+        self.write_table(f)
     }
 }

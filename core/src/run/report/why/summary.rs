@@ -20,7 +20,7 @@ const UNKNOWN_REASON: &str = "The reason is not known, because the decision coul
 /// The events that have placed the tasks of a service.
 pub(crate) struct PlacementHistory<'r> {
     run: &'r Simulation,
-    /// There is at least the creation of the service.
+    /// The events in order. The list is never empty, because it begins with the service's creation.
     pub(super) episodes: Vec<Episode>,
 }
 
@@ -70,8 +70,8 @@ impl<'r> PlacementHistory<'r> {
         let level_of = |episode: &Episode| episode.imbalance().map(|it| it.level);
         let Some(level) = level_of(self.last()) else {
             if self.last().lacks_tasks() {
-                let last_whole = self.episodes.iter().rposition(|it| !it.lacks_tasks());
-                return last_whole.map_or(0, |index| index + 1);
+                let last_complete = self.episodes.iter().rposition(|it| !it.lacks_tasks());
+                return last_complete.map_or(0, |index| index + 1);
             }
             return self
                 .episodes
@@ -91,9 +91,10 @@ impl<'r> PlacementHistory<'r> {
         index
     }
 
+    /// Says where the tasks are, whether that is even, and since which event.
     pub(super) fn first_sentence(&self) -> String {
         let last = self.last();
-        let now = &last.after;
+        let placement = &last.after;
         let name = last.service.name();
         let deciding = &self.episodes[self.deciding_index()];
         let since = format!(
@@ -106,39 +107,44 @@ impl<'r> PlacementHistory<'r> {
         let mut sentence = match &imbalance {
             Some(imbalance) => format!(
                 "{name} is uneven {since}: it has {}",
-                extremes(now, imbalance)
+                extremes(placement, imbalance)
             ),
             None if last.service.spec.mode.is_job() => {
                 let ended = self.episodes.iter().flat_map(|it| &it.departed);
                 let completed = ended.filter(|it| it.status.state == TaskState::Complete);
                 format!(
                     "{name} is a job that has completed {}, and now has {}",
-                    tasks(completed.count()),
-                    locations(now)
+                    counted_tasks(completed.count()),
+                    locations(placement)
                 )
             }
             None if last.service.spec.mode.is_of_nodes() => {
-                format!("{name} is global, and has {} {since}", locations(now))
+                format!("{name} is global, and has {} {since}", locations(placement))
             }
             None if last.lacks_tasks() => {
-                format!("{name} is incomplete {since}: it has {}", locations(now))
+                format!(
+                    "{name} is incomplete {since}: it has {}",
+                    locations(placement)
+                )
             }
-            None if now.task_count() < 2 => format!("{name} has {} {since}", locations(now)),
+            None if placement.task_count() < 2 => {
+                format!("{name} has {} {since}", locations(placement))
+            }
             None => format!(
                 "{name} is {} {since}: it has {}",
-                evenness(now),
-                locations(now)
+                evenness(placement),
+                locations(placement)
             ),
         };
-        if now.pending_count > 0 {
-            let _ = write!(sentence, ", with {} pending", now.pending_count);
+
+        if placement.pending_count > 0 {
+            let _ = write!(sentence, ", with {} pending", placement.pending_count);
         }
         sentence + "."
     }
 
     /// Says why an event had the effect that it had.
     pub(super) fn note(&self, episode: &Episode, replay: &mut DecisionReplay) -> Option<String> {
-        let after = &episode.after;
         if episode.kind == Kind::Imported {
             return Some("The history of the imported tasks is not known.".to_owned());
         }
@@ -152,22 +158,8 @@ impl<'r> PlacementHistory<'r> {
             return sentences.pop();
         }
 
-        if episode.scales_down() && after.task_count() > 0 {
-            let zones = if after.spreads.is_empty() {
-                ""
-            } else {
-                ", and ignores spread preferences"
-            };
-            sentences.push(format!("Scaling down takes from the fullest nodes{zones}."));
-
-            let removed = episode
-                .departed
-                .iter()
-                .map(|it| it.name_in(Some(&episode.service), None));
-            sentences.push(format!(
-                "It removed {}.",
-                listed(&removed.collect::<Vec<_>>())
-            ));
+        if episode.scales_down() && episode.after.task_count() > 0 {
+            sentences.push(why_removed(episode));
         } else if let Some(imbalance) = episode.imbalance() {
             sentences.extend(why_uneven(episode, &imbalance, replay));
         } else if !episode.assigned.is_empty() {
@@ -214,6 +206,25 @@ impl<'r> PlacementHistory<'r> {
     }
 }
 
+/// Explains which tasks scaling down has taken.
+fn why_removed(episode: &Episode) -> String {
+    let spread_note = if episode.after.spreads.is_empty() {
+        ""
+    } else {
+        ", and ignores spread preferences"
+    };
+    let removed: Vec<_> = episode
+        .departed
+        .iter()
+        .map(|task| task.name_in(Some(&episode.service), None))
+        .collect();
+
+    format!(
+        "Scaling down takes from the fullest nodes{spread_note}. It removed {}.",
+        listed(&removed)
+    )
+}
+
 /// Explains the last task that went to the fullest group instead of the emptiest.
 fn why_uneven(
     episode: &Episode,
@@ -239,10 +250,12 @@ fn why_uneven(
     let Some(decision) = replay.placement(assigned.task.id, assigned.at) else {
         return Some(UNKNOWN_REASON.to_owned());
     };
+
+    // Compare with a node of the emptiest group, preferably one that the decision has as a rival.
     let eligible = imbalance.emptiest.loads.iter().filter(|it| it.is_eligible);
     let rival = eligible
-        .map(|it| it.node.hostname())
-        .min_by_key(|it| decision.rival(it).is_none())?;
+        .map(|load| load.node.hostname())
+        .min_by_key(|hostname| decision.rival(hostname).is_none())?;
 
     let mut note = format!(
         "{} goes to {}, because {}.",
@@ -270,7 +283,8 @@ fn why_there(episode: &Episode, replay: &mut DecisionReplay) -> Option<String> {
                 spread.label()
             )),
             None => Some(
-                "The scheduler evens out the tasks of the service, not the load or the free resources of the nodes."
+                "The scheduler evens out the tasks of the service, not the load or the free \
+                 resources of the nodes."
                     .to_owned(),
             ),
         };
@@ -371,7 +385,8 @@ impl Episode {
         }
     }
 
-    /// Only a replicated service can be uneven. The tasks of the others follow the nodes, or end.
+    /// Returns the imbalance after the event. Only a replicated service can be uneven, because the
+    /// tasks of other services follow the nodes, or end.
     fn imbalance(&self) -> Option<Imbalance<'_>> {
         match self.service.spec.mode {
             ServiceMode::Replicated { .. } => self.after.imbalance(),
@@ -380,9 +395,12 @@ impl Episode {
     }
 
     fn lacks_tasks(&self) -> bool {
+        if self.after.pending_count > 0 {
+            return true;
+        }
+
         let placed = self.after.task_count() as u64;
-        self.after.pending_count > 0
-            || matches!(self.service.spec.mode, ServiceMode::Replicated { replicas } if placed < replicas)
+        matches!(self.service.spec.mode, ServiceMode::Replicated { replicas } if placed < replicas)
     }
 
     /// Whether the event has left every group with an even share, which needs no reason.
@@ -414,27 +432,28 @@ impl Episode {
 }
 
 /// Returns the two ends of an imbalance, as in `4 tasks on worker2 and 0 on worker1`.
-fn extremes(now: &Distribution, imbalance: &Imbalance<'_>) -> String {
+fn extremes(placement: &Distribution, imbalance: &Imbalance<'_>) -> String {
     let Imbalance {
         level,
         fullest,
         emptiest,
     } = imbalance;
-    let on = if *level < now.spreads.len() {
+    let preposition = if *level < placement.spreads.len() {
         "in"
     } else {
         "on"
     };
+
     let mut text = format!(
-        "{} of its {} {on} {} and {} {on} {}",
+        "{} of its {} {preposition} {} and {} {preposition} {}",
         fullest.task_count(),
-        tasks(now.task_count()),
+        counted_tasks(placement.task_count()),
         fullest.name,
         emptiest.task_count(),
         emptiest.name
     );
 
-    if let Some(parent) = now.spreads[..*level].last() {
+    if let Some(parent) = placement.spreads[..*level].last() {
         let _ = write!(
             text,
             ", within {}",
@@ -445,48 +464,64 @@ fn extremes(now: &Distribution, imbalance: &Imbalance<'_>) -> String {
 }
 
 /// Says what an even placement is even over.
-fn evenness(now: &Distribution) -> String {
-    let eligible_count = now.loads.iter().filter(|it| it.is_eligible).count();
-    match now.spreads.first() {
-        Some(spread) if now.top_groups().len() > 1 => {
+fn evenness(placement: &Distribution) -> String {
+    let eligible_count = placement.loads.iter().filter(|it| it.is_eligible).count();
+    match placement.spreads.first() {
+        Some(spread) if placement.top_groups().len() > 1 => {
             format!("spread evenly over {}", spread.label())
         }
-        _ if eligible_count < now.loads.len() => "as even as its eligible nodes allow".to_owned(),
+        _ if eligible_count < placement.loads.len() => {
+            "as even as its eligible nodes allow".to_owned()
+        }
         _ if eligible_count == 1 => "on its only eligible node".to_owned(),
         _ => format!("spread evenly over its {eligible_count} eligible nodes"),
     }
 }
 
 /// Says where the tasks are, as in `2 tasks on worker1, 1 on worker2`.
-fn locations(now: &Distribution) -> String {
+fn locations(placement: &Distribution) -> String {
     let by_node = Distribution {
         spreads: Vec::new(),
-        ..now.clone()
+        ..placement.clone()
     };
-    let mut groups = now.top_groups();
-    let is_by_node = now.spreads.is_empty() || groups.len() == 1 || now.task_count() == 1;
+    let mut groups = placement.top_groups();
+    let is_by_node =
+        placement.spreads.is_empty() || groups.len() == 1 || placement.task_count() == 1;
     if is_by_node {
         groups = by_node.top_groups();
     }
     groups.retain(|it| it.task_count() > 0);
 
-    let on = if is_by_node { "on" } else { "in" };
+    let preposition = if is_by_node { "on" } else { "in" };
     let Some((first, others)) = groups.split_first() else {
         return "no task on any node".to_owned();
     };
     if groups.len() > NAME_COUNT_MAX {
         let places = if is_by_node { "nodes" } else { "groups" };
-        return format!("{} {on} {} {places}", tasks(now.task_count()), groups.len());
+        return format!(
+            "{} {preposition} {} {places}",
+            counted_tasks(placement.task_count()),
+            groups.len()
+        );
     }
 
-    let mut text = format!("{} {on} {}", tasks(first.task_count()), first.name);
+    let mut text = format!(
+        "{} {preposition} {}",
+        counted_tasks(first.task_count()),
+        first.name
+    );
     for group in others {
-        let _ = write!(text, ", {} {on} {}", group.task_count(), group.name);
+        let _ = write!(
+            text,
+            ", {} {preposition} {}",
+            group.task_count(),
+            group.name
+        );
     }
     text
 }
 
-pub(super) fn tasks(count: usize) -> String {
+pub(super) fn counted_tasks(count: usize) -> String {
     match count {
         1 => "1 task".to_owned(),
         _ => format!("{count} tasks"),

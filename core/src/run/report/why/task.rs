@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use super::absence::AbsenceFinder;
 use super::history::counted_node;
-use super::names::{find_node, task_names, unknown};
+use super::names::{find_node, task_names, unknown_name_error};
 use crate::base::time::SimTime;
 use crate::manager::scheduler::explain::{Explanation, PlacementReason, text};
 use crate::run::cause::life::{self, Life};
@@ -54,8 +54,8 @@ pub fn ask(simulation: &Simulation, task: &str) -> Result<Why, String> {
 }
 
 fn unknown_task(simulation: &Simulation, name: &str) -> String {
-    let known = task_names(&simulation.swarm().kernel.store);
-    unknown(simulation, "task", name, &known)
+    let names = task_names(&simulation.swarm().kernel.store);
+    unknown_name_error(simulation, "task", name, &names)
 }
 
 /// Finds a task in the store, or one that scaling down has deleted from it.
@@ -63,13 +63,14 @@ fn find_task<'s>(simulation: &'s Simulation, name: &str) -> Option<&'s Task> {
     let store = &simulation.swarm().kernel.store;
     let stored = simulation
         .find_task(name)
-        .and_then(|it| store.task(it.task));
-    let stored = stored.map(|it| &**it);
+        .and_then(|reference| store.task(reference.task))
+        .map(|task| &**task);
 
     let name = TaskName::parse(name);
     let Some(service) = store.service_by_name(name.service) else {
         return stored;
     };
+
     // The store can still have older tasks of a slot whose newest one was removed.
     let removed = simulation
         .task_versions()
@@ -92,9 +93,10 @@ fn explain(simulation: &Simulation, task: &Task) -> Why {
     let context = &swarm.kernel;
     let mut why = Why::empty(simulation, context.store.task_name(task));
 
-    let records = simulation.records().iter();
-    let masked: Vec<_> = records
-        .map(|it| context.mask.record(it).into_owned())
+    let masked: Vec<_> = simulation
+        .records()
+        .iter()
+        .map(|record| context.mask.record(record).into_owned())
         .collect();
     why.life = life::of(&masked, task.id, &context.ids);
 
@@ -210,12 +212,12 @@ fn missing_global_task(simulation: &Simulation, name: &str) -> Option<String> {
     let node = find_node(store, name.slot_or_node)?;
 
     // A pending task has the scheduler's own explanation.
-    let is_there = |task: &Task| {
+    let is_placed_or_pending = |task: &Task| {
         counted_node(task).is_some()
             || (task.is_wanted() && task.status.state == TaskState::Pending)
     };
     let mut tasks = store.tasks_of_slot(service.id, SlotKey::Node(node.id));
-    if !service.spec.mode.is_of_nodes() || tasks.any(|it| is_there(it)) {
+    if !service.spec.mode.is_of_nodes() || tasks.any(|it| is_placed_or_pending(it)) {
         return None;
     }
 
@@ -237,10 +239,11 @@ pub fn causes_of(simulation: &Simulation, task: &str) -> Vec<CauseChain> {
     let service = simulation
         .find_task(task)
         .and_then(|it| store.service(store.task(it.task)?.service_id?));
+
     let mut causes = causes::of(simulation);
-    causes.retain(|it| {
-        !matches!(it.effect, EffectKind::Quorum | EffectKind::Command)
-            && service.is_some_and(|own| own.name() == it.subject)
+    causes.retain(|chain| {
+        !matches!(chain.effect, EffectKind::Quorum | EffectKind::Command)
+            && service.is_some_and(|it| it.name() == chain.subject)
     });
     causes
 }
@@ -256,6 +259,7 @@ impl fmt::Display for WhyWithCauses {
                 "That name means the task {name}, but you can also ask for {others}.\n"
             )?;
         }
+
         if let Some(absence) = &self.absence {
             writeln!(out, "{absence}")?;
             if self.why.life.is_none() {
@@ -263,6 +267,7 @@ impl fmt::Display for WhyWithCauses {
             }
             out.push_str("\nIts last task there:\n");
         }
+
         if let Some(TaskRemoval { at_ns, reason }) = &self.removal {
             writeln!(
                 out,
@@ -300,14 +305,15 @@ pub fn render(why: &Why) -> String {
 }
 
 fn write_decision(out: &mut String, why: &Why) {
+    let is_pending = why
+        .life
+        .as_ref()
+        .is_some_and(|life| life.state == TaskState::Pending);
+
     if let (Some(at), Some(explanation)) = (why.decided_at_ns, &why.explanation) {
         let _ = writeln!(out, "At {at}:");
         out.push_str(&text::render_with(explanation, why.reason(), &why.name));
-    } else if why
-        .life
-        .as_ref()
-        .is_some_and(|it| it.state == TaskState::Pending)
-    {
+    } else if is_pending {
         let _ = writeln!(
             out,
             "{} is pending, but no scheduler is looking for a node for it.",
