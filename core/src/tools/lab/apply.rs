@@ -6,7 +6,7 @@ use crate::base::time::{MINUTE, SimTime};
 use crate::run::report::problems;
 use crate::run::report::verdict::never_placed;
 use crate::run::scenario::{Action, When};
-use crate::run::simulation::{End, ExpectationOutcome, RunLimit, Simulation};
+use crate::run::simulation::{End, ExpectationOutcome, FailedLine, RunLimit, Simulation};
 use crate::tools::explore::operations::derive;
 use crate::tools::explore::operations::perform::perform;
 use crate::tools::explore::sequences::StoryStep;
@@ -57,7 +57,8 @@ impl Session {
                 declared_labels: &declared_labels,
             };
             match holds(cluster) {
-                Ok(holds) => (!holds).then(|| format!("the invariant \"{name}\" is false")),
+                Ok(true) => None,
+                Ok(false) => Some(format!("the invariant \"{name}\" is false")),
                 Err(error) => Some(format!(
                     "the invariant \"{name}\" cannot be checked: {error}"
                 )),
@@ -80,30 +81,52 @@ impl Session {
     /// test has composed of commands and faults.
     pub fn settle(&mut self) -> Result<(), Error> {
         if self.story.is_empty() {
-            return self.begin_steps();
+            return self.begin_operations();
         }
+
         ConvergenceRule::for_busy_cluster(self.simulation())
             .settle(self, &|run| !run.has_tolerated_violation());
-        self.judge()
+        self.check_properties()
     }
 
     /// Performs a whole operation, after the scenario's own steps. A node that fails or reboots is
     /// down for a minute. If an invariant or an expectation is broken, the error lists the
     /// operations so far.
     pub fn apply(&mut self, operation: &Operation) -> Result<(), Error> {
-        self.begin_steps()?;
-        derive::check(self.simulation().swarm(), self.script(), operation)
-            .map_err(|why| Error::Unknown(format!("{operation}: {why}")))?;
+        self.begin_operations()?;
+        derive::check(
+            self.simulation().swarm(),
+            self.initial_scenario(),
+            operation,
+        )
+        .map_err(|why| Error::Unknown(format!("{operation}: {why}")))?;
         if operation.kind == OperationKind::Run {
             self.bring_files(&operation.subject)?;
         }
+
         let first_input = self.simulation().inputs().count();
         let failed_count = self.simulation().failed_lines().len();
+        self.perform_and_wait(operation);
+        self.story.push(StoryStep {
+            inputs: first_input..self.simulation().inputs().count(),
+            ..StoryStep::of(self.simulation().swarm(), Some(operation))
+        });
+
+        match self.simulation().failed_lines().get(failed_count) {
+            Some(line) => Err(Error::Command(Box::new(FailedLine::clone(line)))),
+            None => self.check_properties(),
+        }
+    }
+
+    /// Performs an operation and waits for its end. If that does not come, `cut_short` gets a note.
+    fn perform_and_wait(&mut self, operation: &Operation) {
         // Wait until the cluster is idle, unless a service is known to be in a restart loop. A
         // cluster that is merely busy may still be finishing an earlier command.
-        let patience = ConvergenceRule::for_busy_cluster(self.simulation());
+        let rule = ConvergenceRule::for_busy_cluster(self.simulation());
         let live_count = live_nodes(self.simulation().swarm()).count();
-        if !perform(self, operation, MINUTE, &patience) {
+
+        let has_ended = perform(self, operation, MINUTE, &rule);
+        if !has_ended {
             self.cut_short.push(format!(
                 "`{operation}` did not end: the cluster stayed busy, or a node did not come back"
             ));
@@ -112,16 +135,8 @@ impl Session {
             // leader can end before the other nodes have registered again.
             let are_back = |run: &Simulation| live_nodes(run.swarm()).count() >= live_count;
             if !are_back(self.simulation()) {
-                patience.settle(self, &|run| !run.has_tolerated_violation() && are_back(run));
+                rule.settle(self, &|run| !run.has_tolerated_violation() && are_back(run));
             }
-        }
-        self.story.push(StoryStep {
-            inputs: first_input..self.simulation().inputs().count(),
-            ..StoryStep::of(self.simulation().swarm(), Some(operation))
-        });
-        match self.simulation().failed_lines().get(failed_count) {
-            Some(line) => Err(Error::Command(Box::new((**line).clone()))),
-            None => self.judge(),
         }
     }
 
@@ -130,12 +145,13 @@ impl Session {
     pub fn verdict(&self) -> Verdict {
         let mut end = self.simulation().fork();
         end.finish();
+
         let mut verdict =
             Outcome::of(&self.saved(), &end, End::Until, Vec::new(), Vec::new()).verdict;
         verdict.fail(self.console.invariants().report_violations());
         verdict.cut_short.extend_from_slice(&self.cut_short);
 
-        let unplaced = never_placed::services(&end, &self.script().expectations);
+        let unplaced = never_placed::services(&end, &self.initial_scenario().expectations);
         verdict.note_never_placed(&end, &unplaced);
         verdict
     }
@@ -144,80 +160,86 @@ impl Session {
     /// up to `PATIENCE_NS` for the cluster to settle. Fails if a command of the scenario has
     /// failed, but not if the wait times out.
     pub(super) fn finish_setup(&mut self) -> Result<(), Error> {
-        let moments = self
-            .script()
-            .expectations
-            .iter()
-            .filter_map(|it| match it.when {
-                When::At(at)
-                | When::Eventually(at)
-                | When::Always { from: at, .. }
-                | When::Within { from: at, .. } => Some(at),
-                When::End => None,
-            });
-        let last = moments
-            .chain(self.script().steps.iter().map(|it| it.at))
-            .fold(self.simulation().moment().time, SimTime::max);
+        let last = self.last_setup_moment();
         self.console.state_mut().go_to_moment(last);
         self.wait(last + PATIENCE_NS, &Simulation::is_settled);
-        match self
-            .simulation()
-            .failed_lines()
-            .iter()
-            .find(|it| it.line.is_some())
-        {
-            Some(line) => Err(Error::Command(Box::new((**line).clone()))),
+
+        // Only the commands of the scenario have a line number.
+        let failed_lines = self.simulation().failed_lines();
+        match failed_lines.iter().find(|it| it.line.is_some()) {
+            Some(line) => Err(Error::Command(Box::new(FailedLine::clone(line)))),
             None => Ok(()),
         }
     }
 
-    pub(super) fn begin_steps(&mut self) -> Result<(), Error> {
-        if self.story.is_empty() {
-            self.finish_setup()?;
-            // A property that is false now has not held just because its time limit has yet to run
-            // out.
-            let limit = self.simulation().moment().time + PATIENCE_NS;
-            if self.simulation().has_tolerated_violation() {
-                self.wait(limit, &|run| !run.has_tolerated_violation());
-            }
-            self.story
-                .push(StoryStep::of(self.simulation().swarm(), None));
-            self.judge()?;
-        }
-        Ok(())
+    /// Returns when the scenario's last step or timed expectation begins, or now if that is later.
+    fn last_setup_moment(&self) -> SimTime {
+        let scenario = self.initial_scenario();
+        let expectations = scenario.expectations.iter();
+        let of_expectations = expectations.filter_map(|expectation| match expectation.when {
+            When::At(at)
+            | When::Eventually(at)
+            | When::Always { from: at, .. }
+            | When::Within { from: at, .. } => Some(at),
+            When::End => None,
+        });
+        let of_steps = scenario.steps.iter().map(|step| step.at);
+
+        let now = self.simulation().moment().time;
+        of_expectations.chain(of_steps).fold(now, SimTime::max)
     }
 
-    pub(super) fn judge(&mut self) -> Result<(), Error> {
+    /// Finishes the setup, then records and checks the state before the first operation. Does
+    /// nothing if that state is recorded already.
+    pub(super) fn begin_operations(&mut self) -> Result<(), Error> {
+        if !self.story.is_empty() {
+            return Ok(());
+        }
+        self.finish_setup()?;
+
+        // A property that is false now must not pass just because its tolerance has yet to run out.
+        if self.simulation().has_tolerated_violation() {
+            let limit = self.simulation().moment().time + PATIENCE_NS;
+            self.wait(limit, &|run| !run.has_tolerated_violation());
+        }
+
+        let initial_state = StoryStep::of(self.simulation().swarm(), None);
+        self.story.push(initial_state);
+        self.check_properties()
+    }
+
+    /// Fails if an expectation or an invariant would be broken, or a container would have a
+    /// problem, if the run ended now.
+    pub(super) fn check_properties(&mut self) -> Result<(), Error> {
         self.note_unfinished_update();
 
-        let (mut end, expectations) = (self.simulation().fork(), &self.script().expectations);
+        let mut end = self.simulation().fork();
         end.finish();
-        let failed = || {
-            expectations
-                .iter()
-                .zip(end.judgements())
-                .filter(|(_, it)| it.outcome == ExpectationOutcome::Fails)
-        };
-        let lines = failed().map(|(expectation, it)| {
-            format!(
-                "at {}: expected {}; seen {}",
-                it.at.unwrap_or_default(),
-                expectation.claim,
-                it.seen
-            )
-        });
-        let unknown = problems::of_containers(&end);
-        let lines: Vec<String> = lines
-            .chain(self.console.invariants().report_violations())
-            .chain(unknown.iter().map(Problem::to_string))
-            .collect();
+
+        let mut lines = Vec::new();
+        let mut services: Vec<&str> = Vec::new();
+        for (expectation, judgement) in self
+            .initial_scenario()
+            .expectations
+            .iter()
+            .zip(end.judgements())
+        {
+            if judgement.outcome == ExpectationOutcome::Fails {
+                let at = judgement.at.unwrap_or_default();
+                let claim = &expectation.claim;
+                lines.push(format!(
+                    "at {at}: expected {claim}; seen {}",
+                    judgement.seen
+                ));
+                services.extend(claim.main_services(&end.swarm().kernel.store));
+            }
+        }
+        lines.extend(self.console.invariants().report_violations());
+        lines.extend(problems::of_containers(&end).iter().map(Problem::to_string));
+
         if lines.is_empty() {
             return Ok(());
         }
-        let store = &end.swarm().kernel.store;
-        let named: Vec<&str> = failed()
-            .flat_map(|(it, _)| it.claim.main_services(store))
-            .collect();
-        Err(self.violation(&lines, &named))
+        Err(self.violation(&lines, &services))
     }
 }

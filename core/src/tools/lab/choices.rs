@@ -12,8 +12,8 @@ use crate::state::store::Store;
 
 /// The maximum number of slots of a service whose order can be chosen.
 const SLOTS_MAX: u64 = 16;
-/// The options of a delay.
-const ENDS: [&str; 2] = ["latest", "earliest"];
+/// A delay can be set to either end of its range.
+const DELAY_OPTIONS: [&str; 2] = ["latest", "earliest"];
 
 /// Something that a real swarm leaves to chance, and that a lab has not decided.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -55,13 +55,14 @@ impl OpenChoice {
                 names.push(pick.clone());
             }
         }
-        let is = match names.first()?.as_str() {
+
+        let value = match names.first()?.as_str() {
             _ if self.is_order() => ChoiceValue::Order(names),
             "earliest" => ChoiceValue::Earliest,
             "latest" => ChoiceValue::Latest,
             word => ChoiceValue::Word(word.to_owned()),
         };
-        let mut entry = Choice::new(self.kind, is);
+        let mut entry = Choice::new(self.kind, value);
         entry.of.clone_from(&self.of);
         // Fix only the first occurrence of the `NewTask` race. The replacement of a rejected task
         // runs the race again, and no real swarm always loses it.
@@ -76,9 +77,9 @@ impl Lab {
     /// never arises.
     #[must_use]
     pub fn choose(self, choices: impl IntoIterator<Item = Choice>) -> Self {
-        self.edited(|it| {
-            let own = it.choices.entries().iter().cloned();
-            it.choices = own.chain(choices).collect();
+        self.edited(|scenario| {
+            let existing = scenario.choices.entries().iter().cloned();
+            scenario.choices = existing.chain(choices).collect();
         })
     }
 
@@ -96,8 +97,9 @@ impl Lab {
         if self.fixes_seed_or_ties() {
             return Ok(OpenChance::default());
         }
+
         session.finish_setup()?;
-        let scenario = session.script();
+        let scenario = session.initial_scenario();
         let store = &session.simulation().swarm().kernel.store;
 
         let is_open = |open: &OpenChoice| {
@@ -107,7 +109,7 @@ impl Lab {
             });
             open.options.len() >= fewest_options && !is_decided
         };
-        let mut choices = open_in(store, scenario);
+        let mut choices = constant_choices(store, scenario);
         choices.retain(is_open);
         let mut single_choices = single_choices(scenario);
         single_choices.retain(is_open);
@@ -139,65 +141,87 @@ fn has_seed_or_ties(scenario: &ParsedScenario) -> bool {
 pub(super) const RANDOMNESS_KEYS: [&str; 2] = ["seed", "ties"];
 
 pub(super) fn has_randomness_key(text: &str) -> bool {
-    let has_key = |it: YamlDocument<'_>| {
-        RANDOMNESS_KEYS
-            .iter()
-            .any(|key| it.root().get(key).is_some())
+    // The search in the text spares most scenarios a second parse.
+    if !RANDOMNESS_KEYS.iter().any(|key| text.contains(key)) {
+        return false;
+    }
+    let Ok(document) = YamlDocument::parse(text) else {
+        return false;
     };
-    RANDOMNESS_KEYS.iter().any(|key| text.contains(key))
-        && YamlDocument::parse(text).is_ok_and(has_key)
+    RANDOMNESS_KEYS
+        .iter()
+        .any(|key| document.root().get(key).is_some())
 }
 
-fn open_in(store: &Store, scenario: &ParsedScenario) -> Vec<OpenChoice> {
-    let is_drained = |name: &str| {
+/// Returns the choices that may have the same outcome every time. Some have too few options to
+/// choose from.
+fn constant_choices(store: &Store, scenario: &ParsedScenario) -> Vec<OpenChoice> {
+    let nodes = schedulable_nodes(store, scenario);
+    let services = store.services().map(|it| it.name());
+    let mut choices = vec![
+        // This order of equally suitable nodes names no service, so it applies to the services that
+        // a test creates later.
+        OpenChoice::new(ChoiceKind::NodeOrder, None, &nodes),
+        OpenChoice::new(ChoiceKind::ServiceOrder, None, services),
+        OpenChoice::new(ChoiceKind::UnknownDown, None, DELAY_OPTIONS),
+        OpenChoice::new(ChoiceKind::LossNoticed, None, DELAY_OPTIONS),
+    ];
+
+    for &kind in ChoiceKind::ALL {
+        choices.push(OpenChoice::new(kind, None, rare_outcomes(kind)));
+    }
+
+    for service in store.services() {
+        let slot_count = match service.spec.mode {
+            ServiceMode::Replicated { replicas } => replicas.min(SLOTS_MAX),
+            ServiceMode::Global | ServiceMode::GlobalJob => continue,
+            ServiceMode::ReplicatedJob { .. } => 0,
+        };
+        let name = service.name();
+        let slots: Vec<String> = (1..=slot_count)
+            .map(|slot| format!("{name}.{slot}"))
+            .collect();
+        let branches = branches(store, scenario, service);
+        choices.extend([
+            OpenChoice::new(ChoiceKind::NodeOrder, Some(name), &nodes),
+            OpenChoice::new(ChoiceKind::TaskOrder, Some(name), &slots),
+            OpenChoice::new(ChoiceKind::SlotOrder, Some(name), &slots),
+            OpenChoice::new(ChoiceKind::BranchOrder, Some(name), branches),
+        ]);
+    }
+
+    for node in &scenario.nodes {
+        choices.push(OpenChoice::new(
+            ChoiceKind::LossNoticed,
+            Some(&node.name),
+            DELAY_OPTIONS,
+        ));
+    }
+    choices
+}
+
+/// Returns the names of the machines, except those that are drained both at the start and now.
+fn schedulable_nodes<'s>(store: &Store, scenario: &'s ParsedScenario) -> Vec<&'s str> {
+    let is_drained_now = |name: &str| {
         let mut nodes = store.nodes();
         nodes.any(|it| it.hostname() == name && it.spec.availability == Availability::Drain)
     };
-    let takers: Vec<&str> = (scenario.nodes.iter())
-        .filter(|it| it.availability != Availability::Drain || !is_drained(&it.name))
-        .map(|it| it.name.as_str())
-        .collect();
-    let mut all = vec![
-        // This order of equally suitable nodes names no service, so it applies to the services that
-        // a test creates later.
-        OpenChoice::new(ChoiceKind::NodeOrder, None, &takers),
-        OpenChoice::new(
-            ChoiceKind::ServiceOrder,
-            None,
-            store.services().map(|it| it.name()),
-        ),
-        OpenChoice::new(ChoiceKind::UnknownDown, None, ENDS),
-        OpenChoice::new(ChoiceKind::LossNoticed, None, ENDS),
-    ];
-    for &kind in ChoiceKind::ALL {
-        // Offer only the second outcome of each race, because the first is the default.
-        let races = Race::ALL.iter().filter(|race| race.kind == kind);
-        let mut words: Vec<&str> = races.map(|race| race.outcomes[1].word).collect();
-        words.order();
-        words.dedup();
-        all.push(OpenChoice::new(kind, None, words));
-    }
-    for service in store.services() {
-        let (name, count) = match service.spec.mode {
-            ServiceMode::Replicated { replicas } => (service.name(), replicas.min(SLOTS_MAX)),
-            ServiceMode::Global | ServiceMode::GlobalJob => continue,
-            ServiceMode::ReplicatedJob { .. } => (service.name(), 0),
-        };
-        let slots: Vec<String> = (1..=count).map(|slot| format!("{name}.{slot}")).collect();
-        all.extend([
-            OpenChoice::new(ChoiceKind::NodeOrder, Some(name), &takers),
-            OpenChoice::new(ChoiceKind::TaskOrder, Some(name), &slots),
-            OpenChoice::new(ChoiceKind::SlotOrder, Some(name), &slots),
-            OpenChoice::new(
-                ChoiceKind::BranchOrder,
-                Some(name),
-                branches(store, scenario, service),
-            ),
-        ]);
-    }
-    let nodes = scenario.nodes.iter();
-    all.extend(nodes.map(|it| OpenChoice::new(ChoiceKind::LossNoticed, Some(&it.name), ENDS)));
-    all
+
+    scenario
+        .nodes
+        .iter()
+        .filter(|node| node.availability != Availability::Drain || !is_drained_now(&node.name))
+        .map(|node| node.name.as_str())
+        .collect()
+}
+
+/// Returns the second outcome of each race of a kind. The first is the default, and needs no entry.
+fn rare_outcomes(kind: ChoiceKind) -> Vec<&'static str> {
+    let races = Race::ALL.iter().filter(|race| race.kind == kind);
+    let mut words: Vec<&str> = races.map(|race| race.outcomes[1].word).collect();
+    words.order();
+    words.dedup();
+    words
 }
 
 /// Returns the choices that must not have the same outcome every time. For example, managers with
@@ -207,7 +231,8 @@ fn single_choices(scenario: &ParsedScenario) -> Vec<OpenChoice> {
     for &kind in ChoiceKind::ALL {
         if kind.form() == ChoiceForm::Delay && kind != ChoiceKind::LossNoticed {
             let nodes = scenario.nodes.iter();
-            choices.extend(nodes.map(|node| OpenChoice::new(kind, Some(&node.name), ENDS)));
+            choices
+                .extend(nodes.map(|node| OpenChoice::new(kind, Some(&node.name), DELAY_OPTIONS)));
         }
     }
     choices
@@ -222,8 +247,8 @@ fn branches<'s>(store: &'s Store, scenario: &'s ParsedScenario, service: &Servic
         }
         // A machine that joins later brings its labels.
         if let Some(key) = descriptor.strip_prefix("node.labels.") {
-            let written = scenario.nodes.iter().filter_map(|it| it.labels.get(key));
-            values.extend(written.map(String::as_str));
+            let declared = scenario.nodes.iter().filter_map(|it| it.labels.get(key));
+            values.extend(declared.map(String::as_str));
         }
     }
 

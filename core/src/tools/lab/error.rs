@@ -36,7 +36,7 @@ impl Error {
     /// The run that has failed as a scenario file, for `swarmlab run` and the playground.
     pub fn replay(&self) -> Option<String> {
         match self {
-            Self::Violated(story) => Some(story.kept.to_yaml()),
+            Self::Violated(counterexample) => Some(counterexample.kept.to_yaml()),
             Self::Failed(report) => Some(report.end.saved().to_yaml()),
             _ => None,
         }
@@ -71,7 +71,7 @@ impl fmt::Display for Error {
                 // for.
                 let message = line.message.trim_end();
                 match message.strip_prefix(line.error.as_str()) {
-                    Some(rest) => f.write_str(rest),
+                    Some(details) => f.write_str(details),
                     None => write!(f, "\n{message}"),
                 }
             }
@@ -79,11 +79,10 @@ impl fmt::Display for Error {
                 f.write_str("not converged:")?;
                 write_problems(f, problems)
             }
-            Self::Violated(story) => write!(
-                f,
-                "a property is broken:\n  {}",
-                story.to_string().replace('\n', "\n  ")
-            ),
+            Self::Violated(counterexample) => {
+                let indented = counterexample.to_string().replace('\n', "\n  ");
+                write!(f, "a property is broken:\n  {indented}")
+            }
             Self::Fault(text) | Self::Unknown(text) | Self::Limit(text) => f.write_str(text),
         }
     }

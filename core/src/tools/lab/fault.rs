@@ -30,8 +30,8 @@ impl Fault {
                 operands.len()
             )));
         }
-        let action = verb.action(operands);
-        action
+
+        verb.action(operands)
             .map(Self)
             .map_err(|why| Error::Fault(format!("{name}: {why}")))
     }

@@ -95,7 +95,6 @@ pub struct Lab {
     scenario: Result<ParsedScenario, Error>,
     /// Without a source of files, the commands need no dry run to find the files that they read.
     files: Option<ReadFile>,
-
     /// The properties that must hold at every moment, once the cluster has settled after the last
     /// step.
     always: Vec<Property>,
@@ -120,12 +119,13 @@ impl Report {
     /// The report with charts and a picture, as `swarmlab run --report` writes it.
     pub fn document(&self) -> Document {
         let story = Story {
-            scenario: self.end.script(),
+            scenario: self.end.initial_scenario(),
             file: "scenario",
             lines: &self.end.timeline(),
             picture: self.end.picture(),
         };
-        outcome_document::document(&self.outcome, story, false)
+        let is_strict = false;
+        outcome_document::document(&self.outcome, story, is_strict)
     }
 }
 
@@ -197,6 +197,7 @@ impl From<&BatchInput> for Source {
         let options = RunOptions::from(input.options);
         let scenario = input.parse(&[]).map_err(Error::from);
         let mut keys = input.settings.iter().map(|it| it.name.as_str());
+
         Self {
             scenario: scenario.map(|it| it.with_options(&options)),
             sets_chance: options.seed.is_some()
@@ -250,7 +251,9 @@ impl Lab {
     /// Provides one file, such as `include_str!("shop.yml")`.
     #[must_use]
     pub fn file(self, name: &str, text: &str) -> Self {
-        self.edited(|it| drop(it.files.insert(name.to_owned(), text.to_owned())))
+        self.edited(|scenario| {
+            scenario.files.insert(name.to_owned(), text.to_owned());
+        })
     }
 
     /// Deploys a stack file after the other steps. The stack has the name of the file: the service
@@ -270,13 +273,17 @@ impl Lab {
 
     /// Adds a step that runs a command on the first manager, at the time of the last step.
     fn with_command(self, line: impl FnOnce(&ParsedScenario) -> String) -> Self {
-        self.edited(|it| {
+        self.edited(|scenario| {
             let action = Action::Run {
-                on: it.first_manager().to_owned(),
-                line: line(it),
+                on: scenario.first_manager().to_owned(),
+                line: line(scenario),
             };
-            let at = it.steps.last().map(|last| last.at).unwrap_or_default();
-            it.steps.push(Step::new(at, action));
+            let at = scenario
+                .steps
+                .last()
+                .map(|last| last.at)
+                .unwrap_or_default();
+            scenario.steps.push(Step::new(at, action));
         })
     }
 
@@ -343,19 +350,19 @@ impl Lab {
     pub fn run(&self) -> Result<Report, Error> {
         let mut session = self.start()?;
         let end = session.simulation_mut().run_to_end();
-        let scenario = session.script();
+
+        let scenario = session.initial_scenario();
         let simulation = session.simulation();
         let now = simulation.moment().time;
         let services = running::of(simulation.records(), now);
         let traffic = traffic::of(simulation);
         let mut outcome = Outcome::of(scenario, simulation, end, services, traffic);
+
         // A rejected command fails a lab, as it fails `swarmlab run --strict`.
-        outcome.verdict.add_problems(
-            outcome
-                .problems
-                .iter()
-                .filter(|it| matches!(it, Problem::Line(_))),
-        );
+        let problems = outcome.problems.iter();
+        let failed_commands = problems.filter(|it| matches!(it, Problem::Line(_)));
+        outcome.verdict.add_problems(failed_commands);
+
         let report = Report {
             outcome,
             end: session,
@@ -408,29 +415,30 @@ impl Lab {
         nodes.filter(|it| it.joined).cloned().collect()
     }
 
-    /// The scenario with the files that its commands read.
+    /// The scenario with the files that its commands read, and with the properties in `always`.
     fn scenario(&self) -> Result<ParsedScenario, Error> {
         let mut scenario = self.scenario.clone()?;
         let commands: Vec<_> = scenario.operations.commands().map(Into::into).collect();
         self.bring_files(&mut scenario, &commands);
+
         if !self.always.is_empty() {
+            // Only a run can tell when the cluster has settled, and the properties hold from then.
             let mut setup = Session::new(scenario.clone(), self)?;
             setup.finish_setup()?;
             let when = When::Always {
                 from: next_second(setup.simulation()),
                 to: None,
             };
-            scenario
-                .expectations
-                .extend(self.always.iter().map(|it| it.expectation(when)));
+            let expectations = self.always.iter().map(|it| it.expectation(when));
+            scenario.expectations.extend(expectations);
         }
         Ok(scenario)
     }
 
     /// Gives a scenario the files that its steps and some further lines read.
-    fn bring_files(&self, scenario: &mut Scenario, more: &[Line]) {
+    fn bring_files(&self, scenario: &mut Scenario, further_lines: &[Line]) {
         if let Some(read) = &self.files {
-            simulation::bring_files_of(scenario, more, |name| read(name));
+            simulation::bring_files_of(scenario, further_lines, |name| read(name));
         }
     }
 }

@@ -13,7 +13,7 @@ use crate::base::collections::{BTreeMap, StableSort as _};
 use crate::docker::cli::print::natural;
 use crate::manager::orchestrator::task::{node_meets, parse_constraints};
 use crate::run::scenario::NodeGrouping;
-use crate::state::model::{Availability, Node, NodeState, Service, TaskState};
+use crate::state::model::{Availability, Node, NodeState, Service, Task, TaskState};
 use crate::state::store::Store;
 
 /// A service with its spec and the node of each of its tasks. It prints as `web on w1×2 w2`.
@@ -101,8 +101,9 @@ impl ServicePlacement {
     /// emptiest. A spread is even if that is 0 or 1.
     pub fn skew(&self, per: &str) -> usize {
         let counts = self.tasks_per(per);
-        let ends = counts.values().max().zip(counts.values().min());
-        ends.map_or(0, |(most, fewest)| most - fewest)
+        let most = counts.values().max().unwrap_or(&0);
+        let fewest = counts.values().min().unwrap_or(&0);
+        most - fewest
     }
 
     /// Like [`tasks_per`](Self::tasks_per), but fails for a label that no node has, unless the
@@ -131,12 +132,14 @@ impl fmt::Display for ServicePlacement {
         nodes.order_by(|a, b| natural(a, b));
         let verb = if nodes.is_empty() { "on no node" } else { "on" };
         write!(f, "{} {verb}", self.name)?;
-        for same in nodes.chunk_by(|a, b| a == b) {
-            write!(f, " {}", same[0])?;
-            if same.len() > 1 {
-                write!(f, "×{}", same.len())?;
+
+        for repeats in nodes.chunk_by(|a, b| a == b) {
+            write!(f, " {}", repeats[0])?;
+            if repeats.len() > 1 {
+                write!(f, "×{}", repeats.len())?;
             }
         }
+
         if self.pending().next().is_some() {
             write!(f, ", {} pending", self.pending().count())?;
         }
@@ -150,7 +153,7 @@ impl fmt::Display for ServicePlacement {
 impl ClusterSnapshot<'_> {
     /// Returns where the tasks of each service are, with the services sorted by name.
     pub fn placement(&self) -> Vec<ServicePlacement> {
-        let (store, ids) = (&self.swarm.kernel.store, &self.swarm.kernel.ids);
+        let store = &self.swarm.kernel.store;
         let snapshots = self.nodes().into_iter().map(Arc::new);
         let nodes: Vec<_> = store.nodes().map(|it| &**it).zip(snapshots).collect();
 
@@ -160,55 +163,76 @@ impl ClusterSnapshot<'_> {
         }
         let known_labels: Arc<[String]> = labels.into_iter().collect();
 
-        let services = store.services().map(|service| {
-            let constraints = parse_constraints(&service.spec.task.placement.constraints);
-            let matching: Vec<&Arc<NodeSnapshot>> = (nodes.iter())
-                .filter(|(node, _)| node_meets(&constraints, node, ids))
-                .map(|(_, snapshot)| snapshot)
-                .collect();
-            ServicePlacement {
-                name: service.name().to_owned(),
-                known_labels: Arc::clone(&known_labels),
-                spec: ServiceBuilder::of(&service.spec),
-                tasks: tasks_of(store, service, &nodes),
-                matching_nodes: matching.iter().map(|it| it.name.clone()).collect(),
-                eligible_nodes: (matching.into_iter())
-                    .filter(|it| {
-                        it.state == NodeState::Ready && it.availability == Availability::Active
-                    })
-                    .cloned()
-                    .collect(),
-            }
-        });
-        let mut services: Vec<ServicePlacement> = services.collect();
+        let mut services: Vec<ServicePlacement> = store
+            .services()
+            .map(|service| self.service_placement(service, &nodes, &known_labels))
+            .collect();
         services.order_by(|a, b| natural(&a.name, &b.name));
         services
     }
+
+    fn service_placement(
+        self,
+        service: &Service,
+        nodes: &[(&Node, Arc<NodeSnapshot>)],
+        known_labels: &Arc<[String]>,
+    ) -> ServicePlacement {
+        let context = &self.swarm.kernel;
+        let constraints = parse_constraints(&service.spec.task.placement.constraints);
+
+        let mut matching_nodes = Vec::new();
+        let mut eligible_nodes = Vec::new();
+        for (node, snapshot) in nodes {
+            if !node_meets(&constraints, node, &context.ids) {
+                continue;
+            }
+            matching_nodes.push(snapshot.name.clone());
+            if snapshot.state == NodeState::Ready && snapshot.availability == Availability::Active {
+                eligible_nodes.push(Arc::clone(snapshot));
+            }
+        }
+
+        let mut tasks: Vec<TaskPlacement> = context
+            .store
+            .tasks_of_service(service.id)
+            .filter(|task| task.is_wanted() && task.status.state <= TaskState::Running)
+            .map(|task| task_placement(&context.store, task, nodes))
+            .collect();
+        tasks.order_by(|a, b| natural(&a.name, &b.name));
+
+        ServicePlacement {
+            name: service.name().to_owned(),
+            spec: ServiceBuilder::from_spec(&service.spec),
+            tasks,
+            matching_nodes,
+            eligible_nodes,
+            known_labels: Arc::clone(known_labels),
+        }
+    }
 }
 
-fn tasks_of(
+fn task_placement(
     store: &Store,
-    service: &Service,
+    task: &Task,
     nodes: &[(&Node, Arc<NodeSnapshot>)],
-) -> Vec<TaskPlacement> {
-    let tasks = store
-        .tasks_of_service(service.id)
-        .filter(|it| it.is_wanted() && it.status.state <= TaskState::Running);
-    let tasks = tasks.map(|task| {
-        // The task of a global service names its node before the scheduler has found room there.
-        let is_placed = task.status.state >= TaskState::Assigned;
-        let node = nodes.iter().find(|(it, _)| Some(it.id) == task.node_id);
-        TaskPlacement {
-            name: store.task_name(task),
-            state: task.status.state,
-            node: node.filter(|_| is_placed).map(|(_, it)| Arc::clone(it)),
-            pending_reason: (!is_placed && !task.status.err.is_empty())
-                .then(|| task.status.err.to_string()),
-        }
-    });
-    let mut tasks: Vec<TaskPlacement> = tasks.collect();
-    tasks.order_by(|a, b| natural(&a.name, &b.name));
-    tasks
+) -> TaskPlacement {
+    let mut placement = TaskPlacement {
+        name: store.task_name(task),
+        state: task.status.state,
+        node: None,
+        pending_reason: None,
+    };
+
+    // The task of a global service names its node before the scheduler has found room there.
+    if task.status.state >= TaskState::Assigned {
+        placement.node = nodes
+            .iter()
+            .find(|(node, _)| Some(node.id) == task.node_id)
+            .map(|(_, snapshot)| Arc::clone(snapshot));
+    } else if !task.status.err.is_empty() {
+        placement.pending_reason = Some(task.status.err.to_string());
+    }
+    placement
 }
 
 impl Session {

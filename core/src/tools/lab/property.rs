@@ -123,7 +123,8 @@ impl Property {
     /// Requires that each of the nodes runs `count` tasks, over all services. A node that a pattern
     /// or a label selects may have fewer while it is down, paused or drained.
     pub fn tasks(nodes: &str, count: impl RangeBounds<u64>) -> Self {
-        let (nodes, tasks) = (Selector::parse(nodes), Some(count_of(&count)));
+        let nodes = Selector::parse(nodes);
+        let tasks = Some(count_of(&count));
         if let Some(name) = nodes.single_name() {
             return Self(Claim::Node(NodeClaim {
                 node: name.to_owned(),
@@ -131,6 +132,7 @@ impl Property {
                 ..NodeClaim::default()
             }));
         }
+
         let limits = NodeLimits {
             tasks,
             ..NodeLimits::default()
@@ -141,16 +143,17 @@ impl Property {
     /// Requires that tasks reserve at most these shares of each node's CPUs and memory. More than
     /// 100 counts as 100.
     pub fn max_reserved(nodes: &str, cpu_percent: u8, memory_percent: u8) -> Self {
-        let [cpus, memory] =
-            [cpu_percent, memory_percent].map(|it| Some(Percent(it.min(100).into())));
+        let share = |percent: u8| Some(Percent(percent.min(100).into()));
         let limits = NodeLimits {
-            max_reserved: ReservedShares { cpus, memory },
+            max_reserved: ReservedShares {
+                cpus: share(cpu_percent),
+                memory: share(memory_percent),
+            },
             ..NodeLimits::default()
         };
-        Self(Claim::Placement(PlacementClaim::about_nodes(
-            Selector::parse(nodes),
-            limits,
-        )))
+
+        let nodes = Selector::parse(nodes);
+        Self(Claim::Placement(PlacementClaim::about_nodes(nodes, limits)))
     }
 
     /// Restricts the property to some nodes, as in
@@ -162,8 +165,9 @@ impl Property {
     #[must_use]
     pub fn on(self, nodes: &str) -> Self {
         let claim = match self.0 {
-            Claim::Tolerant(it) => {
-                return Self(Self(*it.claim).on(nodes).0.tolerating(it.tolerance_ns));
+            Claim::Tolerant(tolerant) => {
+                let Self(restricted) = Self(*tolerant.claim).on(nodes);
+                return Self(restricted.tolerating(tolerant.tolerance_ns));
             }
             Claim::Placement(claim) if claim.each_node.is_none() => claim,
             Claim::Service(claim) if !claim.has_properties() => PlacementClaim {
@@ -172,6 +176,7 @@ impl Property {
             },
             claim => panic!("`on` needs a property about the tasks of services, found `{claim}`"),
         };
+
         Self(simplest(PlacementClaim {
             nodes: Some(Selector::parse(nodes)),
             ..claim
@@ -222,12 +227,13 @@ fn placement(service: &str, per: &str) -> PlacementClaim {
 /// node, into a `ServiceClaim`, as parsing a scenario file would. Other conditions stay as they
 /// are.
 fn simplest(claim: PlacementClaim) -> Claim {
-    let node = claim.nodes.as_ref().map(Selector::single_name);
+    let node = claim.nodes.as_ref().and_then(Selector::single_name);
+    let is_on_all_or_one = claim.nodes.is_none() || node.is_some();
     match &claim.total {
-        Some(total) if claim.services.is_none() && node != Some(None) => {
+        Some(total) if claim.services.is_none() && is_on_all_or_one => {
             Claim::Service(ServiceClaim {
                 service: claim.service.clone(),
-                node: node.flatten().map(str::to_owned),
+                node: node.map(str::to_owned),
                 running: total.running,
                 serving: total.serving,
                 desired: total.desired,
@@ -240,13 +246,15 @@ fn simplest(claim: PlacementClaim) -> Claim {
 }
 
 fn count_of(range: &impl RangeBounds<u64>) -> Count {
-    let limit = |bound: Bound<&u64>, inwards| match bound {
-        Bound::Included(&it) => Some(it),
-        Bound::Excluded(it) => Some(it.saturating_add_signed(inwards)),
+    let at_least = match range.start_bound() {
+        Bound::Included(&start) => Some(start),
+        Bound::Excluded(start) => Some(start.saturating_add(1)),
         Bound::Unbounded => None,
     };
-    Count::Between {
-        at_least: limit(range.start_bound(), 1),
-        at_most: limit(range.end_bound(), -1),
-    }
+    let at_most = match range.end_bound() {
+        Bound::Included(&end) => Some(end),
+        Bound::Excluded(end) => Some(end.saturating_sub(1)),
+        Bound::Unbounded => None,
+    };
+    Count::Between { at_least, at_most }
 }

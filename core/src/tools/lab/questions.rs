@@ -5,14 +5,13 @@ use std::time::Duration;
 use super::session::nanoseconds;
 use super::{Error, Lab, Operation, ParsedScenario, SequenceFindings, SequenceSearch, Session};
 use crate::run::report::rooms::NodeCapacity;
-use crate::run::scenario::Percent;
-use crate::run::scenario::ScenarioVariant;
+use crate::run::scenario::{Percent, ScenarioVariant};
 use crate::state::model::{Availability, TaskState};
 use crate::tools::experiment::{Experiment, ExperimentResult};
 use crate::tools::explore::operations::derive;
 use crate::tools::explore::sequences::SequenceBatch;
 use crate::tools::maintenance::{self, Maintenance, MaintenanceOptions, Order, Rehearsal};
-use crate::tools::plan::{self, Deployment, DeploymentPlan, SettledCluster};
+use crate::tools::plan::{Deployment, DeploymentPlan, PlanOptions, SettledCluster};
 use crate::tools::project::conclude_reviewed;
 use crate::tools::sizing::{self, Lose, ResizableCluster, Sizing};
 
@@ -26,8 +25,8 @@ impl Lab {
     pub fn operations(&self) -> Result<Vec<Operation>, Error> {
         let mut session = self.start()?;
         session.finish_setup()?;
-        let (swarm, scenario) = (session.simulation().swarm(), session.script());
-        Ok(derive::operations(swarm, scenario)?)
+        let swarm = session.simulation().swarm();
+        Ok(derive::operations(swarm, session.initial_scenario())?)
     }
 
     /// Returns how full the active nodes are after the steps: the reserved share of all their CPUs
@@ -37,19 +36,23 @@ impl Lab {
         let mut session = self.start()?;
         session.finish_setup()?;
         let store = &session.simulation().swarm().kernel.store;
-        if store
+
+        let has_pending_task = store
             .tasks()
-            .any(|it| it.is_wanted() && it.status.state == TaskState::Pending)
-        {
+            .any(|task| task.is_wanted() && task.status.state == TaskState::Pending);
+        if has_pending_task {
             return Ok(None);
         }
-        let nodes = store
+
+        let nodes: Vec<NodeCapacity> = store
             .nodes()
-            .filter(|it| it.spec.availability == Availability::Active);
-        let nodes: Vec<_> = nodes.map(|it| NodeCapacity::of(store, it)).collect();
+            .filter(|node| node.spec.availability == Availability::Active)
+            .map(|node| NodeCapacity::of(store, node))
+            .collect();
         let sum = |amount: fn(&NodeCapacity) -> i64| {
             nodes.iter().map(amount).fold(0, i64::saturating_add)
         };
+
         let cpus = Percent::of(sum(|it| it.cpu_reserved_nano), sum(|it| it.cpu_nano));
         let memory = Percent::of(
             sum(|it| it.memory_reserved_bytes),
@@ -61,13 +64,16 @@ impl Lab {
     /// Runs the scenario and then these operations. It fails at the first broken expectation.
     pub fn play(&self, operations: &[Operation]) -> Result<Session, Error> {
         let mut session = self.start()?;
-        session.begin_steps()?;
+        session.begin_operations()?;
         if operations.is_empty() {
             // Validate the lab's list of operations. If one is invalid, a proptest strategy
             // generates an empty sequence, and the test would pass without this error.
-            derive::operations(session.simulation().swarm(), session.script())?;
+            derive::operations(session.simulation().swarm(), session.initial_scenario())?;
         }
-        operations.iter().try_for_each(|it| session.apply(it))?;
+
+        for operation in operations {
+            session.apply(operation)?;
+        }
         Ok(session)
     }
 
@@ -75,6 +81,7 @@ impl Lab {
     /// `swarmlab check --depth` does. Tests assert [`SequenceFindings::hold`].
     pub fn search(&self, search: &SequenceSearch) -> Result<SequenceFindings, Error> {
         let (batch, results) = SequenceBatch::search(&self.scenario()?, search)?;
+        // The callback never stops the tests of remedies.
         Ok(conclude_reviewed(&batch, &results, Some(&|_, _| true)))
     }
 
@@ -89,28 +96,24 @@ impl Lab {
     /// `web.update-order=start-first`.
     #[must_use]
     pub fn variant(mut self, name: &str, changes: &[&str]) -> Self {
-        self.scenario = self.scenario.and_then(|mut it| {
-            let added = it.add_variant(name, changes, ScenarioVariant::default());
-            added
-                .map(|()| it)
-                .map_err(|why| Error::Scenario(format!("variant `{name}`: {why}")))
+        self.scenario = self.scenario.and_then(|mut scenario| {
+            scenario
+                .add_variant(name, changes, ScenarioVariant::default())
+                .map_err(|why| Error::Scenario(format!("variant `{name}`: {why}")))?;
+            Ok(scenario)
         });
         self
     }
 
     /// Returns what deploying `file` as `stack` would do, as `swarmlab plan` does.
     pub fn plan(&self, file: &str, stack: &str) -> Result<DeploymentPlan, Error> {
-        let question = Deployment {
+        let planned = Deployment {
             stack: stack.to_owned(),
             ..deployment(file)
         };
-        let scenario = self.cluster_for(std::slice::from_ref(&question))?;
+        let scenario = self.cluster_for(std::slice::from_ref(&planned))?;
         let cluster = SettledCluster::of(&scenario, &self.budget.into())?;
-        Ok(question.plan(
-            &cluster.simulation,
-            &scenario,
-            &plan::PlanOptions::default(),
-        ))
+        Ok(planned.plan(&cluster.simulation, &scenario, &PlanOptions::default()))
     }
 
     /// Drains and reboots each node in the best order that `swarmlab maintain` finds.
@@ -121,6 +124,7 @@ impl Lab {
         };
         let rehearsal = Rehearsal::prepare(&self.scenario()?, &self.budget.into(), &options)
             .map_err(|it| Error::Scenario(it.to_string()))?;
+
         let orders = rehearsal.orders().iter();
         let played = orders.map(|(by, nodes)| rehearsal.play(*by, nodes));
         let (best, _others) = maintenance::best(played.collect());
@@ -132,12 +136,8 @@ impl Lab {
     pub fn size(&self, files: &[&str], lose: &Lose) -> Result<Sizing, Error> {
         let files: Vec<String> = files.iter().map(|&it| it.to_owned()).collect();
         let stacks = Deployment::of_files(&files);
-        sizing::size(
-            &ResizableCluster::of(self.cluster_for(&stacks)?, &self.budget.into()),
-            &stacks,
-            lose,
-        )
-        .map_err(|it| Error::Scenario(it.to_string()))
+        let cluster = ResizableCluster::of(self.cluster_for(&stacks)?, &self.budget.into());
+        sizing::size(&cluster, &stacks, lose).map_err(|it| Error::Scenario(it.to_string()))
     }
 
     /// Returns the scenario with the files that deploying `stacks` reads.
@@ -145,11 +145,8 @@ impl Lab {
         let mut scenario = self.scenario()?;
         let lines: Vec<_> = stacks
             .iter()
-            .map(|it| {
-                it.line(&scenario, &plan::PlanOptions::default())
-                    .as_str()
-                    .into()
-            })
+            .map(|stack| stack.line(&scenario, &PlanOptions::default()))
+            .map(|line| line.as_str().into())
             .collect();
         self.bring_files(&mut scenario, &lines);
         Ok(scenario)

@@ -13,21 +13,18 @@ const COMPETING_SERVICES_SHOWN: usize = 3;
 /// Returns up to `COMPETING_SERVICES_SHOWN` services that hold a host port or a resource which a
 /// service in `named` needs, on a node that its constraints allow. The largest reservations come
 /// first.
-pub(super) fn of<'s>(swarm: &'s Swarm, named: &[&str]) -> Vec<&'s str> {
-    let store = &swarm.kernel.store;
-    let is_in_the_way = |other: &Service, own: &Service| {
-        let constraints = parse_constraints(&own.spec.task.placement.constraints);
-        let mut nodes = store
-            .tasks_of_service(other.id)
-            .filter_map(|it| store.node(it.node_id?));
-        compete_for_resources(own, other)
-            && nodes.any(|it| node_meets(&constraints, it, &swarm.kernel.ids))
-    };
-    let (own, mut others): (Vec<_>, Vec<_>) =
-        store.services().partition(|it| named.contains(&it.name()));
-    others.retain(|other| own.iter().any(|own| is_in_the_way(other, own)));
-    others.order_by_key(|it| {
-        let reserved = &it.spec.task.resources.reservations;
+pub(super) fn competing_services<'s>(swarm: &'s Swarm, named: &[&str]) -> Vec<&'s str> {
+    let services = swarm.kernel.store.services();
+    let (subjects, mut others): (Vec<_>, Vec<_>) =
+        services.partition(|it| named.contains(&it.name()));
+    others.retain(|other| {
+        subjects
+            .iter()
+            .any(|subject| is_in_the_way(swarm, other, subject))
+    });
+
+    others.order_by_key(|service| {
+        let reserved = &service.spec.task.resources.reservations;
         Reverse((reserved.memory_bytes, reserved.cpu_nano))
     });
     others
@@ -37,13 +34,26 @@ pub(super) fn of<'s>(swarm: &'s Swarm, named: &[&str]) -> Vec<&'s str> {
         .collect()
 }
 
+/// Whether `other` competes with `subject`, and has a task on a node that `subject` may use.
+fn is_in_the_way(swarm: &Swarm, other: &Service, subject: &Service) -> bool {
+    let store = &swarm.kernel.store;
+    let constraints = parse_constraints(&subject.spec.task.placement.constraints);
+    let mut nodes = store
+        .tasks_of_service(other.id)
+        .filter_map(|task| store.node(task.node_id?));
+    compete_for_resources(subject, other)
+        && nodes.any(|node| node_meets(&constraints, node, &swarm.kernel.ids))
+}
+
+/// Whether two services reserve the same kind of resource, or publish the same host port.
 fn compete_for_resources(one: &Service, other: &Service) -> bool {
-    let [a, b] = [one, other].map(|it| &it.spec.task.resources.reservations);
-    a.memory_bytes.min(b.memory_bytes) > 0
-        || a.cpu_nano.min(b.cpu_nano) > 0
-        || a.generic
-            .iter()
-            .any(|own| b.generic.iter().any(|it| it.kind == own.kind))
+    let first = &one.spec.task.resources.reservations;
+    let second = &other.spec.task.resources.reservations;
+    let second_reserves = |kind: &str| second.generic.iter().any(|it| it.kind == kind);
+
+    (first.memory_bytes > 0 && second.memory_bytes > 0)
+        || (first.cpu_nano > 0 && second.cpu_nano > 0)
+        || first.generic.iter().any(|it| second_reserves(&it.kind))
         || host_ports(one).any(|port| host_ports(other).any(|it| it == port))
 }
 

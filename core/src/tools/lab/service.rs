@@ -88,10 +88,22 @@ pub enum DeployMode {
     GlobalJob,
 }
 
+impl DeployMode {
+    const fn flag_value(self) -> &'static str {
+        match self {
+            Self::Replicated => "replicated",
+            Self::Global => "global",
+            Self::ReplicatedJob => "replicated-job",
+            Self::GlobalJob => "global-job",
+        }
+    }
+}
+
 impl ServiceBuilder {
     /// A service with docker's defaults: one task, which can run anywhere.
     pub fn new(name: &str) -> Self {
-        let (update, restart) = (UpdateConfig::default(), RestartPolicy::default());
+        let update = UpdateConfig::default();
+        let restart = RestartPolicy::default();
         Self {
             name: name.to_owned(),
             image: "nginx".to_owned(),
@@ -158,7 +170,7 @@ impl ServiceBuilder {
 
     /// Sets `--reserve-memory`.
     pub fn memory_reserved_mib(mut self, mib: u32) -> Self {
-        self.memory_reserved_bytes = i64::from(mib) << 20;
+        self.memory_reserved_bytes = i64::from(mib) * 1024 * 1024;
         self
     }
 
@@ -217,7 +229,7 @@ impl ServiceBuilder {
     }
 
     /// Returns the parts of a stored spec that a builder has fields for.
-    pub(super) fn of(spec: &ServiceSpec) -> Self {
+    pub(super) fn from_spec(spec: &ServiceSpec) -> Self {
         let (mode, replicas) = match spec.mode {
             ServiceMode::Replicated { replicas } => (DeployMode::Replicated, Some(replicas)),
             ServiceMode::Global => (DeployMode::Global, None),
@@ -226,14 +238,11 @@ impl ServiceBuilder {
             } => (DeployMode::ReplicatedJob, Some(total_completions)),
             ServiceMode::GlobalJob => (DeployMode::GlobalJob, None),
         };
-        let (placement, reserved) = (&spec.task.placement, &spec.task.resources.reservations);
+        let placement = &spec.task.placement;
+        let reserved = &spec.task.resources.reservations;
         let update = spec.update.unwrap_or_default();
         let restart = spec.task.restart.unwrap_or_default();
-        let host_ports = (spec.endpoint.iter().flat_map(|it| &it.ports))
-            .filter(|it| it.publish_mode == PublishMode::Host && it.protocol == PortProtocol::Tcp)
-            .filter_map(|it| u16::try_from(it.published_port).ok())
-            // The engine chooses a free port for 0, so it keeps no task off a node.
-            .filter(|&port| port != 0);
+
         Self {
             name: spec.annotations.name.clone(),
             image: spec.task.container.image.clone(),
@@ -245,7 +254,7 @@ impl ServiceBuilder {
             cpu_reserved_nano: reserved.cpu_nano,
             memory_reserved_bytes: reserved.memory_bytes,
             max_per_node: (placement.max_replicas > 0).then_some(placement.max_replicas),
-            host_ports: host_ports.collect(),
+            host_ports: tcp_host_ports(spec),
             update_order: update.order,
             update_parallelism: update.parallelism,
             update_delay_ns: update.delay_ns,
@@ -258,47 +267,70 @@ impl ServiceBuilder {
 
     /// Returns every flag with its value, including those that have docker's default.
     fn flags(&self) -> Vec<(&'static str, String)> {
-        let mode = match self.mode {
-            DeployMode::Replicated => "replicated",
-            DeployMode::Global => "global",
-            DeployMode::ReplicatedJob => "replicated-job",
-            DeployMode::GlobalJob => "global-job",
-        };
-        // A negative amount keeps its sign, so that docker refuses it.
-        let signed = |amount: i64, text: String| if amount < 0 { format!("-{text}") } else { text };
-        let (cpu, memory) = (self.cpu_reserved_nano, self.memory_reserved_bytes);
-        let mut flags = vec![("mode", mode.to_owned())];
-        flags.extend(self.replicas.map(|it| ("replicas", it.to_string())));
-        flags.extend((self.labels.iter()).map(|(key, value)| ("label", format!("{key}={value}"))));
-        flags.extend((self.constraints.iter()).map(|it| ("constraint", it.clone())));
-        flags.extend((self.spread.iter()).map(|it| ("placement-pref", format!("spread={it}"))));
-        flags.extend((self.max_per_node).map(|it| ("replicas-max-per-node", it.to_string())));
-        flags.extend(
-            (self.host_ports.iter())
-                .map(|it| ("publish", format!("mode=host,published={it},target={it}"))),
+        let mut flags = vec![("mode", self.mode.flag_value().to_owned())];
+        let mut add = |flag, value| flags.push((flag, value));
+
+        if let Some(replicas) = self.replicas {
+            add("replicas", replicas.to_string());
+        }
+        for (key, value) in &self.labels {
+            add("label", format!("{key}={value}"));
+        }
+
+        for constraint in &self.constraints {
+            add("constraint", constraint.clone());
+        }
+        for descriptor in &self.spread {
+            add("placement-pref", format!("spread={descriptor}"));
+        }
+        if let Some(count) = self.max_per_node {
+            add("replicas-max-per-node", count.to_string());
+        }
+        for port in &self.host_ports {
+            add(
+                "publish",
+                format!("mode=host,published={port},target={port}"),
+            );
+        }
+
+        let cpus = Cpus(self.cpu_reserved_nano);
+        let memory = Bytes(self.memory_reserved_bytes.unsigned_abs());
+        add("reserve-cpu", signed(self.cpu_reserved_nano, cpus));
+        add("reserve-memory", signed(self.memory_reserved_bytes, memory));
+
+        add("update-order", self.update_order.to_string());
+        add("update-parallelism", self.update_parallelism.to_string());
+        add("update-delay", format_duration(self.update_delay_ns));
+        add(
+            "update-failure-action",
+            self.update_failure_action.to_string(),
         );
-        flags.extend([
-            ("reserve-cpu", signed(cpu, Cpus(cpu).to_string())),
-            (
-                "reserve-memory",
-                signed(memory, Bytes(memory.unsigned_abs()).to_string()),
-            ),
-            ("update-order", self.update_order.to_string()),
-            ("update-parallelism", self.update_parallelism.to_string()),
-            ("update-delay", format_duration(self.update_delay_ns)),
-            (
-                "update-failure-action",
-                self.update_failure_action.to_string(),
-            ),
-            ("restart-condition", self.restart_condition.to_string()),
-            ("restart-delay", format_duration(self.restart_delay_ns)),
-            (
-                "restart-max-attempts",
-                self.restart_max_attempts.to_string(),
-            ),
-        ]);
+
+        add("restart-condition", self.restart_condition.to_string());
+        add("restart-delay", format_duration(self.restart_delay_ns));
+        add(
+            "restart-max-attempts",
+            self.restart_max_attempts.to_string(),
+        );
         flags
     }
+}
+
+/// Prints the magnitude of an amount. A negative amount keeps its sign, so that docker refuses it.
+fn signed(amount: i64, magnitude: impl fmt::Display) -> String {
+    let sign = if amount < 0 { "-" } else { "" };
+    format!("{sign}{magnitude}")
+}
+
+fn tcp_host_ports(spec: &ServiceSpec) -> Vec<u16> {
+    spec.endpoint
+        .iter()
+        .flat_map(|endpoint| &endpoint.ports)
+        .filter(|port| port.publish_mode == PublishMode::Host && port.protocol == PortProtocol::Tcp)
+        .filter_map(|port| u16::try_from(port.published_port).ok())
+        // The engine chooses a free port for 0, so it keeps no task off a node.
+        .filter(|&port| port != 0)
+        .collect()
 }
 
 /// Prints the command that creates the service, without the flags that have docker's default.

@@ -15,8 +15,7 @@ use crate::run::console::Console;
 use crate::run::report::problems;
 use crate::run::report::timeline::{self, TimelineEntry};
 use crate::run::report::why::{self, NodeExplanation, ServiceExplanation, Why, WhyWithCauses};
-use crate::run::scenario::NodeTerm;
-use crate::run::scenario::ParsedScenario;
+use crate::run::scenario::{Action, NodeTerm, ParsedScenario};
 use crate::run::simulation::{FailedLine, Simulation};
 use crate::run::view::picture;
 use crate::state::model::{SlotKey, TaskState};
@@ -85,7 +84,7 @@ impl Session {
     /// Runs a command on the first manager and waits until it returns. A failed command is an
     /// error: [`Error::Command`] has its output.
     pub fn docker(&mut self, line: &str) -> Result<Output, Error> {
-        let node = self.script().first_manager().to_owned();
+        let node = self.initial_scenario().first_manager().to_owned();
         self.docker_at(&node, line)
     }
 
@@ -93,14 +92,19 @@ impl Session {
     pub fn docker_at(&mut self, node: &str, line: &str) -> Result<Output, Error> {
         self.check_node(node)?;
         self.bring_files(line)?;
+
         let typed_at_ns = self.now_ns();
         let failed_count = self.simulation().failed_lines().len();
         let typed = self.console.state_mut().enter(node, line.into());
-        let failed = self.simulation().failed_lines()[failed_count..].iter();
-        let mut failed = failed.filter(|one| one.command == line && one.on == node);
-        match failed.next() {
-            Some(failed) => Err(Error::Command(Box::new((**failed).clone()))),
-            None if typed.is_stuck => Err(Error::Command(Box::new(FailedLine {
+
+        // Other commands, such as the scenario's, may have failed while this one ran.
+        let mut new_failures = self.simulation().failed_lines()[failed_count..].iter();
+        if let Some(failed) = new_failures.find(|it| it.command == line && it.on == node) {
+            return Err(Error::Command(Box::new(FailedLine::clone(failed))));
+        }
+
+        if typed.is_stuck {
+            return Err(Error::Command(Box::new(FailedLine {
                 line: None,
                 column: None,
                 at_ns: SimTime(typed_at_ns),
@@ -112,12 +116,13 @@ impl Session {
                 message: typed.note,
                 hint: None,
                 missing_files: Vec::new(),
-            }))),
-            None => Ok(Output {
-                stdout: typed.stdout,
-                stderr: typed.stderr,
-            }),
+            })));
         }
+
+        Ok(Output {
+            stdout: typed.stdout,
+            stderr: typed.stderr,
+        })
     }
 
     /// Advances the simulated time.
@@ -134,6 +139,7 @@ impl Session {
         // services to wait for.
         self.console.state_mut().run_due_events();
         let has_converged = self.console.state_mut().converge();
+
         // Report an invalid command of the scenario first, because the services to wait for may
         // then not even exist.
         for problem in problems::of_commands(self.simulation()) {
@@ -144,29 +150,22 @@ impl Session {
                 return Err(Error::Command(Box::new(line)));
             }
         }
+
         if has_converged && problems::of_containers(self.simulation()).is_empty() {
             return Ok(());
         }
-        Err(Error::NotConverged(problems::of_unconverged(
-            self.simulation(),
-        )))
+        let problems = problems::of_unconverged(self.simulation());
+        Err(Error::NotConverged(problems))
     }
 
     /// Injects a fault, or ends one. A fault without effect is an error, such as the crash of a
     /// node that has already crashed.
     pub fn inject(&mut self, fault: Fault) -> Result<(), Error> {
-        if fault.0.verb().is_some() {
-            for word in fault.0.node_words() {
-                for name in NodeTerm::names(&word, &|name| self.check_node(name).is_ok()) {
-                    self.check_node(name)?;
-                }
-            }
-        }
-        if let crate::run::scenario::Action::Kill { task } = &fault.0 {
-            self.check_task(task)?;
-        }
+        let Fault(action) = fault;
+        self.check_operands(&action)?;
+
         let idle_count = self.simulation().idle_faults().len();
-        self.console.state_mut().act(fault.0);
+        self.console.state_mut().act(action);
         match self.simulation().idle_faults().get(idle_count) {
             Some(idle) => Err(Error::Fault(idle.why.clone())),
             None => Ok(()),
@@ -178,20 +177,24 @@ impl Session {
     pub fn tasks(&self, service: &str) -> Result<Vec<Task>, Error> {
         let service = find_service(self.simulation().swarm(), service)?;
         let store = &self.simulation().swarm().kernel.store;
-        let mut places: FlatSet<SlotKey> = FlatSet::new();
-        let mut tasks: Vec<_> = store.tasks_of_service(service.id).collect();
-        tasks.order_by(|a, b| b.id.cmp(&a.id));
-        tasks.retain(|task| {
-            let is_newest = places.insert(task.slot_key());
+
+        let mut stored: Vec<_> = store.tasks_of_service(service.id).collect();
+        stored.order_by(|a, b| b.id.cmp(&a.id));
+        let mut seen_slots: FlatSet<SlotKey> = FlatSet::new();
+        stored.retain(|task| {
+            let is_newest = seen_slots.insert(task.slot_key());
             let is_wanted = task.desired_state <= TaskState::Running;
-            is_newest || is_wanted && task.status.state == TaskState::Running
+            is_newest || (is_wanted && task.status.state == TaskState::Running)
         });
-        let mut tasks: Vec<Task> = tasks
+
+        let mut tasks: Vec<Task> = stored
             .into_iter()
             .map(|task| Task {
                 id: task.id,
                 name: store.task_name(task),
-                node: (task.node_id.and_then(|id| store.node(id)))
+                node: task
+                    .node_id
+                    .and_then(|id| store.node(id))
                     .map(|node| node.hostname().to_owned()),
                 state: task.status.state,
                 error: task.status.err.to_string(),
@@ -264,14 +267,14 @@ impl Session {
     pub fn timeline(&self) -> Vec<TimelineEntry> {
         let simulation = self.simulation();
         let store = &simulation.swarm().kernel.store;
-        timeline::TimelineBuilder::resuming(simulation.records(), 0, store, self.script())
+        timeline::TimelineBuilder::resuming(simulation.records(), 0, store, self.initial_scenario())
             .masked_by(simulation.mask().clone())
             .lines_of(simulation.records().iter())
     }
 
     /// The nodes and their tasks as SVG.
     pub fn picture(&self) -> String {
-        picture::svg(self.simulation(), self.script())
+        picture::svg(self.simulation(), self.initial_scenario())
     }
 
     /// The session so far as a scenario. [`ParsedScenario::to_yaml`] converts it to a file for
@@ -289,8 +292,8 @@ impl Session {
         &mut self.console.state_mut().simulation
     }
 
-    /// The scenario that is simulated.
-    pub(super) fn script(&self) -> &ParsedScenario {
+    /// The scenario that is simulated, without the commands and faults of the test.
+    pub(super) fn initial_scenario(&self) -> &ParsedScenario {
         self.console.source()
     }
 
@@ -303,26 +306,42 @@ impl Session {
         let Some(read) = &self.files else {
             return Ok(());
         };
+
         let mut asked = BTreeSet::new();
         // List the needed files again after each one, because a stack file's references are known
         // only once it is read.
-        while let Some(name) = self
-            .console
-            .files_of(line)
-            .into_iter()
-            .find(|name| asked.insert(name.clone()))
-        {
+        loop {
+            let needed = self.console.files_of(line);
+            let Some(name) = needed.into_iter().find(|name| asked.insert(name.clone())) else {
+                return Ok(());
+            };
             if let Some(text) = read(&name) {
                 self.console
                     .try_bring(line, &name, &text)
                     .map_err(Error::Limit)?;
             }
         }
+    }
+
+    /// Fails if a fault names a node or a task that does not exist.
+    fn check_operands(&self, action: &Action) -> Result<(), Error> {
+        if action.verb().is_some() {
+            let is_node = |name: &str| self.check_node(name).is_ok();
+            for word in action.node_words() {
+                for name in NodeTerm::names(&word, &is_node) {
+                    self.check_node(name)?;
+                }
+            }
+        }
+
+        if let Action::Kill { task } = action {
+            self.check_task(task)?;
+        }
         Ok(())
     }
 
     fn check_node(&self, name: &str) -> Result<(), Error> {
-        let nodes = self.script().nodes.iter();
+        let nodes = self.initial_scenario().nodes.iter();
         let names: Vec<&str> = nodes.map(|node| node.name.as_str()).collect();
         if names.contains(&name) {
             Ok(())
@@ -339,13 +358,14 @@ impl Session {
     }
 }
 
-pub(super) fn unknown(what: &str, name: &str, known: &[&str]) -> Error {
-    let hint = match nearest(name, known.iter().copied()) {
+/// Returns the error for a name that is not among the `existing` ones, with a suggestion.
+pub(super) fn unknown(noun: &str, name: &str, existing: &[&str]) -> Error {
+    let hint = match nearest(name, existing.iter().copied()) {
         Some(near) => format!("; did you mean {near}?"),
-        None if known.is_empty() => String::new(),
-        None => format!("; there are {}", known.join(", ")),
+        None if existing.is_empty() => String::new(),
+        None => format!("; there are {}", existing.join(", ")),
     };
-    Error::Unknown(format!("there is no {what} {name}{hint}"))
+    Error::Unknown(format!("there is no {noun} {name}{hint}"))
 }
 
 /// Converts a duration to nanoseconds, the unit of simulated time.

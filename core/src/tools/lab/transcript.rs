@@ -29,20 +29,23 @@ impl Lab {
 
     fn transcribe(&self, operations: &[Operation], lines: &mut Vec<String>) -> Result<(), Error> {
         let mut session = self.start()?;
-        let scenario = session.script();
+        let scenario = session.initial_scenario();
         lines.extend(scenario.nodes.iter().map(machine_line));
         if scenario.ties == Ties::Seeded {
             lines.push(format!("seed {}", scenario.seed));
         }
+
         let mut shown_count = 0;
         let mut show = |session: &Session| {
             let steps = session.saved().scenario.steps;
-            let new = steps.iter().skip(shown_count);
-            lines.extend(new.map(|step| format!("$ {}", step.action.line())));
+            let new_steps = steps.iter().skip(shown_count);
+            lines.extend(new_steps.map(|step| format!("$ {}", step.action.line())));
             lines.extend(session.placement().iter().map(|it| format!("  {it}")));
             shown_count = steps.len();
         };
-        let begun = session.begin_steps();
+
+        // Each error is returned only after the commands that led to it are shown.
+        let begun = session.begin_operations();
         show(&session);
         begun?;
         for operation in operations {
@@ -60,12 +63,14 @@ impl Lab {
 
 /// Describes a machine, as in `worker w1: zone=a, 4 CPUs, 8GiB, drained`.
 fn machine_line(machine: &NodeSetup) -> String {
-    let labels = machine.labels.iter();
-    let mut facts: Vec<String> = labels
+    let mut facts: Vec<String> = machine
+        .labels
+        .iter()
         .map(|(key, value)| format!("{key}={value}"))
         .collect();
     facts.push(format!("{} CPUs", Cpus(machine.cpu_nano)));
     facts.push(Bytes(machine.memory_bytes.unsigned_abs()).to_string());
+
     match machine.availability {
         Availability::Active => {}
         Availability::Pause => facts.push("paused".to_owned()),
@@ -74,5 +79,6 @@ fn machine_line(machine: &NodeSetup) -> String {
     if !machine.joined {
         facts.push("not joined".to_owned());
     }
+
     format!("{} {}: {}", machine.role, machine.name, facts.join(", "))
 }

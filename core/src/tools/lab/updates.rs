@@ -51,7 +51,8 @@ impl UnfinishedUpdate {
             service: service.to_owned(),
             at: run.moment().time,
             finding: format!(
-                "the update of {service} is still in progress; call `advance` first if it is meant to take longer"
+                "the update of {service} is still in progress; call `advance` first if it is meant \
+                 to take longer"
             ),
             replay: expecting_completion(session, service, 0),
         })
@@ -98,7 +99,7 @@ impl Session {
         if self.unfinished_update.is_none() && updating_service(self.simulation()).is_some() {
             let limit = self.simulation().moment().time + PATIENCE_NS;
             self.wait(limit, &|run| updating_service(run).is_none());
-            self.judge()?;
+            self.check_properties()?;
         }
 
         let failed = self.unfinished_update.clone();

@@ -8,7 +8,7 @@ use crate::base::collections::FlatSet;
 use crate::run::report::rooms::NodeCapacity;
 use crate::run::scenario::{NodeGrouping, engine_labels};
 use crate::state::constraint::ENGINE_LABEL_PREFIX;
-use crate::state::model::{Availability, Labels, NodeRole, NodeState, Service, Task};
+use crate::state::model::{Availability, Labels, Node, NodeRole, NodeState, Service, Task};
 use crate::swarm::Swarm;
 
 /// The cluster at one moment, as an invariant sees it.
@@ -98,10 +98,10 @@ impl ClusterSnapshot<'_> {
         self.count(service, Swarm::is_available)
     }
 
-    fn count(self, service: &str, counts: fn(&Swarm, &Task) -> bool) -> Result<usize, Error> {
+    fn count(self, service: &str, is_counted: fn(&Swarm, &Task) -> bool) -> Result<usize, Error> {
         let service = find_service(self.swarm, service)?;
         let tasks = self.swarm.kernel.store.tasks_of_service(service.id);
-        Ok(tasks.filter(|it| counts(self.swarm, it)).count())
+        Ok(tasks.filter(|it| is_counted(self.swarm, it)).count())
     }
 
     /// The names of the services.
@@ -116,32 +116,36 @@ impl ClusterSnapshot<'_> {
 
     /// The nodes of the swarm.
     pub fn nodes(&self) -> Vec<NodeSnapshot> {
+        let nodes = self.swarm.kernel.store.nodes();
+        nodes.map(|node| self.node_snapshot(node)).collect()
+    }
+
+    fn node_snapshot(self, node: &Node) -> NodeSnapshot {
+        let capacity = NodeCapacity::of(&self.swarm.kernel.store, node);
+        NodeSnapshot {
+            role: node.role,
+            state: node.status.state,
+            availability: node.spec.availability,
+            labels: node.spec.annotations.labels.clone(),
+            cpu_free_nano: capacity.cpu_free_nano(),
+            memory_free_bytes: capacity.memory_free_bytes(),
+            name: capacity.node,
+            serving: self.services_on(node, Swarm::is_healthy),
+            available: self.services_on(node, Swarm::is_available),
+            id: self.swarm.kernel.ids.text(node.id),
+            engine_labels: engine_labels(node).cloned().unwrap_or_default(),
+        }
+    }
+
+    /// Returns the name of the service of each task on a node that `is_counted`.
+    fn services_on(self, node: &Node, is_counted: fn(&Swarm, &Task) -> bool) -> Vec<String> {
         let store = &self.swarm.kernel.store;
-        let nodes = store.nodes().map(|node| {
-            let room = NodeCapacity::of(store, node);
-            let services = |counts: fn(&Swarm, &Task) -> bool| {
-                let tasks = store
-                    .tasks_of_node(node.id)
-                    .filter(|it| counts(self.swarm, it));
-                tasks
-                    .filter_map(|it| Some(store.service(it.service_id?)?.name().to_owned()))
-                    .collect()
-            };
-            NodeSnapshot {
-                role: node.role,
-                state: node.status.state,
-                availability: node.spec.availability,
-                labels: node.spec.annotations.labels.clone(),
-                cpu_free_nano: room.cpu_free_nano(),
-                memory_free_bytes: room.memory_free_bytes(),
-                name: room.node,
-                serving: services(Swarm::is_healthy),
-                available: services(Swarm::is_available),
-                id: self.swarm.kernel.ids.text(node.id),
-                engine_labels: engine_labels(node).cloned().unwrap_or_default(),
-            }
-        });
-        nodes.collect()
+        store
+            .tasks_of_node(node.id)
+            .filter(|task| is_counted(self.swarm, task))
+            .filter_map(|task| store.service(task.service_id?))
+            .map(|service| service.name().to_owned())
+            .collect()
     }
 }
 
@@ -155,11 +159,9 @@ impl Session {
 
 pub(super) fn find_service<'s>(swarm: &'s Swarm, name: &str) -> Result<&'s Service, Error> {
     let store = &swarm.kernel.store;
-    store.service_by_name(name).map(|it| &**it).ok_or_else(|| {
-        unknown(
-            "service",
-            name,
-            &store.services().map(|it| it.name()).collect::<Vec<_>>(),
-        )
-    })
+    let Some(service) = store.service_by_name(name) else {
+        let names: Vec<&str> = store.services().map(|it| it.name()).collect();
+        return Err(unknown("service", name, &names));
+    };
+    Ok(service)
 }

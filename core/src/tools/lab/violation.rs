@@ -39,15 +39,16 @@ impl Session {
         end.finish();
         let mut scenario = self.without_operations();
         scenario.mask = mask;
-        let account = RunAccount::of(
-            &end,
-            &scenario,
-            &scenario.steps,
-            &self.first_breach(&end, services),
-        );
+        let breach = self.first_breach(&end, services);
+        let account = RunAccount::of(&end, &scenario, &scenario.steps, &breach);
 
-        let shown = [services, &rivals::of(end.swarm(), services)].concat();
-        let shown = with_tied_services(shown, self.script().choices.entries(), end.swarm());
+        let competing = rivals::competing_services(end.swarm(), services);
+        let involved = [services, &competing].concat();
+        let shown = with_tied_services(
+            involved,
+            self.initial_scenario().choices.entries(),
+            end.swarm(),
+        );
         let mut counterexample = Counterexample::new(self.story.clone(), &shown, effect, kept);
         counterexample.explain_session(&end, account, services);
         counterexample
@@ -56,7 +57,7 @@ impl Session {
     /// Returns the scenario with the commands and faults by which the test itself has changed the
     /// cluster, but without those of its operations.
     fn without_operations(&self) -> ParsedScenario {
-        let mut scenario = self.script().clone();
+        let mut scenario = self.initial_scenario().clone();
         for (index, (at, action)) in self.simulation().inputs().enumerate() {
             if !self.story.iter().any(|step| step.inputs.contains(&index)) {
                 scenario.steps.push(Step::new(at, action));
@@ -70,7 +71,11 @@ impl Session {
     /// Returns the earliest breach of an expectation or an invariant. Any other error is explained
     /// by the state of `services` at the end.
     fn first_breach<'r>(&'r self, end: &'r Simulation, services: &[&'r str]) -> Breach<'r> {
-        let judged = self.script().expectations.iter().zip(end.judgements());
+        let judged = self
+            .initial_scenario()
+            .expectations
+            .iter()
+            .zip(end.judgements());
         let of_expectations = judged
             .filter(|(_, judgement)| judgement.outcome == ExpectationOutcome::Fails)
             .map(|(expectation, judgement)| Breach::of(expectation, judgement, end));
