@@ -27,6 +27,7 @@ pub fn choices(lab: &Lab) -> impl Strategy<Value = Vec<Choice>> + use<> {
     }
 }
 
+/// Draws the entries of one test case, in one of four styles.
 pub(super) fn drawn(chance: &OpenChance, seed: u64) -> Vec<Choice> {
     let mut stream = Stream::new(seed, "choices of a strategy");
     let seeded = chance.seeded(stream.below(SEED_LIMIT));
@@ -70,14 +71,14 @@ pub(super) fn simpler(choices: &[Choice], chance: &OpenChance) -> Vec<Vec<Choice
         return lists;
     }
 
-    for (at, entry) in choices.iter().enumerate() {
+    for (index, entry) in choices.iter().enumerate() {
         let replacements = [
             with_shorter_order(entry),
             with_simpler_nth(entry, chance),
             with_one_subject(entry, choices, chance),
         ];
         for replacement in replacements.into_iter().flatten() {
-            lists.push(replaced(choices, at, replacement));
+            lists.push(replaced(choices, index, replacement));
         }
     }
     lists
@@ -93,10 +94,10 @@ pub(super) fn with_fewer_seeds(choices: &[Choice], chance: &OpenChance) -> Vec<V
         lists.push([named.clone(), fewer].concat());
     }
 
-    for (at, entry) in seeded.iter().enumerate() {
+    for (index, entry) in seeded.iter().enumerate() {
         for count in OCCURRENCE_COUNTS {
             let occurrences = chance.spelled_out(entry, count);
-            lists.push([&named, &occurrences, &seeded[..at], &seeded[at + 1..]].concat());
+            lists.push([&named, &occurrences, &seeded[..index], &seeded[index + 1..]].concat());
         }
     }
     lists

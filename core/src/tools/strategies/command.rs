@@ -6,94 +6,124 @@ use crate::base::time::format_duration;
 use crate::base::units::Cpus;
 use crate::shell::quoted;
 use crate::state::model::{
-    MountType, PublishMode, RestartPolicy, ServiceMode, ServiceSpec, UpdateConfig,
+    MountType, PublishMode, ResourceAmounts, RestartPolicy, ServiceMode, ServiceSpec, TaskSpec,
+    UpdateConfig,
 };
 
 /// `docker service create` with flags for all settings of a random service except platforms, which
 /// docker takes from the image.
 pub(super) fn create(name: &str, spec: &ServiceSpec) -> String {
     let mut line = format!("docker service create --detach --name {name}");
-    let mut add = |flag: &str, value: &str| {
-        let _ = write!(line, " --{flag} {}", quoted(value));
+    add_mode(&mut line, spec.mode);
+    add_placement(&mut line, spec);
+    add_reservations(&mut line, &spec.task.resources.reservations);
+    add_ports(&mut line, spec);
+    add_plugins(&mut line, &spec.task);
+    if let Some(policy) = &spec.task.restart {
+        add_restart_policy(&mut line, policy);
+    }
+    if let Some(config) = &spec.update {
+        line += &update_flags(config);
+    }
+
+    let image = match spec.task.container.image.as_str() {
+        "" => "app:1",
+        image => image,
     };
-    add("mode", &spec.mode.as_str().replace(' ', "-"));
-    match spec.mode {
-        ServiceMode::Replicated { replicas } => add("replicas", &replicas.to_string()),
+    line + " " + image
+}
+
+fn add_flag(line: &mut String, flag: &str, value: &str) {
+    let _ = write!(line, " --{flag} {}", quoted(value));
+}
+
+fn add_mode(line: &mut String, mode: ServiceMode) {
+    add_flag(line, "mode", &mode.as_str().replace(' ', "-"));
+    match mode {
+        ServiceMode::Replicated { replicas } => add_flag(line, "replicas", &replicas.to_string()),
         ServiceMode::ReplicatedJob {
             max_concurrent,
             total_completions,
         } => {
-            add("replicas", &total_completions.to_string());
-            add("max-concurrent", &max_concurrent.to_string());
+            add_flag(line, "replicas", &total_completions.to_string());
+            add_flag(line, "max-concurrent", &max_concurrent.to_string());
         }
         ServiceMode::Global | ServiceMode::GlobalJob => {}
     }
-    let (task, placement) = (&spec.task, &spec.task.placement);
+}
+
+fn add_placement(line: &mut String, spec: &ServiceSpec) {
+    let placement = &spec.task.placement;
     for constraint in &placement.constraints {
-        add("constraint", constraint);
+        add_flag(line, "constraint", constraint);
     }
     for preference in &placement.preferences {
-        add("placement-pref", &format!("spread={preference}"));
+        add_flag(line, "placement-pref", &format!("spread={preference}"));
     }
     if placement.max_replicas > 0 && matches!(spec.mode, ServiceMode::Replicated { .. }) {
-        add("replicas-max-per-node", &placement.max_replicas.to_string());
+        let count = placement.max_replicas.to_string();
+        add_flag(line, "replicas-max-per-node", &count);
     }
-    let reserved = &task.resources.reservations;
+}
+
+fn add_reservations(line: &mut String, reserved: &ResourceAmounts) {
     if reserved.cpu_nano > 0 {
-        add("reserve-cpu", &Cpus(reserved.cpu_nano).to_string());
+        add_flag(line, "reserve-cpu", &Cpus(reserved.cpu_nano).to_string());
     }
     if reserved.memory_bytes > 0 {
-        add("reserve-memory", &reserved.memory_bytes.to_string());
+        add_flag(line, "reserve-memory", &reserved.memory_bytes.to_string());
     }
     for request in &reserved.generic {
-        add(
-            "generic-resource",
-            &format!("{}={}", request.kind, request.value),
-        );
+        let resource = format!("{}={}", request.kind, request.value);
+        add_flag(line, "generic-resource", &resource);
     }
+}
+
+fn add_ports(line: &mut String, spec: &ServiceSpec) {
     for port in spec.endpoint.iter().flat_map(|endpoint| &endpoint.ports) {
         let mode = match port.publish_mode {
             PublishMode::Host => "host",
             PublishMode::Ingress => "ingress",
         };
-        let (published, target, protocol) = (port.published_port, port.target_port, port.protocol);
-        let port = format!("mode={mode},published={published},target={target},protocol={protocol}");
-        add("publish", &port);
+        let value = format!(
+            "mode={mode},published={},target={},protocol={}",
+            port.published_port, port.target_port, port.protocol
+        );
+        add_flag(line, "publish", &value);
     }
-    let volumes = task.container.mounts.iter();
-    for (mount, number) in volumes.filter(|it| it.kind == MountType::Volume).zip(1..) {
+}
+
+/// Adds the volumes with their drivers, and the log driver.
+fn add_plugins(line: &mut String, task: &TaskSpec) {
+    let mounts = task.container.mounts.iter();
+    for (mount, number) in mounts.filter(|it| it.kind == MountType::Volume).zip(1..) {
         let driver = &mount.volume_driver;
         let volume =
             format!("type=volume,source=v{number},target=/v{number},volume-driver={driver}");
-        add("mount", &volume);
+        add_flag(line, "mount", &volume);
     }
+
     if let Some(driver) = &task.log_driver {
-        add("log-driver", &driver.name);
+        add_flag(line, "log-driver", &driver.name);
     }
-    if let Some(policy) = &task.restart {
-        let RestartPolicy {
-            condition,
-            delay_ns,
-            max_attempts,
-            window_ns,
-        } = *policy;
-        add("restart-condition", condition.as_str());
-        add("restart-delay", &format_duration(delay_ns));
-        if max_attempts > 0 {
-            add("restart-max-attempts", &max_attempts.to_string());
-        }
-        if window_ns > 0 {
-            add("restart-window", &format_duration(window_ns));
-        }
+}
+
+fn add_restart_policy(line: &mut String, policy: &RestartPolicy) {
+    let RestartPolicy {
+        condition,
+        delay_ns,
+        max_attempts,
+        window_ns,
+    } = *policy;
+
+    add_flag(line, "restart-condition", condition.as_str());
+    add_flag(line, "restart-delay", &format_duration(delay_ns));
+    if max_attempts > 0 {
+        add_flag(line, "restart-max-attempts", &max_attempts.to_string());
     }
-    if let Some(config) = &spec.update {
-        line += &update_flags(config);
+    if window_ns > 0 {
+        add_flag(line, "restart-window", &format_duration(window_ns));
     }
-    let image = match task.container.image.as_str() {
-        "" => "app:1",
-        image => image,
-    };
-    line + " " + image
 }
 
 /// The flags of `docker service create` and `update` that configure updates.
@@ -106,7 +136,9 @@ pub(super) fn update_flags(config: &UpdateConfig) -> String {
         max_failure_ratio,
         order,
     } = config;
-    let (delay, monitor) = (format_duration(*delay_ns), format_duration(*monitor_ns));
+
+    let delay = format_duration(*delay_ns);
+    let monitor = format_duration(*monitor_ns);
     format!(
         " --update-parallelism {parallelism} --update-delay {delay} --update-order {order} \
          --update-monitor {monitor} --update-failure-action {failure_action} \

@@ -5,6 +5,7 @@
 //! and removed directly; without agents, assigned tasks are running and unwanted ones stopped as
 //! soon as time passes.
 
+use std::convert::Infallible;
 use std::sync::Arc;
 
 use super::plan::{Plan, PlanStep};
@@ -81,13 +82,7 @@ impl Driver {
             &PlanStep::SetState { node, state } => {
                 self.update_node(node, |node| node.status.state = state);
             }
-            PlanStep::SetLabel { node, key, value } => self.update_node(*node, |node| {
-                let labels = &mut node.spec.annotations.labels;
-                match value {
-                    Some(value) => labels.insert(key.clone(), value.clone()),
-                    None => labels.remove(key),
-                };
-            }),
+            PlanStep::SetLabel { node, key, value } => self.set_label(*node, key, value.as_deref()),
             PlanStep::Join(node) => {
                 self.write(|tx| tx.create_node(node.clone()));
             }
@@ -103,6 +98,7 @@ impl Driver {
                 self.play_agents();
             }
         }
+
         self.swarm.settle();
     }
 
@@ -121,6 +117,7 @@ impl Driver {
         }
     }
 
+    /// Creates the swarm of a scene; see [`Scene::stage`].
     pub(super) fn stage(scene: &Scene, settings: Settings) -> Self {
         let mut driver = Self::new(&scene.nodes, settings);
         let ids: Vec<ServiceId> = scene
@@ -128,73 +125,86 @@ impl Driver {
             .iter()
             .map(|group| driver.create_service(&group.spec))
             .collect();
+
         for (&service, group) in ids.iter().zip(&scene.groups) {
-            for (slot, task) in (1..).zip(&group.standing) {
-                let Some(node) = driver.node(task.node) else {
-                    continue;
-                };
-                driver.create_task(service, slot, |new| {
-                    new.node_id = Some(node);
-                    new.status.state = task.state;
-                    new.desired_state = task.desired_state;
-                    new.spec_version = new.spec_version.filter(|_| group.has_version);
-                });
-            }
+            driver.add_standing(service, group);
         }
         driver.swarm.settle();
         driver.swarm.restart_leader();
+
         for (&service, group) in ids.iter().zip(&scene.groups) {
+            driver.add_failures(service, group);
             driver.add_waiting(service, group);
         }
         driver
     }
 
-    /// Creates a service's pending and preassigned tasks, and tells the scheduler of its recent
-    /// task failures.
-    fn add_waiting(&mut self, service: ServiceId, group: &TaskGroup) {
+    /// Creates the tasks of a service that already have a node.
+    fn add_standing(&mut self, service: ServiceId, group: &TaskGroup) {
+        for (slot, standing) in (1..).zip(&group.standing) {
+            let Some(node) = self.node(standing.node) else {
+                continue;
+            };
+            self.create_task(service, slot, |task| {
+                task.node_id = Some(node);
+                task.status.state = standing.state;
+                task.desired_state = standing.desired_state;
+                match_version(task, group);
+            });
+        }
+    }
+
+    /// Tells the scheduler of the recent task failures of a service.
+    fn add_failures(&mut self, service: ServiceId, group: &TaskGroup) {
         let now = self.swarm.now();
         for &(node, count) in &group.failures {
-            let node = self.node(node);
-            if let (Some(node), Some(scheduler)) = (node, &mut self.swarm.leader.scheduler) {
+            if let Some(node) = self.node(node)
+                && let Some(scheduler) = &mut self.swarm.leader.scheduler
+            {
                 for _ in 0..count {
                     scheduler.remember_failure(Some(service), 0, node, now);
                 }
             }
         }
-        let version_of = |task: &mut Task| {
-            task.spec_version = task.spec_version.filter(|_| group.has_version);
-        };
-        let first = 1 + group.standing.len() as u64;
-        for slot in first..first + group.waiting {
-            self.create_task(service, slot, version_of);
+    }
+
+    /// Creates the pending and preassigned tasks of a service.
+    fn add_waiting(&mut self, service: ServiceId, group: &TaskGroup) {
+        let first_slot = 1 + group.standing.len() as u64;
+        for slot in first_slot..first_slot + group.waiting {
+            self.create_task(service, slot, |task| match_version(task, group));
         }
+
         for &node in &group.preassigned {
             if let Some(node) = self.node(node) {
                 self.create_task(service, 0, |task| {
-                    version_of(task);
+                    match_version(task, group);
                     task.node_id = Some(node);
                 });
             }
         }
     }
 
+    /// Writes a transaction. Unlike [`Swarm::write`], this does not let the components react yet.
     fn write<R>(&mut self, write: impl FnOnce(&mut Transaction<'_>) -> R) -> R {
         let now = self.swarm.now();
-        let written: Result<R, std::convert::Infallible> =
-            self.swarm.kernel.store.update(now, |tx| Ok(write(tx)));
-        written.unwrap_or_else(|never| match never {})
+        let store = &mut self.swarm.kernel.store;
+        let Ok(result) = store.update(now, |tx| Ok::<_, Infallible>(write(tx)));
+        result
     }
 
+    /// Returns the node with an index, which wraps around.
     fn node(&self, number: usize) -> Option<NodeId> {
         let count = self.swarm.kernel.store.node_count();
         let mut nodes = self.swarm.kernel.store.nodes();
         nodes.nth(number.checked_rem(count)?).map(|node| node.id)
     }
 
+    /// Returns the service with an index, which wraps around.
     fn service(&self, number: usize) -> Option<ServiceId> {
         let services = || self.swarm.kernel.store.services();
-        let place = number.checked_rem(services().count())?;
-        services().nth(place).map(|service| service.id)
+        let index = number.checked_rem(services().count())?;
+        services().nth(index).map(|service| service.id)
     }
 
     fn update_node(&mut self, number: usize, edit: impl FnOnce(&mut Node)) {
@@ -203,10 +213,21 @@ impl Driver {
         }
     }
 
+    fn set_label(&mut self, number: usize, key: &str, value: Option<&str>) {
+        self.update_node(number, |node| {
+            let labels = &mut node.spec.annotations.labels;
+            match value {
+                Some(value) => labels.insert(key.to_owned(), value.to_owned()),
+                None => labels.remove(key),
+            };
+        });
+    }
+
     fn create_service(&mut self, spec: &ServiceSpec) -> ServiceId {
         let mut spec = spec.clone();
         spec.annotations.name = format!("service{}", self.services_created);
         self.services_created += 1;
+
         let endpoint = spec.endpoint.as_ref().map(|wanted| {
             Arc::new(Endpoint {
                 spec: Arc::clone(wanted),
@@ -214,6 +235,7 @@ impl Driver {
                 ..Endpoint::default()
             })
         });
+
         let service = Service {
             endpoint,
             // Without a job status, the orchestrator would not recognize the tasks of a job.
@@ -230,6 +252,7 @@ impl Driver {
         let Some(id) = self.service(number) else {
             return;
         };
+
         self.write(|tx| {
             tx.update_service(id, |service| {
                 let mut spec = ServiceSpec::clone(&service.spec);
@@ -246,22 +269,24 @@ impl Driver {
         let Some(service) = service.and_then(|id| store.service(id)).cloned() else {
             return;
         };
+
         let mut spec = ServiceSpec::clone(&service.spec);
         let mut task = TaskSpec::clone(&spec.task);
         image.clone_into(&mut task.container.image);
         spec.task = Arc::new(task);
         spec.update = (!spec.mode.is_job()).then_some(config);
-        let seen = service.meta.version;
+
+        let version = service.meta.version;
         // Updates that the managers reject are ignored.
-        let _ = control::update_service(&mut self.swarm.kernel, service.id, seen, spec);
+        let _ = control::update_service(&mut self.swarm.kernel, service.id, version, spec);
     }
 
     fn roll_back(&mut self, number: usize) {
         let service = self.service(number);
         let store = &self.swarm.kernel.store;
         if let Some(service) = service.and_then(|id| store.service(id)).cloned() {
-            let seen = service.meta.version;
-            let _ = control::rollback_service(&mut self.swarm.kernel, service.id, seen);
+            let version = service.meta.version;
+            let _ = control::rollback_service(&mut self.swarm.kernel, service.id, version);
         }
     }
 
@@ -269,20 +294,23 @@ impl Driver {
         let Some(id) = self.service(number) else {
             return;
         };
+
         self.write(|tx| tx.delete_service(id));
         if !self.swarm.kernel.settings.components.orchestrators {
             let store = &self.swarm.kernel.store;
             let tasks: Vec<TaskId> = store.tasks_of_service(id).map(|task| task.id).collect();
-            self.give_up(&tasks);
+            self.mark_for_removal(&tasks);
         }
     }
 
     /// Creates a task that is waiting for a node; `edit` can change it first.
     fn create_task(&mut self, service: ServiceId, slot: u64, edit: impl FnOnce(&mut Task)) {
-        let (store, now) = (&self.swarm.kernel.store, self.swarm.now());
+        let store = &self.swarm.kernel.store;
+        let now = self.swarm.now();
         let Some(service) = store.service(service) else {
             return;
         };
+
         let mut task = new_task(store.cluster(), service, slot, None, now);
         task.endpoint.clone_from(&service.endpoint);
         task.status.state = TaskState::Pending;
@@ -303,6 +331,7 @@ impl Driver {
         if self.swarm.kernel.settings.components.orchestrators {
             return;
         }
+
         let is_live = |task: &&Arc<Task>| {
             task.desired_state <= TaskState::Running && task.status.state <= TaskState::Running
         };
@@ -311,17 +340,19 @@ impl Driver {
             .filter(is_live)
             .map(|task| (task.id, task.slot))
             .collect();
+
         let wanted = usize::try_from(replicas).unwrap_or(usize::MAX);
         let surplus: Vec<TaskId> = live.iter().skip(wanted).map(|&(task, _)| task).collect();
-        self.give_up(&surplus);
+        self.mark_for_removal(&surplus);
+
         let is_free = |slot: &u64| live.iter().all(|(_, used)| used != slot);
         let missing = wanted.saturating_sub(live.len());
-        for slot in (1..).filter(is_free).take(missing).collect::<Vec<_>>() {
+        for slot in (1..).filter(is_free).take(missing) {
             self.create_task(id, slot, |_| {});
         }
     }
 
-    fn give_up(&mut self, tasks: &[TaskId]) {
+    fn mark_for_removal(&mut self, tasks: &[TaskId]) {
         self.write(|tx| {
             for &task in tasks {
                 tx.update_task(task, |task| task.desired_state = TaskState::Remove);
@@ -337,12 +368,13 @@ impl Driver {
             .filter(is_running)
             .map(|task| task.id)
             .collect();
-        let Some(place) = number.checked_rem(running.len()) else {
+        let Some(index) = number.checked_rem(running.len()) else {
             return;
         };
+
         let now = self.swarm.now();
         self.write(|tx| {
-            tx.update_task(running[place], |task| {
+            tx.update_task(running[index], |task| {
                 task.status.state = TaskState::Failed;
                 task.status.message = MESSAGE_FAILED;
                 task.status.err = ERROR_FAILED;
@@ -358,33 +390,47 @@ impl Driver {
         if self.swarm.kernel.settings.components.agents {
             return false;
         }
+
         let now = self.swarm.now();
         let tasks: Vec<Arc<Task>> = self.swarm.kernel.store.tasks().cloned().collect();
         let mut has_changed = false;
-        let mut set = |tx: &mut Transaction<'_>, id, state| {
-            has_changed = true;
-            tx.update_task(id, |task| {
-                task.status.state = state;
-                task.status.timestamp = now;
-            });
-        };
         self.write(|tx| {
             for task in tasks {
-                let state = task.status.state;
-                if task.desired_state == TaskState::Remove
-                    && (state < TaskState::Assigned || state >= TaskState::Complete)
-                {
-                    tx.delete_task(task.id);
-                } else if state >= TaskState::Assigned && state < TaskState::Complete {
-                    if !task.is_wanted() {
-                        set(tx, task.id, TaskState::Shutdown);
-                    } else if state < TaskState::Running {
-                        set(tx, task.id, TaskState::Running);
+                let is_on_agent =
+                    (TaskState::Assigned..TaskState::Complete).contains(&task.status.state);
+                if !is_on_agent {
+                    if task.desired_state == TaskState::Remove {
+                        tx.delete_task(task.id);
                     }
+                } else if let Some(state) = next_state(&task) {
+                    has_changed = true;
+                    tx.update_task(task.id, |task| {
+                        task.status.state = state;
+                        task.status.timestamp = now;
+                    });
                 }
             }
         });
+
         self.swarm.settle();
         has_changed
+    }
+}
+
+/// Removes the spec version of a task if its group has none.
+fn match_version(task: &mut Task, group: &TaskGroup) {
+    if !group.has_version {
+        task.spec_version = None;
+    }
+}
+
+/// Returns the state to which an agent would bring one of its tasks, unless the task has it.
+fn next_state(task: &Task) -> Option<TaskState> {
+    if !task.is_wanted() {
+        Some(TaskState::Shutdown)
+    } else if task.status.state < TaskState::Running {
+        Some(TaskState::Running)
+    } else {
+        None
     }
 }

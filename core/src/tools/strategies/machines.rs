@@ -19,8 +19,19 @@ const CANDIDATE_COUNT: usize = 6;
 const ZONES: [&str; 3] = ["a", "b", "c"];
 const MEMORY_GIB: [u32; 3] = [4, 8, 16];
 
-/// The number of managers, and the zone and memory of each worker.
-type ClusterDraw = (u32, Vec<(&'static str, u32)>);
+/// What is drawn for a cluster, in a form that can be shrunk.
+#[derive(Clone, Debug)]
+struct ClusterDraw {
+    manager_count: u32,
+    workers: Vec<WorkerDraw>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct WorkerDraw {
+    /// Has no effect for the first workers, which get one of the [`ZONES`] each.
+    zone: &'static str,
+    memory_gib: u32,
+}
 
 /// Generates clusters with one or three drained managers, and a number of workers in the given
 /// range: `w1`, `w2` and so on. Each worker has 4 to 16 GiB, and the first three are in the zones
@@ -29,57 +40,97 @@ type ClusterDraw = (u32, Vec<(&'static str, u32)>);
 /// At least a third of the clusters have the fewest workers, and in at least half all workers have
 /// the same memory.
 pub fn clusters(workers: RangeInclusive<usize>) -> impl Strategy<Value = ClusterBuilder> {
-    let (fewest, most) = (*workers.start(), *workers.end());
+    let fewest = *workers.start();
+    let manager_counts = select(&[1, 1, 3][..]);
+    let source =
+        (manager_counts, worker_lists(workers)).prop_map(|(manager_count, workers)| ClusterDraw {
+            manager_count,
+            workers,
+        });
+
+    let simpler = move |cluster: &ClusterDraw| cluster.smaller(fewest);
+    ShrunkBy { source, simpler }.prop_map(ClusterDraw::into_builder)
+}
+
+fn worker_lists(counts: RangeInclusive<usize>) -> impl Strategy<Value = Vec<WorkerDraw>> {
+    let fewest = *counts.start();
+    let most = *counts.end();
     let worker = (select(&ZONES[..]), select(&MEMORY_GIB[..]));
     let lists = prop_oneof![
         2 => vec(worker.clone(), fewest),
-        3 => vec(worker.clone(), workers),
+        3 => vec(worker.clone(), counts),
         1 => vec(worker, most),
     ];
+
+    // The memory of all workers, unless each keeps its own.
     let common_gib = prop_oneof![
         3 => Just(None),
         1 => Just(Some(MEMORY_GIB[0])),
         2 => select(&MEMORY_GIB[..]).prop_map(Some),
     ];
-    let workers = (lists, common_gib).prop_map(|(list, common)| {
+
+    (lists, common_gib).prop_map(|(list, common_gib)| {
         list.into_iter()
-            .map(|(zone, gib)| (zone, common.unwrap_or(gib)))
-            .collect::<Vec<_>>()
-    });
-    ShrunkBy {
-        source: (select(&[1, 1, 3][..]), workers),
-        simpler: move |cluster: &ClusterDraw| smaller_clusters(cluster, fewest),
-    }
-    .prop_map(|(managers, workers)| {
-        let cluster = ClusterBuilder::drawn_with(&["zone"])
-            .manager(node("manager").count(managers).drained());
-        workers
-            .into_iter()
-            .enumerate()
-            .fold(cluster, |cluster, (index, (zone, gib))| {
-                cluster.worker(
-                    node(&format!("w{}", index + 1))
-                        .label("zone", ZONES.get(index).unwrap_or(&zone))
-                        .memory_mib(gib * 1024),
-                )
+            .map(|(zone, memory_gib)| WorkerDraw {
+                zone,
+                memory_gib: common_gib.unwrap_or(memory_gib),
             })
+            .collect()
     })
 }
 
-fn smaller_clusters((managers, workers): &ClusterDraw, fewest: usize) -> Vec<ClusterDraw> {
+impl ClusterDraw {
+    fn into_builder(self) -> ClusterBuilder {
+        let managers = node("manager").count(self.manager_count).drained();
+        let mut cluster = ClusterBuilder::drawn_with(&["zone"]).manager(managers);
+
+        for (index, worker) in self.workers.into_iter().enumerate() {
+            let zone = ZONES.get(index).unwrap_or(&worker.zone);
+            let machine = node(&format!("w{}", index + 1))
+                .label("zone", zone)
+                .memory_mib(worker.memory_gib * 1024);
+            cluster = cluster.worker(machine);
+        }
+        cluster
+    }
+
+    /// Returns candidates for shrinking: the cluster with one manager, then with simpler workers.
+    fn smaller(&self, fewest_workers: usize) -> Vec<Self> {
+        let mut clusters = vec![Self {
+            manager_count: 1,
+            workers: self.workers.clone(),
+        }];
+        for workers in simpler_worker_lists(&self.workers, fewest_workers) {
+            clusters.push(Self {
+                manager_count: self.manager_count,
+                workers,
+            });
+        }
+        clusters
+    }
+}
+
+/// Returns lists with fewer workers, then lists in which one has less memory or an earlier zone.
+fn simpler_worker_lists(workers: &[WorkerDraw], fewest: usize) -> Vec<Vec<WorkerDraw>> {
     let mut lists = vec![workers[..fewest].to_vec()];
     lists.extend(shorter(workers).into_iter().filter(|it| it.len() >= fewest));
-    for (at, &(zone, gib)) in workers.iter().enumerate() {
-        let less = MEMORY_GIB.into_iter().filter(|&it| it < gib);
-        lists.extend(less.map(|gib| replaced(workers, at, (zone, gib))));
-        let earlier = ZONES
-            .into_iter()
-            .filter(|&it| it < zone && at >= ZONES.len());
-        lists.extend(earlier.map(|zone| replaced(workers, at, (zone, gib))));
+
+    for (index, &worker) in workers.iter().enumerate() {
+        for memory_gib in MEMORY_GIB.into_iter().filter(|&it| it < worker.memory_gib) {
+            let smaller = WorkerDraw {
+                memory_gib,
+                ..worker
+            };
+            lists.push(replaced(workers, index, smaller));
+        }
+
+        if index >= ZONES.len() {
+            for zone in ZONES.into_iter().filter(|&it| it < worker.zone) {
+                lists.push(replaced(workers, index, WorkerDraw { zone, ..worker }));
+            }
+        }
     }
-    let mut all = vec![(1, workers.clone())];
-    all.extend(lists.into_iter().map(|workers| (*managers, workers)));
-    all
+    lists
 }
 
 /// A strategy that wraps `clusters`. In a third of the cases, it takes the fullest of several
@@ -105,21 +156,27 @@ where
 
     fn new_tree(&self, runner: &mut TestRunner) -> NewTree<Self> {
         let mut best = self.clusters.new_tree(runner)?;
-        if (0..3_u8).new_tree(runner)?.current() > 0 {
+        let takes_fullest = (0..3_u8).new_tree(runner)?.current() == 0;
+        if !takes_fullest {
             return Ok(best);
         }
+
+        // A cluster without room for all tasks has the fullness `None`, which is the lowest.
         let fullness = |tree: &S::Tree| (self.lab_of)(tree.current()).reserved_percent();
         // Keep the first cluster if nothing is reserved, or if its lab has an error, which the test
         // should report.
-        let Ok(mut most @ (None | Some(1..))) = fullness(&best) else {
-            return Ok(best);
+        let mut best_percent = match fullness(&best) {
+            Ok(Some(0)) | Err(_) => return Ok(best),
+            Ok(percent) => percent,
         };
+
         for _ in 1..CANDIDATE_COUNT {
             let other = self.clusters.new_tree(runner)?;
             if let Ok(percent) = fullness(&other)
-                && percent > most
+                && percent > best_percent
             {
-                (best, most) = (other, percent);
+                best = other;
+                best_percent = percent;
             }
         }
         Ok(best)

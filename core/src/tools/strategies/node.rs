@@ -7,10 +7,11 @@ use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::{select, subsequence};
 
+use crate::base::collections::BTreeMap;
 use crate::base::ids::NodeId;
 use crate::state::model::{
-    Annotations, Availability, Engine, GenericResource, Labels, Meta, Node, NodeDescription,
-    NodeRole, NodeSpec, NodeState, NodeStatus, Platform, Plugin, Resources, Text,
+    Annotations, Availability, Certificate, Engine, GenericResource, Labels, Meta, Node,
+    NodeDescription, NodeRole, NodeSpec, NodeState, NodeStatus, Platform, Plugin, Resources, Text,
 };
 
 /// The unit of random CPU amounts, for nodes and services: half a core.
@@ -34,43 +35,45 @@ const PLUGINS: [(&str, &str); 5] = [
 
 /// A random node, usually READY and ACTIVE.
 pub fn node() -> impl Strategy<Value = Node> {
-    let spec = (role(), availability(), labels());
-    (0..10_u8, spec, state(), description()).prop_map(
-        |(number, (role, availability, labels), state, description)| {
-            let hostname = format!("h{number}");
-            let description = description.map(|mut description| {
-                description.hostname = hostname;
-                Arc::new(description)
-            });
-            Node {
-                listen_port: None,
-                id: NodeId(0),
-                meta: Meta::default(),
-                spec: NodeSpec {
-                    annotations: Annotations {
-                        labels,
-                        ..Annotations::default()
-                    },
-                    desired_role: role,
-                    availability,
-                },
-                description,
-                status: NodeStatus {
-                    state,
-                    message: Text::EMPTY,
-                    addr: format!("10.0.0.{number}"),
-                },
-                role,
-                attachments: Vec::new(),
-                certificate: crate::state::model::Certificate::default(),
-            }
-        },
-    )
+    let parts = (0..10_u8, spec(), state(), description());
+    parts.prop_map(|(number, spec, state, description)| {
+        let description = description.map(|mut description| {
+            description.hostname = format!("h{number}");
+            Arc::new(description)
+        });
+
+        Node {
+            listen_port: None,
+            id: NodeId(0),
+            meta: Meta::default(),
+            role: spec.desired_role,
+            spec,
+            description,
+            status: NodeStatus {
+                state,
+                message: Text::EMPTY,
+                addr: format!("10.0.0.{number}"),
+            },
+            attachments: Vec::new(),
+            certificate: Certificate::default(),
+        }
+    })
 }
 
 /// A number of random nodes. Hostnames are not unique.
 pub fn cluster(size: RangeInclusive<usize>) -> impl Strategy<Value = Vec<Node>> {
     vec(node(), size)
+}
+
+fn spec() -> impl Strategy<Value = NodeSpec> {
+    (role(), availability(), labels()).prop_map(|(desired_role, availability, labels)| NodeSpec {
+        annotations: Annotations {
+            labels,
+            ..Annotations::default()
+        },
+        desired_role,
+        availability,
+    })
 }
 
 fn role() -> impl Strategy<Value = NodeRole> {
@@ -104,8 +107,10 @@ pub(super) fn label() -> impl Strategy<Value = (String, Option<String>)> {
 
 fn labels() -> impl Strategy<Value = Labels> {
     vec(label(), 0..=3).prop_map(|labels| {
-        let present = |(key, value): (String, Option<String>)| Some((key, value?));
-        labels.into_iter().filter_map(present).collect()
+        labels
+            .into_iter()
+            .filter_map(|(key, value)| Some((key, value?)))
+            .collect()
     })
 }
 
@@ -122,15 +127,15 @@ fn description() -> impl Strategy<Value = Option<NodeDescription>> {
         platform,
         resources,
         engine,
-        csi_info: crate::base::collections::BTreeMap::new(),
+        csi_info: BTreeMap::new(),
     });
     prop::option::weighted(0.95, description)
 }
 
 fn resources() -> impl Strategy<Value = Resources> {
-    (0..=8_i64, 0..=8_i64, generic()).prop_map(|(cores, memory, generic)| Resources {
-        cpu_nano: cores * CPU_STEP_NANO,
-        memory_bytes: memory * MEMORY_STEP_BYTES,
+    (0..=8_i64, 0..=8_i64, generic()).prop_map(|(cpu_steps, memory_steps, generic)| Resources {
+        cpu_nano: cpu_steps * CPU_STEP_NANO,
+        memory_bytes: memory_steps * MEMORY_STEP_BYTES,
         generic,
     })
 }
@@ -143,27 +148,29 @@ fn generic() -> impl Strategy<Value = Vec<GenericResource>> {
     };
     let ssds = prop::option::of(1..=4_i64)
         .prop_map(move |count| count.map(|count| discrete("ssd", count)));
+
     let named = subsequence(&["g1", "g2", "g3"][..], 0..=3).prop_map(|names| {
-        let named = names.into_iter().map(|name| GenericResource::Named {
+        let units = names.into_iter().map(|name| GenericResource::Named {
             kind: "gpu".to_owned(),
             value: name.to_owned(),
         });
-        named.collect()
+        units.collect()
     });
     let counted = (1..=3_i64).prop_map(move |count| vec![discrete("gpu", count)]);
     let gpus = prop_oneof![Just(Vec::new()), named, counted];
+
     (ssds, gpus).prop_map(|(ssds, gpus)| ssds.into_iter().chain(gpus).collect())
 }
 
 /// Different spellings of platforms, as used by engines and images.
 pub(super) fn platform() -> impl Strategy<Value = Platform> {
-    let known = [
+    let spellings = [
         ("x86_64", "linux"),
         ("amd64", "linux"),
         ("aarch64", "linux"),
         ("x86_64", "windows"),
     ];
-    select(known.to_vec()).prop_map(|(architecture, os)| Platform {
+    select(spellings.to_vec()).prop_map(|(architecture, os)| Platform {
         architecture: architecture.to_owned(),
         os: os.to_owned(),
     })

@@ -39,7 +39,8 @@ impl Strategy for PlacementCases {
     type Value = PlacementCase;
 
     fn new_tree(&self, runner: &mut TestRunner) -> NewTree<Self> {
-        let rows = self.numbers(any::<u64>().new_tree(runner)?.current())?;
+        let seed = any::<u64>().new_tree(runner)?.current();
+        let rows = self.numbers(seed)?;
         Ok(Box::new(CaseTree {
             rows: CandidateTree::new(rows, RowShrinker::default()),
             cases: self.clone(),
@@ -99,16 +100,14 @@ struct RowShrinker {
 impl CandidateSource<CaseRows> for RowShrinker {
     fn offer(&mut self, best: &CaseRows, is_new: bool) -> Option<Vec<CaseRows>> {
         if self.edits.is_empty() {
-            let rows = (0..best.len()).rev();
-            (self.edits).extend(rows.clone().map(|row| RowEdit::Clear { row }));
-            (self.edits).extend(cells(best).map(|(row, column)| RowEdit::Lower { row, column }));
-            (self.edits).extend(rows.clone().map(|row| RowEdit::ClearAndLower { row }));
-            (self.edits).extend(rows.map(|row| RowEdit::ClearAndRaise { row }));
+            self.edits = RowEdit::all_for(best);
         }
+
         self.fruitless_count = if is_new { 0 } else { self.fruitless_count + 1 };
         if self.fruitless_count >= self.edits.len() {
             return None;
         }
+
         let edit = self.edits[self.next];
         self.next = (self.next + 1) % self.edits.len();
         Some(edit.candidates(best))
@@ -116,48 +115,65 @@ impl CandidateSource<CaseRows> for RowShrinker {
 }
 
 impl RowEdit {
+    /// Returns every edit of a case, in the order in which they are tried.
+    fn all_for(rows: &CaseRows) -> Vec<Self> {
+        let last_to_first = || (0..rows.len()).rev();
+        last_to_first()
+            .map(|row| Self::Clear { row })
+            .chain(cells(rows).map(|(row, column)| Self::Lower { row, column }))
+            .chain(last_to_first().map(|row| Self::ClearAndLower { row }))
+            .chain(last_to_first().map(|row| Self::ClearAndRaise { row }))
+            .collect()
+    }
+
     fn candidates(self, best: &CaseRows) -> Vec<CaseRows> {
-        let with = |rows: &CaseRows, (row, column): (usize, usize), number| {
-            let mut rows = rows.clone();
-            rows[row][column] = number;
-            rows
-        };
-        let cleared = |row: usize| {
-            let mut rows = best.clone();
-            rows[row].fill(0);
-            (rows != *best).then_some(rows)
-        };
         match self {
-            Self::Clear { row } => cleared(row).into_iter().collect(),
+            Self::Clear { row } => cleared(best, row).into_iter().collect(),
             Self::Lower { row, column } => (0..best[row][column].min(LOWER_VALUES_MAX))
-                .map(|number| with(best, (row, column), number))
+                .map(|number| with_number(best, row, column, number))
                 .collect(),
-            Self::ClearAndLower { row } => {
-                let Some(rows) = cleared(row) else {
-                    return Vec::new();
-                };
-                let lowered = cells(&rows).filter_map(|(row, column)| {
-                    Some(with(
-                        &rows,
-                        (row, column),
-                        rows[row][column].checked_sub(1)?,
-                    ))
-                });
-                lowered.collect()
-            }
-            Self::ClearAndRaise { row } => {
-                let Some(rows) = cleared(row) else {
-                    return Vec::new();
-                };
-                // Rows of one kind have the same length, and begin with 1 if they are in use.
-                let is_heir = |other: &[usize]| other.len() == rows[row].len() && other[0] > 0;
-                let raised = cells(&rows)
-                    .filter(|&(other, column)| column > 0 && is_heir(&rows[other]))
-                    .map(|(row, column)| with(&rows, (row, column), rows[row][column] + 1));
-                raised.collect()
-            }
+            Self::ClearAndLower { row } => match cleared(best, row) {
+                Some(rows) => with_each_lowered(&rows),
+                None => Vec::new(),
+            },
+            Self::ClearAndRaise { row } => match cleared(best, row) {
+                Some(rows) => with_each_raised(&rows, row),
+                None => Vec::new(),
+            },
         }
     }
+}
+
+/// Returns a copy with one row set to 0, unless that changes nothing.
+fn cleared(rows: &CaseRows, row: usize) -> Option<CaseRows> {
+    let mut copy = rows.clone();
+    copy[row].fill(0);
+    (copy != *rows).then_some(copy)
+}
+
+fn with_number(rows: &CaseRows, row: usize, column: usize, number: usize) -> CaseRows {
+    let mut copy = rows.clone();
+    copy[row][column] = number;
+    copy
+}
+
+/// Returns a copy for each positive number, with that number lowered by one.
+fn with_each_lowered(rows: &CaseRows) -> Vec<CaseRows> {
+    cells(rows)
+        .filter(|&(row, column)| rows[row][column] > 0)
+        .map(|(row, column)| with_number(rows, row, column, rows[row][column] - 1))
+        .collect()
+}
+
+/// Returns a copy for each number in the rows that could take the place of `cleared_row`, with that
+/// number raised by one.
+fn with_each_raised(rows: &CaseRows, cleared_row: usize) -> Vec<CaseRows> {
+    // Rows of one kind have the same length, and begin with 1 if they are in use.
+    let can_replace = |other: &[usize]| other.len() == rows[cleared_row].len() && other[0] > 0;
+    cells(rows)
+        .filter(|&(row, column)| column > 0 && can_replace(&rows[row]))
+        .map(|(row, column)| with_number(rows, row, column, rows[row][column] + 1))
+        .collect()
 }
 
 /// Returns the row and the column of each number.

@@ -120,59 +120,70 @@ pub fn plan_with(
 /// A plan with operators' commands: updates with all settings, rollbacks, global services and jobs,
 /// with drains and failures in between. Its services fit on most nodes.
 pub fn operations() -> impl Strategy<Value = Plan> {
+    let creations = vec(service::any_mode().prop_map(PlanStep::Create), 1..=3);
     let steps = vec(step(service::any_mode()), 0..=8);
-    let update = (which(), select(&IMAGES[..]), service::update_config());
-    let update = update.prop_map(|(service, (image, _), config)| PlanStep::Update {
+    let mostly_operation = prop_oneof![3 => operation(), 1 => step(service::any_mode())];
+    let operations = vec(mostly_operation, 1..=12);
+
+    let parts = (cluster(1..=6), creations, steps, operations);
+    parts.prop_map(|(nodes, creations, steps, operations)| Plan {
+        nodes,
+        steps: [creations, steps, operations].concat(),
+    })
+}
+
+/// An update, a rollback, a drain or a wait.
+fn operation() -> impl Strategy<Value = PlanStep> {
+    let update_parts = (any_index(), select(&IMAGES[..]), service::update_config());
+    let update = update_parts.prop_map(|(service, (image, _), config)| PlanStep::Update {
         service,
         image: image.to_owned(),
         config,
     });
-    let drain = which().prop_map(|node| PlanStep::SetAvailability {
+    let drain = any_index().prop_map(|node| PlanStep::SetAvailability {
         node,
         availability: Availability::Drain,
     });
     let wait = (0..=20_000_u64).prop_map(|duration_ms| PlanStep::Wait { duration_ms });
-    let operation = prop_oneof![
+
+    prop_oneof![
         4 => update,
-        1 => which().prop_map(|service| PlanStep::Rollback { service }),
+        1 => any_index().prop_map(|service| PlanStep::Rollback { service }),
         2 => drain,
         4 => wait,
-    ];
-    let operations = vec(
-        prop_oneof![3 => operation, 1 => step(service::any_mode())],
-        1..=12,
-    );
-    let first = vec(service::any_mode().prop_map(PlanStep::Create), 1..=3);
-    (cluster(1..=6), first, steps, operations).prop_map(|(nodes, first, steps, operations)| Plan {
-        nodes,
-        steps: [first, steps, operations].concat(),
-    })
+    ]
 }
 
-fn which() -> std::ops::Range<usize> {
+/// The index of a node or a service, as [`PlanStep`] has it.
+fn any_index() -> std::ops::Range<usize> {
     0..12
 }
 
 fn step(service: impl Strategy<Value = ServiceSpec> + 'static) -> impl Strategy<Value = PlanStep> {
-    let scale =
-        (which(), 0..=8_u64).prop_map(|(service, replicas)| PlanStep::Scale { service, replicas });
-    let set_availability = (which(), availability())
+    let scale = (any_index(), 0..=8_u64)
+        .prop_map(|(service, replicas)| PlanStep::Scale { service, replicas });
+    let set_availability = (any_index(), availability())
         .prop_map(|(node, availability)| PlanStep::SetAvailability { node, availability });
-    let set_state = (which(), state()).prop_map(|(node, state)| PlanStep::SetState { node, state });
-    let set_label =
-        (which(), label()).prop_map(|(node, (key, value))| PlanStep::SetLabel { node, key, value });
+    let set_state =
+        (any_index(), state()).prop_map(|(node, state)| PlanStep::SetState { node, state });
+    let set_label = (any_index(), label()).prop_map(|(node, (key, value))| PlanStep::SetLabel {
+        node,
+        key,
+        value,
+    });
     // Short pauses fall within debounce and batch intervals, long ones let everything finish.
     let duration_ms = prop_oneof![0..=60_u64, 60..=1_500_u64, 1_500..=90_000_u64];
+
     prop_oneof![
         6 => duration_ms.prop_map(|duration_ms| PlanStep::Wait { duration_ms }),
         5 => service.prop_map(PlanStep::Create),
         4 => scale,
-        1 => which().prop_map(|service| PlanStep::Remove { service }),
+        1 => any_index().prop_map(|service| PlanStep::Remove { service }),
         2 => set_availability,
         2 => set_state,
         1 => set_label,
         1 => node().prop_map(PlanStep::Join),
-        1 => which().prop_map(|node| PlanStep::Leave { node }),
+        1 => any_index().prop_map(|node| PlanStep::Leave { node }),
         3 => (0..40_usize).prop_map(|task| PlanStep::Fail { task }),
     ]
 }

@@ -8,11 +8,10 @@ use std::time::Duration;
 use super::command;
 use super::plan::{IMAGES, Plan, PlanStep};
 use crate::base::collections::StableSort as _;
-use crate::run::scenario::ParsedScenario;
-use crate::run::scenario::{Action, NodeSetup, default_address};
+use crate::run::scenario::{Action, NodeSetup, ParsedScenario, default_address};
 use crate::shell::quoted;
 use crate::state::model::{
-    GenericResource, Node, NodeRole, NodeState, Platform, ServiceMode, TaskState,
+    GenericResource, Node, NodeRole, NodeState, Platform, ServiceMode, TaskState, UpdateConfig,
 };
 use crate::tools::lab::{Fault, Lab, Session};
 
@@ -55,13 +54,14 @@ impl Plan {
             session: Lab::new(self.cluster())
                 .start()
                 .expect("a scenario without steps"),
-            created: 0,
-            joined: 0,
-            joining: names(self.joining(), self.nodes.len()),
+            created_count: 0,
+            joined_count: 0,
+            joining_names: unique_names(self.joining(), self.nodes.len()),
         };
         for step in &self.steps {
             player.apply(step);
         }
+
         // Run the events that the last step triggers. A replay of the saved scenario runs them too,
         // and must match.
         player.session.advance(Duration::from_millis(1));
@@ -84,18 +84,17 @@ impl Plan {
     /// A scenario with the machines and images, without steps.
     fn cluster(&self) -> ParsedScenario {
         let images = IMAGES
-            .map(|(name, what)| format!("  {name:?}: {what}\n"))
+            .map(|(name, behavior)| format!("  {name:?}: {behavior}\n"))
             .concat();
         let text = format!(
             "cluster: {{managers: [{{name: {MANAGER}, availability: drain}}]}}\nimages:\n{images}"
         );
         let (mut scenario, _) = ParsedScenario::parse(&text).expect("a scenario");
-        let present = self.nodes.iter().zip(names(self.nodes.iter(), 0));
-        let joining = self.joining().zip(names(self.joining(), self.nodes.len()));
-        let machines = present
-            .map(|it| (it, true))
-            .chain(joining.map(|it| (it, false)));
-        for ((node, name), joined) in machines {
+
+        let nodes = self.nodes.iter().chain(self.joining());
+        for (index, node) in nodes.enumerate() {
+            let name = unique_name(node, index);
+            let joined = index < self.nodes.len();
             let address = default_address(scenario.nodes.len());
             scenario.nodes.push(machine(node, name, address, joined));
         }
@@ -103,14 +102,19 @@ impl Plan {
     }
 }
 
-/// A unique name for each node.
-fn names<'n>(nodes: impl Iterator<Item = &'n Node>, before: usize) -> Vec<String> {
-    let names = nodes.zip(before..);
-    let names = names.map(|(node, place)| match node.hostname() {
-        "" => format!("n{place}"),
-        hostname => format!("{hostname}-{place}"),
-    });
-    names.collect()
+fn unique_names<'n>(nodes: impl Iterator<Item = &'n Node>, first_index: usize) -> Vec<String> {
+    nodes
+        .zip(first_index..)
+        .map(|(node, index)| unique_name(node, index))
+        .collect()
+}
+
+/// Names a node by its index among all nodes of the plan, because random hostnames can repeat.
+fn unique_name(node: &Node, index: usize) -> String {
+    match node.hostname() {
+        "" => format!("n{index}"),
+        hostname => format!("{hostname}-{index}"),
+    }
 }
 
 fn machine(node: &Node, name: String, address: String, joined: bool) -> NodeSetup {
@@ -118,9 +122,11 @@ fn machine(node: &Node, name: String, address: String, joined: bool) -> NodeSetu
     let resources = description.and_then(|it| it.resources.as_ref());
     let engine = description.and_then(|it| it.engine.as_ref());
     let platform = description.and_then(|it| it.platform.clone());
+
     let mut generic = resources.map(|it| it.generic.clone()).unwrap_or_default();
     // Sort the generic resources by kind, as they are when read from a scenario file.
     generic.order_by(|a, b| kind(a).cmp(kind(b)));
+
     NodeSetup {
         name,
         role: node.role,
@@ -150,17 +156,20 @@ fn kind(resource: &GenericResource) -> &str {
 
 struct PlanPlayer {
     session: Session,
-    created: usize,
-    joined: usize,
-    joining: Vec<String>,
+    /// The number of steps so far that create a service.
+    created_count: usize,
+    /// The number of steps so far that add a node.
+    joined_count: usize,
+    /// The name of the node of each [`PlanStep::Join`].
+    joining_names: Vec<String>,
 }
 
 impl PlanPlayer {
     fn apply(&mut self, step: &PlanStep) {
         match step {
             PlanStep::Create(spec) => {
-                let name = format!("service{}", self.created);
-                self.created += 1;
+                let name = format!("service{}", self.created_count);
+                self.created_count += 1;
                 self.docker(&command::create(&name, spec));
             }
             &PlanStep::Scale { service, replicas } => {
@@ -172,18 +181,7 @@ impl PlanPlayer {
                 service,
                 image,
                 config,
-            } => {
-                if let Some((name, mode)) = self.service(*service) {
-                    let flags = if mode.is_job() {
-                        String::new()
-                    } else {
-                        command::update_flags(config)
-                    };
-                    self.docker(&format!(
-                        "docker service update --detach --image {image}{flags} {name}"
-                    ));
-                }
-            }
+            } => self.update(*service, image, config),
             &PlanStep::Rollback { service } => {
                 if let Some((name, _)) = self.service(service) {
                     self.docker(&format!("docker service rollback --detach {name}"));
@@ -201,26 +199,11 @@ impl PlanPlayer {
                     ));
                 }
             }
-            &PlanStep::SetState { node, state } => {
-                if let Some((name, NodeRole::Worker)) = self.node(node) {
-                    self.inject(match state {
-                        NodeState::Ready => Fault::recover(&name),
-                        _ => Fault::crash(&name),
-                    });
-                }
-            }
-            PlanStep::SetLabel { node, key, value } => {
-                if let Some((name, _)) = self.node(*node) {
-                    let flag = match value {
-                        Some(value) => format!("--label-add {}", quoted(&format!("{key}={value}"))),
-                        None => format!("--label-rm {}", quoted(key)),
-                    };
-                    self.docker(&format!("docker node update {flag} {name}"));
-                }
-            }
+            &PlanStep::SetState { node, state } => self.set_state(node, state),
+            PlanStep::SetLabel { node, key, value } => self.set_label(*node, key, value.as_deref()),
             PlanStep::Join(_) => {
-                let name = self.joining[self.joined].clone();
-                self.joined += 1;
+                let name = self.joining_names[self.joined_count].clone();
+                self.joined_count += 1;
                 self.inject(Fault::from(Action::Join { node: name }));
             }
             &PlanStep::Leave { node } => {
@@ -228,18 +211,61 @@ impl PlanPlayer {
                     self.docker(&format!("docker node rm --force {name}"));
                 }
             }
-            &PlanStep::Fail { task } => {
-                let store = &self.session.simulation().swarm().kernel.store;
-                let running = store.tasks();
-                let running = running.filter(|task| task.status.state == TaskState::Running);
-                let names: Vec<String> = running.map(|task| store.task_name(task)).collect();
-                if let Some(place) = task.checked_rem(names.len()) {
-                    self.inject(Fault::kill(&names[place]));
-                }
-            }
+            &PlanStep::Fail { task } => self.kill_task(task),
             &PlanStep::Wait { duration_ms } => {
                 self.session.advance(Duration::from_millis(duration_ms));
             }
+        }
+    }
+
+    fn update(&mut self, service: usize, image: &str, config: &UpdateConfig) {
+        let Some((name, mode)) = self.service(service) else {
+            return;
+        };
+
+        let flags = if mode.is_job() {
+            String::new()
+        } else {
+            command::update_flags(config)
+        };
+        self.docker(&format!(
+            "docker service update --detach --image {image}{flags} {name}"
+        ));
+    }
+
+    /// Crashes or recovers a node, unless it is a manager.
+    fn set_state(&mut self, node: usize, state: NodeState) {
+        if let Some((name, NodeRole::Worker)) = self.node(node) {
+            self.inject(match state {
+                NodeState::Ready => Fault::recover(&name),
+                _ => Fault::crash(&name),
+            });
+        }
+    }
+
+    fn set_label(&mut self, node: usize, key: &str, value: Option<&str>) {
+        let Some((name, _)) = self.node(node) else {
+            return;
+        };
+
+        let flag = match value {
+            Some(value) => format!("--label-add {}", quoted(&format!("{key}={value}"))),
+            None => format!("--label-rm {}", quoted(key)),
+        };
+        self.docker(&format!("docker node update {flag} {name}"));
+    }
+
+    /// Kills the running task with an index, which wraps around.
+    fn kill_task(&mut self, number: usize) {
+        let store = &self.session.simulation().swarm().kernel.store;
+        let names: Vec<String> = store
+            .tasks()
+            .filter(|task| task.status.state == TaskState::Running)
+            .map(|task| store.task_name(task))
+            .collect();
+
+        if let Some(index) = number.checked_rem(names.len()) {
+            self.inject(Fault::kill(&names[index]));
         }
     }
 
@@ -252,10 +278,11 @@ impl PlanPlayer {
         let _ = self.session.inject(fault);
     }
 
+    /// Returns the name and the mode of the service with an index, which wraps around.
     fn service(&self, number: usize) -> Option<(String, ServiceMode)> {
         let store = &self.session.simulation().swarm().kernel.store;
-        let place = number.checked_rem(store.services().count())?;
-        let service = store.services().nth(place)?;
+        let index = number.checked_rem(store.services().count())?;
+        let service = store.services().nth(index)?;
         Some((service.name().to_owned(), service.spec.mode))
     }
 
@@ -264,7 +291,8 @@ impl PlanPlayer {
     fn node(&self, number: usize) -> Option<(String, NodeRole)> {
         let store = &self.session.simulation().swarm().kernel.store;
         let nodes = || store.nodes().filter(|node| node.hostname() != MANAGER);
-        let node = nodes().nth(number.checked_rem(nodes().count())?)?;
+        let index = number.checked_rem(nodes().count())?;
+        let node = nodes().nth(index)?;
         Some((node.hostname().to_owned(), node.role))
     }
 }

@@ -65,13 +65,19 @@ pub fn scene_with(
 
 fn group(service: impl Strategy<Value = ServiceSpec>) -> impl Strategy<Value = TaskGroup> {
     let node = || 0..12_usize;
+    let has_version = prop::bool::weighted(0.85);
+    let standing = vec(standing_task(), 0..=6);
+    let waiting = 0..=10_u64;
+    let preassigned = prop_oneof![3 => Just(Vec::new()), 1 => vec(node(), 1..=3)];
+    let failures = prop_oneof![3 => Just(Vec::new()), 1 => vec((node(), 3..=7_u32), 1..=3)];
+
     let parts = (
         service,
-        prop::bool::weighted(0.85),
-        vec(standing_task(), 0..=6),
-        0..=10_u64,
-        prop_oneof![3 => Just(Vec::new()), 1 => vec(node(), 1..=3)],
-        prop_oneof![3 => Just(Vec::new()), 1 => vec((node(), 3..=7_u32), 1..=3)],
+        has_version,
+        standing,
+        waiting,
+        preassigned,
+        failures,
     );
     parts.prop_map(
         |(spec, has_version, standing, waiting, preassigned, failures)| TaskGroup {
@@ -133,9 +139,13 @@ impl fmt::Debug for TaskGroup {
             " (without version)"
         };
         write!(f, "service{version}: {}", describe::service(&self.spec))?;
+
         for task in &self.standing {
-            let (node, state, desired) = (task.node, task.state, task.desired_state);
-            write!(f, "\n    on node {node}: {state}, wanted {desired}")?;
+            write!(
+                f,
+                "\n    on node {}: {}, wanted {}",
+                task.node, task.state, task.desired_state
+            )?;
         }
         for (node, count) in &self.failures {
             write!(f, "\n    failed {count} times on node {node}")?;

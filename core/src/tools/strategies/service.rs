@@ -58,47 +58,47 @@ pub fn demanding_service() -> impl Strategy<Value = ServiceSpec> {
 /// A random service of any mode with update and restart settings, and few constraints, reservations
 /// or host ports.
 pub(super) fn any_mode() -> impl Strategy<Value = ServiceSpec> {
-    let mode = prop_oneof![
+    let settings = (mode(), restart_policy(), update_config());
+    (with_odds(0.08), settings).prop_map(|(spec, (mode, mut restart, config))| {
+        // Give a job `on-failure` instead of `any`, since a job's completed tasks are never
+        // restarted.
+        if mode.is_job() && restart.condition == RestartCondition::Any {
+            restart.condition = RestartCondition::OnFailure;
+        }
+
+        let mut task = TaskSpec::clone(&spec.task);
+        task.restart = Some(restart);
+        ServiceSpec {
+            task: Arc::new(task),
+            mode,
+            update: (!mode.is_job()).then_some(config),
+            ..spec
+        }
+    })
+}
+
+fn mode() -> impl Strategy<Value = ServiceMode> {
+    prop_oneof![
         4 => (0..=6_u64).prop_map(|replicas| ServiceMode::Replicated { replicas }),
         2 => Just(ServiceMode::Global),
         1 => (1..=4_u64, 1..=4_u64).prop_map(|(max_concurrent, total_completions)| {
             ServiceMode::ReplicatedJob { max_concurrent, total_completions }
         }),
         1 => Just(ServiceMode::GlobalJob),
-    ];
+    ]
+}
+
+fn restart_policy() -> impl Strategy<Value = RestartPolicy> {
     let condition = select(vec![
         RestartCondition::Any,
         RestartCondition::OnFailure,
         RestartCondition::None,
     ]);
-    let restart = (condition, 0..=3_u64, 1..=8_u64).prop_map(|(condition, attempts, delay_s)| {
-        RestartPolicy {
-            condition,
-            delay_ns: delay_s * SECOND,
-            max_attempts: attempts,
-            window_ns: 0,
-        }
-    });
-    let settings = (mode, restart, update_config());
-    (with_odds(0.08), settings).prop_map(|(spec, (mode, restart, config))| {
-        let is_job = mode.is_job();
-        let restart = RestartPolicy {
-            // Give a job `on-failure` instead of `any`, since a job's completed tasks are never
-            // restarted.
-            condition: match restart.condition {
-                RestartCondition::Any if is_job => RestartCondition::OnFailure,
-                condition => condition,
-            },
-            ..restart
-        };
-        let mut task = TaskSpec::clone(&spec.task);
-        task.restart = Some(restart);
-        ServiceSpec {
-            task: Arc::new(task),
-            mode,
-            update: (!is_job).then_some(config),
-            ..spec
-        }
+    (condition, 0..=3_u64, 1..=8_u64).prop_map(|(condition, attempts, delay_s)| RestartPolicy {
+        condition,
+        delay_ns: delay_s * SECOND,
+        max_attempts: attempts,
+        window_ns: 0,
     })
 }
 
@@ -112,6 +112,7 @@ pub(super) fn update_config() -> impl Strategy<Value = UpdateConfig> {
     ]);
     let ratio = select(vec![0.0_f32, 0.25, 0.5]);
     let amounts = (0..=3_u64, 0..=4_u64, 1..=6_u64);
+
     (amounts, order, action, ratio).prop_map(
         |((parallelism, delay_s, monitor_s), order, failure_action, max_failure_ratio)| {
             UpdateConfig {
@@ -129,21 +130,10 @@ pub(super) fn update_config() -> impl Strategy<Value = UpdateConfig> {
 /// Generates a replicated service that has each kind of placement rule and reservation with the
 /// probability `odds`. Host ports and plugins are half as likely.
 fn with_odds(odds: f64) -> impl Strategy<Value = ServiceSpec> {
-    let placement = (
-        sometimes(odds, subsequence(&CONSTRAINTS[..], 1..=2)),
-        sometimes(odds, subsequence(&PREFERENCES[..], 1..=3).prop_shuffle()),
-        sometimes(odds, prop::collection::vec(wanted_platform(), 1..=2)),
-        prop::option::weighted(odds, 1..=3_u64),
-    );
-    let placement = placement.prop_map(|(constraints, preferences, platforms, most)| Placement {
-        constraints: constraints.into_iter().map(str::to_owned).collect(),
-        preferences: preferences.into_iter().map(str::to_owned).collect(),
-        platforms,
-        max_replicas: most.unwrap_or(0),
-    });
     let ports = sometimes(odds / 2.0, subsequence(&HOST_PORTS[..], 1..=2));
     let plugins = prop::option::weighted(odds / 2.0, plugin_user());
-    let demands = (placement, reservations(odds), ports, plugins);
+    let demands = (placement(odds), reservations(odds), ports, plugins);
+
     (0..=6_u64, demands).prop_map(|(replicas, (placement, reservations, ports, plugins))| {
         let (container, log_driver) = plugins.unwrap_or_default();
         let task = TaskSpec {
@@ -165,6 +155,22 @@ fn with_odds(odds: f64) -> impl Strategy<Value = ServiceSpec> {
     })
 }
 
+fn placement(odds: f64) -> impl Strategy<Value = Placement> {
+    let constraints = sometimes(odds, subsequence(&CONSTRAINTS[..], 1..=2));
+    let preferences = sometimes(odds, subsequence(&PREFERENCES[..], 1..=3).prop_shuffle());
+    let platforms = sometimes(odds, prop::collection::vec(wanted_platform(), 1..=2));
+    let max_replicas = prop::option::weighted(odds, 1..=3_u64);
+
+    (constraints, preferences, platforms, max_replicas).prop_map(
+        |(constraints, preferences, platforms, max_replicas)| Placement {
+            constraints: constraints.into_iter().map(str::to_owned).collect(),
+            preferences: preferences.into_iter().map(str::to_owned).collect(),
+            platforms,
+            max_replicas: max_replicas.unwrap_or(0),
+        },
+    )
+}
+
 /// A list that is only filled with the given probability.
 fn sometimes<T: Clone + std::fmt::Debug>(
     odds: f64,
@@ -183,14 +189,14 @@ fn wanted_platform() -> impl Strategy<Value = Platform> {
 
 fn reservations(odds: f64) -> impl Strategy<Value = ResourceAmounts> {
     let amount = move || prop::option::weighted(odds, 1..=3_i64);
-    (amount(), amount(), amount(), amount()).prop_map(|(cores, memory, ssds, gpus)| {
+    (amount(), amount(), amount(), amount()).prop_map(|(cpu_steps, memory_steps, ssds, gpus)| {
         let request = |kind: &str, amount: Option<i64>| {
             let kind = kind.to_owned();
             amount.map(|value| GenericRequest { kind, value })
         };
         ResourceAmounts {
-            cpu_nano: cores.unwrap_or(0) * CPU_STEP_NANO,
-            memory_bytes: memory.unwrap_or(0) * MEMORY_STEP_BYTES,
+            cpu_nano: cpu_steps.unwrap_or(0) * CPU_STEP_NANO,
+            memory_bytes: memory_steps.unwrap_or(0) * MEMORY_STEP_BYTES,
             generic: [request("ssd", ssds), request("gpu", gpus)]
                 .into_iter()
                 .flatten()
@@ -214,6 +220,7 @@ fn plugin_user() -> impl Strategy<Value = (ContainerSpec, Option<Arc<DriverConfi
         };
         (container, None)
     });
+
     let log = select(vec!["splunk", "json-file", "none", "ghost"]).prop_map(|name| {
         let driver = DriverConfig {
             name: name.to_owned(),
@@ -221,6 +228,7 @@ fn plugin_user() -> impl Strategy<Value = (ContainerSpec, Option<Arc<DriverConfi
         };
         (ContainerSpec::default(), Some(Arc::new(driver)))
     });
+
     prop_oneof![volume, log]
 }
 

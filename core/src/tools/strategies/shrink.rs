@@ -25,8 +25,11 @@ impl<T, F: Fn(&T) -> Vec<T>> CandidateSource<T> for F {
 /// A proptest value tree that shrinks by trying the values of a [`CandidateSource`]. Values with
 /// the same `Debug` text are tried once, since each costs a simulation.
 pub(super) struct CandidateTree<T, C> {
+    /// The simplest value that is known to fail.
     best: T,
+    /// Whether `best` has changed since `candidates` last made an offer.
     is_new: bool,
+    /// The candidate that the test is running with.
     trying: Option<T>,
     waiting: std::vec::IntoIter<T>,
     seen: BTreeSet<String>,
@@ -47,6 +50,7 @@ impl<T: fmt::Debug, C: CandidateSource<T>> CandidateTree<T, C> {
         }
     }
 
+    /// Returns the next candidate that has not been tried.
     fn next(&mut self) -> Option<T> {
         loop {
             if let Some(next) = self.waiting.find(|it| self.seen.insert(format!("{it:?}"))) {
@@ -67,7 +71,8 @@ impl<T: Clone + fmt::Debug, C: CandidateSource<T>> ValueTree for CandidateTree<T
 
     fn simplify(&mut self) -> bool {
         if let Some(failing) = self.trying.take() {
-            (self.best, self.is_new) = (failing, true);
+            self.best = failing;
+            self.is_new = true;
             self.waiting = Vec::new().into_iter();
         }
         self.trying = self.next();
@@ -114,7 +119,8 @@ where
 /// Returns shorter copies of a list: the empty list, then the list without each half, each quarter
 /// and so on, down to single items.
 pub(super) fn shorter<T: Clone>(items: &[T]) -> Vec<Vec<T>> {
-    let (mut lists, mut length) = (Vec::new(), items.len());
+    let mut lists = Vec::new();
+    let mut length = items.len();
     while length > 0 {
         for start in (0..items.len()).step_by(length) {
             let end = items.len().min(start + length);
@@ -126,8 +132,8 @@ pub(super) fn shorter<T: Clone>(items: &[T]) -> Vec<Vec<T>> {
 }
 
 /// The list with one item replaced.
-pub(super) fn replaced<T: Clone>(items: &[T], at: usize, item: T) -> Vec<T> {
+pub(super) fn replaced<T: Clone>(items: &[T], index: usize, item: T) -> Vec<T> {
     let mut items = items.to_vec();
-    items[at] = item;
+    items[index] = item;
     items
 }

@@ -19,8 +19,8 @@ use crate::tools::lab::{Choice, ClusterBuilder, Error, Lab, OpenChance, Operatio
 /// with an error has none, and `play` returns that error. [`stories_on`] also generates ties,
 /// delays and races.
 pub fn sequences(lab: &Lab, most: usize) -> impl Strategy<Value = Vec<Operation>> + use<> {
-    let all = lab.operations().unwrap_or_default();
-    vec(any::<Index>(), 0..=most).prop_map(move |picks| picked(&all, &picks))
+    let possible = lab.operations().unwrap_or_default();
+    vec(any::<Index>(), 0..=most).prop_map(move |picks| picked(&possible, &picks))
 }
 
 /// Generates test cases. Each has a random cluster, the lab that `lab_of` builds for it, its
@@ -57,19 +57,24 @@ pub fn stories_on(lab: &Lab, most: usize) -> impl Strategy<Value = LabStory> + u
     }
 }
 
-fn picked(all: &[Operation], picks: &[Index]) -> Vec<Operation> {
-    let picks = picks.iter().filter(|_| !all.is_empty());
-    playable_sequence(all, picks.map(|it| it.get(all).clone()))
+fn picked(possible: &[Operation], picks: &[Index]) -> Vec<Operation> {
+    if possible.is_empty() {
+        return Vec::new();
+    }
+    playable_sequence(
+        possible,
+        picks.iter().map(|pick| pick.get(possible).clone()),
+    )
 }
 
-/// Drops the operations that are not in `all`, or that cannot follow the operations before them.
+/// Drops the operations that are not `possible`, or that cannot follow those before them.
 fn playable_sequence(
-    all: &[Operation],
+    possible: &[Operation],
     operations: impl IntoIterator<Item = Operation>,
 ) -> Vec<Operation> {
     let mut sequence = Vec::new();
     for operation in operations {
-        if all.contains(&operation) && operation.can_follow(&sequence, all) {
+        if possible.contains(&operation) && operation.can_follow(&sequence, possible) {
             sequence.push(operation);
         }
     }
@@ -104,9 +109,10 @@ impl LabStory {
     /// Returns this test case on the cluster of `stage`. `rename` gives the new name of each node
     /// or zone, or `None` to drop it.
     fn moved(&self, stage: &Arc<StoryStage>, rename: &dyn Fn(&str) -> Option<String>) -> Self {
-        let operations = self.operations.iter();
-        let operations =
-            operations.filter_map(|it| Some(Operation::new(it.kind, &rename(&it.subject)?)));
+        let operations = self.operations.iter().filter_map(|operation| {
+            let subject = rename(&operation.subject)?;
+            Some(Operation::new(operation.kind, &subject))
+        });
         let choices = self
             .choices
             .iter()
@@ -119,9 +125,14 @@ impl LabStory {
     /// exchanged.
     fn swapped(&self, stage: &Arc<StoryStage>, one: &str, other: &str) -> Self {
         self.moved(stage, &|name| {
-            let pairs = [(one, other), (other, one), (name, name)];
-            let (_, new) = pairs.into_iter().find(|&(old, _)| old == name)?;
-            Some(new.to_owned())
+            let new_name = if name == one {
+                other
+            } else if name == other {
+                one
+            } else {
+                name
+            };
+            Some(new_name.to_owned())
         })
     }
 
@@ -130,6 +141,7 @@ impl LabStory {
         lists.map(|it| self.with_operations(it)).collect()
     }
 
+    /// Returns this test case once with each list of choices.
     fn with_each_list(&self, lists: Vec<Vec<Choice>>) -> Vec<Self> {
         let story = |choices| self.stage.story(self.operations.clone(), choices);
         lists.into_iter().map(story).collect()
@@ -141,31 +153,66 @@ impl LabStory {
 
     /// Returns candidates for repeating this test case on another cluster.
     fn candidates_on_cluster(&self, stage: &Arc<StoryStage>) -> Vec<Self> {
-        let same = self.moved(stage, &|name| Some(name.to_owned()));
-        let (old, new) = (&self.stage.machines, &stage.machines);
+        let same_names = self.moved(stage, &|name| Some(name.to_owned()));
+        let substituted = self.with_substitute_operations(stage, &same_names.choices);
+        let without_choices = stage.story(same_names.operations.clone(), Vec::new());
+
+        let mut stories = vec![same_names];
+        stories.extend(self.with_shifted_names(stage));
+        stories.extend(substituted);
+        stories.push(without_choices);
+        stories
+    }
+
+    /// Returns this test case on a cluster with fewer machines. Machines are often numbered, so
+    /// removing some shifts the names of the later ones. There is a candidate for each position of
+    /// the gap that keeps all operations.
+    fn with_shifted_names(&self, stage: &Arc<StoryStage>) -> Vec<Self> {
+        let old = &self.stage.machines;
+        let new = &stage.machines;
+        if old.len() <= new.len() {
+            return Vec::new();
+        }
+        let gap_length = old.len() - new.len();
+
         let mut stories = Vec::new();
-        // Machines are often numbered, so removing some shifts the names of the later ones. Try
-        // each position of the gap.
-        let gap = old.len().saturating_sub(new.len());
-        for start in (0..=new.len()).rev().filter(|_| gap > 0) {
+        for gap_start in (0..=new.len()).rev() {
             let moved = self.moved(stage, &|name| match old.iter().position(|it| it == name) {
                 None => Some(name.to_owned()),
-                Some(at) if at < start => Some(new[at].clone()),
-                Some(at) => (at >= start + gap).then(|| new[at - gap].clone()),
+                Some(index) if index < gap_start => Some(new[index].clone()),
+                Some(index) if index < gap_start + gap_length => None,
+                Some(index) => Some(new[index - gap_length].clone()),
             });
-            stories.extend((moved.operations.len() == self.operations.len()).then_some(moved));
-        }
-        for (at, lost) in self.operations.iter().enumerate() {
-            let heirs = stage.operations.iter().filter(|it| it.kind == lost.kind);
-            for heir in heirs.filter(|_| !stage.operations.contains(lost)) {
-                stories.push(self.swapped(stage, &lost.subject, &heir.subject));
-                let operations = replaced(&self.operations, at, heir.clone());
-                stories.push(stage.story(operations, same.choices.clone()));
+            if moved.operations.len() == self.operations.len() {
+                stories.push(moved);
             }
         }
-        stories.push(stage.story(same.operations.clone(), Vec::new()));
-        stories.insert(0, same);
         stories
+    }
+
+    /// Returns candidates in which an operation that `stage` lacks becomes another of its kind:
+    /// once by exchanging their subjects everywhere, and once only in its place, with `choices`.
+    fn with_substitute_operations(&self, stage: &Arc<StoryStage>, choices: &[Choice]) -> Vec<Self> {
+        let mut stories = Vec::new();
+        for (index, operation) in self.operations.iter().enumerate() {
+            if stage.operations.contains(operation) {
+                continue;
+            }
+
+            let possible = stage.operations.iter();
+            for substitute in possible.filter(|it| it.kind == operation.kind) {
+                stories.push(self.swapped(stage, &operation.subject, &substitute.subject));
+                let operations = replaced(&self.operations, index, substitute.clone());
+                stories.push(stage.story(operations, choices.to_vec()));
+            }
+        }
+        stories
+    }
+
+    /// Returns the position of each operation in the lab's list. Lower ranks count as simpler.
+    fn ranks(&self) -> Vec<Option<usize>> {
+        let rank = |operation| self.stage.operations.iter().position(|it| it == operation);
+        self.operations.iter().map(rank).collect()
     }
 
     /// Returns simpler test cases on this cluster: with fewer fixed ties and delays, fewer
@@ -174,11 +221,8 @@ impl LabStory {
         let stage = &self.stage;
         let mut stories = self.with_each_list(chance::simpler(&self.choices, &stage.open));
         stories.extend(self.with_fewer_operations());
-        let ranks = |story: &Self| -> Vec<Option<usize>> {
-            let rank = |it| stage.operations.iter().position(|known| known == it);
-            story.operations.iter().map(rank).collect()
-        };
-        for (at, operation) in self.operations.iter().enumerate() {
+
+        for (index, operation) in self.operations.iter().enumerate() {
             for earlier in stage.operations.iter().take_while(|it| *it != operation) {
                 if earlier.kind == operation.kind {
                     let swapped = self.swapped(stage, &operation.subject, &earlier.subject);
@@ -186,9 +230,13 @@ impl LabStory {
                     // moved a task to the node which a later operation hits may be needless once
                     // the two names are exchanged.
                     stories.extend(swapped.with_fewer_operations());
-                    stories.extend((ranks(&swapped) < ranks(self)).then_some(swapped));
+                    if swapped.ranks() < self.ranks() {
+                        stories.push(swapped);
+                    }
                 }
-                stories.push(self.with_operations(replaced(&self.operations, at, earlier.clone())));
+
+                let operations = replaced(&self.operations, index, earlier.clone());
+                stories.push(self.with_operations(operations));
             }
         }
         stories
@@ -272,8 +320,9 @@ where
         let clusters = self.clusters.new_tree(runner)?;
         // Favor long sequences of operations, because a sequence also tests each of its prefixes.
         let fewest = (0..=self.most).new_tree(runner)?.current();
-        let rest = (vec(any::<Index>(), fewest..=self.most), any::<u64>());
-        let (picks, seed) = rest.new_tree(runner)?.current();
+        let picks_and_seed = (vec(any::<Index>(), fewest..=self.most), any::<u64>());
+        let (picks, seed) = picks_and_seed.new_tree(runner)?.current();
+
         let stage = (self.stage_of)(clusters.current());
         let operations = picked(&stage.operations, &picks);
         let shrinker = StoryShrinker {
@@ -294,7 +343,8 @@ enum ShrinkPhase {
     Operations,
     Seeds,
     Cluster,
-    Rest,
+    /// The choices and the operations together, on the final cluster.
+    Details,
 }
 
 struct StoryShrinker<T, F> {
@@ -309,26 +359,30 @@ where
     F: Fn(ClusterBuilder) -> Arc<StoryStage>,
 {
     fn offer(&mut self, best: &LabStory, is_new: bool) -> Option<Vec<LabStory>> {
-        let mut has_moved = match (self.phase, is_new) {
+        // A phase goes on while it finds simpler cases that fail, and then the next one begins.
+        let mut has_next_cluster = match (self.phase, is_new) {
             (ShrinkPhase::Operations, true) => return Some(best.with_fewer_operations()),
-            (ShrinkPhase::Rest, _) => return is_new.then(|| best.simpler()),
             (ShrinkPhase::Operations, false) | (ShrinkPhase::Seeds, true) => {
                 self.phase = ShrinkPhase::Seeds;
                 return Some(best.with_fewer_seeds());
             }
             (ShrinkPhase::Seeds, false) | (ShrinkPhase::Cluster, true) => self.clusters.simplify(),
             (ShrinkPhase::Cluster, false) => self.clusters.complicate(),
+            (ShrinkPhase::Details, _) => return is_new.then(|| best.simpler()),
         };
+
         // Skip the cluster of `best`, which is already known to fail.
         let best_cluster = format!("{:?}", best.cluster);
-        while has_moved && format!("{:?}", self.clusters.current()) == best_cluster {
-            has_moved = self.clusters.simplify();
+        while has_next_cluster && format!("{:?}", self.clusters.current()) == best_cluster {
+            has_next_cluster = self.clusters.simplify();
         }
-        if has_moved {
+
+        if has_next_cluster {
             self.phase = ShrinkPhase::Cluster;
-            Some(best.candidates_on_cluster(&(self.stage_of)(self.clusters.current())))
+            let stage = (self.stage_of)(self.clusters.current());
+            Some(best.candidates_on_cluster(&stage))
         } else {
-            self.phase = ShrinkPhase::Rest;
+            self.phase = ShrinkPhase::Details;
             Some(best.simpler())
         }
     }
