@@ -3,31 +3,26 @@
 #![doc = include_str!("guide.md")]
 
 mod chance;
-mod command;
-mod describe;
-mod driver;
 mod machines;
-mod node;
+mod model;
 mod placement;
-mod plan;
-mod play;
-mod scene;
-mod service;
 mod shrink;
 mod story;
 
+// For tests of users' own clusters and stacks.
 pub use chance::choices;
-pub use driver::{Driver, run};
 pub use machines::clusters;
-pub use node::{cluster, node};
 pub use placement::{any_clusters, services_on};
-pub use plan::{Plan, PlanStep, operations, plan, plan_with};
-pub use scene::{Scene, StandingTask, TaskGroup, scene, scene_with};
-pub use service::{demanding_service, service};
 pub use story::{LabStory, sequences, stories, stories_on};
 
 pub use crate::tools::cases::{
     DrawnOperation, PlacementCase, PlacementCases, ServiceFeature, placements, placements_on,
+};
+
+// For tests of the model itself.
+pub use model::{
+    Driver, Plan, PlanStep, Scene, StandingTask, TaskGroup, cluster, demanding_service, node,
+    operations, plan, plan_with, run, scene, scene_with, service,
 };
 
 pub use crate::compat::in_tools_strategies::*;
