@@ -9,10 +9,11 @@ use super::decisions::{DecisionKind, SchedulingDecision};
 use super::filters::Pipeline;
 use super::order::OrderKey;
 use super::placement::{Keys, PlacementState, spreads_of};
-use super::tree::{Candidates, DecisionTree};
-use super::view::{SchedulerView, host_ports};
+use super::tree::{DecisionTree, SpreadBranch, SpreadPreference};
+use super::view::{NodeInfo, SchedulerView, host_ports};
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::ids::{IdTexts, NodeId, TaskId};
+use crate::base::time::SimTime;
 use crate::state::chance::{Alike, ChoiceKind, ChoiceSubject, Chooser, Explorer};
 use crate::state::facts::{digest, digest_all};
 use crate::state::model::{ResourceAmounts, Task};
@@ -20,158 +21,132 @@ use crate::state::store::Store;
 
 /// Whether any node can take a task.
 fn has_node(view: &mut SchedulerView, ids: &IdTexts, task: &Task) -> bool {
-    let (pipeline, nodes) = (Pipeline::new(task), view.order().to_vec());
-    let mut known = nodes.into_iter().filter_map(|it| view.node(it));
-    known.any(|it| pipeline.first_failure(view, it, ids).is_none())
+    let pipeline = Pipeline::new(task);
+    let nodes = view.order().to_vec();
+    nodes
+        .into_iter()
+        .filter_map(|node| view.node(node))
+        .any(|info| pipeline.first_failure(view, info, ids).is_none())
 }
 
-/// Arranges the items that have a kind, and puts the others after them.
+/// Lets the search order the items that have a kind, and puts the others after them. Items of one
+/// kind stand for each other.
 fn arrange_some<T>(
     explorer: &mut Explorer,
     items: &mut Vec<T>,
-    mut kind: impl FnMut(&T) -> Option<u64>,
+    mut kind_of: impl FnMut(&Explorer, &T) -> Option<u64>,
 ) {
-    let (mut some, mut others) = (Vec::new(), Vec::new());
+    let mut with_kind = Vec::new();
+    let mut others = Vec::new();
     for item in items.drain(..) {
-        match kind(&item) {
-            Some(kind) => some.push((Alike::of(kind), item)),
+        match kind_of(explorer, &item) {
+            Some(kind) => with_kind.push((Alike::of(kind), item)),
             None => others.push(item),
         }
     }
-    explorer.arrange(&mut some, usize::MAX, false);
-    items.extend(some.into_iter().map(|it| it.1).chain(others));
+
+    explorer.arrange(&mut with_kind, usize::MAX, false);
+    items.extend(with_kind.into_iter().map(|(_, item)| item).chain(others));
 }
 
 impl<O> PlacementState<'_, O> {
-    /// The order of services, of which those that fit nowhere take nothing from the others.
+    /// Arranges the groups of a round. A group that fits nowhere takes nothing from the others, so
+    /// its place does not matter.
     #[inline(never)]
     pub(super) fn arrange_groups(
         &mut self,
         groups: &mut [Vec<Arc<Task>>],
         name: &dyn Fn(&Store, &Vec<Arc<Task>>) -> String,
     ) {
-        let Self {
-            view, ids, chooser, ..
-        } = self;
-        if let Some(explorer) = chooser.chance.explorer().filter(|_| groups.len() > 1) {
-            let mut order: Vec<usize> = (0..groups.len()).collect();
-            arrange_some(explorer, &mut order, |&index| {
-                let first = &groups[index][0];
-                has_node(view, ids, first).then(|| digest(first.id))
-            });
-            chooser.impose(
-                ChoiceKind::ServiceOrder,
-                ChoiceSubject::Swarm,
-                groups,
-                order,
-                name,
-            );
+        if groups.len() <= 1 {
+            return;
         }
+        let Some(explorer) = self.chooser.chance.explorer() else {
+            return;
+        };
+
+        let mut order: Vec<usize> = (0..groups.len()).collect();
+        arrange_some(explorer, &mut order, |_, &index| {
+            let first = &groups[index][0];
+            has_node(self.view, self.ids, first).then(|| digest(first.id))
+        });
+        self.chooser.impose(
+            ChoiceKind::ServiceOrder,
+            ChoiceSubject::Swarm,
+            groups,
+            order,
+            name,
+        );
     }
 
-    /// The order of waiting tasks.
+    /// Arranges the waiting tasks that fit on some node.
     #[inline(never)]
     pub(super) fn arrange_tasks(&mut self, tasks: &mut Vec<Arc<Task>>) {
-        let (
-            Self {
-                view, ids, chooser, ..
-            },
-            count,
-        ) = (self, tasks.len());
-        if let Some(explorer) = chooser.chance.explorer().filter(|_| count > 1) {
-            // Tasks of one service are equal for all filters.
-            let mut fits = FlatMap::new();
-            let kinds = tasks.iter().map(|task| {
-                let fits = *fits
-                    .entry(task.service_id)
-                    .or_insert_with(|| has_node(view, ids, task));
-                fits.then(|| explorer.waiting_kind(chooser.store, task))
-            });
-            let mut kinds = kinds.collect::<Vec<_>>().into_iter();
-            arrange_some(explorer, tasks, |_| kinds.next().flatten());
+        if tasks.len() <= 1 {
+            return;
         }
+        let store = self.chooser.store;
+        let Some(explorer) = self.chooser.chance.explorer() else {
+            return;
+        };
+
+        // Tasks of one service are equal for all filters.
+        let mut fits_by_service = FlatMap::new();
+        arrange_some(explorer, tasks, |explorer, task| {
+            let fits = *fits_by_service
+                .entry(task.service_id)
+                .or_insert_with(|| has_node(self.view, self.ids, task));
+            fits.then(|| explorer.waiting_kind(store, task))
+        });
     }
 
-    /// The order of nodes for a group of equal tasks, or for any tasks.
+    /// Arranges the nodes for a group of equal tasks, or for any tasks if `members` is empty. The
+    /// nodes that cannot run the group's tasks come last.
     #[inline(never)]
     pub(super) fn arrange_nodes(&mut self, ranked: &mut Vec<NodeId>, members: &[Arc<Task>]) {
-        let (store, view) = (self.chooser.store, &*self.view);
+        let store = self.chooser.store;
+        let now = self.now;
         let Some(explorer) = self.chooser.chance.explorer() else {
             return;
         };
         let Some(task) = members.first() else {
-            let kinds: Vec<u64> = ranked
-                .iter()
-                .map(|&it| explorer.node_kind(store, it, self.now))
-                .collect();
-            let mut kinds = kinds.into_iter();
-            return arrange_some(explorer, ranked, |_| kinds.next());
+            arrange_some(explorer, ranked, |explorer, &node| {
+                Some(explorer.node_kind(store, node, now))
+            });
+            return;
         };
-        let (pipeline, spreads) = (Pipeline::new(task), spreads_of(task));
-        let keys = Keys::new(view, task, self.now);
-        let mut leaves: FlatMap<Vec<&str>, Vec<(OrderKey, NodeId)>> = FlatMap::new();
-        ranked.retain(|&node| {
-            let info = view.node(node);
-            let info = info.filter(|it| pipeline.first_failure(view, it, self.ids).is_none());
-            let Some(info) = info else { return true };
-            let leaf = spreads.iter().map(|it| it.value(&info.node)).collect();
-            leaves
-                .entry(leaf)
-                .or_default()
-                .push((keys.key(view, node, 0), node));
-            false
-        });
-        // A leaf that is visited again is sorted again, and then nodes tie that did not at first.
-        let is_revisited = !spreads.is_empty() && members.len() > 1;
-        let mut first = Vec::new();
-        for mut leaf in leaves.into_values() {
-            leaf.order_by_key(|it| it.0);
-            let level = |key: OrderKey| (key.failures(), key.service_tasks());
-            let lowest = leaf.partition_point(|it| level(it.0) == level(leaf[0].0));
-            let is_set = !is_revisited && members.len() <= lowest;
-            let mut left = members.len();
-            for tie in leaf.chunk_by(|a, b| a.0 == b.0 || is_revisited) {
-                let alike = |&(_, node): &(OrderKey, NodeId)| {
-                    let is_open = left > 0 && tie.len() > 1;
-                    let kind = is_open.then(|| {
-                        (
-                            explorer.node_kind(store, node, self.now),
-                            keys.failures_on(node),
-                        )
-                    });
-                    (
-                        Alike {
-                            kind: digest(kind),
-                            group: node.0.into(),
-                        },
-                        node,
-                    )
-                };
-                let mut tie: Vec<_> = tie.iter().map(alike).collect();
-                let count = if is_revisited { usize::MAX } else { left };
-                explorer.decide_for(store, task, |it| it.arrange(&mut tie, count, is_set));
-                left = left.saturating_sub(tie.len());
-                first.extend(tie.into_iter().map(|it| it.1));
-            }
+
+        let group = ExploredGroup {
+            store,
+            now,
+            task,
+            task_count: members.len(),
+            spreads: spreads_of(task),
+            keys: Keys::new(self.view, task, now),
+        };
+        let leaves = group.take_candidates(self.view, self.ids, ranked);
+
+        let mut arranged = Vec::new();
+        for leaf in leaves.into_values() {
+            group.arrange_leaf(explorer, leaf, &mut arranged);
         }
-        ranked.splice(..0, first);
+        ranked.splice(..0, arranged);
     }
 
     /// Tells the search what the orders of a round have come to.
     #[inline(never)]
     pub(super) fn note_decisions(&mut self, decisions: &[SchedulingDecision]) {
         let store = self.chooser.store;
-        let Some(explorer) = self
-            .chooser
-            .chance
-            .explorer()
-            .filter(|it| it.tape.is_pending())
-        else {
+        let Some(explorer) = self.chooser.chance.explorer() else {
             return;
         };
-        let placed = decisions.iter().filter_map(|it| match it.what {
+        if !explorer.tape.is_pending() {
+            return;
+        }
+
+        let placed = decisions.iter().filter_map(|decision| match decision.kind {
             DecisionKind::Assigned { node, .. } => {
-                Some((explorer.waiting_kind(store, &it.task), node))
+                Some((explorer.waiting_kind(store, &decision.task), node))
             }
             DecisionKind::Failed { .. } | DecisionKind::ShutDown => None,
         });
@@ -180,32 +155,132 @@ impl<O> PlacementState<'_, O> {
     }
 }
 
-/// The order of the branches of a spread tree, each with its vertex, of which the first `odd_count`
-/// get a task more.
-#[inline(never)]
-pub(super) fn arrange_branches(
-    chooser: &mut Chooser<'_>,
-    (tree, branches): (&DecisionTree, &[(Box<str>, usize)]),
-    visits: &mut Vec<usize>,
-    odd_count: i64,
-) {
-    let Some(explorer) = chooser.chance.explorer().filter(|_| odd_count > 0) else {
-        return;
-    };
-    let has_nodes = |&visit: &usize| {
-        let vertex = &tree.vertices[branches[visit].1];
-        let is_bare = matches!(&vertex.candidates, Candidates::Few(it) | Candidates::Ordered(it) if it.is_empty());
-        !vertex.branches.is_empty() || !is_bare
-    };
-    if usize::try_from(odd_count)
-        .is_ok_and(|it| it < visits.iter().filter(|it| has_nodes(it)).count())
-    {
-        arrange_some(explorer, visits, |it| has_nodes(it).then_some(*it as u64));
+/// A group of equal tasks, for which a search arranges the nodes.
+struct ExploredGroup<'g> {
+    store: &'g Store,
+    now: SimTime,
+    /// The first task, which stands for all.
+    task: &'g Task,
+    task_count: usize,
+    spreads: Vec<SpreadPreference>,
+    keys: Keys,
+}
+
+/// A node that can run the tasks of a group.
+#[derive(Clone, Copy)]
+struct LeafCandidate {
+    /// The sort key without a rank, so that equally good nodes have equal keys.
+    key: OrderKey,
+    node: NodeId,
+}
+
+impl ExploredGroup<'_> {
+    /// Takes the nodes that pass the filters out of `nodes`, and returns them by the label values
+    /// of their leaf in the spread tree.
+    fn take_candidates<'v>(
+        &self,
+        view: &'v SchedulerView,
+        ids: &IdTexts,
+        nodes: &mut Vec<NodeId>,
+    ) -> FlatMap<Vec<&'v str>, Vec<LeafCandidate>> {
+        let pipeline = Pipeline::new(self.task);
+        let mut leaves: FlatMap<Vec<&str>, Vec<LeafCandidate>> = FlatMap::new();
+        nodes.retain(|&node| {
+            let Some(info) = view.node(node) else {
+                return true;
+            };
+            if pipeline.first_failure(view, info, ids).is_some() {
+                return true;
+            }
+
+            let leaf = self.spreads.iter().map(|it| it.value(&info.node)).collect();
+            let key = self.keys.key(view, node, 0);
+            leaves
+                .entry(leaf)
+                .or_default()
+                .push(LeafCandidate { key, node });
+            false
+        });
+        leaves
+    }
+
+    /// Appends the nodes of a leaf to `arranged`, best first, and lets the search decide the ties.
+    fn arrange_leaf(
+        &self,
+        explorer: &mut Explorer,
+        mut leaf: Vec<LeafCandidate>,
+        arranged: &mut Vec<NodeId>,
+    ) {
+        leaf.order_by_key(|candidate| candidate.key);
+
+        // A leaf that is visited again is sorted again, and then nodes tie that did not at first.
+        // So all its nodes count as one tie.
+        let is_revisited = !self.spreads.is_empty() && self.task_count > 1;
+        // If each task gets a node of its own, it only matters which nodes those are.
+        let is_set = !is_revisited && self.task_count <= emptiest_count(&leaf);
+
+        let mut tasks_left = self.task_count;
+        for tie in leaf.chunk_by(|a, b| a.key == b.key || is_revisited) {
+            let order_matters = tasks_left > 0 && tie.len() > 1;
+            let mut nodes = Vec::with_capacity(tie.len());
+            for &LeafCandidate { node, .. } in tie {
+                // Where the order does not matter, all nodes are of one kind.
+                let kind = digest(order_matters.then(|| self.node_kind(explorer, node)));
+                let group = node.0.into();
+                nodes.push((Alike { kind, group }, node));
+            }
+
+            let place_count = if is_revisited { usize::MAX } else { tasks_left };
+            explorer.decide_for(self.store, self.task, |explorer| {
+                explorer.arrange(&mut nodes, place_count, is_set);
+            });
+            tasks_left = tasks_left.saturating_sub(nodes.len());
+            arranged.extend(nodes.into_iter().map(|(_, node)| node));
+        }
+    }
+
+    /// What exchangeable nodes have in common: their kind, and the recent failures of the service.
+    fn node_kind(&self, explorer: &Explorer, node: NodeId) -> (u64, u32) {
+        let kind = explorer.node_kind(self.store, node, self.now);
+        (kind, self.keys.failures_on(node))
     }
 }
 
-/// The order of tasks that have a node and wait for room on it. It matters only where not all of
-/// them may fit.
+/// How many nodes of a sorted leaf have as few failures and tasks of the service as the best one.
+fn emptiest_count(leaf: &[LeafCandidate]) -> usize {
+    let load = |key: OrderKey| (key.failures(), key.service_tasks());
+    leaf.partition_point(|candidate| load(candidate.key) == load(leaf[0].key))
+}
+
+/// Arranges a pass over the branches of a spread tree, in which the first `remainder` get one task
+/// more. `visits` has indices into `branches`.
+#[inline(never)]
+pub(super) fn arrange_branches(
+    chooser: &mut Chooser<'_>,
+    tree: &DecisionTree,
+    branches: &[SpreadBranch],
+    visits: &mut Vec<usize>,
+    remainder: i64,
+) {
+    if remainder <= 0 {
+        return;
+    }
+    let Some(explorer) = chooser.chance.explorer() else {
+        return;
+    };
+
+    // The order only matters if the remainder is too small for all branches that have nodes.
+    let has_nodes = |index: usize| !tree.vertices[branches[index].vertex].is_empty_leaf();
+    let rival_count = visits.iter().filter(|&&index| has_nodes(index)).count();
+    if usize::try_from(remainder).is_ok_and(|remainder| remainder < rival_count) {
+        arrange_some(explorer, visits, |_, &index| {
+            has_nodes(index).then_some(index as u64)
+        });
+    }
+}
+
+/// Arranges the tasks that have a node and wait for room on it. Their order only matters on a node
+/// where not all of them may fit.
 #[inline(never)]
 pub(super) fn arrange_preassigned(
     chooser: &mut Chooser<'_>,
@@ -215,30 +290,37 @@ pub(super) fn arrange_preassigned(
     let Some(explorer) = chooser.chance.explorer() else {
         return;
     };
+
     let mut by_node: FlatMap<Option<NodeId>, Vec<&Arc<Task>>> = FlatMap::new();
-    for task in order.iter().filter_map(|&it| view.known_task(it)) {
+    for task in order.iter().filter_map(|&id| view.known_task(id)) {
         by_node.entry(task.node_id).or_default().push(task);
     }
-    for (node, mut tasks) in by_node {
-        let Some(info) = node.and_then(|it| view.node(it)) else {
-            continue;
-        };
-        let reserved = tasks.iter().map(|it| &it.spec.resources.reservations);
-        let is_short = !ResourceAmounts::fit(
-            reserved,
-            (info.available_cpu_nano, info.available_memory_bytes),
-        );
-        tasks.retain(|it| {
-            is_short && !it.spec.resources.reservations.is_empty()
-                || host_ports(it).next().is_some()
-        });
-        let ports: Vec<_> = tasks.iter().flat_map(|it| host_ports(it)).collect();
-        if is_short || (1..ports.len()).any(|at| ports[..at].contains(&ports[at])) {
-            let mut rivals: Vec<TaskId> = tasks.iter().map(|it| it.id).collect();
-            arrange_some(explorer, &mut rivals, |it| Some(it.0.into()));
+
+    for (node, tasks) in by_node {
+        if let Some(info) = node.and_then(|id| view.node(id))
+            && let Some(mut rivals) = rivals_on(info, tasks)
+        {
+            arrange_some(explorer, &mut rivals, |_, task| Some(task.0.into()));
             explorer.tape.note_effect(|| digest(&rivals));
-            order.retain(|it| !rivals.contains(it));
+            order.retain(|task| !rivals.contains(task));
             order.append(&mut rivals);
         }
     }
+}
+
+/// The tasks that compete for the resources or the host ports of a node. None if there are enough
+/// resources and no two tasks want the same port.
+fn rivals_on(info: &NodeInfo, mut tasks: Vec<&Arc<Task>>) -> Option<Vec<TaskId>> {
+    let reservations = tasks.iter().map(|task| &task.spec.resources.reservations);
+    let available = (info.available_cpu_nano, info.available_memory_bytes);
+    let lacks_resources = !ResourceAmounts::fit(reservations, available);
+    tasks.retain(|task| {
+        let competes = lacks_resources && !task.spec.resources.reservations.is_empty();
+        competes || host_ports(task).next().is_some()
+    });
+
+    let ports: Vec<_> = tasks.iter().flat_map(|task| host_ports(task)).collect();
+    let is_repeated_port = |index: usize| ports[..index].contains(&ports[index]);
+    let has_conflict = lacks_resources || (1..ports.len()).any(is_repeated_port);
+    has_conflict.then(|| tasks.iter().map(|task| task.id).collect())
 }

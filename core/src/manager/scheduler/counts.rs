@@ -12,6 +12,8 @@ pub(super) enum CountsByNode {
 
 /// A map entry takes about as much memory as this many array elements.
 const ELEMENTS_PER_ENTRY: usize = 8;
+/// A map stays one until it takes the memory of an array with at least this many elements.
+const DENSE_LENGTH_MIN: usize = 64;
 
 impl Default for CountsByNode {
     fn default() -> Self {
@@ -28,11 +30,10 @@ impl CountsByNode {
         }
     }
 
-    /// Adds or subtracts one; `width` is the number of nodes.
-    pub(super) fn change(&mut self, node: NodeId, up: bool, width: usize) {
+    /// Adds one to the count of a node. `width` is the length that an array of all nodes has.
+    pub(super) fn increment(&mut self, node: NodeId, width: usize) {
         if let Self::Sparse(map) = self
-            && up
-            && map.len() * ELEMENTS_PER_ENTRY >= width.max(64)
+            && map.len() * ELEMENTS_PER_ENTRY >= width.max(DENSE_LENGTH_MIN)
         {
             let mut array = vec![0; width];
             for (&node, &count) in map.iter() {
@@ -40,21 +41,29 @@ impl CountsByNode {
             }
             *self = Self::Dense(array);
         }
+
         match self {
-            Self::Sparse(map) => {
-                let count = map.entry(node).or_insert(0);
-                *count = if up { *count + 1 } else { *count - 1 };
-                if *count == 0 {
-                    map.remove(&node);
-                }
-            }
+            Self::Sparse(map) => *map.entry(node).or_insert(0) += 1,
             Self::Dense(array) => {
                 if node.index() >= array.len() {
                     array.resize(width.max(node.index() + 1), 0);
                 }
-                let count = &mut array[node.index()];
-                *count = if up { *count + 1 } else { *count - 1 };
+                array[node.index()] += 1;
             }
+        }
+    }
+
+    /// Takes back an increment.
+    pub(super) fn decrement(&mut self, node: NodeId) {
+        match self {
+            Self::Sparse(map) => {
+                let count = map.entry(node).or_insert(0);
+                *count -= 1;
+                if *count == 0 {
+                    map.remove(&node);
+                }
+            }
+            Self::Dense(array) => array[node.index()] -= 1,
         }
     }
 

@@ -10,6 +10,7 @@ use super::placement::{Claims, PlacedTask};
 use super::view::SchedulerView;
 use super::{MESSAGE_ASSIGNED, MESSAGE_CONFIRMED};
 use crate::base::ids::{NodeId, TaskId, VolumeId};
+use crate::base::time::SimTime;
 use crate::state::context::Context;
 use crate::state::model::{
     GenericResource, Task, TaskState, Text, VolumeAttachment, VolumeAvailability,
@@ -22,7 +23,7 @@ use crate::state::store::{Store, Transaction};
 pub(super) struct SchedulingDecision {
     /// The task when the decision was made.
     pub(super) task: Arc<Task>,
-    pub(super) what: DecisionKind,
+    pub(super) kind: DecisionKind,
 }
 
 /// The kinds of decisions.
@@ -41,16 +42,48 @@ pub(super) enum DecisionKind {
     ShutDown,
 }
 
+impl DecisionKind {
+    #[inline]
+    fn apply_to(&self, task: &mut Task, now: SimTime) {
+        task.status.timestamp = now;
+        match self {
+            Self::Assigned {
+                node,
+                claims,
+                is_preassigned,
+            } => {
+                task.node_id = Some(*node);
+                task.status.state = TaskState::Assigned;
+                task.status.message = message(*is_preassigned);
+                task.status.err = Text::EMPTY;
+
+                if let Some(claims) = claims {
+                    task.assigned_generic_resources.clone_from(&claims.generic);
+                    task.volumes.clone_from(&claims.volumes);
+                } else {
+                    task.assigned_generic_resources.clear();
+                    task.volumes.clear();
+                }
+            }
+            Self::Failed { err } => task.status.err = err.clone(),
+            Self::ShutDown => {
+                task.status.state = TaskState::Shutdown;
+                task.status.err = Text::EMPTY;
+            }
+        }
+    }
+}
+
 impl SchedulingDecision {
     pub(super) fn assigned(placed: PlacedTask) -> Self {
-        let what = DecisionKind::Assigned {
+        let kind = DecisionKind::Assigned {
             node: placed.node,
             claims: placed.claims,
             is_preassigned: false,
         };
         Self {
             task: placed.task,
-            what,
+            kind,
         }
     }
 
@@ -60,39 +93,39 @@ impl SchedulingDecision {
         generic: Vec<GenericResource>,
         volumes: Vec<VolumeAttachment>,
     ) -> Self {
-        let what = DecisionKind::Assigned {
+        let kind = DecisionKind::Assigned {
             node,
             claims: Claims::new(generic, volumes),
             is_preassigned: true,
         };
         Self {
             task: Arc::clone(task),
-            what,
+            kind,
         }
     }
 
     pub(super) fn failed(task: &Arc<Task>, err: Text) -> Self {
         Self {
             task: Arc::clone(task),
-            what: DecisionKind::Failed { err },
+            kind: DecisionKind::Failed { err },
         }
     }
 
     pub(super) fn shut_down(task: &Arc<Task>) -> Self {
         Self {
             task: Arc::clone(task),
-            what: DecisionKind::ShutDown,
+            kind: DecisionKind::ShutDown,
         }
     }
 
     pub(super) fn is_assigned(&self) -> bool {
-        matches!(self.what, DecisionKind::Assigned { .. })
+        matches!(self.kind, DecisionKind::Assigned { .. })
     }
 
     /// Whether writing the decision would change the stored task.
-    fn is_news(&self, stored: &Task) -> bool {
+    fn would_change(&self, stored: &Task) -> bool {
         let status = &stored.status;
-        match &self.what {
+        match &self.kind {
             DecisionKind::Assigned { is_preassigned, .. } => {
                 status.state != TaskState::Assigned
                     || status.message != message(*is_preassigned)
@@ -146,7 +179,7 @@ pub(super) fn apply(
                     applied.assigned.push(decision.task.id);
                 }
             }
-            DecisionResult::NoNews => {
+            DecisionResult::Unchanged => {
                 // The store already has this assignment, so the view keeps it too.
                 if !decision.is_assigned() {
                     applied.dropped.push(decision);
@@ -160,9 +193,10 @@ pub(super) fn apply(
     applied
 }
 
+/// What has become of a decision; [`Applied`] describes the cases.
 enum DecisionResult {
     Written,
-    NoNews,
+    Unchanged,
     Refused,
     Missing,
 }
@@ -176,55 +210,33 @@ fn write(
     let Some(stored) = tx.store().task(id) else {
         return DecisionResult::Missing;
     };
-    if !decision.is_news(stored) {
-        return DecisionResult::NoNews;
+    if !decision.would_change(stored) {
+        return DecisionResult::Unchanged;
     }
-    if stored.status.state >= TaskState::Assigned && !knows_node(tx.store(), view, decision) {
+    // A task beyond PENDING is only changed if its node has not changed since the decision.
+    if stored.status.state >= TaskState::Assigned && !is_node_unchanged(tx.store(), view, decision)
+    {
         return DecisionResult::Refused;
     }
-    let now = tx.now();
-    match &decision.what {
-        DecisionKind::Assigned {
-            node,
-            claims,
-            is_preassigned,
-        } => {
-            if let Some(claims) = claims
-                && !publish_volumes(tx, &claims.volumes, *node)
-            {
-                return DecisionResult::Refused;
-            }
-            tx.update_task(id, |task| {
-                task.node_id = Some(*node);
-                (task.assigned_generic_resources, task.volumes) = (claims.as_ref())
-                    .map(|claims| (claims.generic.clone(), claims.volumes.clone()))
-                    .unwrap_or_default();
-                task.status.state = TaskState::Assigned;
-                task.status.timestamp = now;
-                task.status.message = message(*is_preassigned);
-                task.status.err = Text::EMPTY;
-            });
-        }
-        DecisionKind::Failed { err } => {
-            tx.update_task(id, |task| {
-                task.status.timestamp = now;
-                task.status.err = err.clone();
-            });
-        }
-        DecisionKind::ShutDown => {
-            tx.update_task(id, |task| {
-                task.status.timestamp = now;
-                task.status.state = TaskState::Shutdown;
-                task.status.err = Text::EMPTY;
-            });
-        }
+
+    if let DecisionKind::Assigned {
+        node,
+        claims: Some(claims),
+        ..
+    } = &decision.kind
+        && !publish_volumes(tx, &claims.volumes, *node)
+    {
+        return DecisionResult::Refused;
     }
+
+    let now = tx.now();
+    tx.update_task(id, |task| decision.kind.apply_to(task, now));
     DecisionResult::Written
 }
 
-/// A task beyond PENDING is only changed if its node has not changed since the decision.
-fn knows_node(store: &Store, view: &SchedulerView, decision: &SchedulingDecision) -> bool {
-    let node = match &decision.what {
+/// Whether the view has the stored version of the node that a decision is about.
+fn is_node_unchanged(store: &Store, view: &SchedulerView, decision: &SchedulingDecision) -> bool {
+    let node = match &decision.kind {
         DecisionKind::Assigned { node, .. } => Some(*node),
         _ => decision.task.node_id,
     };
@@ -244,6 +256,7 @@ fn publish_volumes(tx: &mut Transaction<'_>, volumes: &[VolumeAttachment], node:
     if !volumes.iter().all(|attachment| is_usable(attachment.id)) {
         return false;
     }
+
     for attachment in volumes {
         let is_published = tx.store().volume(attachment.id).is_some_and(|volume| {
             volume
@@ -270,7 +283,7 @@ pub(super) fn undo(view: &mut SchedulerView, decision: &SchedulingDecision) {
         claims,
         is_preassigned,
         ..
-    } = &decision.what
+    } = &decision.kind
     {
         view.remove_task(&decision.task);
         if let Some(claims) = claims
@@ -288,28 +301,30 @@ pub(super) fn release_unused_volumes(context: &mut Context, view: &SchedulerView
     if view.volumes().is_empty() {
         return;
     }
+
     let now = context.now;
     let mut batch = context.store.batch(now);
     for id in view.volumes().ids() {
-        batch.update(|tx| {
-            let is_idle = |status: &VolumePublishStatus| {
-                status.state == VolumePublishState::Published
-                    && !view.volumes().is_used_on(id, status.node_id)
-            };
-            let has_idle = tx
-                .store()
-                .volume(id)
-                .is_some_and(|volume| volume.publish_status.iter().any(is_idle));
-            if has_idle {
-                tx.update_volume(id, |volume| {
-                    for status in &mut volume.publish_status {
-                        if is_idle(status) {
-                            status.state = VolumePublishState::PendingNodeUnpublish;
-                        }
-                    }
-                });
-            }
-        });
+        batch.update(|tx| unpublish_where_unused(tx, view, id));
     }
     batch.commit();
+}
+
+fn unpublish_where_unused(tx: &mut Transaction<'_>, view: &SchedulerView, id: VolumeId) {
+    let is_unused = |status: &VolumePublishStatus| {
+        status.state == VolumePublishState::Published
+            && !view.volumes().is_used_on(id, status.node_id)
+    };
+    let volume = tx.store().volume(id);
+    if !volume.is_some_and(|volume| volume.publish_status.iter().any(is_unused)) {
+        return;
+    }
+
+    tx.update_volume(id, |volume| {
+        for status in &mut volume.publish_status {
+            if is_unused(status) {
+                status.state = VolumePublishState::PendingNodeUnpublish;
+            }
+        }
+    });
 }

@@ -19,8 +19,9 @@ pub fn has_enough(available: &[GenericResource], request: &GenericRequest) -> bo
 
 /// The available amount of a kind: the value, or the number of named units.
 pub fn amount(available: &[GenericResource], kind: &str) -> i64 {
-    let of_kind = available.iter().filter(|resource| resource.kind() == kind);
-    of_kind
+    available
+        .iter()
+        .filter(|resource| resource.kind() == kind)
         .map(|resource| match resource {
             GenericResource::Discrete { value, .. } => *value,
             GenericResource::Named { .. } => 1,
@@ -36,63 +37,70 @@ pub fn claim(
 ) -> Vec<GenericResource> {
     let mut taken = Vec::new();
     for request in requests {
-        let mut is_present = false;
-        let mut named = 0;
-        for resource in available
-            .iter()
-            .filter(|resource| resource.kind() == request.kind)
-        {
-            is_present = true;
-            match resource {
-                GenericResource::Discrete { kind, value } => {
-                    if *value >= request.value && request.value != 0 {
-                        let (kind, value) = (kind.clone(), request.value);
-                        taken.push(GenericResource::Discrete { kind, value });
-                    }
-                    break;
-                }
-                GenericResource::Named { .. } => {
-                    taken.push(resource.clone());
-                    named += 1;
-                    // A request for 0 never stops the loop, so it takes all named units, as
-                    // upstream.
-                    if named == request.value {
-                        break;
-                    }
-                }
-            }
-        }
-        if !is_present {
+        if !available.iter().any(|it| it.kind() == request.kind) {
             return Vec::new();
         }
+        select(available, request, &mut taken);
     }
+
     consume(available, &taken);
     taken
 }
 
-/// Removes the resources that a task holds from the available ones.
-pub fn consume(available: &mut Vec<GenericResource>, taken: &[GenericResource]) {
-    for gone in taken {
-        match gone {
-            GenericResource::Discrete {
-                kind: gone_kind,
-                value: gone_value,
-            } => {
-                let found = available.iter_mut().find_map(|resource| match resource {
-                    GenericResource::Discrete { kind, value } if kind == gone_kind => Some(value),
-                    _ => None,
-                });
-                if let Some(value) = found {
-                    *value -= gone_value;
+/// Adds to `taken` what a request gets: its amount if there is that much, or the first named units.
+fn select(
+    available: &[GenericResource],
+    request: &GenericRequest,
+    taken: &mut Vec<GenericResource>,
+) {
+    let mut named_count = 0;
+    for resource in available.iter().filter(|it| it.kind() == request.kind) {
+        match resource {
+            GenericResource::Discrete { kind, value } => {
+                if *value >= request.value && request.value != 0 {
+                    taken.push(GenericResource::Discrete {
+                        kind: kind.clone(),
+                        value: request.value,
+                    });
                 }
-                available.retain(|resource| match resource {
-                    GenericResource::Discrete { kind, value } => kind != gone_kind || *value > 0,
-                    GenericResource::Named { .. } => true,
-                });
+                return;
             }
-            GenericResource::Named { .. } => available.retain(|resource| resource != gone),
+            GenericResource::Named { .. } => {
+                taken.push(resource.clone());
+                named_count += 1;
+                // A request for 0 never stops the loop, so it takes all named units, as upstream.
+                if named_count == request.value {
+                    return;
+                }
+            }
         }
     }
+}
+
+/// Removes the resources that a task holds from the available ones.
+pub fn consume(available: &mut Vec<GenericResource>, taken: &[GenericResource]) {
+    for held in taken {
+        match held {
+            GenericResource::Discrete { kind, value } => subtract(available, kind, *value),
+            GenericResource::Named { .. } => available.retain(|resource| resource != held),
+        }
+    }
+}
+
+/// Lowers the available amount of a kind, and drops the kind if nothing is left.
+fn subtract(available: &mut Vec<GenericResource>, held_kind: &str, held_amount: i64) {
+    let amount = available.iter_mut().find_map(|resource| match resource {
+        GenericResource::Discrete { kind, value } if kind == held_kind => Some(value),
+        _ => None,
+    });
+    if let Some(amount) = amount {
+        *amount -= held_amount;
+    }
+
+    available.retain(|resource| match resource {
+        GenericResource::Discrete { kind, value } => kind != held_kind || *value > 0,
+        GenericResource::Named { .. } => true,
+    });
 }
 
 /// Returns resources to the available ones, then adjusts these to the node's description.
@@ -101,58 +109,60 @@ pub fn reclaim(
     described: &[GenericResource],
     taken: Vec<GenericResource>,
 ) {
-    for back in taken {
-        match &back {
-            GenericResource::Discrete {
-                kind: back_kind,
-                value: back_value,
-            } => {
-                match available
-                    .iter_mut()
-                    .find(|resource| resource.kind() == back_kind)
-                {
-                    Some(GenericResource::Discrete { value, .. }) => *value += back_value,
-                    Some(GenericResource::Named { .. }) => {}
-                    None => available.push(back),
-                }
-            }
-            GenericResource::Named { .. } => available.push(back),
+    for held in taken {
+        let GenericResource::Discrete {
+            kind,
+            value: amount,
+        } = &held
+        else {
+            available.push(held);
+            continue;
+        };
+        match available.iter_mut().find(|it| it.kind() == kind) {
+            Some(GenericResource::Discrete { value, .. }) => *value += amount,
+            Some(GenericResource::Named { .. }) => {}
+            None => available.push(held),
         }
     }
+
     sanitize(available, described);
 }
 
 /// Upstream: `sanitize`. Drops kinds that the node no longer describes. If it describes less of a
 /// kind or in another form, the description replaces what is available.
 fn sanitize(available: &mut Vec<GenericResource>, described: &[GenericResource]) {
-    let of_kind = |kind: &str| -> Vec<&GenericResource> {
-        described
-            .iter()
-            .filter(|resource| resource.kind() == kind)
-            .collect()
-    };
+    use GenericResource::{Discrete, Named};
+
     let mut kept = Vec::new();
-    let mut appended: Vec<GenericResource> = Vec::new();
+    let mut replacements: Vec<GenericResource> = Vec::new();
     for resource in available.drain(..) {
-        let described = of_kind(resource.kind());
-        match (&resource, described.first()) {
-            (_, None) => {}
-            (
-                GenericResource::Discrete { value, .. },
-                Some(GenericResource::Discrete { value: most, .. }),
-            ) if value <= most => kept.push(resource),
-            (GenericResource::Named { .. }, Some(GenericResource::Named { .. })) => {
-                if described.contains(&&resource) {
+        let of_kind: Vec<&GenericResource> = described
+            .iter()
+            .filter(|offer| offer.kind() == resource.kind())
+            .collect();
+        let Some(first_of_kind) = of_kind.first() else {
+            continue;
+        };
+
+        match (&resource, first_of_kind) {
+            (Discrete { value, .. }, Discrete { value: total, .. }) if value <= total => {
+                kept.push(resource);
+            }
+            (Named { .. }, Named { .. }) => {
+                if of_kind.contains(&&resource) {
                     kept.push(resource);
                 }
             }
+            // The node describes less of this kind, or in the other form.
             _ => {
-                if !appended.iter().any(|other| other.kind() == resource.kind()) {
-                    appended.extend(described.into_iter().cloned());
+                let is_replaced = replacements.iter().any(|it| it.kind() == resource.kind());
+                if !is_replaced {
+                    replacements.extend(of_kind.into_iter().cloned());
                 }
             }
         }
     }
-    kept.append(&mut appended);
+
+    kept.append(&mut replacements);
     *available = kept;
 }

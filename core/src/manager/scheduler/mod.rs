@@ -6,7 +6,7 @@
 //!
 //! - [`view`]: its view of nodes and tasks. [`order`]: compares nodes. [`filters`]: which nodes can
 //!   run a task. `tree` and [`placement`]: distribute a group of tasks. `one_off`: tasks without a
-//!   group.
+//!   group. `round`: goes through all waiting tasks.
 //! - [`generic`], [`volumes`]: accounting of generic resources and cluster volumes.
 //! - `decisions`: writes to the store. [`explain`]: explains decisions.
 //!
@@ -30,14 +30,15 @@ mod decisions;
 mod one_off;
 mod queue;
 mod realistic;
+mod round;
 pub(crate) mod tree;
 mod wishes;
 
 use std::sync::Arc;
 
-use crate::base::collections::{BTreeSet, FlatMap, StableSort as _};
+use crate::base::collections::{BTreeSet, StableSort as _};
 use crate::base::go_map::GoMap;
-use crate::base::ids::{IdTexts, ServiceId, TaskId};
+use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::rng::Stream;
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::state::chance::{ChoiceKind, ChoiceSubject, Chooser};
@@ -47,8 +48,7 @@ use crate::state::facts::{HasStateFacts, StateFacts, digest_all};
 use crate::state::model::{Node, Task, TaskState, Text, Volume};
 use crate::state::store::{Change, Delta, Store};
 use decisions::SchedulingDecision;
-use one_off::OneOffs;
-use placement::{Observer, PlacementState, Unobserved};
+use placement::Unobserved;
 use queue::TaskQueue;
 use view::SchedulerView;
 
@@ -70,9 +70,10 @@ pub struct Scheduler {
     /// Tasks without a node, waiting for the next round (`unassignedTasks`).
     queue: TaskQueue,
     /// Pending tasks that already have a node, waiting to be confirmed (`pendingPreassignedTasks`).
-    pre_pending: BTreeSet<TaskId>,
+    pending_preassigned: BTreeSet<TaskId>,
     /// Tasks that have ever been preassigned (`preassignedTasks`).
-    pre_ever: BTreeSet<TaskId>,
+    ever_preassigned: BTreeSet<TaskId>,
+    /// Something has changed that makes another attempt for the queued tasks worthwhile.
     is_tick_required: bool,
     debounce: Option<Debounce>,
     is_timer_armed: bool,
@@ -111,20 +112,22 @@ impl Scheduler {
         for node in store.nodes() {
             scheduler.view.set_node(node);
         }
+
         for task in store.tasks() {
             let state = task.status.state;
-            let is_over = state < TaskState::Pending || state > TaskState::Running;
-            if is_over || (state == TaskState::Pending && !task.is_wanted()) {
+            let is_relevant = (TaskState::Pending..=TaskState::Running).contains(&state);
+            if !is_relevant || (state == TaskState::Pending && !task.is_wanted()) {
                 continue;
             }
+
             scheduler.view.remember_task(Arc::clone(task));
             match task.node_id {
                 None => {
                     scheduler.queue.insert(task.id);
                 }
                 Some(_) if state == TaskState::Pending => {
-                    scheduler.pre_ever.insert(task.id);
-                    scheduler.pre_pending.insert(task.id);
+                    scheduler.ever_preassigned.insert(task.id);
+                    scheduler.pending_preassigned.insert(task.id);
                 }
                 Some(node) => {
                     scheduler.view.add_task(node, task);
@@ -145,7 +148,7 @@ impl Scheduler {
         &mut self,
         service: Option<ServiceId>,
         spec_version: u64,
-        node: crate::base::ids::NodeId,
+        node: NodeId,
         at: SimTime,
     ) {
         self.view.record_failure((service, spec_version), node, at);
@@ -156,8 +159,8 @@ impl Scheduler {
         self.queue.to_vec().into_iter()
     }
 
-    /// Whether a task is waiting for a node. A pending task that is not is never retried: no node
-    /// fitted it after its service had been updated (upstream's `noSuitableNode`).
+    /// Whether a task is waiting for a node. A pending task outside of the queue is never retried:
+    /// no node fitted it after its service had been updated (upstream's `noSuitableNode`).
     pub fn is_queued(&self, task: TaskId) -> bool {
         self.queue.contains(task)
     }
@@ -189,6 +192,7 @@ impl Scheduler {
             self.round(context);
             return;
         }
+
         self.debounce = Some(Debounce {
             started_at,
             due_at: context.now + COMMIT_DEBOUNCE_GAP_NS,
@@ -211,6 +215,7 @@ impl Scheduler {
             context.queue.push(debounce.due_at, Event::SchedulerRound);
             return;
         }
+
         self.debounce = None;
         self.round(context);
     }
@@ -243,8 +248,8 @@ impl Scheduler {
                 true
             }
             Some(_) if task.status.state == TaskState::Pending => {
-                self.pre_ever.insert(task.id);
-                self.pre_pending.insert(task.id);
+                self.ever_preassigned.insert(task.id);
+                self.pending_preassigned.insert(task.id);
                 false
             }
             Some(node) => {
@@ -260,28 +265,37 @@ impl Scheduler {
             return false;
         }
         if state > TaskState::Running {
-            let Some(old) = self.view.known_task(task.id).cloned() else {
-                return false;
-            };
-            let is_failure = matches!(state, TaskState::Failed | TaskState::Rejected);
-            if is_failure
-                && old.status.state != state
-                && !self.pre_ever.contains(&task.id)
-                && let Some(node) = task.node_id
-            {
-                let version = task.spec_version.map_or(0, |version| version.index);
-                self.view
-                    .record_failure((task.service_id, version), node, now);
-            }
-            self.forget(&old);
-            return true;
+            return self.task_ended(task, now);
         }
+
         let is_waiting = task.node_id.is_none() || state == TaskState::Pending;
         if is_waiting && let Some(old) = self.view.known_task(task.id).cloned() {
             self.forget(&old);
         }
         self.view.remember_task(Arc::clone(task));
         self.register(task)
+    }
+
+    fn task_ended(&mut self, task: &Task, now: SimTime) -> bool {
+        let Some(old) = self.view.known_task(task.id).cloned() else {
+            return false;
+        };
+
+        // A failure is only held against a node that the scheduler has chosen itself.
+        let state = task.status.state;
+        let is_new_failure =
+            matches!(state, TaskState::Failed | TaskState::Rejected) && old.status.state != state;
+        if is_new_failure
+            && !self.ever_preassigned.contains(&task.id)
+            && let Some(node) = task.node_id
+        {
+            let version = task.spec_version.map_or(0, |version| version.index);
+            self.view
+                .record_failure((task.service_id, version), node, now);
+        }
+
+        self.forget(&old);
+        true
     }
 
     fn task_deleted(&mut self, task: &Arc<Task>) -> bool {
@@ -293,8 +307,8 @@ impl Scheduler {
     /// Removes a task from the view and frees its resources. Returns whether it held any.
     fn forget(&mut self, task: &Arc<Task>) -> bool {
         self.view.forget_task(task.id);
-        self.pre_ever.remove(&task.id);
-        self.pre_pending.remove(&task.id);
+        self.ever_preassigned.remove(&task.id);
+        self.pending_preassigned.remove(&task.id);
         if !task.volumes.is_empty() {
             self.view.volumes_mut().release(task);
         }
@@ -332,37 +346,42 @@ impl Scheduler {
 impl Scheduler {
     /// Confirms tasks that already have a node, if the node can run them.
     fn process_preassigned(&mut self, context: &mut Context) {
-        if self.pre_pending.is_empty() {
+        if self.pending_preassigned.is_empty() {
             return;
         }
+
         let mut order = self.preassigned(context);
         let (mut chooser, streams) = context.chooser();
         self.order_preassigned(&mut order, &mut chooser, &mut streams.ties);
-        let decisions: Vec<SchedulingDecision> = order
-            .into_iter()
-            .filter_map(|id| {
-                let task = self.view.known_task(id).cloned()?;
-                if context.watched_task == Some(id) {
-                    self.watched_decision = self.explain_preassigned(context, id).map(Box::new);
-                }
-                self.try_preassigned(context, &task)
-            })
-            .collect();
-        let confirmed = decisions::apply(context, &mut self.view, decisions);
-        for id in confirmed.assigned {
-            self.pre_pending.remove(&id);
+
+        let mut decisions = Vec::new();
+        for id in order {
+            let Some(task) = self.view.known_task(id).cloned() else {
+                continue;
+            };
+            if context.watched_task == Some(id) {
+                self.watched_decision = self.explain_preassigned(context, id).map(Box::new);
+            }
+            if let Some(decision) = self.try_preassigned(context, &task) {
+                decisions.push(decision);
+            }
         }
-        for decision in confirmed.dropped.into_iter().chain(confirmed.failed) {
+
+        let applied = decisions::apply(context, &mut self.view, decisions);
+        for id in applied.assigned {
+            self.pending_preassigned.remove(&id);
+        }
+        for decision in applied.dropped.into_iter().chain(applied.failed) {
             decisions::undo(&mut self.view, &decision);
         }
-        for task in confirmed.missing {
+        for task in applied.missing {
             self.forget(&task);
         }
     }
 
     /// The tasks that wait to be confirmed, by age or as in a recording.
     fn preassigned(&self, context: &Context) -> Vec<TaskId> {
-        let mut order: Vec<TaskId> = self.pre_pending.iter().copied().collect();
+        let mut order: Vec<TaskId> = self.pending_preassigned.iter().copied().collect();
         if let Some(followed) = &context.followed {
             order.order_by_key(|&id| {
                 let task = self.view.known_task(id);
@@ -373,7 +392,8 @@ impl Scheduler {
         order
     }
 
-    /// Upstream goes through a map, so any of them can get the room that only one has.
+    /// Chooses the order of preassigned tasks. Upstream takes them from a map, so if a node has
+    /// room for only one, any of them can get it.
     fn order_preassigned(
         &self,
         order: &mut Vec<TaskId>,
@@ -396,6 +416,7 @@ impl Scheduler {
         );
     }
 
+    /// Decides whether the node of a preassigned task can run it, and if so counts the task there.
     fn try_preassigned(
         &mut self,
         context: &Context,
@@ -404,6 +425,7 @@ impl Scheduler {
         let node = task.node_id?;
         // The node is not known yet: no decision, and no error.
         let info = self.view.node(node)?;
+
         let mut pipeline = filters::Pipeline::new(task);
         if !pipeline.process(&self.view, info, &context.ids) {
             return Some(SchedulingDecision::failed(task, pipeline.explain().into()));
@@ -412,6 +434,7 @@ impl Scheduler {
             Ok(volumes) => volumes,
             Err(error) => return Some(SchedulingDecision::failed(task, error.into())),
         };
+
         let generic = self.view.add_task(node, task).unwrap_or_default();
         Some(SchedulingDecision::confirmed(task, node, generic, volumes))
     }
@@ -432,133 +455,23 @@ impl Scheduler {
             now: context.now,
         };
         let ties = &mut context.streams.ties;
-        let (decisions, uneven) = self.decide(chooser, ties, &context.ids, &mut Unobserved);
-        for service in uneven
-            .into_iter()
-            .filter_map(|id| context.store.service(id))
-        {
-            let bug = EngineBug::SpreadHangsScheduler;
-            (context.incidents).note_trigger(bug, service.id, service.name());
+        let round = self.decide(chooser, ties, &context.ids, &mut Unobserved);
+        for id in round.unconverged {
+            if let Some(service) = context.store.service(id) {
+                let bug = EngineBug::SpreadHangsScheduler;
+                context.incidents.note_trigger(bug, id, service.name());
+            }
         }
-        let outcome = decisions::apply(context, &mut self.view, decisions);
+
+        let applied = decisions::apply(context, &mut self.view, round.decisions);
         decisions::release_unused_volumes(context, &self.view);
-        for task in outcome.missing {
+        for task in applied.missing {
             self.forget(&task);
         }
-        for decision in outcome.failed {
+        for decision in applied.failed {
             decisions::undo(&mut self.view, &decision);
             self.queue.insert(decision.task.id);
         }
-    }
-
-    /// Decides about all waiting tasks. Placements are applied to the view, but nothing is written
-    /// to the store. Also returns the services whose spread has come to no end.
-    fn decide<'p>(
-        &'p mut self,
-        chooser: Chooser<'p>,
-        ties: &'p mut Stream,
-        ids: &'p IdTexts,
-        observer: &'p mut impl Observer,
-    ) -> (Vec<SchedulingDecision>, Vec<ServiceId>) {
-        let (store, now) = (chooser.store, chooser.now);
-        let (mut groups, mut one_offs) = self.drain_queue();
-        let service_name = |store: &Store, group: &Vec<Arc<Task>>| {
-            ChoiceSubject::Service(group[0].service_id).name(store)
-        };
-        let task_name = |store: &Store, task: &Arc<Task>| store.task_name(task);
-        let all = ChoiceSubject::Swarm;
-        let mut decisions = Vec::with_capacity(one_offs.len());
-        let mut placement = PlacementState {
-            view: &mut self.view,
-            node_map: self.node_map.as_ref(),
-            ids,
-            chooser,
-            ties,
-            now,
-            observer,
-            unconverged: Vec::new(),
-        };
-        let is_explored = placement.chooser.chance.is_explored();
-        if is_explored {
-            placement.arrange_groups(&mut groups, &service_name);
-            placement.arrange_tasks(&mut one_offs);
-        }
-        let PlacementState { chooser, ties, .. } = &mut placement;
-        if !is_explored {
-            chooser.shuffle(
-                ChoiceKind::ServiceOrder,
-                all,
-                &mut groups,
-                ties,
-                &service_name,
-            );
-        }
-        chooser.shuffle(ChoiceKind::TaskOrder, all, &mut one_offs, ties, &task_name);
-        for mut group in groups {
-            if !placement.chooser.is_seeded && !group.is_sorted_by_key(|task| (task.slot, task.id))
-            {
-                group.order_by_key(|task| (task.slot, task.id));
-            }
-            if is_explored {
-                placement.arrange_tasks(&mut group);
-            }
-            let PlacementState { chooser, ties, .. } = &mut placement;
-            let service = ChoiceSubject::Service(group[0].service_id);
-            chooser.shuffle(ChoiceKind::TaskOrder, service, &mut group, ties, &task_name);
-            decide_group(
-                &mut placement,
-                store,
-                &mut self.queue,
-                group,
-                &mut decisions,
-            );
-        }
-        let mut shapes = OneOffs::default();
-        for task in one_offs {
-            if !placement::spreads_of(&task).is_empty() {
-                decide_group(
-                    &mut placement,
-                    store,
-                    &mut self.queue,
-                    vec![task],
-                    &mut decisions,
-                );
-                continue;
-            }
-            match shapes.place(&mut placement, &task) {
-                Ok(placed) => decisions.push(SchedulingDecision::assigned(placed)),
-                Err(why) => {
-                    decisions.extend(no_suitable_node(store, &mut self.queue, &task, &why));
-                }
-            }
-        }
-        if is_explored {
-            placement.note_decisions(&decisions);
-        }
-        (decisions, placement.unconverged)
-    }
-
-    /// Empties the queue. Tasks with a spec version are grouped by service and version; the others
-    /// are returned by age.
-    fn drain_queue(&mut self) -> (Vec<Vec<Arc<Task>>>, Vec<Arc<Task>>) {
-        let mut groups: FlatMap<(Option<ServiceId>, u64), Vec<Arc<Task>>> = FlatMap::new();
-        let mut one_offs = Vec::new();
-        for id in self.queue.take() {
-            let Some(task) = self.view.known_task(id) else {
-                continue;
-            };
-            if task.node_id.is_some() {
-                continue;
-            }
-            match task.spec_version {
-                Some(version) => {
-                    let key = (task.service_id, version.index);
-                    groups.entry(key).or_default().push(Arc::clone(task));
-                }
-                None => one_offs.push(Arc::clone(task)),
-            }
-        }
-        (groups.into_values().collect(), one_offs)
     }
 }
 
@@ -568,85 +481,33 @@ impl HasStateFacts for Scheduler {
             view,
             node_map,
             queue,
-            pre_pending,
-            pre_ever,
+            pending_preassigned,
+            ever_preassigned,
             is_tick_required,
             debounce,
             is_timer_armed,
             watched_decision: _,
         } = self;
+
         facts.require(debounce.is_none() && !is_timer_armed);
         facts.of_swarm("tick", is_tick_required);
         if let Some(map) = node_map {
             facts.of_swarm("node map", digest_all(map.layout()));
         }
+
         let store = facts.store;
-        for (what, tasks) in [
-            ("queued", queue.to_vec()),
-            ("to be confirmed", pre_pending.iter().copied().collect()),
-            // A failure of these is not held against their node. Those of global services always
-            // are among them.
-            ("preassigned", pre_ever.iter().copied().collect()),
-        ] {
-            for task in tasks.into_iter().filter_map(|it| store.task(it)) {
-                facts.of_task(task, what, ());
-            }
+        for task in queue.to_vec().into_iter().filter_map(|id| store.task(id)) {
+            facts.of_task(task, "queued", ());
         }
+        for task in pending_preassigned.iter().filter_map(|&id| store.task(id)) {
+            facts.of_task(task, "to be confirmed", ());
+        }
+        // The failure of a preassigned task, such as any task of a global service, is not held
+        // against its node.
+        for task in ever_preassigned.iter().filter_map(|&id| store.task(id)) {
+            facts.of_task(task, "preassigned", ());
+        }
+
         view.add_facts(facts);
-    }
-}
-
-/// Places as many tasks of a group as possible and records why the rest do not fit.
-fn decide_group<O: Observer>(
-    placement: &mut PlacementState<'_, O>,
-    store: &Store,
-    queue: &mut TaskQueue,
-    group: Vec<Arc<Task>>,
-    decisions: &mut Vec<SchedulingDecision>,
-) {
-    let outcome = placement.place_group(group);
-    decisions.extend(outcome.placed.into_iter().map(SchedulingDecision::assigned));
-    if outcome.left_over.is_empty() {
-        return;
-    }
-    placement
-        .observer
-        .left_over(&outcome.left_over, placement.view, &outcome.pipeline);
-    let why = outcome.pipeline.explain();
-    let left_over = outcome.left_over.iter();
-    decisions.extend(left_over.filter_map(|task| no_suitable_node(store, queue, task, &why)));
-}
-
-/// Handles a task that fits on no node (`noSuitableNode`).
-fn no_suitable_node(
-    store: &Store,
-    queue: &mut TaskQueue,
-    task: &Arc<Task>,
-    explanation: &str,
-) -> Option<SchedulingDecision> {
-    // A task without a service is dropped.
-    let service = store.service(task.service_id?)?;
-    let is_outdated = task
-        .spec_version
-        .is_some_and(|version| service.spec_version.index > version.index);
-    if is_outdated {
-        // It waits for the updater, or is shut down here if it is no longer wanted.
-        let ends =
-            task.status.state == TaskState::Pending && task.desired_state >= TaskState::Shutdown;
-        return ends.then(|| SchedulingDecision::shut_down(task));
-    }
-    queue.insert(task.id);
-    Some(SchedulingDecision::failed(
-        task,
-        no_suitable_node_text(explanation).into(),
-    ))
-}
-
-/// The error of a task that fits on no node.
-fn no_suitable_node_text(explanation: &str) -> String {
-    if explanation.is_empty() {
-        "no suitable node".to_owned()
-    } else {
-        format!("no suitable node ({explanation})")
     }
 }

@@ -11,8 +11,10 @@ use std::sync::Arc;
 use super::filters::Pipeline;
 use super::order::OrderKey;
 use super::placement::{Keys, Observer, PlacedTask, PlacementState, Placing, Turn, place_task};
+use super::view::SchedulerView;
 use crate::base::collections::BinaryHeap;
-use crate::base::ids::NodeId;
+use crate::base::collections::binary_heap::PeekMut;
+use crate::base::ids::{IdTexts, NodeId};
 use crate::state::model::Task;
 
 /// Maximum number of heaps; beyond it the oldest is dropped.
@@ -34,8 +36,14 @@ struct TaskShape {
     ranked: Arc<[NodeId]>,
     /// By rank: whether the node has passed all filters once.
     has_passed: Vec<bool>,
-    /// The error for tasks of this shape that fit on no node, and the view revision it is for.
-    explanation: Option<(u64, String)>,
+    explanation: Option<CachedExplanation>,
+}
+
+/// The error for the tasks of a shape that fit on no node.
+struct CachedExplanation {
+    /// The revision of the view for which the text holds.
+    revision: u64,
+    text: String,
 }
 
 impl OneOffs {
@@ -48,11 +56,12 @@ impl OneOffs {
         let ranked = self
             .ranked
             .get_or_insert_with(|| placement.ranked_nodes(&[]).into());
-        let found = self
+
+        let existing = self
             .shapes
             .iter()
             .position(|shape| is_same_shape(&shape.sample, task));
-        let index = found.unwrap_or_else(|| {
+        let index = existing.unwrap_or_else(|| {
             if self.shapes.len() == SHAPE_COUNT_MAX {
                 self.shapes.remove(0);
             }
@@ -93,63 +102,80 @@ impl TaskShape {
         placement: &mut PlacementState<'_, O>,
         task: &Arc<Task>,
     ) -> Result<PlacedTask, String> {
+        let Some(node) = self.take_best(placement.view, placement.ids) else {
+            placement.observer.left_over(
+                std::slice::from_ref(task),
+                placement.view,
+                &self.pipeline,
+            );
+            return Err(self.explain(placement));
+        };
+
+        placement.observer.placing(&Placing {
+            task,
+            node,
+            turn: Turn::Best,
+            candidates: &[],
+            ranked: &self.ranked,
+            view: placement.view,
+            pipeline: &self.pipeline,
+        });
+        Ok(place_task(placement.view, Arc::clone(task), node))
+    }
+
+    /// Finds the best node that passes the filters, and counts one more task in its heap entry.
+    #[inline]
+    fn take_best(&mut self, view: &SchedulerView, ids: &IdTexts) -> Option<NodeId> {
         while let Some(mut top) = self.heap.peek_mut() {
             let Reverse(key) = *top;
-            let node = self.ranked[key.rank() as usize];
-            let present = self.keys.key(placement.view, node, key.rank() as usize);
-            if present != key {
-                *top = Reverse(present);
+            let rank = key.rank() as usize;
+            let node = self.ranked[rank];
+
+            // The node may have got tasks of other shapes since its key was made.
+            let current_key = self.keys.key(view, node, rank);
+            if current_key != key {
+                *top = Reverse(current_key);
                 continue;
             }
-            let info = placement.view.node(node);
-            let passes = info.is_some_and(|info| {
-                // A node that fails leaves the heap.
-                if std::mem::replace(&mut self.has_passed[key.rank() as usize], true) {
-                    self.pipeline
-                        .process_again(placement.view, info, placement.ids)
-                } else {
-                    self.pipeline.process(placement.view, info, placement.ids)
-                }
-            });
+
+            let passes = match view.node(node) {
+                Some(info) if self.has_passed[rank] => self.pipeline.process_again(view, info, ids),
+                Some(info) => self.pipeline.process(view, info, ids),
+                None => false,
+            };
             if !passes {
-                crate::base::collections::binary_heap::PeekMut::pop(top);
+                PeekMut::pop(top);
                 continue;
             }
+
+            self.has_passed[rank] = true;
             *top = Reverse(key.with_one_more());
-            drop(top);
-            placement.observer.placing(&Placing {
-                task,
-                node,
-                turn: Turn::Best,
-                candidates: &[],
-                ranked: &self.ranked,
-                view: placement.view,
-                pipeline: &self.pipeline,
-            });
-            return Ok(place_task(placement.view, Arc::clone(task), node));
+            return Some(node);
         }
-        placement
-            .observer
-            .left_over(std::slice::from_ref(task), placement.view, &self.pipeline);
-        Err(self.explain(placement))
+        None
     }
 
     /// Checks every node again, as upstream does, to count the failures per filter.
     fn explain<O>(&mut self, placement: &PlacementState<'_, O>) -> String {
         let revision = placement.view.revision;
-        if let Some((about, text)) = &self.explanation
-            && *about == revision
+        if let Some(cached) = &self.explanation
+            && cached.revision == revision
         {
-            return text.clone();
+            return cached.text.clone();
         }
+
         let mut pipeline = Pipeline::new(&self.sample);
         for &node in &*self.ranked {
             if let Some(info) = placement.view.node(node) {
                 pipeline.process(placement.view, info, placement.ids);
             }
         }
+
         let text = pipeline.explain();
-        self.explanation = Some((revision, text.clone()));
+        self.explanation = Some(CachedExplanation {
+            revision,
+            text: text.clone(),
+        });
         text
     }
 }

@@ -6,6 +6,10 @@
 
 use super::view::FAILURE_COUNT_MAX;
 
+const FAILURES_SHIFT: u32 = 96;
+const SERVICE_TASKS_SHIFT: u32 = 64;
+const ACTIVE_TASKS_SHIFT: u32 = 32;
+
 /// The sort key of a node, packed into one number for fast comparison, 32 bits each: failures (0
 /// below the limit), active tasks of the service, all active tasks, rank.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -20,26 +24,26 @@ impl OrderKey {
             0
         };
         Self(
-            u128::from(failures) << 96
-                | u128::from(service_tasks) << 64
-                | u128::from(active_tasks) << 32
+            u128::from(failures) << FAILURES_SHIFT
+                | u128::from(service_tasks) << SERVICE_TASKS_SHIFT
+                | u128::from(active_tasks) << ACTIVE_TASKS_SHIFT
                 | u128::from(rank),
         )
     }
 
     /// Recent failures of the service; 0 below the limit from which they count.
     pub fn failures(self) -> u32 {
-        self.part(96)
+        self.part(FAILURES_SHIFT)
     }
 
     /// Active tasks of the service.
     pub fn service_tasks(self) -> u32 {
-        self.part(64)
+        self.part(SERVICE_TASKS_SHIFT)
     }
 
     /// All active tasks.
     pub fn active_tasks(self) -> u32 {
-        self.part(32)
+        self.part(ACTIVE_TASKS_SHIFT)
     }
 
     /// The tie-breaker.
@@ -50,14 +54,14 @@ impl OrderKey {
     /// Whether a node is strictly better than another, ignoring the rank.
     #[inline]
     pub fn is_better_than(self, other: Self) -> bool {
-        self.0 >> 32 < other.0 >> 32
+        self.0 >> ACTIVE_TASKS_SHIFT < other.0 >> ACTIVE_TASKS_SHIFT
     }
 
     /// The key of the same node with one more task of the service.
     #[inline]
     #[must_use]
     pub fn with_one_more(self) -> Self {
-        Self(self.0 + (1 << 64) + (1 << 32))
+        Self(self.0 + (1 << SERVICE_TASKS_SHIFT) + (1 << ACTIVE_TASKS_SHIFT))
     }
 
     fn part(self, shift: u32) -> u32 {

@@ -5,13 +5,14 @@
 //! an uneven cluster, the second pass over the branches uses the counts of the first, and an inner
 //! branch can take more than its share.
 
+use std::cmp::Reverse;
 use std::sync::Arc;
 
 use super::alike::arrange_branches;
 use super::filters::Pipeline;
 use super::order::OrderKey;
-use super::realistic;
-use super::tree::{Candidates, DecisionTree, SpreadPreference};
+use super::realistic::{self, NodeOrderDraw};
+use super::tree::{Candidates, DecisionTree, SpreadBranch, SpreadPreference};
 use super::view::SchedulerView;
 use super::wishes::Wishes;
 use crate::base::collections::{StableSort as _, order_hot};
@@ -160,18 +161,13 @@ impl<O: Observer> PlacementState<'_, O> {
         let mut pipeline = Pipeline::new(&members[0]);
         let spreads = spreads_of(&members[0]);
         let service = members[0].service_id;
+
         let mut ranked = self.ranked_nodes(&members);
         let mut wishes = Wishes::new(self.chooser.chance, self.view, &ranked, &members);
         if let Some(wishes) = &wishes {
-            wishes.rank(&mut ranked, |node| {
-                let info = self.view.node(node)?;
-                if pipeline.first_failure(self.view, info, self.ids).is_some() {
-                    return None;
-                }
-                let leaf: Vec<&str> = spreads.iter().map(|it| it.value(&info.node)).collect();
-                Some((leaf, self.view.active_tasks_of_service(service, node)))
-            });
+            self.rank_by_wishes(&mut ranked, wishes, service, &spreads, &pipeline);
         }
+
         let tree = self.build_tree(&members, &spreads, &ranked, &mut pipeline, wishes.as_mut());
         let wanted = i64::try_from(members.len()).unwrap_or(i64::MAX);
         let capacity = members.len();
@@ -185,7 +181,7 @@ impl<O: Observer> PlacementState<'_, O> {
             wishes,
             placed: Vec::with_capacity(capacity),
         };
-        descent.place_on_subtree(0, 0, wanted);
+        descent.place_on_subtree(DecisionTree::ROOT, 0, wanted);
 
         let PlacementState { observer, view, .. } = descent.placement;
         observer.group_ends(view, &descent.pipeline);
@@ -196,24 +192,49 @@ impl<O: Observer> PlacementState<'_, O> {
         }
     }
 
-    /// The nodes in the order that stands for upstream's iteration over a Go map: for a group, or
-    /// else for any tasks.
+    /// Reorders the nodes so that ties go to those that a list of choices wishes for the group.
+    fn rank_by_wishes(
+        &self,
+        ranked: &mut [NodeId],
+        wishes: &Wishes,
+        service: Option<ServiceId>,
+        spreads: &[SpreadPreference],
+        pipeline: &Pipeline,
+    ) {
+        wishes.rank(ranked, |node| {
+            let info = self.view.node(node)?;
+            if pipeline.first_failure(self.view, info, self.ids).is_some() {
+                return None;
+            }
+            let leaf: Vec<&str> = spreads.iter().map(|it| it.value(&info.node)).collect();
+            Some((leaf, self.view.active_tasks_of_service(service, node)))
+        });
+    }
+
+    /// The nodes in the order that stands for upstream's iteration over a Go map. The order is for
+    /// the group of `members`, or for all one-off tasks if that is empty.
     pub(super) fn ranked_nodes(&mut self, members: &[Arc<Task>]) -> Vec<NodeId> {
         let service = members.first().and_then(|it| it.service_id);
         let mut ranked = self.view.order().to_vec();
         if self.chooser.chance.is_explored() {
             self.arrange_nodes(&mut ranked, members);
         }
-        let listed = self.node_map.map(|map| (map, ranked.clone()));
-        let seen = (&*self.view, self.ids, self.now);
+
+        // There is only a map of nodes if ties are realistic.
+        let realistic_draw = self.node_map.map(|map| NodeOrderDraw {
+            map,
+            view: &*self.view,
+            ids: self.ids,
+            now: self.now,
+            members,
+            listed: ranked.clone(),
+        });
         self.chooser.order(
             ChoiceKind::NodeOrder,
             ChoiceSubject::Service(service),
             &mut ranked,
-            &mut |order| match &listed {
-                Some((map, listed)) => {
-                    realistic::node_order((map, self.ties), seen, members, listed, order);
-                }
+            &mut |order| match &realistic_draw {
+                Some(draw) => draw.order(self.ties, order),
                 None => self.ties.shuffle(order),
             },
             &|store, &node| ChoiceSubject::Node(node).name(store),
@@ -221,6 +242,7 @@ impl<O: Observer> PlacementState<'_, O> {
         ranked
     }
 
+    /// Sorts the nodes into the leaves of a spread tree, each of which keeps its best candidates.
     fn build_tree(
         &mut self,
         members: &[Arc<Task>],
@@ -273,8 +295,11 @@ impl Keys {
 
     #[inline]
     pub(super) fn failures_on(&self, node: NodeId) -> u32 {
-        let found = self.failures.binary_search_by_key(&node, |&(node, _)| node);
-        found.map_or(0, |index| self.failures[index].1)
+        let Ok(index) = self.failures.binary_search_by_key(&node, |&(node, _)| node) else {
+            return 0;
+        };
+        let (_, count) = self.failures[index];
+        count
     }
 
     #[inline]
@@ -305,119 +330,142 @@ impl<O: Observer> Descent<'_, '_, O> {
     /// building of the tree allow. Returns how many were placed, which can be more than wanted.
     fn place_on_subtree(&mut self, vertex: usize, level: usize, wanted: i64) -> i64 {
         if self.tree.vertices[vertex].branches.is_empty() {
-            let candidates = self.ordered_candidates(vertex);
-            if candidates.is_empty() {
-                self.tree.vertices[vertex].candidates = Candidates::Ordered(candidates);
-                return 0;
-            }
-            return self.place_on_nodes(vertex, candidates, wanted);
+            return self.place_on_leaf(vertex, wanted);
         }
-        let branches: Vec<(Box<str>, usize)> = self.tree.vertices[vertex]
-            .branches
-            .iter()
-            .map(|(value, &branch)| (value.clone(), branch))
-            .collect();
+
+        let branches = self.tree.branches_of(vertex);
         let mut has_room = vec![true; branches.len()];
-        let mut room_count = i64::try_from(branches.len()).unwrap_or(i64::MAX);
+        let mut usable_count = i64::try_from(branches.len()).unwrap_or(i64::MAX);
         let mut tasks_in_usable_branches = self.tree.vertices[vertex].tasks;
         let mut placed = 0;
-        let mut is_converging = true;
-        while placed != wanted && room_count > 0 && is_converging {
-            let total = tasks_in_usable_branches + wanted - placed;
-            let target = total / room_count;
-            let mut remainder = total % room_count;
-            is_converging = false;
-            let mut visits: Vec<usize> = (0..branches.len()).filter(|&i| has_room[i]).collect();
-            if self.placement.chooser.chance.is_explored() {
-                arrange_branches(
-                    &mut self.placement.chooser,
-                    (&self.tree, &branches),
-                    &mut visits,
-                    remainder,
-                );
-            }
-            let listed = self.placement.node_map.map(|_| visits.clone());
-            self.placement.chooser.order(
-                ChoiceKind::BranchOrder,
-                ChoiceSubject::Service(self.service),
-                &mut visits,
-                &mut |order| match &listed {
-                    Some(listed) => {
-                        realistic::branch_order(self.placement.ties, &branches, listed, order);
-                    }
-                    None => self.placement.ties.shuffle(order),
-                },
-                &|_, &visit| branches[visit].0.to_string(),
-            );
-            if let Some(wishes) = &self.wishes {
-                let spare = |&visit: &usize| {
-                    let branch = branches[visit].1;
-                    let tasks = self.tree.vertices[branch].tasks;
-                    wishes.below(&self.tree, branch) - (target - tasks)
-                };
-                visits.order_by_key(|visit| std::cmp::Reverse(spare(visit)));
-            }
-            for visit in visits {
-                let (value, branch) = &branches[visit];
-                let tasks = self.tree.vertices[*branch].tasks;
-                if tasks > target || (tasks == target && remainder <= 0) {
+
+        // Each pass shares out the remaining tasks among the branches that still have room.
+        while placed != wanted && usable_count > 0 {
+            let mut share =
+                EvenShare::new(tasks_in_usable_branches + wanted - placed, usable_count);
+            let mut is_converging = false;
+            for index in self.visit_order(&branches, &has_room, share) {
+                let branch = &branches[index];
+                let tasks = self.tree.vertices[branch.vertex].tasks;
+                let Some(asked) = share.missing_from(tasks) else {
                     continue;
-                }
-                let asked = target - tasks + i64::from(remainder > 0);
-                let question = BranchAsked {
-                    level,
-                    value,
-                    tasks,
-                    target,
-                    asked,
                 };
-                self.placement.observer.branch_asked(&question);
-                let took = self.place_on_subtree(*branch, level + 1, asked);
-                self.placement.observer.branch_took(took);
+
+                let took = self.ask_branch(branch, level, share.target, asked);
                 if took < asked {
-                    has_room[visit] = false;
-                    room_count -= 1;
+                    has_room[index] = false;
+                    usable_count -= 1;
                     tasks_in_usable_branches -= tasks;
-                } else if remainder > 0 {
-                    remainder -= 1;
+                } else if share.remainder > 0 {
+                    share.remainder -= 1;
                 }
                 placed += took;
                 is_converging = true;
             }
+
+            // A pass that asks no branch would be repeated forever.
+            if !is_converging {
+                if let Some(service) = self.service {
+                    self.placement.unconverged.push(service);
+                }
+                break;
+            }
         }
-        if !is_converging {
-            self.placement.unconverged.extend(self.service);
+        placed
+    }
+
+    /// Chooses the order of one pass over the branches that have room, as indices into `branches`.
+    fn visit_order(
+        &mut self,
+        branches: &[SpreadBranch],
+        has_room: &[bool],
+        share: EvenShare,
+    ) -> Vec<usize> {
+        let PlacementState {
+            chooser,
+            ties,
+            node_map,
+            ..
+        } = &mut *self.placement;
+        let mut visits: Vec<usize> = (0..branches.len()).filter(|&i| has_room[i]).collect();
+        if chooser.chance.is_explored() {
+            arrange_branches(chooser, &self.tree, branches, &mut visits, share.remainder);
         }
+
+        // There is only a map of nodes if ties are realistic.
+        let realistic_visits = node_map.is_some().then(|| visits.clone());
+        chooser.order(
+            ChoiceKind::BranchOrder,
+            ChoiceSubject::Service(self.service),
+            &mut visits,
+            &mut |order| match &realistic_visits {
+                Some(listed) => realistic::branch_order(ties, branches, listed, order),
+                None => ties.shuffle(order),
+            },
+            &|_, &index| branches[index].value.to_string(),
+        );
+
+        // Branches that are wished more than their share come first, to get the remainder.
+        if let Some(wishes) = &self.wishes {
+            visits.order_by_key(|&index| {
+                let vertex = branches[index].vertex;
+                let missing = share.target - self.tree.vertices[vertex].tasks;
+                Reverse(wishes.below(&self.tree, vertex) - missing)
+            });
+        }
+        visits
+    }
+
+    /// Asks a branch to take some tasks, and tells the observer. Returns how many it took.
+    fn ask_branch(&mut self, branch: &SpreadBranch, level: usize, target: i64, asked: i64) -> i64 {
+        self.placement.observer.branch_asked(&BranchAsked {
+            level,
+            value: &branch.value,
+            tasks: self.tree.vertices[branch.vertex].tasks,
+            target,
+            asked,
+        });
+        let took = self.place_on_subtree(branch.vertex, level + 1, asked);
+        self.placement.observer.branch_took(took);
+        took
+    }
+
+    /// Places up to `wanted` tasks in a leaf, and keeps its candidates for the next visit.
+    fn place_on_leaf(&mut self, leaf: usize, wanted: i64) -> i64 {
+        let mut candidates = self.ordered_candidates(leaf);
+        let placed = if candidates.is_empty() {
+            0
+        } else {
+            self.place_on_nodes(leaf, &mut candidates, wanted)
+        };
+        self.tree.vertices[leaf].candidates = Candidates::Ordered(candidates);
         placed
     }
 
     /// The candidates of a leaf, best first. On later visits, those that no longer pass are removed
     /// for good and the rest are sorted again.
     fn ordered_candidates(&mut self, leaf: usize) -> Vec<OrderKey> {
-        let candidates = std::mem::take(&mut self.tree.vertices[leaf].candidates);
-        match candidates {
-            Candidates::Few(mut ordered) => {
-                order_hot(&mut ordered);
-                ordered
+        let mut keys = match std::mem::take(&mut self.tree.vertices[leaf].candidates) {
+            Candidates::Few(keys) => keys,
+            Candidates::Heap(heap) => heap.into_vec(),
+            Candidates::Ordered(mut keys) => {
+                self.remove_failing(&mut keys);
+                keys
             }
-            Candidates::Heap(heap) => {
-                let mut ordered = heap.into_vec();
-                order_hot(&mut ordered);
-                ordered
-            }
-            Candidates::Ordered(mut ordered) => {
-                // As upstream, a removed entry is replaced by the last one: the order of checks
-                // affects the counters.
-                let mut index = 0;
-                while index < ordered.len() {
-                    if self.passes(ordered[index]) {
-                        index += 1;
-                    } else {
-                        ordered.swap_remove(index);
-                    }
-                }
-                order_hot(&mut ordered);
-                ordered
+        };
+        order_hot(&mut keys);
+        keys
+    }
+
+    /// Removes the candidates that no longer pass. As upstream, a removed one is replaced by the
+    /// last one: the order of checks affects the failure counters.
+    fn remove_failing(&mut self, keys: &mut Vec<OrderKey>) {
+        let mut index = 0;
+        while index < keys.len() {
+            if self.passes(keys[index]) {
+                index += 1;
+            } else {
+                keys.swap_remove(index);
             }
         }
     }
@@ -430,55 +478,33 @@ impl<O: Observer> Descent<'_, '_, O> {
         info.is_some_and(|info| self.pipeline.process_again(view, info, self.placement.ids))
     }
 
-    /// Places up to `wanted` tasks on the nodes of a leaf. The first pass stays on a node until the
-    /// next one is strictly better; after that, nodes take turns.
-    fn place_on_nodes(&mut self, leaf: usize, mut nodes: Vec<OrderKey>, wanted: i64) -> i64 {
-        let count = nodes.len();
-        let mut is_dead = vec![false; count];
-        // The position in the list, and whether the first pass is over.
-        let mut position = 0;
-        let mut takes_turns = false;
+    /// Places up to `wanted` tasks on the candidates of a leaf, and updates their keys. Returns how
+    /// many were placed.
+    fn place_on_nodes(&mut self, leaf: usize, nodes: &mut [OrderKey], wanted: i64) -> i64 {
+        let mut cursor = CandidateCursor::new(nodes.len());
         let mut placed = 0;
-        let mut turn = Turn::Best;
-        'tasks: while let Some(task) = self.next_member(nodes[position]) {
-            let key = nodes[position];
-            let counts = task.is_wanted();
-            self.assign(task, key, turn, &nodes);
+        while let Some(task) = self.next_member(nodes[cursor.position]) {
+            let key = nodes[cursor.position];
+            let is_wanted = task.is_wanted();
+            self.assign(task, key, cursor.turn, nodes);
             if let Some(wishes) = &mut self.wishes {
                 wishes.note_placed(leaf);
             }
             // A task that should be removed does not count on its node.
-            let key = if counts { key.with_one_more() } else { key };
-            nodes[position] = key;
+            if is_wanted {
+                nodes[cursor.position] = key.with_one_more();
+            }
+
             placed += 1;
             if placed == wanted {
                 break;
             }
-            if !takes_turns && position + 1 < count {
-                turn = Turn::Stay;
-                if nodes[position + 1].is_better_than(key) {
-                    position += 1;
-                    turn = Turn::NextIsBetter;
-                }
-            } else {
-                takes_turns = true;
-                turn = Turn::InTurn;
-                position = (position + 1) % count;
-            }
-            let mut tried = 0;
-            while is_dead[position] || !self.passes(nodes[position]) {
-                is_dead[position] = true;
-                turn = Turn::OthersAreFull;
-                // Skipping past the last position also ends the first pass.
-                takes_turns |= position + 1 >= count;
-                position = (position + 1) % count;
-                tried += 1;
-                if tried == count {
-                    break 'tasks;
-                }
+
+            cursor.advance(nodes);
+            if !cursor.skip_full(|position| self.passes(nodes[position])) {
+                break;
             }
         }
-        self.tree.vertices[leaf].candidates = Candidates::Ordered(nodes);
         placed
     }
 
@@ -511,6 +537,93 @@ impl<O: Observer> Descent<'_, '_, O> {
     }
 }
 
+/// An even distribution of tasks over branches.
+#[derive(Clone, Copy)]
+struct EvenShare {
+    /// The number of tasks that each branch should have.
+    target: i64,
+    /// The number of branches that should have one more.
+    remainder: i64,
+}
+
+impl EvenShare {
+    fn new(task_count: i64, branch_count: i64) -> Self {
+        Self {
+            target: task_count / branch_count,
+            remainder: task_count % branch_count,
+        }
+    }
+
+    /// How many more tasks the next branch should get if it has `tasks`. None if it has enough.
+    fn missing_from(self, tasks: i64) -> Option<i64> {
+        let goal = if self.remainder > 0 {
+            self.target + 1
+        } else {
+            self.target
+        };
+        (tasks < goal).then_some(goal - tasks)
+    }
+}
+
+/// Points to the candidate of a leaf that gets the next task. The first pass stays on a node until
+/// the next one is strictly better; after that, nodes take turns.
+struct CandidateCursor {
+    position: usize,
+    /// Why the cursor is at this position.
+    turn: Turn,
+    is_first_pass: bool,
+    /// By position: the candidate has failed a filter, and is not checked again.
+    is_full: Vec<bool>,
+}
+
+impl CandidateCursor {
+    fn new(candidate_count: usize) -> Self {
+        Self {
+            position: 0,
+            turn: Turn::Best,
+            is_first_pass: true,
+            is_full: vec![false; candidate_count],
+        }
+    }
+
+    /// Moves on, or stays, after the current candidate has got a task.
+    #[inline]
+    fn advance(&mut self, nodes: &[OrderKey]) {
+        let next = self.position + 1;
+        if !self.is_first_pass || next == nodes.len() {
+            self.step(Turn::InTurn);
+        } else if nodes[next].is_better_than(nodes[self.position]) {
+            self.step(Turn::NextIsBetter);
+        } else {
+            self.turn = Turn::Stay;
+        }
+    }
+
+    /// Moves to the first candidate from here on that `passes`. False if there is none.
+    #[inline]
+    fn skip_full(&mut self, mut passes: impl FnMut(usize) -> bool) -> bool {
+        for _ in 0..self.is_full.len() {
+            if !self.is_full[self.position] && passes(self.position) {
+                return true;
+            }
+            self.is_full[self.position] = true;
+            self.step(Turn::OthersAreFull);
+        }
+        false
+    }
+
+    /// Moves to the next candidate. Going past the last one ends the first pass.
+    #[inline]
+    fn step(&mut self, turn: Turn) {
+        self.turn = turn;
+        self.position += 1;
+        if self.position == self.is_full.len() {
+            self.position = 0;
+            self.is_first_pass = false;
+        }
+    }
+}
+
 /// Applies a placement to the view.
 pub(super) fn place_task(view: &mut SchedulerView, task: Arc<Task>, node: NodeId) -> PlacedTask {
     let volumes = choose_volumes(view, &task, node);
@@ -527,6 +640,7 @@ fn choose_volumes(view: &mut SchedulerView, task: &Task, node: NodeId) -> Vec<Vo
     if view.volumes().is_empty() {
         return Vec::new();
     }
+
     let Some(info) = view.node(node) else {
         return Vec::new();
     };

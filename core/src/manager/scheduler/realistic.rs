@@ -10,7 +10,7 @@ use std::sync::Arc;
 use super::filters::Pipeline;
 use super::order::OrderKey;
 use super::placement::{Keys, spreads_of};
-use super::tree::DecisionTree;
+use super::tree::{DecisionTree, SpreadBranch};
 use super::view::SchedulerView;
 use crate::base::collections::{FlatMap, StableSort as _, order_hot};
 use crate::base::go_map::GoMap;
@@ -37,51 +37,84 @@ pub(super) fn node_map(context: &mut Context) -> Option<GoMap> {
     Some(GoMap::new(nodes.into_iter().map(NodeId::index), stream))
 }
 
-/// Draws the order in which equally good nodes get the tasks of a group, as indices into `listed`.
-pub(super) fn node_order(
-    (map, stream): (&GoMap, &mut Stream),
-    (view, ids, now): (&SchedulerView, &IdTexts, SimTime),
-    members: &[Arc<Task>],
-    listed: &[NodeId],
-    order: &mut [usize],
-) {
-    let walk: Vec<NodeId> = map
-        .range(stream)
-        .into_iter()
-        .map(NodeId::from_index)
-        .collect();
-    let mut ranks = vec![0; walk.iter().map(|it| it.index() + 1).max().unwrap_or(0)];
-    for (rank, node) in walk.iter().enumerate() {
-        ranks[node.index()] = rank;
-    }
-    if let [task, _, ..] = members {
-        let (pipeline, spreads) = (Pipeline::new(task), spreads_of(task));
-        let (keys, mut tree) = (Keys::new(view, task, now), DecisionTree::new());
-        let mut leaves: FlatMap<usize, Vec<OrderKey>> = FlatMap::new();
-        for (rank, &node) in walk.iter().enumerate() {
-            if let Some(info) = view.node(node)
-                && pipeline.first_failure(view, info, ids).is_none()
-            {
-                let leaf = tree.descend(&info.node, &spreads, 0);
-                leaves
-                    .entry(leaf)
-                    .or_default()
-                    .push(keys.key(view, node, rank));
-            }
+/// What is needed to draw the order in which equally good nodes get the tasks of a group.
+pub(super) struct NodeOrderDraw<'d> {
+    pub(super) map: &'d GoMap,
+    pub(super) view: &'d SchedulerView,
+    pub(super) ids: &'d IdTexts,
+    pub(super) now: SimTime,
+    /// The tasks of the group.
+    pub(super) members: &'d [Arc<Task>],
+    /// The nodes to order.
+    pub(super) listed: Vec<NodeId>,
+}
+
+impl NodeOrderDraw<'_> {
+    /// Draws the order of the nodes, as indices into `listed`.
+    pub(super) fn order(&self, stream: &mut Stream, order: &mut [usize]) {
+        let map_order: Vec<NodeId> = self
+            .map
+            .range(stream)
+            .into_iter()
+            .map(NodeId::from_index)
+            .collect();
+        let ranks = self.ranks_by_node(&map_order);
+
+        let rank = |index: usize| ranks.get(self.listed[index].index()).copied();
+        let mut ranked: Vec<_> = order.iter().map(|&index| (rank(index), index)).collect();
+        order_hot(&mut ranked);
+        for (place, (_, index)) in order.iter_mut().zip(ranked) {
+            *place = index;
         }
+    }
+
+    /// The rank of each node: its place in the iteration over the map, as changed by the heaps.
+    fn ranks_by_node(&self, map_order: &[NodeId]) -> Vec<usize> {
+        let length = map_order.iter().map(|it| it.index() + 1).max().unwrap_or(0);
+        let mut ranks = vec![0; length];
+        for (rank, node) in map_order.iter().enumerate() {
+            ranks[node.index()] = rank;
+        }
+
+        // A heap for a single task keeps the first of the best nodes, so it changes nothing.
+        let [task, _, ..] = self.members else {
+            return ranks;
+        };
+
         // Only the candidates of one leaf trade places, so the branches are still met in the order
         // of the map.
-        for offered in leaves.values() {
-            for (place, key) in offered.iter().zip(through_heap(offered, members.len())) {
-                ranks[walk[key.rank() as usize].index()] = place.rank() as usize;
+        for offered in self.candidates_by_leaf(task, map_order).values() {
+            let heap_order = through_heap(offered, self.members.len());
+            for (place, key) in offered.iter().zip(heap_order) {
+                let node = map_order[key.rank() as usize];
+                ranks[node.index()] = place.rank() as usize;
             }
         }
+        ranks
     }
-    let rank = |index: usize| ranks.get(listed[index].index()).copied();
-    let mut ranked: Vec<_> = order.iter().map(|&it| (rank(it), it)).collect();
-    order_hot(&mut ranked);
-    for (place, (_, index)) in order.iter_mut().zip(ranked) {
-        *place = index;
+
+    /// The keys of the nodes that can run a task, in the order of the map, by leaf of its tree.
+    fn candidates_by_leaf(
+        &self,
+        task: &Task,
+        map_order: &[NodeId],
+    ) -> FlatMap<usize, Vec<OrderKey>> {
+        let pipeline = Pipeline::new(task);
+        let spreads = spreads_of(task);
+        let keys = Keys::new(self.view, task, self.now);
+
+        let mut tree = DecisionTree::new();
+        let mut leaves: FlatMap<usize, Vec<OrderKey>> = FlatMap::new();
+        for (rank, &node) in map_order.iter().enumerate() {
+            if let Some(info) = self.view.node(node)
+                && pipeline.first_failure(self.view, info, self.ids).is_none()
+            {
+                let leaf = tree.descend(&info.node, &spreads, 0);
+                let key = keys.key(self.view, node, rank);
+                leaves.entry(leaf).or_default().push(key);
+            }
+        }
+        leaves
     }
 }
 
@@ -89,20 +122,18 @@ pub(super) fn node_order(
 /// `branches`.
 pub(super) fn branch_order(
     stream: &mut Stream,
-    branches: &[(Box<str>, usize)],
+    branches: &[SpreadBranch],
     visits: &[usize],
     order: &mut [usize],
 ) {
     // Vertices are numbered as they are created, which is when upstream inserts them into the map
     // of their parent.
     let mut inserted: Vec<usize> = (0..branches.len()).collect();
-    inserted.order_by_key(|&branch| branches[branch].1);
+    inserted.order_by_key(|&branch| branches[branch].vertex);
+    let map_order = GoMap::new(inserted, stream).range(stream);
+
     let mut ranks = vec![0; branches.len()];
-    for (rank, branch) in GoMap::new(inserted, stream)
-        .range(stream)
-        .into_iter()
-        .enumerate()
-    {
+    for (rank, branch) in map_order.into_iter().enumerate() {
         ranks[branch] = rank;
     }
     order.order_by_key(|&index| ranks[visits[index]]);
@@ -111,40 +142,61 @@ pub(super) fn branch_order(
 /// Returns the best `limit` nodes in the order in which Go's `container/heap` leaves them, followed
 /// by the others.
 fn through_heap(offered: &[OrderKey], limit: usize) -> Vec<OrderKey> {
-    let mut all = offered.to_vec();
-    let (heap, others) = all.split_at_mut(limit.min(offered.len()));
-    for mut at in 1..heap.len() {
-        while at > 0 && heap[(at - 1) / 2].is_better_than(heap[at]) {
-            heap.swap(at, (at - 1) / 2);
-            at = (at - 1) / 2;
-        }
+    let mut keys = offered.to_vec();
+    let (heap, others) = keys.split_at_mut(limit.min(offered.len()));
+
+    // The first nodes fill the heap, which has the worst on top.
+    for last in 1..heap.len() {
+        sift_up(heap, last);
     }
+
+    // Each further node replaces the worst one if it is better.
     for other in others {
-        if let Some(worst) = heap.first_mut().filter(|it| other.is_better_than(**it)) {
+        if let Some(worst) = heap.first_mut()
+            && other.is_better_than(*worst)
+        {
             std::mem::swap(worst, other);
             sift_down(heap);
         }
     }
+
+    // Popping all nodes leaves them sorted, best first.
     for last in (1..heap.len()).rev() {
         heap.swap(0, last);
         sift_down(&mut heap[..last]);
     }
-    all
+    keys
+}
+
+/// Moves a node up for as long as it is worse than its parent.
+fn sift_up(heap: &mut [OrderKey], mut child: usize) {
+    while child > 0 {
+        let parent = (child - 1) / 2;
+        if !heap[parent].is_better_than(heap[child]) {
+            return;
+        }
+        heap.swap(child, parent);
+        child = parent;
+    }
 }
 
 /// Moves the root down until the worst node is on top again.
 fn sift_down(heap: &mut [OrderKey]) {
-    let mut at = 0;
-    while let Some(&left) = heap.get(2 * at + 1) {
-        let is_right_worse = heap
-            .get(2 * at + 2)
-            .is_some_and(|&it| left.is_better_than(it));
-        let child = 2 * at + 1 + usize::from(is_right_worse);
-        if !heap[at].is_better_than(heap[child]) {
+    let mut parent = 0;
+    loop {
+        let left = 2 * parent + 1;
+        let right = left + 1;
+        if left >= heap.len() {
             return;
         }
-        heap.swap(at, child);
-        at = child;
+
+        let is_right_worse = right < heap.len() && heap[left].is_better_than(heap[right]);
+        let worse_child = if is_right_worse { right } else { left };
+        if !heap[parent].is_better_than(heap[worse_child]) {
+            return;
+        }
+        heap.swap(parent, worse_child);
+        parent = worse_child;
     }
 }
 

@@ -50,7 +50,7 @@ impl SpreadPreference {
 
     /// The label value of a node; empty if it has no such label.
     pub(crate) fn value<'n>(&self, node: &'n Node) -> &'n str {
-        let labels = match self {
+        let value = match self {
             Self::NodeLabel(label) => node.spec.annotations.labels.get(label),
             Self::EngineLabel(label) => node
                 .description
@@ -58,7 +58,7 @@ impl SpreadPreference {
                 .and_then(|description| description.engine.as_ref())
                 .and_then(|engine| engine.labels.get(label)),
         };
-        labels.map_or("", String::as_str)
+        value.map_or("", String::as_str)
     }
 }
 
@@ -79,6 +79,25 @@ pub(super) struct Vertex {
     pub(super) candidates: Candidates,
 }
 
+/// A branch of a vertex.
+pub(super) struct SpreadBranch {
+    /// The label value that its nodes share.
+    pub(super) value: Box<str>,
+    /// The vertex that it leads to.
+    pub(super) vertex: usize,
+}
+
+impl Vertex {
+    /// Whether this is a leaf without candidates.
+    pub(super) fn is_empty_leaf(&self) -> bool {
+        let has_candidates = match &self.candidates {
+            Candidates::Few(keys) | Candidates::Ordered(keys) => !keys.is_empty(),
+            Candidates::Heap(_) => true,
+        };
+        self.branches.is_empty() && !has_candidates
+    }
+}
+
 /// The candidates of a leaf.
 #[derive(Debug)]
 pub(super) enum Candidates {
@@ -97,10 +116,24 @@ impl Default for Candidates {
 }
 
 impl DecisionTree {
+    pub(super) const ROOT: usize = 0;
+
     pub(super) fn new() -> Self {
         Self {
             vertices: vec![Vertex::default()],
         }
+    }
+
+    /// The branches of a vertex, by label value.
+    pub(super) fn branches_of(&self, parent: usize) -> Vec<SpreadBranch> {
+        self.vertices[parent]
+            .branches
+            .iter()
+            .map(|(value, &vertex)| SpreadBranch {
+                value: value.clone(),
+                vertex,
+            })
+            .collect()
     }
 
     /// Adds a node's tasks of the service to the counts of its branches and returns its leaf.
@@ -110,22 +143,22 @@ impl DecisionTree {
         spreads: &[SpreadPreference],
         tasks: u32,
     ) -> usize {
-        let mut at = 0;
-        self.vertices[at].tasks += i64::from(tasks);
+        let mut vertex = Self::ROOT;
+        self.vertices[vertex].tasks += i64::from(tasks);
         for spread in spreads {
             let value = spread.value(node);
-            at = match self.vertices[at].branches.get(value) {
+            vertex = match self.vertices[vertex].branches.get(value) {
                 Some(&branch) => branch,
                 None => {
                     let branch = self.vertices.len();
                     self.vertices.push(Vertex::default());
-                    self.vertices[at].branches.insert(value.into(), branch);
+                    self.vertices[vertex].branches.insert(value.into(), branch);
                     branch
                 }
             };
-            self.vertices[at].tasks += i64::from(tasks);
+            self.vertices[vertex].tasks += i64::from(tasks);
         }
-        at
+        vertex
     }
 
     /// Offers a node to a leaf, which keeps the best `limit`. Filters run only if the node would be

@@ -17,7 +17,7 @@ use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::time::{MINUTE, SimTime};
 use crate::state::facts::{HasStateFacts, StateFacts};
 use crate::state::model::{
-    Availability, GenericResource, Node, NodeState, PortProtocol, PublishMode, Task,
+    Availability, GenericResource, Node, NodeState, PortProtocol, PublishMode, Resources, Task,
 };
 
 /// How long failures are remembered (`manager/scheduler/scheduler.go` monitorFailures).
@@ -34,7 +34,8 @@ pub struct SchedulerView {
     order_is_stale: bool,
     /// The number of node entries ever created, to detect tasks counted on an earlier entry.
     entries_made: u32,
-    known: Vec<KnownTask>,
+    /// Indexed by task.
+    tasks: Vec<KnownTask>,
     active_by_service: FlatMap<Option<ServiceId>, CopyOnWrite<CountsByNode>>,
     failures: FlatMap<FailureKey, FlatMap<NodeId, VecDeque<SimTime>>>,
     volumes: VolumeSet,
@@ -65,6 +66,7 @@ pub struct NodeInfo {
     reserved_cpu_nano: i64,
     reserved_memory_bytes: i64,
     generic_holders: FlatMap<TaskId, Vec<GenericResource>>,
+    /// Tells this entry from those that the node had before it was deleted.
     entry: u32,
 }
 
@@ -81,7 +83,7 @@ struct KnownTask {
 struct Tracked {
     node: NodeId,
     entry: u32,
-    /// Whether it was wanted when it was counted.
+    /// Whether the task was wanted when it was counted.
     is_active: bool,
 }
 
@@ -104,17 +106,20 @@ impl SchedulerView {
         &self.order
     }
 
-    /// The same, without using the cache.
+    /// The nodes sorted like [`Self::order`], without using its cache.
     pub fn ordered_nodes(&self) -> Vec<NodeId> {
         // Most names differ in their first 16 bytes, which are compared as one number.
-        let known = self.nodes.iter().flatten();
-        let mut names: Vec<(u128, NodeId)> = known
+        let mut names: Vec<(u128, NodeId)> = self
+            .nodes
+            .iter()
+            .flatten()
             .map(|info| (prefix(info.node.hostname()), info.node.id))
             .collect();
-        let rest = |id: NodeId| self.node(id).map_or("", |info| info.node.hostname());
-        names.order_by(|&(left, a), &(right, b)| {
-            left.cmp(&right)
-                .then_with(|| rest(a).cmp(rest(b)))
+        let hostname = |id: NodeId| self.node(id).map_or("", |info| info.node.hostname());
+        names.order_by(|&(a_prefix, a), &(b_prefix, b)| {
+            a_prefix
+                .cmp(&b_prefix)
+                .then_with(|| hostname(a).cmp(hostname(b)))
                 .then(a.cmp(&b))
         });
         names.into_iter().map(|(_, id)| id).collect()
@@ -157,28 +162,15 @@ impl SchedulerView {
         if index >= self.nodes.len() {
             self.nodes.resize_with(index + 1, || None);
         }
+
         if let Some(info) = &mut self.nodes[index] {
             self.order_is_stale |= info.node.hostname() != node.hostname();
             info.node = Arc::clone(node);
+            info.refresh();
         } else {
             self.order_is_stale = true;
             self.entries_made += 1;
-            self.nodes[index] = Some(NodeInfo {
-                is_available: false,
-                active_tasks: 0,
-                available_cpu_nano: 0,
-                available_memory_bytes: 0,
-                available_generic: Vec::new(),
-                used_host_ports: BTreeSet::new(),
-                node: Arc::clone(node),
-                reserved_cpu_nano: 0,
-                reserved_memory_bytes: 0,
-                generic_holders: FlatMap::new(),
-                entry: self.entries_made,
-            });
-        }
-        if let Some(info) = &mut self.nodes[index] {
-            info.refresh();
+            self.nodes[index] = Some(NodeInfo::new(Arc::clone(node), self.entries_made));
         }
     }
 
@@ -199,22 +191,22 @@ impl SchedulerView {
 
     /// The last seen version of a task.
     pub fn known_task(&self, id: TaskId) -> Option<&Arc<Task>> {
-        self.known.get(id.index())?.task.as_ref()
+        self.tasks.get(id.index())?.task.as_ref()
     }
 
     /// Stores the current version of a task.
     pub fn remember_task(&mut self, task: Arc<Task>) {
         let index = task.id.index();
-        while index >= self.known.len() {
-            self.known.push(KnownTask::default());
+        while index >= self.tasks.len() {
+            self.tasks.push(KnownTask::default());
         }
-        self.known[index].task = Some(task);
+        self.tasks[index].task = Some(task);
     }
 
     /// Drops the stored version of a task.
     pub fn forget_task(&mut self, id: TaskId) {
-        if let Some(known) = self.known.get_mut(id.index()) {
-            known.task = None;
+        if let Some(entry) = self.tasks.get_mut(id.index()) {
+            entry.task = None;
         }
     }
 
@@ -224,57 +216,43 @@ impl SchedulerView {
     pub fn add_task(&mut self, node: NodeId, task: &Task) -> Option<Vec<GenericResource>> {
         let entry = self.node(node)?.entry;
         let index = task.id.index();
-        while index >= self.known.len() {
-            self.known.push(KnownTask::default());
+        while index >= self.tasks.len() {
+            self.tasks.push(KnownTask::default());
         }
+
         self.revision += 1;
         let is_active = task.is_wanted();
-        let tracked = self.known[index]
-            .tracked
-            .filter(|tracked| tracked.node == node && tracked.entry == entry);
-        if let Some(tracked) = tracked {
-            if tracked.is_active != is_active {
-                self.count_active(node, task.service_id, is_active);
-                self.known[index].tracked = Some(Tracked {
-                    is_active,
-                    ..tracked
-                });
-            }
-            return None;
-        }
-        let info = self.nodes[node.index()].as_mut()?;
-        let reservations = &task.spec.resources.reservations;
-        info.reserved_cpu_nano += reservations.cpu_nano;
-        info.reserved_memory_bytes += reservations.memory_bytes;
-        info.available_cpu_nano -= reservations.cpu_nano;
-        info.available_memory_bytes -= reservations.memory_bytes;
-        let mut given = Vec::new();
-        if !reservations.generic.is_empty() {
-            given = generic::claim(&mut info.available_generic, &reservations.generic);
-            if !given.is_empty() {
-                info.generic_holders.insert(task.id, given.clone());
-            }
-        }
-        if task.endpoint.is_some() {
-            info.used_host_ports.extend(host_ports(task));
-        }
-        self.known[index].tracked = Some(Tracked {
+        let tracked = Tracked {
             node,
             entry,
             is_active,
-        });
-        if is_active {
-            self.count_active(node, task.service_id, true);
+        };
+        let previous = self.tasks[index].tracked.replace(tracked);
+        if let Some(previous) = previous
+            && previous.node == node
+            && previous.entry == entry
+        {
+            if is_active && !previous.is_active {
+                self.increment_active(node, task.service_id);
+            } else if !is_active && previous.is_active {
+                self.decrement_active(node, task.service_id);
+            }
+            return None;
         }
-        Some(given)
+
+        let claimed = self.nodes[node.index()].as_mut()?.reserve(task);
+        if is_active {
+            self.increment_active(node, task.service_id);
+        }
+        Some(claimed)
     }
 
     /// Removes a task from its node (`removeTask`). False if it was not counted on any.
     pub fn remove_task(&mut self, task: &Task) -> bool {
         let Some(tracked) = self
-            .known
+            .tasks
             .get_mut(task.id.index())
-            .and_then(|known| known.tracked.take())
+            .and_then(|entry| entry.tracked.take())
         else {
             return false;
         };
@@ -288,50 +266,37 @@ impl SchedulerView {
         if info.entry != tracked.entry {
             return false;
         }
+
         self.revision += 1;
-        for port in host_ports(task) {
-            info.used_host_ports.remove(&port);
-        }
-        let reservations = &task.spec.resources.reservations;
-        info.reserved_cpu_nano -= reservations.cpu_nano;
-        info.reserved_memory_bytes -= reservations.memory_bytes;
-        info.available_cpu_nano += reservations.cpu_nano;
-        info.available_memory_bytes += reservations.memory_bytes;
-        if let Some(held) = info.generic_holders.remove(&task.id) {
-            let description = info.node.description.clone();
-            let described = description
-                .as_ref()
-                .and_then(|description| description.resources.as_ref())
-                .map_or(&[][..], |resources| &resources.generic);
-            if !described.is_empty() {
-                generic::reclaim(&mut info.available_generic, described, held);
-            }
-        }
+        info.release(task);
         if tracked.is_active {
-            self.count_active(tracked.node, task.service_id, false);
+            self.decrement_active(tracked.node, task.service_id);
         }
         true
     }
 
     /// Whether a task is counted on a node that still exists.
     pub fn is_tracked(&self, id: TaskId) -> bool {
-        let tracked = self.known.get(id.index()).and_then(|known| known.tracked);
+        let tracked = self.tasks.get(id.index()).and_then(|entry| entry.tracked);
         tracked.is_some_and(|tracked| {
             self.node(tracked.node)
                 .is_some_and(|info| info.entry == tracked.entry)
         })
     }
 
-    fn count_active(&mut self, node: NodeId, service: Option<ServiceId>, up: bool) {
-        let width = self.nodes.len();
+    fn increment_active(&mut self, node: NodeId, service: Option<ServiceId>) {
         let counts = self.active_by_service.entry(service).or_default();
-        counts.change(node, up, width);
-        if let Some(info) = self.nodes[node.index()].as_mut() {
-            if up {
-                info.active_tasks += 1;
-            } else {
-                info.active_tasks -= 1;
-            }
+        counts.increment(node, self.nodes.len());
+        if let Some(info) = &mut self.nodes[node.index()] {
+            info.active_tasks += 1;
+        }
+    }
+
+    fn decrement_active(&mut self, node: NodeId, service: Option<ServiceId>) {
+        let counts = self.active_by_service.entry(service).or_default();
+        counts.decrement(node);
+        if let Some(info) = &mut self.nodes[node.index()] {
+            info.active_tasks -= 1;
         }
     }
 
@@ -340,6 +305,7 @@ impl SchedulerView {
         if self.node(node).is_none() {
             return;
         }
+
         let times = self
             .failures
             .entry(key)
@@ -378,19 +344,86 @@ impl SchedulerView {
 
 /// The first bytes of a name as a number with the same sort order.
 fn prefix(name: &str) -> u128 {
-    let mut bytes = [0; 16];
-    let length = name.len().min(16);
+    let mut bytes = [0; size_of::<u128>()];
+    let length = name.len().min(bytes.len());
     bytes[..length].copy_from_slice(&name.as_bytes()[..length]);
     u128::from_be_bytes(bytes)
 }
 
+/// The total resources of a node, if it has described them.
+pub(super) fn described_resources(node: &Node) -> Option<&Resources> {
+    node.description.as_ref()?.resources.as_ref()
+}
+
 impl NodeInfo {
+    /// Creates the entry of a node without tasks.
+    fn new(node: Arc<Node>, entry: u32) -> Self {
+        let mut info = Self {
+            is_available: false,
+            active_tasks: 0,
+            available_cpu_nano: 0,
+            available_memory_bytes: 0,
+            available_generic: Vec::new(),
+            used_host_ports: BTreeSet::new(),
+            node,
+            reserved_cpu_nano: 0,
+            reserved_memory_bytes: 0,
+            generic_holders: FlatMap::new(),
+            entry,
+        };
+        info.refresh();
+        info
+    }
+
+    /// Takes the resources and host ports of a task. Returns the generic resources that it gets.
+    #[inline]
+    fn reserve(&mut self, task: &Task) -> Vec<GenericResource> {
+        let reservations = &task.spec.resources.reservations;
+        self.reserved_cpu_nano += reservations.cpu_nano;
+        self.reserved_memory_bytes += reservations.memory_bytes;
+        self.available_cpu_nano -= reservations.cpu_nano;
+        self.available_memory_bytes -= reservations.memory_bytes;
+
+        if task.endpoint.is_some() {
+            self.used_host_ports.extend(host_ports(task));
+        }
+
+        if reservations.generic.is_empty() {
+            return Vec::new();
+        }
+        let claimed = generic::claim(&mut self.available_generic, &reservations.generic);
+        if !claimed.is_empty() {
+            self.generic_holders.insert(task.id, claimed.clone());
+        }
+        claimed
+    }
+
+    /// Gives back the resources and host ports of a task.
+    fn release(&mut self, task: &Task) {
+        let reservations = &task.spec.resources.reservations;
+        self.reserved_cpu_nano -= reservations.cpu_nano;
+        self.reserved_memory_bytes -= reservations.memory_bytes;
+        self.available_cpu_nano += reservations.cpu_nano;
+        self.available_memory_bytes += reservations.memory_bytes;
+
+        for port in host_ports(task) {
+            self.used_host_ports.remove(&port);
+        }
+
+        if let Some(held) = self.generic_holders.remove(&task.id)
+            && let Some(described) = described_resources(&self.node)
+            && !described.generic.is_empty()
+        {
+            generic::reclaim(&mut self.available_generic, &described.generic, held);
+        }
+    }
+
     /// Recomputes the fields derived from the node object.
     fn refresh(&mut self) {
         self.is_available = self.node.status.state == NodeState::Ready
             && self.node.spec.availability == Availability::Active;
-        let description = self.node.description.as_ref();
-        match description.and_then(|description| description.resources.as_ref()) {
+
+        match described_resources(&self.node) {
             Some(described) => {
                 self.available_cpu_nano = described.cpu_nano - self.reserved_cpu_nano;
                 self.available_memory_bytes = described.memory_bytes - self.reserved_memory_bytes;
@@ -418,33 +451,44 @@ impl HasStateFacts for SchedulerView {
             order: _,
             order_is_stale: _,
             entries_made: _,
-            known: _,
+            tasks: _,
             active_by_service: _,
             volumes: _,
             revision: _,
         } = self;
-        // As upstream, it can disagree with the store.
-        for it in nodes.iter().flatten() {
+
+        // As upstream, the entry of a node can disagree with the store.
+        for info in nodes.iter().flatten() {
             let room = (
-                it.available_cpu_nano,
-                it.available_memory_bytes,
-                it.used_host_ports.len(),
+                info.available_cpu_nano,
+                info.available_memory_bytes,
+                info.used_host_ports.len(),
             );
-            facts.of_node(it.node.id, "room", (it.is_available, it.active_tasks, room));
+            let fact = (info.is_available, info.active_tasks, room);
+            facts.of_node(info.node.id, "room", fact);
         }
-        for ((service, version), by_node) in failures {
-            let current = service.and_then(|it| facts.store.service(it));
+
+        for (&(service, version), by_node) in failures {
+            let current = service.and_then(|id| facts.store.service(id));
             // No new task has an older version.
-            if current.is_some_and(|it| it.spec_version.index == *version || *version == 0) {
-                for (&node, at) in by_node
-                    .iter()
-                    .flat_map(|(node, all)| all.iter().map(move |at| (node, at)))
-                {
-                    let age_ns = facts.now.since(*at);
-                    if age_ns <= FAILURE_WINDOW_NS {
-                        facts.of_node(node, "failure", (service, age_ns));
-                    }
-                }
+            if current.is_some_and(|it| it.spec_version.index == version || version == 0) {
+                add_failure_facts(facts, service, by_node);
+            }
+        }
+    }
+}
+
+/// Adds the age of each failure of a service that is still held against its node.
+fn add_failure_facts(
+    facts: &mut StateFacts<'_>,
+    service: Option<ServiceId>,
+    by_node: &FlatMap<NodeId, VecDeque<SimTime>>,
+) {
+    for (&node, times) in by_node {
+        for &failed_at in times {
+            let age_ns = facts.now.since(failed_at);
+            if age_ns <= FAILURE_WINDOW_NS {
+                facts.of_node(node, "failure", (service, age_ns));
             }
         }
     }

@@ -45,6 +45,7 @@ impl VolumeSet {
         if volume.plugin_volume_id.is_empty() {
             return false;
         }
+
         if !self.volumes.contains_key(&volume.id) {
             self.by_name
                 .insert(volume.annotations.name.clone(), volume.id);
@@ -52,17 +53,12 @@ impl VolumeSet {
                 .entry(volume.group.clone())
                 .or_default()
                 .insert(volume.id);
-            let volume = Arc::clone(volume);
-            let id = volume.id;
-            let (users, users_by_node) = (FlatMap::new(), FlatMap::new());
-            self.volumes.insert(
-                id,
-                VolumeInfo {
-                    volume,
-                    users,
-                    users_by_node,
-                },
-            );
+            let info = VolumeInfo {
+                volume: Arc::clone(volume),
+                users: FlatMap::new(),
+                users_by_node: FlatMap::new(),
+            };
+            self.volumes.insert(volume.id, info);
         }
         true
     }
@@ -93,6 +89,7 @@ impl VolumeSet {
         {
             return false;
         }
+
         let may_share = match volume.access.sharing {
             VolumeSharing::None => info.users.is_empty(),
             VolumeSharing::OneWriter => {
@@ -101,10 +98,11 @@ impl VolumeSet {
             VolumeSharing::ReadOnly => mount.read_only,
             VolumeSharing::All => true,
         };
+
         let csi = node
             .description
             .as_ref()
-            .and_then(|d| d.csi_info.get(&volume.driver));
+            .and_then(|description| description.csi_info.get(&volume.driver));
         let topology = csi.and_then(|csi| csi.accessible_topology.as_ref());
         may_share && is_in_topology(topology, &volume.accessible_topology)
     }
@@ -112,19 +110,21 @@ impl VolumeSet {
     /// Chooses a volume for every cluster mount of a task, or returns upstream's error.
     pub fn choose(&self, task: &Task, node: &Node) -> Result<Vec<VolumeAttachment>, String> {
         let mounts = &task.spec.container.mounts;
-        let cluster_mounts = mounts
-            .iter()
-            .filter(|mount| mount.kind == MountType::Cluster);
-        cluster_mounts
-            .map(|mount| {
-                let id = self.available_on_node(mount, node).ok_or_else(|| {
-                    let source = &mount.source;
-                    format!("cannot find volume to satisfy mount with source {source}")
-                })?;
-                let (source, target) = (mount.source.clone(), mount.target.clone());
-                Ok(VolumeAttachment { id, source, target })
-            })
-            .collect()
+        let mut attachments = Vec::new();
+        for mount in mounts.iter().filter(|it| it.kind == MountType::Cluster) {
+            let source = &mount.source;
+            let Some(id) = self.available_on_node(mount, node) else {
+                return Err(format!(
+                    "cannot find volume to satisfy mount with source {source}"
+                ));
+            };
+            attachments.push(VolumeAttachment {
+                id,
+                source: source.clone(),
+                target: mount.target.clone(),
+            });
+        }
+        Ok(attachments)
     }
 
     /// Marks a task as a user of its assigned volumes.
@@ -133,17 +133,13 @@ impl VolumeSet {
             let mount = task.spec.container.mounts.iter().find(|mount| {
                 mount.source == attachment.source && mount.target == attachment.target
             });
-            let (Some(mount), Some(info)) = (mount, self.volumes.get_mut(&attachment.id)) else {
-                continue;
-            };
-            info.users.insert(
-                task.id,
-                User {
-                    node,
-                    read_only: mount.read_only,
-                },
-            );
-            *info.users_by_node.entry(node).or_insert(0) += 1;
+            if let Some(mount) = mount
+                && let Some(info) = self.volumes.get_mut(&attachment.id)
+            {
+                let read_only = mount.read_only;
+                info.users.insert(task.id, User { node, read_only });
+                *info.users_by_node.entry(node).or_insert(0) += 1;
+            }
         }
     }
 
@@ -183,8 +179,10 @@ impl VolumeSet {
 
     /// The tasks that use a volume, with their node and whether they only read.
     pub fn users(&self, id: VolumeId) -> Vec<(TaskId, NodeId, bool)> {
-        let info = self.volumes.get(&id).into_iter();
-        info.flat_map(|info| &info.users)
+        self.volumes
+            .get(&id)
+            .into_iter()
+            .flat_map(|info| &info.users)
             .map(|(&task, user)| (task, user.node, user.read_only))
             .collect()
     }

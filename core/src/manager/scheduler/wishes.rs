@@ -4,6 +4,7 @@
 //! to get more than their even share are visited first. Each node gets its own task. Everything
 //! else is decided as usual, so the scheduler never makes an invalid choice.
 
+use std::cmp::Reverse;
 use std::sync::Arc;
 
 use super::tree::DecisionTree;
@@ -34,13 +35,15 @@ impl Wishes {
         if !chance.has_wishes() {
             return None;
         }
-        let ids: FlatMap<&str, NodeId> = nodes
+
+        let by_hostname: FlatMap<&str, NodeId> = nodes
             .iter()
             .filter_map(|&node| view.node(node))
             // A machine that rejoined has two nodes with the same name; only one is ready.
             .filter(|info| info.node.status.state == NodeState::Ready)
             .map(|info| (info.node.hostname(), info.node.id))
             .collect();
+
         let mut wishes = Self {
             nodes: FlatMap::new(),
             counts: FlatMap::new(),
@@ -48,7 +51,7 @@ impl Wishes {
         };
         for member in members {
             let name = chance.wished_node(member.id);
-            if let Some(&node) = name.and_then(|name| ids.get(name)) {
+            if let Some(&node) = name.and_then(|name| by_hostname.get(name)) {
                 wishes.nodes.insert(member.id, node);
                 *wishes.counts.entry(node).or_default() += 1;
             }
@@ -66,29 +69,42 @@ impl Wishes {
         nodes: &mut [NodeId],
         place: impl Fn(NodeId) -> Option<(L, u32)>,
     ) {
-        let count = |node: &NodeId| self.counts.get(node).copied().unwrap_or(0);
         let mut equals: FlatMap<(L, u32), Vec<NodeId>> = FlatMap::new();
         for &node in &*nodes {
             if let Some(place) = place(node) {
                 equals.entry(place).or_default().push(node);
             }
         }
+
         let mut last = Vec::new();
-        let mut groups = equals.iter().peekable();
-        while let Some(((leaf, _), group)) = groups.next() {
-            let is_followed = groups.peek().is_some_and(|((next, _), _)| next == leaf);
-            let most = group.iter().map(count).max().unwrap_or(0);
-            // Each of the equal nodes gets one task before the last one is filled up.
-            let all_got_one = group.iter().all(|node| count(node) > 0);
-            let mut with_most = group.iter().filter(|node| count(node) == most);
-            if is_followed
-                && all_got_one
-                && let (Some(&node), None) = (with_most.next(), with_most.next())
-            {
+        let mut ties = equals.iter().peekable();
+        while let Some(((leaf, _), tie)) = ties.next() {
+            let fuller_nodes_follow = ties
+                .peek()
+                .is_some_and(|((next_leaf, _), _)| next_leaf == leaf);
+            if fuller_nodes_follow && let Some(node) = self.node_to_fill_up(tie) {
                 last.push(node);
             }
         }
-        nodes.order_by_key(|node| (last.contains(node), std::cmp::Reverse(count(node))));
+
+        nodes.order_by_key(|&node| (last.contains(&node), Reverse(self.count_of(node))));
+    }
+
+    /// The node of a tie that is to get more tasks than each other one, if all are to get some.
+    fn node_to_fill_up(&self, tie: &[NodeId]) -> Option<NodeId> {
+        // Each of the equal nodes gets one task before the last one is filled up.
+        if !tie.iter().all(|&node| self.count_of(node) > 0) {
+            return None;
+        }
+
+        let most = tie.iter().map(|&node| self.count_of(node)).max()?;
+        let mut with_most = tie.iter().filter(|&&node| self.count_of(node) == most);
+        let first = *with_most.next()?;
+        with_most.next().is_none().then_some(first)
+    }
+
+    fn count_of(&self, node: NodeId) -> i64 {
+        self.counts.get(&node).copied().unwrap_or(0)
     }
 
     /// Notes which leaf of the tree a node belongs to.
@@ -108,24 +124,21 @@ impl Wishes {
     /// How many tasks the nodes below a vertex should still get.
     pub(super) fn below(&self, tree: &DecisionTree, vertex: usize) -> i64 {
         let branches = tree.vertices[vertex].branches.values();
-        let own = self.by_leaf.get(&vertex).copied().unwrap_or(0);
-        own + branches
-            .map(|&branch| self.below(tree, branch))
-            .sum::<i64>()
+        let in_branches: i64 = branches.map(|&branch| self.below(tree, branch)).sum();
+        let in_leaf = self.by_leaf.get(&vertex).copied().unwrap_or(0);
+        in_leaf + in_branches
     }
 
-    /// Moves the task that this node is to get to the front of the remaining ones.
+    /// Moves the task that this node is to get to the front of the remaining ones. If there is
+    /// none, moves one that no node is to get.
     pub(super) fn bring_forward(&self, node: NodeId, members: &mut [Arc<Task>]) {
-        let found = members
-            .iter()
-            .position(|member| self.nodes.get(&member.id) == Some(&node));
-        // Otherwise one that no node is to get.
-        let found = found.or_else(|| {
-            let mut members = members.iter();
-            members.position(|member| !self.nodes.contains_key(&member.id))
-        });
-        if let Some(found) = found {
-            members[..=found].rotate_right(1);
+        let first_with = |wish: Option<&NodeId>| {
+            members
+                .iter()
+                .position(|member| self.nodes.get(&member.id) == wish)
+        };
+        if let Some(index) = first_with(Some(&node)).or_else(|| first_with(None)) {
+            members[..=index].rotate_right(1);
         }
     }
 }

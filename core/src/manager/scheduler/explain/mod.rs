@@ -16,7 +16,7 @@ pub mod text;
 use serde::Serialize;
 
 use super::Scheduler;
-use super::filters::{FilterKind, Mismatch};
+use super::filters::{FilterKind, Mismatch, Pipeline};
 use super::placement::Turn;
 use crate::base::ids::{NodeId, TaskId};
 use crate::state::chance::Chooser;
@@ -168,7 +168,7 @@ impl Scheduler {
 
     /// Returns what [`Self::explain`] does, with the reason.
     pub(crate) fn next_decision(&self, context: &Context, task: TaskId) -> Option<TaskDecision> {
-        if self.pre_pending.contains(&task) {
+        if self.pending_preassigned.contains(&task) {
             self.explain_preassigned(context, task)
         } else if self.queue.contains(task) {
             self.clone()
@@ -207,6 +207,7 @@ impl Scheduler {
         recorder.into_decision()
     }
 
+    /// Explains whether the node that a task already has can run it.
     pub(super) fn explain_preassigned(
         &self,
         context: &Context,
@@ -214,7 +215,7 @@ impl Scheduler {
     ) -> Option<TaskDecision> {
         let task = self.view.known_task(id).cloned()?;
         let node = task.node_id?;
-        let pipeline = super::filters::Pipeline::new(&task);
+        let pipeline = Pipeline::new(&task);
         let info = self.view.node(node)?;
         let report = recorder::node_report(&pipeline, &self.view, info, &context.ids);
         let hostname = report.hostname.clone();

@@ -11,8 +11,8 @@ use crate::base::collections::{BTreeMap, StableSort as _};
 use crate::base::ids::{IdTexts, NodeId, ServiceId, TaskId};
 use crate::base::time::SimTime;
 use crate::manager::scheduler::filters::Pipeline;
-use crate::manager::scheduler::no_suitable_node_text;
 use crate::manager::scheduler::placement::{BranchAsked, Keys, Observer, Placing, spreads_of};
+use crate::manager::scheduler::round::no_suitable_node_text;
 use crate::manager::scheduler::view::{NodeInfo, SchedulerView};
 use crate::state::context::Context;
 use crate::state::model::Task;
@@ -90,7 +90,7 @@ impl<'r> Recorder<'r> {
                 hostname: info.node.hostname().to_owned(),
                 path: spreads
                     .iter()
-                    .map(|it| it.value(&info.node).to_owned())
+                    .map(|spread| spread.value(&info.node).to_owned())
                     .collect(),
                 key,
                 failures: keys.failures_on(id),
@@ -105,7 +105,7 @@ impl<'r> Recorder<'r> {
             winner: nodes.iter().position(|it| it.id == placing.node)?,
             nodes,
             handed_on_from: (0..spreads.len())
-                .map(|it| self.refused_share(it))
+                .map(|level| self.refused_share(level))
                 .collect(),
             spreads,
             batch_size: 1,
@@ -127,7 +127,7 @@ impl<'r> Recorder<'r> {
             earlier_path.truncate(branch.level);
             let parents = path[..level]
                 .iter()
-                .map(|&it| self.branches[it].value.as_str());
+                .map(|&index| self.branches[index].value.as_str());
             if parents.eq(earlier_path.iter().copied()) {
                 is_repeated |= branch.value == self.branches[current].value;
                 if branch.took < branch.asked {
@@ -146,8 +146,9 @@ impl<'r> Recorder<'r> {
         pipeline: &Pipeline,
         order: &[NodeId],
     ) -> Vec<NodeReport> {
-        let infos = order.iter().filter_map(|&node| view.node(node));
-        infos
+        order
+            .iter()
+            .filter_map(|&node| view.node(node))
             .map(|info| node_report(pipeline, view, info, self.ids))
             .collect()
     }
@@ -156,20 +157,19 @@ impl<'r> Recorder<'r> {
     fn ranked(&self, placing: &Placing<'_>) -> Vec<Ranked> {
         // For a task placed on its own, every node that passes is a candidate.
         let all_are_candidates = placing.candidates.is_empty();
-        let of_task = Keys::new(placing.view, placing.task, self.now);
+        let keys = Keys::new(placing.view, placing.task, self.now);
+
         let mut ranked: Vec<Ranked> = Vec::new();
         for (rank, &node) in placing.ranked.iter().enumerate() {
             let Some(info) = placing.view.node(node) else {
                 continue;
             };
-            if placing
-                .pipeline
-                .first_failure(placing.view, info, self.ids)
-                .is_some()
-            {
+            let failure = placing.pipeline.first_failure(placing.view, info, self.ids);
+            if failure.is_some() {
                 continue;
             }
-            let key = of_task.key(placing.view, node, rank);
+
+            let key = keys.key(placing.view, node, rank);
             let is_candidate = all_are_candidates
                 || placing
                     .candidates
@@ -186,21 +186,10 @@ impl<'r> Recorder<'r> {
                 is_chosen: node == placing.node,
             });
         }
-        ranked.order_by_key(|ranked| {
-            let Ranked {
-                failures,
-                service_tasks,
-                active_tasks,
-                rank,
-                ..
-            } = ranked;
-            (
-                !ranked.is_candidate,
-                *failures,
-                *service_tasks,
-                *active_tasks,
-                *rank,
-            )
+
+        ranked.order_by_key(|node| {
+            let load = (node.failures, node.service_tasks, node.active_tasks);
+            (!node.is_candidate, load, node.rank)
         });
         ranked
     }
@@ -268,6 +257,7 @@ impl Observer for Recorder<'_> {
         for &branch in &self.open {
             self.branches[branch].has_task = true;
         }
+
         let hostname = placing
             .view
             .node(placing.node)
@@ -307,6 +297,7 @@ impl Observer for Recorder<'_> {
         let Some(task) = tasks.iter().find(|task| task.id == self.task) else {
             return;
         };
+
         let order = view.ordered_nodes();
         let err = no_suitable_node_text(&pipeline.explain());
         self.explanation = Some(Explanation {

@@ -20,6 +20,8 @@ use crate::state::model::Task;
 const REMEDY_COUNT_MAX: usize = 5;
 /// The same change is suggested for at most this many nodes, which leaves room for other changes.
 const NODES_PER_CHANGE_MAX: usize = 3;
+/// A limit for nodes that fail many comparisons, where more combinations of changes are useless.
+const COMBINATION_COUNT_MAX: usize = 64;
 
 /// A set of changes that makes the task fit.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -36,8 +38,10 @@ pub struct Remedy {
 impl Remedy {
     /// The changes in words.
     pub fn message(&self) -> Message {
-        let changes = self.changes.iter();
-        let changes = changes.map(|change| change.describe(&self.hostname));
+        let changes = self
+            .changes
+            .iter()
+            .map(|change| change.describe(&self.hostname));
         joined(changes, message::changes).expect("a remedy has changes")
     }
 
@@ -69,15 +73,14 @@ pub(crate) fn find_among(
     is_allowed: &dyn Fn(&Remedy) -> bool,
 ) -> Vec<Remedy> {
     let pipeline = Pipeline::new(task);
-    let nodes = only.map_or_else(|| view.ordered_nodes(), |node| vec![node]);
+    let nodes = match only {
+        Some(node) => vec![node],
+        None => view.ordered_nodes(),
+    };
 
     let mut candidates = Vec::new();
     for info in nodes.into_iter().filter_map(|node| view.node(node)) {
-        let findings: Vec<Mismatch> = pipeline
-            .findings(view, info, ids)
-            .into_iter()
-            .flat_map(|(_, findings)| findings)
-            .collect();
+        let findings = mismatches(&pipeline, view, info, ids);
         for changes in combinations(&findings, task, info) {
             candidates.push(Remedy {
                 changes,
@@ -90,11 +93,7 @@ pub(crate) fn find_among(
 
     let mut remedies: Vec<Remedy> = Vec::new();
     for remedy in candidates {
-        // A change of the service alone gives the same suggestion for every node.
-        let alike = || remedies.iter().filter(|it| it.changes == remedy.changes);
-        let is_new = alike().count() < NODES_PER_CHANGE_MAX
-            && alike().all(|known| known.message() != remedy.message());
-        if is_new && is_allowed(&remedy) && works(task, view, ids, &remedy) {
+        if is_new(&remedy, &remedies) && is_allowed(&remedy) && works(task, view, ids, &remedy) {
             remedies.push(remedy);
             if remedies.len() == REMEDY_COUNT_MAX {
                 break;
@@ -102,6 +101,28 @@ pub(crate) fn find_among(
         }
     }
     remedies
+}
+
+/// Whether a remedy adds something to those that are suggested already.
+fn is_new(remedy: &Remedy, suggested: &[Remedy]) -> bool {
+    let with_same_changes = || suggested.iter().filter(|it| it.changes == remedy.changes);
+    // A change of the service alone gives the same message for every node.
+    with_same_changes().count() < NODES_PER_CHANGE_MAX
+        && with_same_changes().all(|other| other.message() != remedy.message())
+}
+
+/// The failed comparisons of all filters for a node.
+fn mismatches(
+    pipeline: &Pipeline,
+    view: &SchedulerView,
+    info: &NodeInfo,
+    ids: &IdTexts,
+) -> Vec<Mismatch> {
+    pipeline
+        .findings(view, info, ids)
+        .into_iter()
+        .flat_map(|(_, findings)| findings)
+        .collect()
 }
 
 /// Whether a given node, or any, lacks nothing for a task but what other tasks hold there.
@@ -112,37 +133,38 @@ pub fn fits_without_others(
     only: Option<NodeId>,
 ) -> bool {
     let pipeline = Pipeline::new(task);
-    let nodes = view.ordered_nodes().into_iter();
-    let mut nodes = nodes.filter(|&node| only.is_none_or(|only| only == node));
-    nodes.any(|node| {
-        view.node(node).is_some_and(|info| {
-            let findings = pipeline.findings(view, info, ids);
-            let mut findings = findings.into_iter().flat_map(|(_, findings)| findings);
-            findings.all(|finding| {
-                let changes = finding.changes(task, info);
-                changes.iter().any(AnyChange::moves_others)
-            })
+    let would_fit = |info: &NodeInfo| {
+        let by_filter = pipeline.findings(view, info, ids);
+        let mut findings = by_filter.iter().flat_map(|(_, findings)| findings);
+        findings.all(|finding| {
+            let changes = finding.changes(task, info);
+            changes.iter().any(AnyChange::moves_others)
         })
-    })
+    };
+
+    view.ordered_nodes()
+        .into_iter()
+        .filter(|&node| only.is_none_or(|only| only == node))
+        .filter_map(|node| view.node(node))
+        .any(would_fit)
 }
 
 /// All combinations of changes that fix every failed comparison of a node.
 fn combinations(findings: &[Mismatch], task: &Task, info: &NodeInfo) -> Vec<Vec<AnyChange>> {
     let mut lists: Vec<Vec<AnyChange>> = vec![Vec::new()];
     for finding in findings {
-        let ways = finding.changes(task, info);
+        let alternatives = finding.changes(task, info);
         let longer = lists.iter().flat_map(|list| {
-            ways.iter().map(move |way| {
+            alternatives.iter().map(move |change| {
                 let mut list = list.clone();
-                if !list.contains(way) {
-                    list.push(way.clone());
+                if !list.contains(change) {
+                    list.push(change.clone());
                 }
                 list
             })
         });
         lists = longer.collect();
-        // A limit for nodes that fail many comparisons, where longer lists are useless.
-        lists.truncate(64);
+        lists.truncate(COMBINATION_COUNT_MAX);
     }
     lists.retain(|list| !list.is_empty());
     lists

@@ -38,11 +38,11 @@ pub(crate) fn render_with(
     }
 
     out.push_str("\nFilter results for each node:\n");
-    let width = width_of(explanation);
+    let width = hostname_width(explanation);
     for report in explanation.matrix.iter().take(LINE_COUNT_MAX) {
         write_node(&mut out, report, width);
     }
-    write_rest(&mut out, explanation.matrix.len(), "nodes");
+    write_omitted_nodes(&mut out, explanation.matrix.len());
 
     if explanation.ranking.len() > 1 {
         out.push_str("\nThe nodes that pass (tasks of the service, all tasks):\n");
@@ -68,7 +68,7 @@ pub(crate) fn write_details(out: &mut String, reason: &PlacementReason) {
     }
 }
 
-fn width_of(explanation: &Explanation) -> usize {
+fn hostname_width(explanation: &Explanation) -> usize {
     explanation
         .matrix
         .iter()
@@ -77,9 +77,9 @@ fn width_of(explanation: &Explanation) -> usize {
         .unwrap_or(0)
 }
 
-fn write_rest(out: &mut String, count: usize, what: &str) {
+fn write_omitted_nodes(out: &mut String, count: usize) {
     if count > LINE_COUNT_MAX {
-        let _ = writeln!(out, "  ... and {} {what} more", count - LINE_COUNT_MAX);
+        let _ = writeln!(out, "  ... and {} nodes more", count - LINE_COUNT_MAX);
     }
 }
 
@@ -101,20 +101,18 @@ fn write_node(out: &mut String, report: &NodeReport, width: usize) {
         let _ = writeln!(out, "✓ passes");
         return;
     };
-    for (index, filter) in report
-        .filters
-        .iter()
-        .filter(|f| !f.failed.is_empty())
-        .enumerate()
-    {
+
+    let failed_filters = report.filters.iter().filter(|it| !it.failed.is_empty());
+    for (index, filter) in failed_filters.enumerate() {
         if index > 0 {
             let _ = write!(out, "\n  {:width$}  ", "");
         }
-        let counted = if filter.filter == first { "✗" } else { "·" };
+        // SwarmKit's error text counts a node only under the first filter that it fails.
+        let mark = if filter.filter == first { "✗" } else { "·" };
         let details: Vec<String> = filter.failed.iter().map(ToString::to_string).collect();
         let _ = write!(
             out,
-            "{counted} {}: {}",
+            "{mark} {}: {}",
             filter.filter.title(),
             details.join("; ")
         );
@@ -149,7 +147,7 @@ fn write_ranking(out: &mut String, ranking: &[Ranked], reason: Option<&Placement
             _ => "\n",
         });
     }
-    write_rest(out, ranking.len(), "nodes");
+    write_omitted_nodes(out, ranking.len());
 }
 
 pub use crate::compat::in_manager_scheduler_explain_text::*;

@@ -1,7 +1,8 @@
 //! All placement constraints have to match.
 
-use serde::Serialize;
 use std::borrow::Cow;
+
+use serde::Serialize;
 
 use super::{Evidence, Filter, FilterChange, FilterContext, Trial, UpdateFlag, on_nodes};
 use crate::manager::scheduler::view::NodeInfo;
@@ -61,6 +62,7 @@ impl Filter for ConstraintFilter {
         if expressions.is_empty() {
             return None;
         }
+
         // Invalid expressions disable the filter. The control API rejects them earlier.
         let constraints = constraint::parse_all(expressions).ok()?;
         let needs_id = constraints.iter().any(Constraint::needs_id);
@@ -82,6 +84,7 @@ impl Filter for ConstraintFilter {
             node: &node,
             id: &id,
         };
+
         let mut holds = true;
         for constraint in &self.constraints {
             if !constraint.matches(properties) {
@@ -117,16 +120,22 @@ impl Filter for ConstraintFilter {
     }
 }
 
+/// The change of a label that satisfies a constraint, if the constraint is about a label.
 fn label_change(constraint: &Constraint) -> Option<ConstraintChange> {
     let value = constraint.value().to_owned();
-    let node_label = strip_prefix_fold(constraint.key(), NODE_LABEL_PREFIX).map(str::to_owned);
-    let engine_label = strip_prefix_fold(constraint.key(), ENGINE_LABEL_PREFIX).map(str::to_owned);
-    Some(match (constraint.operator(), node_label, engine_label) {
-        (Operator::Equal, Some(label), _) => ConstraintChange::SetNodeLabel { label, value },
-        (Operator::NotEqual, Some(label), _) => ConstraintChange::RemoveNodeLabel { label },
-        (Operator::Equal, None, Some(label)) => ConstraintChange::SetEngineLabel { label, value },
-        (Operator::NotEqual, None, Some(label)) => ConstraintChange::RemoveEngineLabel { label },
-        _ => return None,
+    let label_after = |prefix| strip_prefix_fold(constraint.key(), prefix).map(str::to_owned);
+
+    if let Some(label) = label_after(NODE_LABEL_PREFIX) {
+        return Some(match constraint.operator() {
+            Operator::Equal => ConstraintChange::SetNodeLabel { label, value },
+            Operator::NotEqual => ConstraintChange::RemoveNodeLabel { label },
+        });
+    }
+
+    let label = label_after(ENGINE_LABEL_PREFIX)?;
+    Some(match constraint.operator() {
+        Operator::Equal => ConstraintChange::SetEngineLabel { label, value },
+        Operator::NotEqual => ConstraintChange::RemoveEngineLabel { label },
     })
 }
 
@@ -170,10 +179,11 @@ impl FilterChange for ConstraintChange {
                 trial.engine().labels.remove(label);
             }
             Self::DropConstraint { expression } => {
-                let is_other = |other: &String| {
-                    Constraint::parse(other).map_or(true, |other| other.to_string() != *expression)
+                let is_dropped = |text: &str| {
+                    Constraint::parse(text).is_ok_and(|parsed| parsed.to_string() == *expression)
                 };
-                trial.spec.placement.constraints.retain(is_other);
+                let constraints = &mut trial.spec.placement.constraints;
+                constraints.retain(|text| !is_dropped(text));
             }
         }
     }

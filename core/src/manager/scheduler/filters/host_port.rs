@@ -91,7 +91,7 @@ impl FilterChange for FreePort {
     }
 }
 
-/// `8080/tcp`.
+/// Formats a port as `8080/tcp`.
 pub(crate) fn port_text(port: u32, protocol: PortProtocol) -> String {
     format!("{port}/{protocol}")
 }

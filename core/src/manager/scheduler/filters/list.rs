@@ -42,8 +42,8 @@ macro_rules! filters {
 
             /// Compiles the filters that apply to a task, in pipeline order.
             fn all(task: &Task) -> Vec<Self> {
-                let all = [$(<$filter>::compile(task).map(Self::$kind)),+];
-                all.into_iter().flatten().collect()
+                let compiled = [$(<$filter>::compile(task).map(Self::$kind)),+];
+                compiled.into_iter().flatten().collect()
             }
 
             fn kind(&self) -> FilterKind {

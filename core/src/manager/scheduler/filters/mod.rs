@@ -114,20 +114,18 @@ pub struct UpdateFlag {
 
 impl UpdateFlag {
     fn node(name: &'static str, value: &str) -> Self {
-        let (subject, value) = ("node", value.to_owned());
         Self {
-            subject,
+            subject: "node",
             name,
-            value,
+            value: value.to_owned(),
         }
     }
 
     fn service(name: &'static str, value: &impl ToString) -> Self {
-        let (subject, value) = ("service", value.to_string());
         Self {
-            subject,
+            subject: "service",
             name,
-            value,
+            value: value.to_string(),
         }
     }
 }
@@ -166,7 +164,7 @@ pub trait Evidence {
     fn failed<F: Into<Mismatch>>(&mut self, finding: impl FnOnce() -> F);
 }
 
-/// Ignores them; used by the scheduler.
+/// Ignores failed comparisons; used by the scheduler.
 #[derive(Debug)]
 pub struct Silent;
 
@@ -177,7 +175,7 @@ impl Evidence for Silent {
     fn failed<F: Into<Mismatch>>(&mut self, _finding: impl FnOnce() -> F) {}
 }
 
-/// Collects them; used by explanations.
+/// Collects failed comparisons; used by explanations.
 #[derive(Debug, Default)]
 pub struct Mismatches(pub Vec<Mismatch>);
 
@@ -219,18 +217,20 @@ impl Pipeline {
         self.count(self.first_failure(view, info, ids))
     }
 
-    /// As [`Self::process`], for a node that has passed before in this round.
+    /// Checks a node that has passed before in this round, and updates the counters. Only the
+    /// filters that depend on other tasks run again.
     #[inline]
     pub fn process_again(&mut self, view: &SchedulerView, info: &NodeInfo, ids: &IdTexts) -> bool {
         let context = FilterContext { view, info, ids };
-        let mut filters = self
+        let failed = self
             .filters
             .iter()
-            .filter(|filter| filter.depends_on_tasks());
-        let failed = filters.find(|filter| !filter.check(&context, &mut Silent));
+            .filter(|filter| filter.depends_on_tasks())
+            .find(|filter| !filter.check(&context, &mut Silent));
         self.count(failed.map(Compiled::kind))
     }
 
+    /// Updates the counters with the result for a node, and returns whether the node has passed.
     fn count(&mut self, failure: Option<FilterKind>) -> bool {
         match failure {
             None => {
@@ -253,9 +253,10 @@ impl Pipeline {
         ids: &IdTexts,
     ) -> Option<FilterKind> {
         let context = FilterContext { view, info, ids };
-        let mut filters = self.filters.iter();
-        let failed = filters.find(|filter| !filter.check(&context, &mut Silent));
-        failed.map(Compiled::kind)
+        self.filters
+            .iter()
+            .find(|filter| !filter.check(&context, &mut Silent))
+            .map(Compiled::kind)
     }
 
     /// The failed comparisons of each filter for a node; empty where the node passes.
@@ -294,6 +295,7 @@ impl Pipeline {
             .filter(|&(_, nodes)| nodes > 0)
             .collect();
         failed.order_by_key(|&(_, nodes)| std::cmp::Reverse(nodes));
+
         let mut text = String::new();
         for (index, (kind, nodes)) in failed.into_iter().enumerate() {
             let separator = if index == 0 { "" } else { "; " };

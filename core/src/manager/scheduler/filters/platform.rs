@@ -64,8 +64,8 @@ impl Filter for PlatformFilter {
         });
         if !fits {
             evidence.failed(|| WrongPlatform {
-                wanted: self.platforms.iter().map(describe).collect(),
-                actual: actual.map(describe),
+                wanted: self.platforms.iter().map(platform_text).collect(),
+                actual: actual.map(platform_text),
             });
         }
         fits
@@ -80,8 +80,10 @@ impl Filter for PlatformFilter {
     }
 
     fn changes(finding: &WrongPlatform, _: &Task, _: &NodeInfo) -> Vec<BuildFor> {
-        let platform = finding.actual.iter().cloned();
-        platform.map(|platform| BuildFor { platform }).collect()
+        match finding.actual.clone() {
+            Some(platform) => vec![BuildFor { platform }],
+            None => Vec::new(),
+        }
     }
 }
 
@@ -115,7 +117,8 @@ fn canonical_architecture(name: &str) -> &str {
     }
 }
 
-fn describe(platform: &Platform) -> String {
+/// Formats a platform as `linux/amd64`.
+fn platform_text(platform: &Platform) -> String {
     let part = |text: &str| {
         if text.is_empty() {
             "any".to_owned()

@@ -63,6 +63,7 @@ impl Filter for PluginFilter {
         if !is_enabled {
             return None;
         }
+
         let network_drivers = task
             .networks
             .iter()
@@ -75,6 +76,7 @@ impl Filter for PluginFilter {
             .as_ref()
             .map(|driver| driver.name.clone())
             .filter(|name| !name.is_empty() && name != "none");
+
         Some(Self {
             volume_drivers,
             network_drivers,
@@ -87,15 +89,18 @@ impl Filter for PluginFilter {
         let Some(engine) = description.and_then(|description| description.engine.as_ref()) else {
             return true;
         };
+
         let plugins = &engine.plugins;
         let volumes = self.volume_drivers.iter().map(|name| ("Volume", name));
         let networks = self.network_drivers.iter().map(|name| ("Network", name));
         // Engines that report no log plugins at all are old ones, and pass.
-        let reports_log_plugins = || plugins.iter().any(|plugin| plugin.kind == "Log");
-        let logs = self.log_driver.iter().filter(|_| reports_log_plugins());
-        let logs = logs.map(|name| ("Log", name));
+        let log = match &self.log_driver {
+            Some(name) if plugins.iter().any(|plugin| plugin.kind == "Log") => Some(("Log", name)),
+            _ => None,
+        };
+
         let mut has_all = true;
-        for (kind, name) in volumes.chain(networks).chain(logs) {
+        for (kind, name) in volumes.chain(networks).chain(log) {
             if !has_plugin(plugins, kind, name) {
                 evidence.failed(|| PluginMissing {
                     plugin_type: kind.to_owned(),

@@ -4,7 +4,7 @@ use serde::Serialize;
 
 use super::{Evidence, Filter, FilterChange, FilterContext, Trial, UpdateFlag, on_nodes};
 use crate::manager::scheduler::generic;
-use crate::manager::scheduler::view::NodeInfo;
+use crate::manager::scheduler::view::{NodeInfo, described_resources};
 use crate::state::message::{Message, placement as message};
 use crate::state::model::{GenericRequest, GenericResource, Resources, Task};
 
@@ -79,6 +79,7 @@ impl Filter for ResourceFilter {
     fn check<E: Evidence>(&self, context: &FilterContext<'_>, evidence: &mut E) -> bool {
         let info = context.info;
         let mut fits = true;
+
         // As upstream, both are compared even if the task reserves only one: a node whose free CPU
         // is negative accepts no memory reservation either.
         if self.cpu_nano > info.available_cpu_nano {
@@ -88,6 +89,7 @@ impl Filter for ResourceFilter {
             });
             fits = false;
         }
+
         if self.memory_bytes > info.available_memory_bytes && (fits || E::WANTS_ALL) {
             evidence.failed(|| Shortage::Memory {
                 needs_bytes: self.memory_bytes,
@@ -95,6 +97,7 @@ impl Filter for ResourceFilter {
             });
             fits = false;
         }
+
         for request in &self.generic {
             if !fits && !E::WANTS_ALL {
                 return false;
@@ -131,56 +134,80 @@ impl Filter for ResourceFilter {
 
     /// Freeing resources is only suggested if the machine has enough in total.
     fn changes(shortage: &Shortage, task: &Task, info: &NodeInfo) -> Vec<ResourceChange> {
-        let has = |enough: &dyn Fn(&Resources) -> bool| described(info).is_some_and(enough);
+        let total = described_resources(&info.node);
         match *shortage {
             Shortage::Cpu {
                 needs_nano,
                 free_nano,
-            } => {
-                let amount_nano = needs_nano - free_nano;
-                let mut ways = if has(&|all| all.cpu_nano >= needs_nano) {
-                    vec![ResourceChange::FreeCpu { amount_nano }]
-                } else {
-                    vec![ResourceChange::AddCpu { amount_nano }]
-                };
-                if free_nano > 0 && needs_nano == task.spec.resources.reservations.cpu_nano {
-                    ways.push(ResourceChange::LowerCpu {
-                        amount_nano: free_nano,
-                    });
-                }
-                ways
-            }
+            } => cpu_changes(task, total, needs_nano, free_nano),
             Shortage::Memory {
                 needs_bytes,
                 free_bytes,
-            } => {
-                let amount_bytes = needs_bytes - free_bytes;
-                let mut ways = if has(&|all| all.memory_bytes >= needs_bytes) {
-                    vec![ResourceChange::FreeMemory { amount_bytes }]
-                } else {
-                    vec![ResourceChange::AddMemory { amount_bytes }]
-                };
-                if free_bytes > 0 {
-                    ways.push(ResourceChange::LowerMemory {
-                        amount_bytes: free_bytes,
-                    });
-                }
-                ways
-            }
+            } => memory_changes(total, needs_bytes, free_bytes),
             Shortage::Generic {
                 ref resource,
                 needs,
                 free,
-            } => {
-                let change = ResourceChange::FreeGeneric {
-                    resource: resource.clone(),
-                    amount: (needs - free).max(1),
-                };
-                let has_enough = has(&|all| generic::amount(&all.generic, resource) >= needs);
-                has_enough.then_some(change).into_iter().collect()
-            }
+            } => generic_changes(total, resource, needs, free),
         }
     }
+}
+
+fn cpu_changes(
+    task: &Task,
+    total: Option<&Resources>,
+    needs_nano: i64,
+    free_nano: i64,
+) -> Vec<ResourceChange> {
+    let amount_nano = needs_nano - free_nano;
+    let mut changes = if total.is_some_and(|total| total.cpu_nano >= needs_nano) {
+        vec![ResourceChange::FreeCpu { amount_nano }]
+    } else {
+        vec![ResourceChange::AddCpu { amount_nano }]
+    };
+
+    if free_nano > 0 && needs_nano == task.spec.resources.reservations.cpu_nano {
+        changes.push(ResourceChange::LowerCpu {
+            amount_nano: free_nano,
+        });
+    }
+    changes
+}
+
+fn memory_changes(
+    total: Option<&Resources>,
+    needs_bytes: i64,
+    free_bytes: i64,
+) -> Vec<ResourceChange> {
+    let amount_bytes = needs_bytes - free_bytes;
+    let mut changes = if total.is_some_and(|total| total.memory_bytes >= needs_bytes) {
+        vec![ResourceChange::FreeMemory { amount_bytes }]
+    } else {
+        vec![ResourceChange::AddMemory { amount_bytes }]
+    };
+
+    if free_bytes > 0 {
+        changes.push(ResourceChange::LowerMemory {
+            amount_bytes: free_bytes,
+        });
+    }
+    changes
+}
+
+fn generic_changes(
+    total: Option<&Resources>,
+    resource: &str,
+    needs: i64,
+    free: i64,
+) -> Vec<ResourceChange> {
+    let has_enough = total.is_some_and(|total| generic::amount(&total.generic, resource) >= needs);
+    if !has_enough {
+        return Vec::new();
+    }
+    vec![ResourceChange::FreeGeneric {
+        resource: resource.to_owned(),
+        amount: (needs - free).max(1),
+    }]
 }
 
 impl FilterChange for ResourceChange {
@@ -245,22 +272,20 @@ impl FilterChange for ResourceChange {
     }
 }
 
-/// The total resources of a machine.
-fn described(info: &NodeInfo) -> Option<&Resources> {
-    info.node.description.as_ref()?.resources.as_ref()
-}
-
 /// Returns units of a generic resource to the available ones.
 fn free_generic(info: &mut NodeInfo, resource: &str, amount: i64) {
-    let all = described(info).map_or_else(Vec::new, |all| all.generic.clone());
-    let is_named = all
+    let described: &[GenericResource] = match described_resources(&info.node) {
+        Some(total) => &total.generic,
+        None => &[],
+    };
+
+    let is_named = described
         .iter()
         .any(|entry| entry.kind() == resource && matches!(entry, GenericResource::Named { .. }));
     let freed: Vec<GenericResource> = if is_named {
-        let taken = all
+        described
             .iter()
-            .filter(|entry| entry.kind() == resource && !info.available_generic.contains(entry));
-        taken
+            .filter(|entry| entry.kind() == resource && !info.available_generic.contains(entry))
             .take(usize::try_from(amount).unwrap_or(0))
             .cloned()
             .collect()
@@ -270,7 +295,7 @@ fn free_generic(info: &mut NodeInfo, resource: &str, amount: i64) {
             value: amount,
         }]
     };
-    generic::reclaim(&mut info.available_generic, &all, freed);
+    generic::reclaim(&mut info.available_generic, described, freed);
 }
 
 /// Formats CPU in cores, without rounding.

@@ -33,13 +33,12 @@ impl Trial {
     }
 
     /// The changed task and node.
-    pub fn finish(self) -> (Task, NodeInfo) {
-        let (mut task, mut info, mut node) = (self.task, self.info, self.node);
-        if node.description.is_some() {
-            node.description = Some(Arc::new(self.description));
+    pub fn finish(mut self) -> (Task, NodeInfo) {
+        if self.node.description.is_some() {
+            self.node.description = Some(Arc::new(self.description));
         }
-        info.node = Arc::new(node);
-        task.spec = Arc::new(self.spec);
-        (task, info)
+        self.info.node = Arc::new(self.node);
+        self.task.spec = Arc::new(self.spec);
+        (self.task, self.info)
     }
 }
