@@ -350,7 +350,7 @@ impl AcceptedFindings {
     }
 
     /// Returns the IDs of the entries that match none of `findings`. Only entries with the
-    /// command's ID prefix `id_prefix`, or with an unknown prefix, count, because one file may serve
+    /// command's `id_prefix`, or with an unknown prefix, count, because one file may serve
     /// all commands.
     pub(super) fn stale(&self, id_prefix: &str, findings: &[RatedFinding]) -> Vec<String> {
         let matchers: Vec<_> = findings

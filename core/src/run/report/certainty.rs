@@ -62,8 +62,9 @@ impl CertaintyKind {
 }
 
 impl Certainty {
-    /// Describes how thorough a search was. `is_exhaustive` says that it tried every choice. `seeds` is
-    /// the number of seeds if seeds decided those instead, and the result is then always a sample.
+    /// Describes how thorough a search was. `is_exhaustive` says that it tried every choice.
+    /// `seeds` is the number of seeds if seeds decided those instead, and the result is then always
+    /// a sample.
     pub(crate) fn new(
         is_exhaustive: bool,
         [runs, random_runs]: [usize; 2],

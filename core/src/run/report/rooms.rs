@@ -50,7 +50,7 @@ impl NodeCapacity {
             cpu_nano: resources.map_or(0, |resources| resources.cpu_nano),
             cpu_reserved_nano: reserved(|task| task.spec.resources.reservations.cpu_nano),
             memory_bytes: resources.map_or(0, |resources| resources.memory_bytes),
-            memory_reserved_bytes: sum(|task| task.spec.resources.reservations.memory_bytes),
+            memory_reserved_bytes: reserved(|task| task.spec.resources.reservations.memory_bytes),
         }
     }
 

@@ -44,7 +44,8 @@ struct KindRow {
 macro_rules! findings {
     ($(
         #[doc = $about:literal]
-        $name:ident $id:literal $(or $aliases:expr)?, $subject:ident, $least:ident..=$most:ident $(, $remedy:path)?;
+        $name:ident $id:literal $(or $aliases:expr)?, $subject:ident,
+        $least:ident..=$most:ident $(, $remedy:path)?;
     )*) => {
         /// A kind of thing that is wrong with a swarm.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -171,7 +171,7 @@ impl<'s> SwarmObserver<'s> {
         let service = swarm.kernel.store.service(id);
         let shortage = match service {
             Some(_) => shortage_kind(problems, name),
-            // The problems under this name belong to a later service.
+            // The service was removed, so any problem under its name belongs to a later one.
             None => None,
         };
 

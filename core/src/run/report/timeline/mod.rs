@@ -132,8 +132,8 @@ pub(crate) fn together(pieces: impl IntoIterator<Item = Piece>) -> Vec<TimelineE
 #[derive(Clone, Debug, Default)]
 struct PendingEvents {
     events: Vec<Pending>,
-    /// The index of each event in `events`. A linear search would be too slow when 10,000 nodes have
-    /// an event at once.
+    /// The index of each event in `events`. A linear search would be too slow when 10,000 nodes
+    /// have an event at once.
     indices: BTreeMap<String, usize>,
 }
 
