@@ -39,7 +39,7 @@ pub(crate) struct InitialState {
 
 impl InitialStates {
     pub(crate) fn new(check: &Check) -> Self {
-        let mut symmetry = symmetry::of(
+        let mut symmetry = symmetry::find(
             &check.scenario,
             FlatSet::new(),
             check.lasting_ns,

@@ -23,7 +23,7 @@ use crate::tools::explore::scheduler::rounds::{
 
 /// The lane of the run without faults. All other lanes are cases with faults.
 const SETUP_LANE: usize = 0;
-const SETUP_LEVEL: usize = 0;
+/// The level of all cases with faults, which follows that of the set-up.
 const FAULT_LEVEL: usize = 1;
 /// A failure with no visible bearing on a requirement begins this many rounds later.
 const UNRELATED_DELAY: u32 = 2 * RANK_STEP;
@@ -142,16 +142,13 @@ impl Check {
     fn ranked(&self, single_faults: &[TimedFault]) -> Vec<(Case, Lane)> {
         let seed = self.given.seed;
         let search = &self.search;
-        let mut ranked = vec![(
-            Case::without_faults(seed),
-            Lane::new(SETUP_LEVEL, 0, 0, false),
-        )];
+        let mut ranked = vec![(Case::without_faults(seed), Lane::SETUP)];
 
         let mut singles = self.ranked_faults(single_faults);
         singles.truncate(search.run_count_max.saturating_sub(1));
         for single in singles {
             let rank = single.first_round + kind_rank(single.fault.mishap.kind);
-            let lane = Lane::new(FAULT_LEVEL, rank, single.first_round, false);
+            let lane = Lane::new(FAULT_LEVEL, rank, single.first_round);
             let faults = vec![single.fault.clone()];
             ranked.push((Case { seed, faults }, lane));
         }
@@ -166,7 +163,7 @@ impl Check {
             let rank = rank_of(index).max(COMBINATION_RANK);
             // Combinations begin once each failure was tried alone.
             let first_round = (rank - COMBINATION_RANK).max(1);
-            ranked.push((case, Lane::new(FAULT_LEVEL, rank, first_round, false)));
+            ranked.push((case, Lane::new(FAULT_LEVEL, rank, first_round)));
         }
         ranked
     }

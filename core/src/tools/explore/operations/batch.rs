@@ -94,10 +94,12 @@ impl SequenceBatch {
         if self.level().is_none() {
             return;
         }
+
         let lanes = self.scheduler.take_turns();
         self.tree.is_interrupted = played.len() < lanes.len();
         for (lane, played) in lanes.into_iter().zip(played) {
-            (self.scheduler).note(lane, played.result().draws, played.progress.need());
+            self.scheduler
+                .note(lane, played.result().draws, played.progress.need());
             self.tree.add(lane, played);
         }
         self.advance();
@@ -114,6 +116,7 @@ impl SequenceBatch {
         if !tree.is_interrupted {
             scheduler.advance(&mut TreeLanes { space, tree });
         }
+
         for (lane, run) in tree.runs.iter_mut().enumerate() {
             run.granted_count = scheduler.granted_count(lane);
         }
@@ -125,9 +128,10 @@ impl SequenceBatch {
     /// Returns the run with this number, or the run that has this turn while the search lists its
     /// runs.
     pub(crate) fn run(&self, number: usize) -> Cow<'_, TreeRun> {
-        let index = self
-            .level()
-            .map_or(number, |_| self.scheduler.lane_of(number));
+        let index = match self.level() {
+            Some(_) => self.scheduler.lane_of(number),
+            None => number,
+        };
         self.tree.run(&self.space, index)
     }
 
@@ -166,12 +170,12 @@ impl SequenceBatch {
             None => "with the ties and the timing that the seed gives",
             Some(_) => "with as many placements and timings as --runs allows",
         };
-        let some = if sequences > search.run_count_max as u64 {
+        let up_to = if sequences > search.run_count_max as u64 {
             "up to "
         } else {
             ""
         };
-        format!("searching {some}{} sequences {what}", grouped(sequences))
+        format!("searching {up_to}{} sequences {what}", grouped(sequences))
     }
 
     /// Returns the index of each requirement that run `number` breaks, with a line that names the
@@ -188,13 +192,8 @@ impl SequenceBatch {
             } else {
                 &operations
             };
-            (
-                index,
-                format!(
-                    "{} ({operations})",
-                    self.space.requirements[index].requirement.violation()
-                ),
-            )
+            let violation = self.space.requirements[index].requirement.violation();
+            (index, format!("{violation} ({operations})"))
         })
     }
 
@@ -211,6 +210,7 @@ impl SequenceBatch {
         let space = SearchSpace::new(scenario, &RunOptions::default(), search)?;
         let batch =
             Self::of(&BatchInput::default(), ValueMask::default(), space).listed(&|_, _| true);
+
         let mut player = SequencePlayer::default();
         let mut results = Vec::new();
         while results.len() < batch.run_count() && !batch.is_decided(&results) {
@@ -270,8 +270,8 @@ impl SequenceBatch {
             return None;
         }
 
-        let all = self.tree.run(&self.space, number).operations().into_iter();
-        Some(all.map(|it| self.space.name(&[it])).collect())
+        let indexes = self.tree.run(&self.space, number).operations().into_iter();
+        Some(indexes.map(|it| self.space.name(&[it])).collect())
     }
 }
 
@@ -323,17 +323,16 @@ impl Batch for SequenceBatch {
             mut result,
             ..
         } = from_line(record)?;
+
         // A record from another version cannot count as having tried every choice, because that
         // version may have tried other ties and timings.
         result.is_whole &= header.batch == self.id();
-        if !self
-            .mask
-            .matches(&json!(self.operations(header.run)), &json!(operations))
-            || result
-                .broken
-                .iter()
-                .any(|&it| it >= self.space.requirements.len())
-        {
+
+        let expected = json!(self.operations(header.run));
+        let has_same_operations = self.mask.matches(&expected, &json!(operations));
+        let requirement_count = self.space.requirements.len();
+        let has_unknown_requirement = result.broken.iter().any(|&it| it >= requirement_count);
+        if !has_same_operations || has_unknown_requirement {
             return Err(format!(
                 "run {} is another one in this search: start a new file",
                 header.run

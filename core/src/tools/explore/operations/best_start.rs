@@ -7,11 +7,12 @@
 use super::branch::SequenceBranch;
 use super::derive::replicas;
 use super::space::SearchSpace;
-use crate::base::collections::FlatMap;
 use crate::run::scenario::{Claim, Count};
 use crate::state::model::Service;
 use crate::swarm::{ServiceStatus, Swarm};
-use crate::tools::explore::requirements::requirement::{Requirement, of_serving};
+use crate::tools::explore::requirements::requirement::{
+    Requirement, at_least, serving_requirements,
+};
 use crate::tools::explore::scheduler::draws::DrawQueue;
 use crate::tools::explore::scheduler::rounds::FINISH_FACTOR;
 
@@ -38,71 +39,115 @@ impl InitialStateScore {
     }
 }
 
+/// A service that lacks tasks after the first run of the set-up.
+struct UnderReplicatedService<'s> {
+    service: &'s Service,
+    first_score: InitialStateScore,
+    best_score: InitialStateScore,
+}
+
+impl UnderReplicatedService<'_> {
+    /// Notes how the service runs after another run of the set-up.
+    fn note_outcome(&mut self, swarm: &Swarm) {
+        let Some(service) = swarm.kernel.store.service_by_name(self.service.name()) else {
+            return;
+        };
+        let score = InitialStateScore::of(swarm, service);
+        if score.serving > 0 {
+            self.best_score = self.best_score.max(score);
+        }
+    }
+}
+
+fn under_replicated_services(swarm: &Swarm) -> Vec<UnderReplicatedService<'_>> {
+    let mut services = Vec::new();
+    for service in swarm.kernel.store.services() {
+        if service.spec.mode.is_job() {
+            continue;
+        }
+        let score = InitialStateScore::of(swarm, service);
+        if score.serving < ServiceStatus::of(swarm, service).wanted {
+            services.push(UnderReplicatedService {
+                service,
+                first_score: score,
+                best_score: score,
+            });
+        }
+    }
+    services
+}
+
 impl SearchSpace {
     /// Raises the requirements of the services that lack tasks at `start`, but get more under other
     /// ties and timing.
     pub(crate) fn require_best_start(&mut self, start: &SequenceBranch) {
-        let swarm = start.run.swarm();
-        let services = swarm.kernel.store.services();
-        let short: Vec<_> = services
-            .filter(|it| !it.spec.mode.is_job())
-            .map(|it| (it, InitialStateScore::of(swarm, it)))
-            .filter(|(it, own)| own.serving < ServiceStatus::of(swarm, it).wanted)
-            .collect();
+        let mut services = under_replicated_services(start.run.swarm());
         // If the cluster has not settled, its task counts keep changing and cannot be compared.
-        if short.is_empty() || !start.has_settled {
+        if services.is_empty() || !start.has_settled {
             return;
         }
-        let (seed, mut best) = (self.scenario.seed, FlatMap::new());
+
+        let seed = self.scenario.seed;
         let mut play = |_, tape| {
             let mut branch = self.start_with_choices(seed, tape, false);
-            let drawn = branch.run.swarm();
-            for (index, (service, own)) in short.iter().enumerate().filter(|_| branch.has_settled) {
-                let same = drawn.kernel.store.service_by_name(service.name());
-                let share = same.map(|it| InitialStateScore::of(drawn, it));
-                if let Some(share) =
-                    share.filter(|it| it.serving > 0 && it > best.get(&index).unwrap_or(own))
-                {
-                    best.insert(index, share);
+            if branch.has_settled {
+                for service in &mut services {
+                    service.note_outcome(branch.run.swarm());
                 }
             }
             Some(std::mem::take(branch.tape()))
         };
+
         // The number of these runs does not depend on `--runs`, which must not change the
         // requirements.
-        let (mut queue, count_max) = (
-            DrawQueue::new(seed, "best start"),
-            FINISH_FACTOR * self.repeat_count,
-        );
+        let count_max = FINISH_FACTOR * self.repeat_count;
+        let mut queue = DrawQueue::new(seed, "best start");
         queue.each(self.repeat_count, &mut play);
         if queue.estimate() <= count_max {
             queue.each(count_max, &mut play);
         }
         self.may_start_better = !queue.is_whole();
-        for (index, share) in best {
-            self.require(short[index].0, share);
+
+        for scored in services {
+            if scored.best_score > scored.first_score {
+                self.require(scored.service, scored.best_score);
+            }
         }
     }
 
-    fn require(&mut self, service: &Service, share: InitialStateScore) {
-        let count = Count::Between {
-            at_least: Some(share.serving),
-            at_most: None,
-        };
-        let (all, is_single) = (&mut self.requirements, replicas(service) == Some(1));
-        for mut new in of_serving(service.name(), [self.begins_at; 2], count, is_single) {
-            let is_count = matches!(new.requirement, Requirement::Recovers { .. });
-            if is_count
-                && let Some(Claim::Service(claim)) =
-                    new.expectation.as_mut().map(|it| &mut it.claim)
+    /// Requires a service to recover to `score`, and adds the built-in requirements that it lacks.
+    fn require(&mut self, service: &Service, score: InitialStateScore) {
+        let is_single = replicas(service) == Some(1);
+        let from = self.begins_at;
+        let raised = serving_requirements(
+            service.name(),
+            from,
+            from,
+            at_least(score.serving),
+            is_single,
+        );
+
+        let requirements = &mut self.requirements;
+        for mut new in raised {
+            let is_recovery = matches!(new.requirement, Requirement::Recovers { .. });
+            if is_recovery
+                && let Some(expectation) = &mut new.expectation
+                && let Claim::Service(claim) = &mut expectation.claim
             {
-                claim.pending = share.is_placed.then_some(Count::Exactly(0));
+                claim.pending = score.is_placed.then_some(Count::Exactly(0));
             }
-            match all.iter().position(|it| it.requirement == new.requirement) {
-                Some(index) if is_count => all[index] = new,
+
+            let existing = requirements
+                .iter()
+                .position(|it| it.requirement == new.requirement);
+            match existing {
+                Some(index) if is_recovery => requirements[index] = new,
                 Some(_) => {}
-                // Requirements without an expectation have to stay last.
-                None => all.insert(all.partition_point(|it| it.expectation.is_some()), new),
+                None => {
+                    // Requirements without an expectation have to stay last.
+                    let index = requirements.partition_point(|it| it.expectation.is_some());
+                    requirements.insert(index, new);
+                }
             }
         }
     }

@@ -13,11 +13,13 @@ use crate::state::model::{Node, TaskState};
 use crate::swarm::Swarm;
 use crate::tools::explore::requirements::fault::{Mishap, Target, TimedFault};
 use crate::tools::explore::requirements::moments::{GRID_NS, just_after, just_before};
-use crate::tools::explore::requirements::requirement::Requirement;
 use crate::tools::explore::scheduler::recipe::BranchFault;
 use crate::tools::rehearse::{
     PATIENCE_NS, SwarmOperator, is_meant, live_nodes, next_second, nodes_named,
 };
+
+/// The longest delay of a failure, which lets it strike just before the cluster next changes.
+pub(super) const FULL_DELAY_PERMILLE: u64 = 1000;
 
 /// A simulation with the steps that operations have added to it.
 #[derive(Clone, Debug)]
@@ -33,10 +35,11 @@ pub(crate) struct SequenceBranch {
     pub(crate) has_settled: bool,
     /// Whether the last operation has stopped waiting for an endless restart loop.
     pub(crate) has_endless_loop: bool,
+    /// Whether docker has refused a command of the last operation.
     pub(crate) is_refused: bool,
     /// The decisions on which failures to inject. Used only if ties and timing are not enumerated,
     /// since the simulation's `Explorer` holds the decisions otherwise.
-    own_tape: Tape,
+    fault_tape: Tape,
 }
 
 /// Where the failures of an operation come from.
@@ -59,9 +62,9 @@ struct BusyBranch<'b> {
     /// The number of moments so far in this operation at which a failure could have struck.
     moment_count: usize,
     /// The number of times so far in this operation that the cluster was idle.
-    rest_count: usize,
+    idle_count: usize,
     /// A hash of the nodes and tasks at the last possible failure moment.
-    seen: u64,
+    last_digest: u64,
     /// The nodes that injected failures have hit since the cluster last recovered.
     struck: Vec<NodeId>,
     /// When the last of the ongoing failures is repaired.
@@ -79,21 +82,22 @@ impl SequenceBranch {
             has_settled: true,
             has_endless_loop: false,
             is_refused: false,
-            own_tape: Tape::default(),
+            fault_tape: Tape::default(),
         }
     }
 
     pub(crate) fn tape(&mut self) -> &mut Tape {
-        self.run
-            .explorer()
-            .map_or(&mut self.own_tape, |it| &mut it.tape)
+        match self.run.explorer() {
+            Some(explorer) => &mut explorer.tape,
+            None => &mut self.fault_tape,
+        }
     }
 
     /// Sets the [`Tape`] that decides the ties, timing and failures of the next operation.
     pub(crate) fn begin(&mut self, tape: Tape) {
         match self.run.explorer() {
             Some(explorer) => explorer.begin(tape),
-            None => self.own_tape = tape,
+            None => self.fault_tape = tape,
         }
     }
 }
@@ -122,79 +126,104 @@ impl SearchSpace {
         for claim in self.superseded_by(operation) {
             branch.run.withdraw(claim);
         }
-        let awaits_fault = branch.faults.len() < self.search.fault_count_max;
-        if let Some(explorer) = branch.run.explorer() {
-            explorer.is_last = branch.done.len() >= self.search.depth;
-            let scaled = operation.filter(|it| it.kind == OperationKind::Scale);
-            (explorer.scaled, explorer.awaits_fault) =
-                (scaled.map(|it| it.subject.clone()), awaits_fault);
-        }
+        self.prepare_explorer(branch, operation);
         branch.has_endless_loop = false;
-        let mut has_settled = operation.is_some() || branch.has_settled;
+
+        let was_settled = branch.has_settled;
         let mut busy = BusyBranch {
             space: self,
             branch,
             operation,
             source,
             moment_count: 0,
-            rest_count: 0,
-            seen: 0,
+            idle_count: 0,
+            last_digest: 0,
             struck: Vec::new(),
             repaired_at: None,
         };
-        let afterwards = self
-            .afterwards
-            .as_ref()
-            .filter(|_| operation.is_some_and(Operation::is_on_nodes));
-        for (index, operation) in operation.into_iter().chain(afterwards).enumerate() {
-            if index > 0 {
-                busy.mark();
-            }
-            has_settled &= perform(&mut busy, operation, self.search.lasting_ns, &self.patience);
-        }
-        busy.operation = None;
-        busy.branch
-            .run
-            .explorer()
-            .into_iter()
-            .for_each(|it| it.scaled = None);
+        let mut has_settled = match operation {
+            Some(operation) => busy.perform(operation),
+            None => was_settled,
+        };
         has_settled &= busy.end();
+
         branch.has_settled = has_settled;
         branch.is_refused = branch.run.failed_lines().len() > failed_count;
+    }
+
+    /// Tells the explorer of a branch about the operation that begins.
+    fn prepare_explorer(&self, branch: &mut SequenceBranch, operation: Option<&Operation>) {
+        let Some(explorer) = branch.run.explorer() else {
+            return;
+        };
+        explorer.is_last = branch.done.len() >= self.search.depth;
+        explorer.awaits_fault = branch.faults.len() < self.search.fault_count_max;
+        explorer.scaled = operation
+            .filter(|it| it.kind == OperationKind::Scale)
+            .map(|it| it.subject.clone());
     }
 }
 
 impl BusyBranch<'_> {
-    /// Waits until failed nodes are repaired, and lets further failures strike the idle cluster.
-    /// Returns false if the cluster does not settle.
+    /// Does an operation, and then the update that a remedy adds to it. Returns false if the
+    /// cluster does not settle.
+    fn perform(&mut self, operation: &Operation) -> bool {
+        let space = self.space;
+        let lasting_ns = space.search.lasting_ns;
+        let mut has_settled = perform(self, operation, lasting_ns, &space.patience);
+
+        if operation.is_on_nodes()
+            && let Some(update) = &space.afterwards
+        {
+            self.mark_idle_state();
+            has_settled &= perform(self, update, lasting_ns, &space.patience);
+        }
+        has_settled
+    }
+
+    /// Ends the operation, waits until failed nodes are repaired, and lets further failures strike
+    /// the idle cluster. Returns false if the cluster does not settle.
     fn end(&mut self) -> bool {
+        self.operation = None;
+        if let Some(explorer) = self.branch.run.explorer() {
+            explorer.scaled = None;
+        }
+
         let mut has_settled = true;
         loop {
-            if let Some(at) = self.repaired_at.take() {
-                self.go_to(at.max(self.branch.run.moment().time));
-                let struck = self.struck.clone();
-                let are_back = |run: &Simulation| struck.iter().all(|&it| is_back(run.swarm(), it));
-                let space = self.space;
-                has_settled &= space
-                    .patience
-                    .settle(self, &|run| !run.has_tolerated_violation() && are_back(run));
-                continue;
+            // A further failure can strike during the wait, and has to be waited for too.
+            while let Some(at) = self.repaired_at.take() {
+                has_settled &= self.wait_for_repair(at);
             }
             self.struck.clear();
+
             if !self.awaits_fault() {
                 return has_settled;
             }
-            self.mark();
-            if !self.offer(next_second(&self.branch.run), None) {
+            self.mark_idle_state();
+            if !self.offer_failure(next_second(&self.branch.run), None) {
                 return has_settled;
             }
         }
+    }
+
+    /// Waits until the failed nodes are back. Returns false if the cluster does not settle.
+    fn wait_for_repair(&mut self, repaired_at: SimTime) -> bool {
+        self.go_to(repaired_at.max(self.branch.run.moment().time));
+
+        let struck = self.struck.clone();
+        let are_back = |run: &Simulation| struck.iter().all(|&node| is_back(run.swarm(), node));
+        let space = self.space;
+        space
+            .patience
+            .settle(self, &|run| !run.has_tolerated_violation() && are_back(run))
     }
 
     /// Runs until `is_done` holds, and lets failures strike meanwhile. Returns false if a limit
     /// stops the run first.
     fn run_until(&mut self, limit: SimTime, is_done: &dyn Fn(&Simulation) -> bool) -> bool {
         loop {
+            // While a failure may strike, stop at each change of the cluster.
             let before = self.awaits_fault().then(|| version(&self.branch.run));
             let run = &mut self.branch.run;
             let is_same = |run: &Simulation| before.is_none_or(|it| it == version(run));
@@ -202,20 +231,23 @@ impl BusyBranch<'_> {
             if is_same(run) {
                 return !halt.is_cut_short();
             }
+
+            // Changes within one interval of the grid count as one moment.
             let at = just_after(run.moment().time);
             run.run_while(RunLimit::until(at.min(limit)), |run| !is_done(run));
             if at < limit && !is_done(run) {
-                self.look(at);
+                self.offer_failure_if_changed(at);
             }
         }
     }
 
     /// The next failure to replay, if it is due by this operation.
     fn next_replayed(&self) -> Option<&BranchFault> {
-        let FaultSource::Replayed(all) = self.source else {
+        let FaultSource::Replayed(faults) = self.source else {
             return None;
         };
-        all.get(self.branch.faults.len())
+        faults
+            .get(self.branch.faults.len())
             .filter(|it| it.step <= self.branch.done.len())
     }
 
@@ -231,80 +263,119 @@ impl BusyBranch<'_> {
     /// Records a hash of the idle cluster on the [`Tape`], so that equal states are searched once.
     /// Skips that if the tape has no use for it, because on a large cluster hashing costs as much
     /// as the operation.
-    fn mark(&mut self) {
-        self.rest_count += 1;
-        if matches!(self.source, FaultSource::Tape { has_marks: true })
-            && self.branch.tape().wants_rest()
-        {
-            let state = self.space.digest(self.branch);
-            // Hash the operation's target nodes separately, because the rest of the operation acts
-            // on them in particular.
-            let subject = self.operation.filter(|it| it.is_on_nodes());
-            let nodes = subject
-                .into_iter()
-                .flat_map(|it| nodes_named(self.branch.run.swarm(), &it.subject));
-            let own = digest_all(nodes.map(|node| state.as_ref().map(|it| it.nodes.get(&node.id))));
-            if let Some(state) = state {
-                let rest = digest((self.rest_count, state.whole, own));
-                self.branch.tape().note_rest(rest);
-            }
+    fn mark_idle_state(&mut self) {
+        self.idle_count += 1;
+        let has_marks = matches!(self.source, FaultSource::Tape { has_marks: true });
+        if !has_marks || !self.branch.tape().wants_rest() {
+            return;
         }
+        let Some(state) = self.space.digest(self.branch) else {
+            return;
+        };
+
+        // Hash the operation's target nodes separately, because the rest of the operation acts on
+        // them in particular.
+        let on_nodes = self.operation.filter(|it| it.is_on_nodes());
+        let targets = on_nodes
+            .into_iter()
+            .flat_map(|it| nodes_named(self.branch.run.swarm(), &it.subject));
+        let targets_digest = digest_all(targets.map(|node| state.nodes.get(&node.id)));
+
+        let mark = digest((self.idle_count, state.whole, targets_digest));
+        self.branch.tape().note_rest(mark);
     }
 
     /// Lets a failure strike just after `at`, if a node or a task has changed in a way that
     /// matters.
-    fn look(&mut self, at: SimTime) {
-        let seen = outline(&self.branch.run);
-        if std::mem::replace(&mut self.seen, seen) != seen {
-            self.moment_count += 1;
-            self.offer(at + MILLISECOND, Some(self.moment_count - 1));
+    fn offer_failure_if_changed(&mut self, at: SimTime) {
+        let current = cluster_digest(&self.branch.run);
+        if current == self.last_digest {
+            return;
         }
+        self.last_digest = current;
+
+        let moment = self.moment_count;
+        self.moment_count += 1;
+        self.offer_failure(at + MILLISECOND, Some(moment));
     }
 
     /// Decides whether a failure strikes at this moment, and schedules it. Returns true if one
-    /// does.
-    fn offer(&mut self, at: SimTime, moment: Option<usize>) -> bool {
-        let failure = if matches!(self.source, FaultSource::Replayed(_)) {
-            let is_due =
-                |it: &&BranchFault| moment.is_none() || it.moment.is_some() && it.moment <= moment;
-            self.next_replayed()
-                .filter(is_due)
-                .map(|it| it.fault.mishap.clone())
-        } else {
-            let outage = self.operation.filter(|it| it.kind == OperationKind::Outage);
-            let in_outage = outage
-                .map(|it| NodeTerm::select(&it.subject, self.branch.run.swarm()))
-                .unwrap_or_default();
-            let is_free =
-                |node: &Node| !self.struck.contains(&node.id) && !in_outage.contains(&node.id);
-            let (unrelated, related) = (self.space.failures(self.branch.run.swarm(), &is_free))
-                .into_iter()
-                .partition(|it| self.space.unrelated.has_failure(it));
-            let mut take = |priority, mut all: Vec<Mishap>| {
-                let taken = self
-                    .branch
-                    .tape()
-                    .with_priority(priority, |it| it.decide_by_script(1 + all.len()));
-                taken.checked_sub(1).map(|index| all.swap_remove(index))
-            };
-            take(DrawPriority::Usual, related).or_else(|| take(DrawPriority::Last, unrelated))
+    /// does. `moment` is None after the operation.
+    fn offer_failure(&mut self, at: SimTime, moment: Option<usize>) -> bool {
+        let failure = match self.source {
+            FaultSource::Replayed(_) => self.due_replayed_failure(moment),
+            FaultSource::Tape { .. } => self.decide_failure(),
         };
         let Some(failure) = failure else { return false };
-        let delayed = moment.and_then(|_| self.delayed(at));
-        let (at, delay_permille) = delayed.unwrap_or((at, 0));
-        let is_of_task = failure.kind.target() == Target::Task;
-        let nodes = nodes_named(self.branch.run.swarm(), &failure.subject).filter(|_| !is_of_task);
-        self.struck.extend(nodes.map(|it| it.id));
-        let fault = TimedFault {
-            at_ns: at,
-            until_ns: if is_of_task {
-                at
-            } else {
-                at + self.space.search.lasting_ns
-            },
+
+        self.inject(failure, at, moment);
+        true
+    }
+
+    fn due_replayed_failure(&self, moment: Option<usize>) -> Option<Mishap> {
+        let replayed = self.next_replayed()?;
+        let is_due = match moment {
+            Some(current) => replayed.moment.is_some_and(|planned| planned <= current),
+            None => true,
+        };
+        is_due.then(|| replayed.fault.mishap.clone())
+    }
+
+    /// Lets the tape decide on a failure, or on none. The nodes that an outage or an earlier
+    /// failure has hit are spared.
+    fn decide_failure(&mut self) -> Option<Mishap> {
+        let swarm = self.branch.run.swarm();
+        let in_outage = match self.operation {
+            Some(operation) if operation.kind == OperationKind::Outage => {
+                NodeTerm::select(&operation.subject, swarm)
+            }
+            _ => FlatSet::new(),
+        };
+        let is_free =
+            |node: &Node| !self.struck.contains(&node.id) && !in_outage.contains(&node.id);
+
+        let failures = self.space.failures(swarm, &is_free);
+        let (unrelated, related) = failures
+            .into_iter()
+            .partition(|failure| self.space.unrelated.has_failure(failure));
+        self.decide_among(related, DrawPriority::Usual)
+            .or_else(|| self.decide_among(unrelated, DrawPriority::Last))
+    }
+
+    fn decide_among(
+        &mut self,
+        mut failures: Vec<Mishap>,
+        priority: DrawPriority,
+    ) -> Option<Mishap> {
+        // Option 0 stands for none of the failures.
+        let option = self
+            .branch
+            .tape()
+            .with_priority(priority, |tape| tape.decide_by_script(1 + failures.len()));
+        Some(failures.swap_remove(option.checked_sub(1)?))
+    }
+
+    /// Schedules a failure and its repair. During an operation, it may be delayed from `earliest`.
+    fn inject(&mut self, failure: Mishap, earliest: SimTime, moment: Option<usize>) {
+        let delayed = if moment.is_some() {
+            self.delayed(earliest)
+        } else {
+            None
+        };
+        let (at_ns, delay_permille) = delayed.unwrap_or((earliest, 0));
+
+        let mut fault = TimedFault {
+            at_ns,
+            until_ns: at_ns,
             mishap: failure,
         };
+        if fault.mishap.kind.target() != Target::Task {
+            fault.until_ns = at_ns + self.space.search.lasting_ns;
+            let nodes = nodes_named(self.branch.run.swarm(), &fault.mishap.subject);
+            self.struck.extend(nodes.map(|node| node.id));
+        }
         self.repaired_at = self.repaired_at.max(Some(fault.until_ns));
+
         self.branch.steps.extend(fault.steps());
         self.branch.run.add_steps(fault.steps().collect(), None);
         let step = self.branch.done.len();
@@ -314,6 +385,7 @@ impl BusyBranch<'_> {
             delay_permille,
             fault,
         });
+
         let awaits_fault = self.awaits_fault();
         if let Some(explorer) = self.branch.run.explorer() {
             explorer.awaits_fault = awaits_fault;
@@ -334,10 +406,18 @@ impl BusyBranch<'_> {
                 explorer.tape = Tape::default();
             }
             before_next_change(ahead, at)?;
-            1000 * self.branch.tape().decide(2) as u64
+            if self.branch.tape().decide(2) == 0 {
+                0
+            } else {
+                FULL_DELAY_PERMILLE
+            }
         };
-        let last = (permille > 0).then(|| before_next_change(self.branch.run.fork(), at))??;
-        let delay_ms = last.since(at) / MILLISECOND * permille / 1000;
+        if permille == 0 {
+            return None;
+        }
+
+        let latest = before_next_change(self.branch.run.fork(), at)?;
+        let delay_ms = latest.since(at) / MILLISECOND * permille / FULL_DELAY_PERMILLE;
         Some((at + delay_ms * MILLISECOND, permille))
     }
 }
@@ -346,63 +426,82 @@ impl SearchSpace {
     /// Returns the failures that can strike a swarm. In a directed run, only the first of
     /// interchangeable nodes or tasks is a target.
     pub(crate) fn failures(&self, swarm: &Swarm, is_free: &dyn Fn(&Node) -> bool) -> Vec<Mishap> {
-        let (mut seen, now) = (FlatSet::new(), swarm.kernel.now);
-        let (store, explorer) = (&swarm.kernel.store, swarm.kernel.chance.explored_by());
-        let node_kind =
-            |node| explorer.map_or_else(|| digest(node), |it| it.node_kind(store, node, now));
-        let nodes = live_nodes(swarm).filter(|it| is_free(it) && seen.insert(node_kind(it.id)));
-        let mut subjects: Vec<_> = nodes
-            .map(|it| (Target::Node, it.hostname().to_owned()))
-            .collect();
-        let zones = self
-            .zones
+        let store = &swarm.kernel.store;
+        let explorer = swarm.kernel.chance.explored_by();
+        let node_kind = |node: NodeId| match explorer {
+            Some(explorer) => explorer.node_kind(store, node, swarm.kernel.now),
+            None => digest(node),
+        };
+        let mut seen_kinds = FlatSet::new();
+        let mut failures = Vec::new();
+
+        for node in live_nodes(swarm) {
+            if is_free(node) && seen_kinds.insert(node_kind(node.id)) {
+                failures.extend(self.failures_of(Target::Node, node.hostname()));
+            }
+        }
+
+        for zone in &self.zones {
+            if store
+                .nodes()
+                .all(|node| is_free(node) || !is_meant(node, zone))
+            {
+                failures.extend(self.failures_of(Target::Zone, zone));
+            }
+        }
+
+        for task in store.tasks() {
+            if !task.is_wanted() || !swarm.is_healthy(task) {
+                continue;
+            }
+            let task_kind = match explorer {
+                Some(explorer) => explorer.task_kind(store, task),
+                None => digest(task.id),
+            };
+            if seen_kinds.insert(digest((task_kind, task.node_id.map(node_kind)))) {
+                failures.extend(self.failures_of(Target::Task, &store.task_name(task)));
+            }
+        }
+        failures
+    }
+
+    /// Returns a failure of each kind that the search has for a node, a zone or a task.
+    fn failures_of(&self, target: Target, subject: &str) -> impl Iterator<Item = Mishap> {
+        self.search
+            .kinds()
             .iter()
-            .filter(|zone| store.nodes().all(|it| is_free(it) || !is_meant(it, zone)));
-        subjects.extend(zones.map(|it| (Target::Zone, it.clone())));
-        let tasks = store.tasks().filter(|task| {
-            let kind = explorer.map_or_else(|| digest(task.id), |it| it.task_kind(store, task));
-            task.is_wanted()
-                && swarm.is_healthy(task)
-                && seen.insert(digest((kind, task.node_id.map(node_kind))))
-        });
-        subjects.extend(tasks.map(|it| (Target::Task, store.task_name(it))));
-        let all = subjects.into_iter().flat_map(|(target, subject)| {
-            let kinds = self
-                .search
-                .kinds()
-                .iter()
-                .filter(move |it| it.target() == target);
-            kinds.map(move |&kind| Mishap {
+            .filter(move |kind| kind.target() == target)
+            .map(|&kind| Mishap {
                 kind,
-                subject: subject.clone(),
+                subject: subject.to_owned(),
             })
-        });
-        all.collect()
     }
 }
 
 /// Hashes the state of the nodes and tasks. Each change of the hash is a new moment at which to try
 /// a failure.
-fn outline(run: &Simulation) -> u64 {
+fn cluster_digest(run: &Simulation) -> u64 {
     let swarm = run.swarm();
-    let (store, mut tasks) = (&swarm.kernel.store, Vec::new());
-    for task in store
+    let store = &swarm.kernel.store;
+
+    let tasks: Vec<_> = store
         .tasks()
-        .filter(|it| it.status.state <= TaskState::Running)
-    {
-        tasks.push((
-            task.id,
-            task.node_id,
-            task.desired_state,
-            swarm.is_healthy(task),
-        ));
-    }
-    let nodes = store.nodes().map(|it| {
+        .filter(|task| task.status.state <= TaskState::Running)
+        .map(|task| {
+            (
+                task.id,
+                task.node_id,
+                task.desired_state,
+                swarm.is_healthy(task),
+            )
+        })
+        .collect();
+    let nodes = store.nodes().map(|node| {
         (
-            it.id,
-            it.status.state as u8,
-            it.spec.availability as u8,
-            swarm.is_up(it.id),
+            node.id,
+            node.status.state as u8,
+            node.spec.availability as u8,
+            swarm.is_up(node.id),
         )
     });
     digest((tasks, digest_all(nodes), swarm.warming_tasks().count()))
@@ -420,13 +519,15 @@ fn version(run: &Simulation) -> impl Copy + PartialEq + use<> {
 /// Returns the moment just before the next change of a run, unless that is too close to `at` to
 /// count separately.
 fn before_next_change(mut run: Simulation, at: SimTime) -> Option<SimTime> {
-    let seen = outline(&run);
+    let before = cluster_digest(&run);
     // Watch the tasks after every event, not only the store, because a task becomes healthy before
     // the store says so.
-    run.run_while(RunLimit::until(at + PATIENCE_NS), |it| {
-        !it.is_settled() && outline(it) == seen
+    run.run_while(RunLimit::until(at + PATIENCE_NS), |run| {
+        !run.is_settled() && cluster_digest(run) == before
     });
-    Some(just_before(run.moment().time)).filter(|&it| it > at + GRID_NS && outline(&run) != seen)
+
+    let latest = just_before(run.moment().time);
+    (latest > at + GRID_NS && cluster_digest(&run) != before).then_some(latest)
 }
 
 impl SwarmOperator for BusyBranch<'_> {
@@ -447,14 +548,14 @@ impl SwarmOperator for BusyBranch<'_> {
         self.branch.run.add_steps(vec![step], None);
         self.go_to(at);
         if self.awaits_fault() {
-            self.look(at);
+            self.offer_failure_if_changed(at);
         }
     }
 
     fn wait(&mut self, limit: SimTime, is_done: &dyn Fn(&Simulation) -> bool) -> bool {
         // A later round of a loop may break an expectation, such as one about placement.
         let mut requirements = self.space.requirements.iter();
-        if requirements.any(|it| matches!(it.requirement, Requirement::Expected { .. })) {
+        if requirements.any(|it| it.requirement.is_expectation()) {
             return self.run_until(limit, is_done);
         }
 
@@ -465,6 +566,6 @@ impl SwarmOperator for BusyBranch<'_> {
     }
 
     fn rest(&mut self) {
-        self.mark();
+        self.mark_idle_state();
     }
 }

@@ -24,81 +24,91 @@ pub(crate) fn operations_with(
     scenario: &ParsedScenario,
     has_lasting: bool,
 ) -> Result<Vec<Operation>, Diagnostics> {
-    let joins = unjoined_machines(swarm, scenario).map(Operation::join);
-    let joins: Vec<Operation> = joins.filter(|it| scenario.operations.allows(it)).collect();
-    let mut all = on_nodes(swarm, scenario);
+    let joins: Vec<Operation> = unjoined_machines(swarm, scenario)
+        .map(Operation::join)
+        .filter(|join| scenario.operations.allows(join))
+        .collect();
+
+    let mut candidates = on_nodes(swarm, scenario);
     for join in &joins {
-        all.extend([
+        candidates.extend([
             Operation::maintain(&join.subject),
             Operation::outage(&join.subject),
             join.clone(),
         ]);
     }
-    all.extend(on_services(swarm, scenario));
+    candidates.extend(on_services(swarm, scenario));
     if has_lasting {
-        all.extend(super::lasting::derive(swarm, scenario, &all));
+        candidates.extend(super::lasting::derive(swarm, scenario, &candidates));
     }
-    let mut all = scenario.operations.select(all, |operation| {
+
+    // An operation on a machine that has yet to join cannot be checked against this swarm.
+    let mut operations = scenario.operations.select(candidates, |operation| {
         if operation.is_lasting() || operation.can_follow([], &joins) {
             check(swarm, scenario, operation)
         } else {
             Ok(())
         }
     })?;
-    all.order_by_key(|it| it.kind);
-    Ok(all)
+    operations.order_by_key(|it| it.kind);
+    Ok(operations)
 }
 
 fn on_nodes(swarm: &Swarm, scenario: &Scenario) -> Vec<Operation> {
-    let mut all = Vec::new();
+    let mut operations = Vec::new();
     for node in live_nodes(swarm) {
         if node.spec.availability != Availability::Drain {
-            all.push(Operation::maintain(node.hostname()));
+            operations.push(Operation::maintain(node.hostname()));
         }
-        all.push(Operation::outage(node.hostname()));
+        operations.push(Operation::outage(node.hostname()));
     }
+
     let spread = zone_keys(swarm, scenario);
-    let zones = FailureDomain::of(swarm).into_iter().filter(|it| {
-        let is_zone = || is_zone_key(swarm, scenario, &it.key);
-        it.is_part && (spread.contains(&it.key) || is_zone())
+    let zones = FailureDomain::of(swarm).into_iter().filter(|domain| {
+        domain.is_part
+            && (spread.contains(&domain.key) || is_zone_key(swarm, scenario, &domain.key))
     });
-    all.extend(zones.map(|it| Operation::outage(&it.label)));
-    all
+    operations.extend(zones.map(|it| Operation::outage(&it.label)));
+    operations
 }
 
 fn on_services(swarm: &Swarm, scenario: &Scenario) -> Vec<Operation> {
-    let mut all = Vec::new();
+    let mut operations = Vec::new();
     for service in swarm.kernel.store.services() {
-        let (name, count) = (service.name(), replicas(service));
+        let name = service.name();
+        let count = replicas(service);
         if !service.spec.mode.is_job() && count != Some(0) {
-            all.extend([Operation::update(name), Operation::rollback(name)]);
+            operations.extend([Operation::update(name), Operation::rollback(name)]);
         }
+
         // Do not scale a single replica with a mount. It is most likely a database, which must not
         // run twice.
         let may_double =
             service.spec.task.container.mounts.is_empty() && !must_be_single(scenario, name);
-        if count > Some(1) || count == Some(1) && may_double {
-            all.push(Operation::scale(name));
+        if count > Some(1) || (count == Some(1) && may_double) {
+            operations.push(Operation::scale(name));
         }
     }
-    all
+    operations
 }
 
 /// Whether the scenario expects that a service never has two tasks. It then gets no `scale`
 /// operation.
 fn must_be_single(scenario: &Scenario, service: &str) -> bool {
-    let lasting =
-        (scenario.expectations.iter()).filter(|it| matches!(it.when, When::Always { .. }));
-    lasting.into_iter().any(|it| match it.claim.strict() {
-        Claim::Service(claim) if claim.service == service && claim.node.is_none() => {
-            let counts = [claim.serving, claim.running, claim.desired];
-            counts
-                .iter()
-                .flatten()
-                .any(|it| it.holds(1) && !it.holds(2))
-        }
-        _ => false,
-    })
+    scenario
+        .expectations
+        .iter()
+        .filter(|expectation| matches!(expectation.when, When::Always { .. }))
+        .any(|expectation| match expectation.claim.strict() {
+            Claim::Service(claim) if claim.service == service && claim.node.is_none() => {
+                let counts = [claim.serving, claim.running, claim.desired];
+                counts
+                    .iter()
+                    .flatten()
+                    .any(|count| count.holds(1) && !count.holds(2))
+            }
+            _ => false,
+        })
 }
 
 /// Checks that the node, label or service of an operation exists and suits it. The error says why
@@ -108,8 +118,9 @@ pub(crate) fn check(
     scenario: &Scenario,
     operation: &Operation,
 ) -> Result<(), String> {
-    let (subject, services) = (operation.subject.as_str(), swarm.kernel.store.services());
-    let (what, known): (_, Vec<&str>) = match operation.kind {
+    let subject = operation.subject.as_str();
+    let services = swarm.kernel.store.services();
+    let (noun, names): (_, Vec<&str>) = match operation.kind {
         OperationKind::Run => return Ok(()),
         OperationKind::Maintain | OperationKind::Outage | OperationKind::Drain
             if nodes_named(swarm, subject).next().is_some() =>
@@ -135,14 +146,15 @@ pub(crate) fn check(
             unjoined_machines(swarm, scenario).collect(),
         ),
     };
-    match known[..] {
-        _ if known.contains(&subject) => Ok(()),
-        [] => Err(format!("there is no {what}")),
-        _ => Err(format!(
-            "`{subject}` is not a {what}: expected {}",
-            quoted_list(known)
-        )),
+
+    if names.contains(&subject) {
+        return Ok(());
     }
+    if names.is_empty() {
+        return Err(format!("there is no {noun}"));
+    }
+    let expected = quoted_list(names);
+    Err(format!("`{subject}` is not a {noun}: expected {expected}"))
 }
 
 pub(crate) fn replicas(service: &Service) -> Option<u64> {
@@ -156,61 +168,91 @@ fn unjoined_machines<'s>(
     swarm: &'s Swarm,
     scenario: &'s Scenario,
 ) -> impl Iterator<Item = &'s str> {
-    let names = scenario
+    let store = &swarm.kernel.store;
+    scenario
         .nodes
         .iter()
-        .filter(|it| !it.joined)
-        .map(|it| it.name.as_str());
-    names.filter(|name| {
-        swarm
-            .kernel
-            .store
-            .nodes()
-            .all(|node| node.hostname() != *name)
-    })
+        .filter(|machine| !machine.joined)
+        .map(|machine| machine.name.as_str())
+        .filter(move |name| store.nodes().all(|node| node.hostname() != *name))
 }
 
-/// Returns the shared node labels that do not count as zones, and for which `all` has no outage.
-pub(crate) fn other_labels(swarm: &Swarm, scenario: &Scenario, all: &[Operation]) -> Vec<String> {
-    let others = FailureDomain::of(swarm).into_iter().filter(|it| {
-        it.is_part
-            && !is_zone_key(swarm, scenario, &it.key)
-            && !all.contains(&Operation::outage(&it.label))
+/// Returns the shared node labels that do not count as zones, and for which `operations` has no outage.
+pub(crate) fn other_labels(
+    swarm: &Swarm,
+    scenario: &Scenario,
+    operations: &[Operation],
+) -> Vec<String> {
+    let others = FailureDomain::of(swarm).into_iter().filter(|domain| {
+        domain.is_part
+            && !is_zone_key(swarm, scenario, &domain.key)
+            && !operations.contains(&Operation::outage(&domain.label))
     });
-    others.map(|it| it.label).collect()
+    others.map(|domain| domain.label).collect()
 }
 
 /// The number of sequences of 1 to `depth` operations.
-pub(crate) fn sequence_count(all: &[Operation], depth: usize) -> u64 {
-    /// Counts the sequences of 1 to `depth` operations, of which `possible` are available at any
-    /// time. `outside[n]` machines can still join, and each then adds `n` operations. A sequence
-    /// has at most one of the `lasting` permanent operations.
-    fn count(possible: u64, outside: [u64; 3], lasting: u64, depth: usize) -> u64 {
-        let Some(depth) = depth.checked_sub(1) else {
+pub(crate) fn sequence_count(operations: &[Operation], depth: usize) -> u64 {
+    let permanent_count = operations.iter().filter(|it| it.is_lasting()).count();
+    let mut counts = OperationCounts {
+        repeatable: (operations.len() - permanent_count) as u64,
+        permanent: permanent_count as u64,
+        joins: [0; 3],
+    };
+
+    for join in operations
+        .iter()
+        .filter(|it| it.kind == OperationKind::Join)
+    {
+        let enabled_count = operations
+            .iter()
+            .filter(|it| !it.can_follow([], [join]))
+            .count();
+        counts.joins[enabled_count] += 1;
+        counts.repeatable -= 1 + enabled_count as u64;
+    }
+    counts.sequence_count(depth)
+}
+
+/// How many operations can come next in a sequence.
+#[derive(Clone, Copy)]
+struct OperationCounts {
+    /// The operations that are possible at any time.
+    repeatable: u64,
+    /// The operations of which a sequence has at most one.
+    permanent: u64,
+    /// At index `n`, the machines that can still join, and then each enable `n` more operations:
+    /// `maintain`, `outage` or both.
+    joins: [u64; 3],
+}
+
+impl OperationCounts {
+    /// Counts the sequences of 1 to `depth` operations.
+    fn sequence_count(self, depth: usize) -> u64 {
+        if depth == 0 {
             return 0;
-        };
-        let ways = |first: u64, rest: u64| first.saturating_mul(rest.saturating_add(1));
-        let mut sum = ways(possible, count(possible, outside, lasting, depth));
-        if lasting > 0 {
-            sum = sum.saturating_add(ways(lasting, count(possible, outside, 0, depth)));
         }
-        for added in (0..outside.len()).filter(|&it| outside[it] > 0) {
-            let mut fewer = outside;
-            fewer[added] -= 1;
-            sum = sum.saturating_add(ways(
-                outside[added],
-                count(possible + added as u64, fewer, lasting, depth),
-            ));
+        // Each first operation stands alone, or begins any of the sequences that can follow it.
+        let beginning_with = |first_count: u64, after: Self| {
+            first_count.saturating_mul(after.sequence_count(depth - 1).saturating_add(1))
+        };
+
+        let mut sum = beginning_with(self.repeatable, self);
+        if self.permanent > 0 {
+            let after = Self {
+                permanent: 0,
+                ..self
+            };
+            sum = sum.saturating_add(beginning_with(self.permanent, after));
+        }
+        for (enabled_count, &join_count) in self.joins.iter().enumerate() {
+            if join_count > 0 {
+                let mut after = self;
+                after.joins[enabled_count] -= 1;
+                after.repeatable += enabled_count as u64;
+                sum = sum.saturating_add(beginning_with(join_count, after));
+            }
         }
         sum
     }
-
-    let lasting = all.iter().filter(|it| it.is_lasting()).count();
-    let (mut possible, mut outside) = (all.len() - lasting, [0; 3]);
-    for join in all.iter().filter(|it| it.kind == OperationKind::Join) {
-        let added = all.iter().filter(|it| !it.can_follow([], [join])).count();
-        outside[added] += 1;
-        possible -= 1 + added;
-    }
-    count(possible as u64, outside, lasting as u64, depth)
 }

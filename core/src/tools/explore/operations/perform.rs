@@ -10,6 +10,9 @@ use crate::state::model::NodeState;
 use crate::swarm::Swarm;
 use crate::tools::rehearse::{ConvergenceRule, NodeTurn, SwarmOperator, nodes_named};
 
+/// A time in the past, so that the operator types a command as soon as possible.
+const AT_ONCE: SimTime = SimTime::ZERO;
+
 /// Does an operation and waits for its end. Returns false if the cluster has not settled, or a node
 /// has not come back.
 pub(crate) fn perform(
@@ -19,27 +22,23 @@ pub(crate) fn perform(
     patience: &ConvergenceRule,
 ) -> bool {
     let swarm = operator.simulation().swarm();
-    let (subject, name) = (operation.subject.clone(), quoted(&operation.subject));
+    let subject = operation.subject.clone();
+    let name = quoted(&operation.subject);
     let update = format!("docker service update --detach --force {name}");
-    let (at, mut lost) = (operator.next_moment(), Vec::<NodeId>::new());
+    let at = operator.next_moment();
+
+    let mut lost_nodes = Vec::<NodeId>::new();
     let mut has_settled = true;
-    let mut type_both = |operator: &mut dyn SwarmOperator, first, second| {
-        operator.type_at(at, first);
-        has_settled = patience.settle(operator, &|_| true);
-        operator.rest();
-        operator.type_at(SimTime::ZERO, second);
-    };
     match operation.kind {
         OperationKind::Maintain => {
             let turn = NodeTurn::of(swarm, &subject);
             turn.drain(operator);
-            has_settled = patience.settle(operator, &|_| true);
-            operator.rest();
+            has_settled = wait_halfway(operator, patience);
             turn.restore(operator, at + lasting_ns);
         }
         OperationKind::Drain => NodeTurn::of(swarm, &subject).drain(operator),
         OperationKind::Outage => {
-            lost.extend(nodes_named(swarm, &subject).map(|it| it.id));
+            lost_nodes.extend(nodes_named(swarm, &subject).map(|it| it.id));
             let node = subject.clone();
             operator.act_at(at, Action::Crash { node });
             let back_at = operator.next_moment().max(at + lasting_ns);
@@ -47,8 +46,9 @@ pub(crate) fn perform(
         }
         OperationKind::Update => operator.type_at(at, update),
         OperationKind::Rollback => {
-            let back = format!("docker service rollback --detach {name}");
-            type_both(operator, update, back);
+            operator.type_at(at, update);
+            has_settled = wait_halfway(operator, patience);
+            operator.type_at(AT_ONCE, format!("docker service rollback --detach {name}"));
         }
         OperationKind::Scale | OperationKind::Grow => {
             let service = swarm.kernel.store.service_by_name(&subject);
@@ -57,18 +57,28 @@ pub(crate) fn perform(
             if operation.is_lasting() {
                 operator.type_at(at, scale(count.saturating_add(1)));
             } else {
-                type_both(operator, scale(count.saturating_mul(2)), scale(count));
+                operator.type_at(at, scale(count.saturating_mul(2)));
+                has_settled = wait_halfway(operator, patience);
+                operator.type_at(AT_ONCE, scale(count));
             }
         }
         OperationKind::Join => operator.act_at(at, Action::Join { node: subject }),
         OperationKind::Run => operator.type_at(at, subject),
     }
-    let are_back = |run: &Simulation| lost.iter().all(|&node| is_back(run.swarm(), node));
-    // Check the nodes again after waiting, because with autolock a restarted manager stays locked.
-    patience.settle(operator, &|run| {
+
+    let are_back = |run: &Simulation| lost_nodes.iter().all(|&node| is_back(run.swarm(), node));
+    has_settled &= patience.settle(operator, &|run| {
         !run.has_tolerated_violation() && are_back(run)
-    }) && has_settled
-        && are_back(operator.simulation())
+    });
+    // Check the nodes again after waiting, because with autolock a restarted manager stays locked.
+    has_settled && are_back(operator.simulation())
+}
+
+/// Waits between the two commands of an operation. Returns false if the cluster does not settle.
+fn wait_halfway(operator: &mut dyn SwarmOperator, patience: &ConvergenceRule) -> bool {
+    let has_settled = patience.settle(operator, &|_| true);
+    operator.rest();
+    has_settled
 }
 
 pub(crate) fn is_back(swarm: &Swarm, node: NodeId) -> bool {

@@ -5,13 +5,14 @@ use serde::{Deserialize, Serialize};
 
 use super::branch::{FaultSource, SequenceBranch};
 use super::space::SearchSpace;
-use super::tree::{TreeRun, short};
+use super::tree::{TreeRun, narrow_index};
 use crate::base::collections::{FlatSet, StableSort as _};
 use crate::run::report::finding::{SwarmFinding, SwarmObserver};
 use crate::run::simulation::ToleranceDoubt;
 use crate::state::chance::{DrawScript, Tape};
 use crate::state::facts::StateDigest;
 use crate::state::message::{check, finding, joined};
+use crate::tools::explore::requirements::unrelated::PlacementDigests;
 use crate::tools::explore::requirements::{coverage, rating, slow_nodes};
 use crate::tools::explore::scheduler::draws::{DrawQueue, REPEAT_COUNT};
 use crate::tools::explore::scheduler::recipe::{RecipeDraw, RunRecipe};
@@ -23,6 +24,7 @@ const LOOP_DRAW_COUNT_MAX: usize = 2 * REPEAT_COUNT;
 
 /// The index of an operation, or `None` for the set-up, with the decisions that were made during
 /// it.
+// The debug output of this tuple seeds the order of draws, so its shape has to stay.
 pub(crate) type OperationChoices = (Option<usize>, DrawScript);
 
 /// What a sequence of operations has led to.
@@ -98,7 +100,42 @@ impl RunProgress {
 
     /// Frees what only further draws would need.
     pub(crate) fn close(&mut self) {
-        (self.is_done, self.queue, self.end_keys) = (true, None, FlatSet::new());
+        self.is_done = true;
+        self.queue = None;
+        self.end_keys = FlatSet::new();
+    }
+
+    /// Notes how a directed draw has ended.
+    fn note_directed_draw(&mut self, branch: &mut SequenceBranch) {
+        let result = &mut self.result;
+        result.is_cut_short |= !branch.has_settled;
+        result.has_endless_loop |= branch.has_endless_loop;
+        result.is_refused |= branch.is_refused;
+        if let Some(explorer) = branch.run.explorer() {
+            result.has_bystander |= explorer.pace.has_bystander;
+        }
+        coverage::note_doubts(&mut result.doubts, &branch.run);
+        self.is_excused |= !branch.excused.is_empty();
+    }
+
+    /// Notes how many draws the run has had, and keeps its queue if it may need it again. A random
+    /// run has no queue.
+    fn end_turn(&mut self, queue: Option<Box<DrawQueue>>, granted_count: usize) {
+        let result = &mut self.result;
+        result.findings.get_or_insert_default();
+        let Some(queue) = queue else {
+            result.draws = 1;
+            result.is_whole = false;
+            return;
+        };
+
+        result.draws = queue.count();
+        result.is_whole = queue.is_whole() && !self.is_excused && !result.has_endless_loop;
+        if queue.is_empty() {
+            self.close();
+        } else if granted_count > 1 {
+            self.queue = Some(queue);
+        }
     }
 }
 
@@ -109,9 +146,7 @@ pub(crate) struct RunEnd {
     /// A hash that is equal for states which behave alike from here on. None if the state must not
     /// be merged with another.
     pub(crate) key: Option<u64>,
-    /// Hashes of where the tasks are that can concern a requirement, and of where those are that
-    /// one names.
-    pub(crate) placements: [u64; 2],
+    pub(crate) placements: PlacementDigests,
     /// For each operation, the index of the first one that has the same effect in this state.
     pub(crate) operations: Vec<u32>,
 }
@@ -136,7 +171,7 @@ pub struct SequencePlayer {
 impl TreeRun {
     /// Returns the recipe of the draw of this run that has led to `branch`.
     pub(crate) fn recipe(&self, branch: &mut SequenceBranch) -> RunRecipe {
-        let scripts = self.path.iter().map(|it| it.1.clone());
+        let scripts = self.path.iter().map(|(_, script)| script.clone());
         let draw = match &self.random {
             Some(_) => RecipeDraw::Random,
             None if branch.run.explorer().is_none() => RecipeDraw::Own,
@@ -161,45 +196,57 @@ impl SequencePlayer {
         seed: u64,
         path: &[OperationChoices],
     ) -> Option<&SequenceBranch> {
-        let known = self.branches.iter().zip(path);
-        let common = known
-            .take_while(|(known, one)| self.seed == seed && known.0 == **one)
+        let shared_count = self
+            .branches
+            .iter()
+            .zip(path)
+            .take_while(|((cached, _), wanted)| self.seed == seed && cached == *wanted)
             .count();
         self.seed = seed;
-        if common < path.len() {
-            self.branches.truncate(common);
+        if shared_count < path.len() {
+            self.branches.truncate(shared_count);
         }
-        for one in &path[common..] {
-            let (from, tape) = (
-                self.branches.last().map(|it| &it.1),
-                Tape::new(one.1.clone(), None),
+
+        for choices in &path[shared_count..] {
+            let (operation, script) = choices;
+            let from = self.branches.last().map(|(_, branch)| branch);
+            let mut branch = space.fork_or_start(seed, from, Tape::new(script.clone(), None));
+            space.advance(
+                &mut branch,
+                *operation,
+                FaultSource::Tape { has_marks: false },
             );
-            let branch = space.step((seed, from), one.0, tape, false);
-            self.branches.push((one.clone(), branch));
+            self.branches.push((choices.clone(), branch));
         }
-        Some(&self.branches[path.len().checked_sub(1)?].1)
+
+        let (_, branch) = &self.branches[path.len().checked_sub(1)?];
+        Some(branch)
+    }
+
+    /// Returns the cluster after the set-up of a random run, which the runs of one seed share.
+    fn random_start(&mut self, space: &SearchSpace, recipe: &RunRecipe) -> &SequenceBranch {
+        self.random_start.take_if(|(seed, _)| *seed != recipe.seed);
+        let (_, start) = self
+            .random_start
+            .get_or_insert_with(|| (recipe.seed, space.start_of(recipe, false)));
+        start
     }
 }
 
 impl SearchSpace {
-    /// Performs an operation on a copy of `from`, with the decisions of `tape`. Without `from`, it
-    /// runs the set-up.
-    pub(crate) fn step(
+    /// Returns a copy of `from` in which `tape` makes the next decisions. Without `from`, it runs
+    /// the set-up with that tape.
+    fn fork_or_start(
         &self,
-        (seed, from): (u64, Option<&SequenceBranch>),
-        operation: Option<usize>,
+        seed: u64,
+        from: Option<&SequenceBranch>,
         tape: Tape,
-        has_marks: bool,
     ) -> SequenceBranch {
-        let mut branch = match from {
-            Some(from) => {
-                let mut branch = from.clone();
-                branch.begin(tape);
-                branch
-            }
-            None => self.start_with_choices(seed, tape, false),
+        let Some(from) = from else {
+            return self.start_with_choices(seed, tape, false);
         };
-        self.advance(&mut branch, operation, FaultSource::Tape { has_marks });
+        let mut branch = from.clone();
+        branch.begin(tape);
         branch
     }
 
@@ -221,118 +268,139 @@ impl SearchSpace {
     }
 
     /// Simulates a run under different ties, timings and failures, and passes each resulting
-    /// cluster to `see`. Stops when `see` returns false or the run's limit is reached. The draws
-    /// that `queue` has had are skipped.
+    /// cluster to `visit`. Stops when `visit` returns false or the run's limit is reached.
     pub(crate) fn each_draw(
         &self,
         player: &mut SequencePlayer,
-        (run, queue): (&TreeRun, &mut Option<Box<DrawQueue>>),
-        see: &mut dyn FnMut(&mut SequenceBranch) -> bool,
+        run: &TreeRun,
+        visit: &mut dyn FnMut(&mut SequenceBranch) -> bool,
+    ) {
+        self.each_further_draw(player, run, &mut None, visit);
+    }
+
+    /// Like [`Self::each_draw`], but skips the draws that `queue` has had. A directed run that has
+    /// no queue gets one.
+    fn each_further_draw(
+        &self,
+        player: &mut SequencePlayer,
+        run: &TreeRun,
+        queue: &mut Option<Box<DrawQueue>>,
+        visit: &mut dyn FnMut(&mut SequenceBranch) -> bool,
     ) {
         if let Some(recipe) = &run.random {
-            let known = player.random_start.take().filter(|it| it.0 == run.seed);
-            let start = known.unwrap_or_else(|| (run.seed, self.start_of(recipe, false)));
-            see(&mut self.follow(player.random_start.insert(start).1.clone(), recipe));
+            let start = player.random_start(self, recipe).clone();
+            visit(&mut self.follow(start, recipe));
             return;
         }
-        let from = (run.seed, player.reach(self, run.seed, &run.path));
-        let queue = queue.get_or_insert_with(|| {
-            let purpose = format!("operation {:?} after {:?}", run.operation, run.path);
-            let mut queue = DrawQueue::new(run.seed, &purpose);
-            queue.is_scripted =
-                from.1.map_or(0, |it| it.faults.len()) < self.search.fault_count_max;
-            if self.repeat_count < REPEAT_COUNT {
-                // Hashing a large cluster is slow, and only pays if few enough draws depart from it
-                // to play them all.
-                queue.spare_count = REPEAT_COUNT;
-            }
-            Box::new(queue)
-        });
+
+        let from = player.reach(self, run.seed, &run.path);
+        let queue = queue.get_or_insert_with(|| Box::new(self.new_queue(run, from)));
+        let source = FaultSource::Tape {
+            has_marks: run.granted_count > 1,
+        };
         queue.each(run.granted_count, &mut |_, tape| {
-            let mut branch = self.step(from, run.operation, tape, run.granted_count > 1);
-            see(&mut branch).then(|| std::mem::take(branch.tape()))
+            let mut branch = self.fork_or_start(run.seed, from, tape);
+            self.advance(&mut branch, run.operation, source);
+            visit(&mut branch).then(|| std::mem::take(branch.tape()))
         });
+    }
+
+    fn new_queue(&self, run: &TreeRun, from: Option<&SequenceBranch>) -> DrawQueue {
+        let purpose = format!("operation {:?} after {:?}", run.operation, run.path);
+        let mut queue = DrawQueue::new(run.seed, &purpose);
+
+        let fault_count = from.map_or(0, |branch| branch.faults.len());
+        queue.is_scripted = fault_count < self.search.fault_count_max;
+        if self.repeat_count < REPEAT_COUNT {
+            // Hashing a large cluster is slow, and only pays if few enough draws depart from it to
+            // play them all.
+            queue.spare_count = REPEAT_COUNT;
+        }
+        queue
     }
 
     /// Simulates the draws that a run has been granted and has not played yet. Returns the combined
     /// result of all its draws, with the new states in which they leave the cluster if an operation
     /// can follow.
     pub(crate) fn play(&self, player: &mut SequencePlayer, run: &TreeRun) -> LevelRun {
-        let (mut progress, mut ends) = (run.progress.clone(), Vec::new());
+        let mut progress = run.progress.clone();
+        let mut ends = Vec::new();
         if run.is_played() {
             return LevelRun { progress, ends };
         }
-        let RunProgress {
-            result,
-            queue,
-            end_keys,
-            is_excused,
-            ..
-        } = &mut progress;
-        let mut findings = result.findings.take().unwrap_or_default();
-        let mut is_again = queue.is_none() && result.draws > 0;
+
+        let mut queue = progress.queue.take();
+        // A run that has kept no queue repeats its first draw, whose end is known already.
+        let repeats_first_draw = queue.is_none() && progress.result.draws > 0;
         let mut draw_count = queue.as_ref().map_or(0, |it| it.count());
-        self.each_draw(player, (run, queue), &mut |branch| {
-            result.broken.extend(self.broken(branch));
-            result.broken.order();
-            result.broken.dedup();
-            if let Some(seen) = self.findings(branch).filter(|it| !it.is_empty()) {
-                findings = rating::worst_of(findings.iter().chain(&seen));
-            }
+
+        self.each_further_draw(player, run, &mut queue, &mut |branch| {
+            self.note_violations(&mut progress.result, branch);
             if run.random.is_some() {
                 return false;
             }
-            result.is_cut_short |= !branch.has_settled;
-            result.has_endless_loop |= branch.has_endless_loop;
-            result.is_refused |= branch.is_refused;
-            result.has_bystander |= branch
-                .run
-                .explorer()
-                .is_some_and(|it| it.pace.has_bystander);
-            coverage::note_doubts(&mut result.doubts, &branch.run);
-            *is_excused |= !branch.excused.is_empty();
+            progress.note_directed_draw(branch);
+
             if run.level() < self.search.depth {
                 let digest = self.digest(branch);
-                let key = digest.as_ref().map(|it| it.whole);
-                let is_new = end_keys.insert(key.unwrap_or_else(|| branch.tape().effect()));
-                if !std::mem::take(&mut is_again) && is_new {
+                let key = match &digest {
+                    Some(digest) => digest.whole,
+                    None => branch.tape().effect(),
+                };
+                let is_new = progress.end_keys.insert(key);
+                let is_repetition = repeats_first_draw && draw_count == 0;
+                if is_new && !is_repetition {
                     ends.push(self.end(branch, digest.as_ref()));
                 }
             }
 
             draw_count += 1;
-            // With failures, the further draws are needed to try those.
-            if result.has_endless_loop
-                && self.search.fault_count_max == 0
-                && draw_count >= LOOP_DRAW_COUNT_MAX
-            {
-                return false;
-            }
-            // Stop once every requirement is broken, because further ties and timings would add
-            // nothing.
-            self.requirements.is_empty() || result.broken.len() < self.requirements.len()
+            self.needs_further_draws(&progress.result, draw_count)
         });
-        result.draws = queue.as_ref().map_or(1, |it| it.count());
-        result.is_whole = queue.as_ref().is_some_and(|it| it.is_whole())
-            && !*is_excused
-            && !result.has_endless_loop;
-        result.findings = Some(findings);
-        if queue.as_ref().is_some_and(|it| it.is_empty()) {
-            progress.close();
-        } else if run.granted_count == 1 {
-            progress.queue = None;
-        }
+
+        progress.end_turn(queue, run.granted_count);
         LevelRun { progress, ends }
+    }
+
+    /// Adds the broken requirements and the findings of a draw to the result of its run.
+    fn note_violations(&self, result: &mut SequenceResult, branch: &SequenceBranch) {
+        result.broken.extend(self.broken(branch));
+        result.broken.order();
+        result.broken.dedup();
+
+        if let Some(findings) = self.findings(branch)
+            && !findings.is_empty()
+        {
+            let earlier = result.findings.iter().flatten();
+            result.findings = Some(rating::worst_of(earlier.chain(&findings)));
+        }
+    }
+
+    fn needs_further_draws(&self, result: &SequenceResult, draw_count: usize) -> bool {
+        // With failures, the further draws are needed to try those.
+        if result.has_endless_loop
+            && self.search.fault_count_max == 0
+            && draw_count >= LOOP_DRAW_COUNT_MAX
+        {
+            return false;
+        }
+        // Once every requirement is broken, further ties and timings would add nothing.
+        self.requirements.is_empty() || result.broken.len() < self.requirements.len()
     }
 
     fn end(&self, branch: &mut SequenceBranch, digest: Option<&StateDigest>) -> RunEnd {
         let script = branch.tape().script();
-        let same = self.representatives(branch.run.swarm(), digest).into_iter();
+        let swarm = branch.run.swarm();
+        let representatives = self.representatives(swarm, digest);
+        let key = match digest {
+            Some(digest) if self.search.prunes => Some(digest.whole),
+            _ => None,
+        };
         RunEnd {
             script,
-            key: digest.filter(|_| self.search.prunes).map(|it| it.whole),
-            placements: self.unrelated.placements(branch.run.swarm()),
-            operations: same.map(short).collect(),
+            key,
+            placements: self.unrelated.placements(swarm),
+            operations: representatives.into_iter().map(narrow_index).collect(),
         }
     }
 
@@ -340,22 +408,18 @@ impl SearchSpace {
     /// operations. None if only the scenario's expectations count.
     pub(crate) fn findings(&self, branch: &SequenceBranch) -> Option<Vec<SwarmFinding>> {
         let baseline = self.baseline_findings.as_ref()?;
-        let mut all = rating::beyond(
-            baseline,
-            SwarmObserver::of(&branch.run)
-                .after_waiting(true)
-                .findings(),
-        );
+        let observer = SwarmObserver::of(&branch.run).after_waiting(true);
+        let mut findings = rating::beyond(baseline, observer.findings());
         if let Some(loops) = &self.restart_loops {
-            all.retain(|finding| !loops.explains(finding));
+            findings.retain(|finding| !loops.explains(finding));
         }
 
         let faults = branch.faults.iter().map(|it| it.fault.mishap.message());
         if let Some(cause) = joined(faults, check::failures) {
-            for one in &mut all {
-                one.message = finding::after(one.message.clone(), cause.clone());
+            for observed in &mut findings {
+                observed.message = finding::after(observed.message.clone(), cause.clone());
             }
         }
-        Some(slow_nodes::marked(all, &branch.run))
+        Some(slow_nodes::marked(findings, &branch.run))
     }
 }

@@ -5,6 +5,7 @@
 //! which the directed runs take for equal do behave alike. A failure strikes at a random moment of
 //! a random sequence.
 
+use super::branch::FULL_DELAY_PERMILLE;
 use super::derive::sequence_count;
 use super::space::SearchSpace;
 use crate::base::rng::Stream;
@@ -14,12 +15,19 @@ use crate::tools::explore::requirements::fault::{Mishap, TimedFault};
 use crate::tools::explore::scheduler::random::{RandomBudget, SubjectTier, pick, random_seed};
 use crate::tools::explore::scheduler::recipe::{BranchFault, RecipeDraw, RunRecipe};
 
+/// A random failure strikes at one of so many first moments of its operation. Operations have from
+/// two to dozens of moments, so each order of magnitude is as likely.
+const MOMENT_COUNTS: [usize; 5] = [2, 4, 8, 16, 32];
+
 /// What some random runs have in common.
 #[derive(Clone, Copy, Debug)]
 enum RandomSubject<'s> {
     SetUp,
-    /// The operation with this index is the first of so many.
-    Operation(usize, usize),
+    /// A sequence of `length` operations that begins with the one at index `first`.
+    Sequence {
+        first: usize,
+        length: usize,
+    },
     Failure(&'s Mishap),
 }
 
@@ -72,9 +80,28 @@ impl RandomSequences {
 /// Whether a failure can meet an operation. An outage cannot take the power from a node that has
 /// lost it.
 fn can_coincide(operation: &Operation, failure: &Mishap) -> bool {
-    let subjects = [&operation.subject, &failure.subject];
-    operation.kind != OperationKind::Outage
-        || subjects[0] != subjects[1] && !subjects.iter().any(|it| it.contains('='))
+    if operation.kind != OperationKind::Outage {
+        return true;
+    }
+    let involves_zone = operation.subject.contains('=') || failure.subject.contains('=');
+    !involves_zone && operation.subject != failure.subject
+}
+
+/// Places a failure at a random moment of one of `operation_count` operations. If that operation
+/// has fewer moments, the failure strikes after it.
+fn random_fault(failure: &Mishap, operation_count: usize, lots: &mut Stream) -> BranchFault {
+    let moment_count = MOMENT_COUNTS[pick(lots, MOMENT_COUNTS.len())];
+    BranchFault {
+        step: operation_count.min(1 + pick(lots, operation_count)),
+        moment: Some(pick(lots, moment_count)),
+        delay_permille: lots.below(FULL_DELAY_PERMILLE),
+        // The run sets the times when it reaches that moment.
+        fault: TimedFault {
+            at_ns: SimTime::ZERO,
+            until_ns: SimTime::ZERO,
+            mishap: failure.clone(),
+        },
+    }
 }
 
 impl SearchSpace {
@@ -83,34 +110,43 @@ impl SearchSpace {
         if self.symmetry.is_none() {
             return Vec::new();
         }
-        let tier = |is_unrelated, tier| {
-            if is_unrelated {
+
+        let mut subjects = vec![(RandomSubject::SetUp, SubjectTier::Single)];
+        let mut add = |subject, usual_tier, is_unrelated| {
+            let tier = if is_unrelated {
                 SubjectTier::Unrelated
             } else {
-                tier
-            }
+                usual_tier
+            };
+            subjects.push((subject, tier));
         };
-        let mut all = vec![(RandomSubject::SetUp, SubjectTier::Single)];
-        let (depth, operations) = (self.search.depth, self.operations.iter().enumerate());
-        for (index, operation) in operations.filter(|it| depth > 0 && self.may_follow(&[], it.0)) {
+
+        let depth = self.search.depth;
+        for (first, operation) in self.operations.iter().enumerate() {
+            if depth == 0 || !self.may_follow(&[], first) {
+                continue;
+            }
             let is_unrelated = self.unrelated.has_operation(operation);
-            all.push((
-                RandomSubject::Operation(index, 1),
-                tier(is_unrelated, SubjectTier::Single),
-            ));
-            let longer = (
-                RandomSubject::Operation(index, depth),
-                tier(is_unrelated, SubjectTier::Sequence),
-            );
-            all.extend((depth > 1).then_some(longer));
+            let alone = RandomSubject::Sequence { first, length: 1 };
+            add(alone, SubjectTier::Single, is_unrelated);
+            if depth > 1 {
+                let longest = RandomSubject::Sequence {
+                    first,
+                    length: depth,
+                };
+                add(longest, SubjectTier::Sequence, is_unrelated);
+            }
         }
-        all.extend(self.first_failures.iter().map(|it| {
-            (
-                RandomSubject::Failure(it),
-                tier(self.unrelated.has_failure(it), SubjectTier::Single),
-            )
-        }));
-        all
+
+        for failure in &self.first_failures {
+            let is_unrelated = self.unrelated.has_failure(failure);
+            add(
+                RandomSubject::Failure(failure),
+                SubjectTier::Single,
+                is_unrelated,
+            );
+        }
+        subjects
     }
 
     pub(crate) fn random_budget(&self) -> RandomBudget {
@@ -138,44 +174,54 @@ impl SearchSpace {
     }
 
     fn random_run(&self, subject: RandomSubject<'_>, seed: u64, lots: &mut Stream) -> RunRecipe {
-        let (mut operations, length, failure) = match subject {
-            RandomSubject::SetUp => (Vec::new(), 0, None),
-            RandomSubject::Operation(first, length) => (vec![first], length, None),
-            RandomSubject::Failure(it) => (Vec::new(), self.search.depth, Some(it)),
+        let mut recipe = RunRecipe {
+            seed,
+            draw: RecipeDraw::Random,
+            ..RunRecipe::default()
         };
+        let operations = &mut recipe.operations;
+
+        match subject {
+            RandomSubject::SetUp => {}
+            RandomSubject::Sequence { first, length } => {
+                operations.push(first);
+                self.extend_randomly(operations, length, None, lots);
+            }
+            RandomSubject::Failure(failure) => {
+                self.extend_randomly(operations, self.search.depth, Some(failure), lots);
+                let fault = random_fault(failure, operations.len(), lots);
+                recipe.faults.push(fault);
+            }
+        }
+        recipe
+    }
+
+    /// Adds random operations that `failure` can meet, until there are `length` or none can follow.
+    /// An unrelated operation is only taken if there is no other.
+    fn extend_randomly(
+        &self,
+        operations: &mut Vec<usize>,
+        length: usize,
+        failure: Option<&Mishap>,
+        lots: &mut Stream,
+    ) {
         while operations.len() < length {
-            let possible = (0..self.operations.len()).filter(|&it| {
-                self.may_follow(&operations, it)
-                    && failure.is_none_or(|failure| can_coincide(&self.operations[it], failure))
+            let possible = (0..self.operations.len()).filter(|&index| {
+                self.may_follow(operations, index)
+                    && failure.is_none_or(|failure| can_coincide(&self.operations[index], failure))
             });
             let (unrelated, related): (Vec<usize>, Vec<usize>) =
-                possible.partition(|&it| self.unrelated.has_operation(&self.operations[it]));
-            let Some(possible) = [related, unrelated].into_iter().find(|it| !it.is_empty()) else {
-                break;
+                possible.partition(|&index| self.unrelated.has_operation(&self.operations[index]));
+
+            let candidates = if related.is_empty() {
+                unrelated
+            } else {
+                related
             };
-            operations.push(possible[pick(lots, possible.len())]);
-        }
-        let faults = failure.map(|mishap| {
-            // Operations have from two to dozens of moments, so each order of magnitude is as
-            // likely. If the operation has fewer, the failure strikes after it.
-            let moment_count = 2 << pick(lots, 5);
-            BranchFault {
-                step: operations.len().min(1 + pick(lots, operations.len())),
-                moment: Some(pick(lots, moment_count)),
-                delay_permille: lots.below(1000),
-                fault: TimedFault {
-                    at_ns: SimTime::ZERO,
-                    until_ns: SimTime::ZERO,
-                    mishap: mishap.clone(),
-                },
+            if candidates.is_empty() {
+                return;
             }
-        });
-        RunRecipe {
-            seed,
-            operations,
-            faults: faults.into_iter().collect(),
-            draw: RecipeDraw::Random,
-            choices: Vec::new(),
+            operations.push(candidates[pick(lots, candidates.len())]);
         }
     }
 }

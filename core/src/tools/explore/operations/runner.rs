@@ -13,6 +13,9 @@ use crate::tools::explore::scheduler::recipe::{
     DrawVisitor, RecipeDraw, RecipeKey, RecipeRunner, Repetition, RunRecipe,
 };
 
+/// A shortened recipe is retried in one draw for so many repetitions that measure odds.
+const REPEATS_PER_RETRY: usize = 4;
+
 /// The [`RecipeRunner`] of a search for sequences.
 pub(crate) struct SequenceRunner<'s> {
     pub(crate) space: &'s SearchSpace,
@@ -26,7 +29,7 @@ pub(crate) struct SequenceRunner<'s> {
     /// The requirements that each recipe breaks. Several counterexamples try the same recipes.
     broken: FlatMap<RecipeKey, Vec<usize>>,
     /// The last recipe that was repeated, with its cluster before each step.
-    model: Option<(RecipeKey, Vec<SequenceBranch>)>,
+    last_repeated: Option<(RecipeKey, Vec<SequenceBranch>)>,
 }
 
 impl<'s> SequenceRunner<'s> {
@@ -38,7 +41,7 @@ impl<'s> SequenceRunner<'s> {
             player: SequencePlayer::default(),
             starts: FlatMap::new(),
             broken: FlatMap::new(),
-            model: None,
+            last_repeated: None,
         }
     }
 
@@ -47,8 +50,8 @@ impl<'s> SequenceRunner<'s> {
         if !recipe.choices.is_empty() {
             return space.start_of(recipe, false);
         }
-        let known = self.starts.entry((recipe.seed, recipe.draw.clone()));
-        known
+        let cached = self.starts.entry((recipe.seed, recipe.draw.clone()));
+        cached
             .or_insert_with(|| space.start_of(recipe, false))
             .clone()
     }
@@ -56,44 +59,72 @@ impl<'s> SequenceRunner<'s> {
     /// Returns the cluster of a recipe before its first step, and after each.
     pub(crate) fn branches(&mut self, recipe: &RunRecipe) -> Vec<SequenceBranch> {
         if let RecipeDraw::Directed(scripts) = &recipe.draw {
-            return self.drawn(recipe, &|step| Tape::new(scripts[step].clone(), None), true);
+            let tape_of = |step: usize| Tape::new(scripts[step].clone(), None);
+            return self.directed_branches(
+                recipe,
+                &tape_of,
+                FaultSource::Tape { has_marks: false },
+            );
         }
-        let mut all = vec![self.start(recipe)];
+
+        let mut branches = vec![self.start(recipe)];
         for operation in recipe.steps() {
-            let mut branch = all[all.len() - 1].clone();
-            (self.space).advance(
+            let mut branch = branches[branches.len() - 1].clone();
+            self.space.advance(
                 &mut branch,
                 operation,
                 FaultSource::Replayed(&recipe.faults),
             );
-            all.push(branch);
+            branches.push(branch);
         }
-        all
+        branches
     }
 
-    /// Like [`Self::branches`], but `tape` decides each step, and the run records its choices. With
-    /// `has_faults`, the tapes decide the failures too.
-    fn drawn(
+    /// Like [`Self::branches`], but a tape decides each step, and the run records its choices.
+    fn directed_branches(
         &self,
         recipe: &RunRecipe,
-        tape: &dyn Fn(usize) -> Tape,
-        has_faults: bool,
+        tape_of: &dyn Fn(usize) -> Tape,
+        source: FaultSource<'_>,
     ) -> Vec<SequenceBranch> {
-        let source = if has_faults {
-            FaultSource::Tape { has_marks: false }
-        } else {
-            FaultSource::Replayed(&recipe.faults)
-        };
-        let mut all = vec![self.space.start_with_choices(recipe.seed, tape(0), true)];
+        let mut branches = vec![self.space.start_with_choices(recipe.seed, tape_of(0), true)];
         for (step, operation) in recipe.steps().enumerate() {
-            let mut branch = all[step].clone();
+            let mut branch = branches[step].clone();
             if step > 0 {
-                branch.begin(tape(step));
+                branch.begin(tape_of(step));
             }
             self.space.advance(&mut branch, operation, source);
-            all.push(branch);
+            branches.push(branch);
         }
-        all
+        branches
+    }
+
+    /// Plays a recipe with other ties and timing, and returns the cluster at its end. Draw 0 has
+    /// the default choices, and the others have random ones.
+    fn redraw(&self, recipe: &RunRecipe, draw: usize) -> Option<SequenceBranch> {
+        let tape_of = |step| {
+            let purpose = format!("draw {draw} of step {step}");
+            let lots = (draw > 0).then(|| Stream::new(recipe.seed, &purpose));
+            Tape::new(DrawScript::default(), lots)
+        };
+        self.directed_branches(recipe, &tape_of, FaultSource::Replayed(&recipe.faults))
+            .pop()
+    }
+
+    /// Returns the index of the operation that does the same as the one at `index`, but to the node
+    /// that `node_for` gives. Returns `index` if there is none.
+    fn retargeted_operation(&self, index: usize, node_for: &dyn Fn(&str) -> String) -> usize {
+        let operations = &self.space.operations;
+        let original = &operations[index];
+        if !original.is_on_nodes() {
+            return index;
+        }
+
+        let subject = node_for(&original.subject);
+        operations
+            .iter()
+            .position(|it| it.kind == original.kind && it.subject == subject)
+            .unwrap_or(index)
     }
 }
 
@@ -103,22 +134,20 @@ impl RecipeRunner for SequenceRunner<'_> {
     }
 
     fn repeat_count(&self) -> usize {
-        self.space
-            .symmetry
-            .as_ref()
-            .map_or(0, |_| self.space.repeat_count)
+        if self.space.symmetry.is_some() {
+            self.space.repeat_count
+        } else {
+            0
+        }
     }
 
-    fn each_draw(&mut self, number: usize, see: DrawVisitor<'_>) {
+    fn each_draw(&mut self, number: usize, visit: DrawVisitor<'_>) {
         let space = self.space;
         let run = &*self.tree.run(space, number);
-        space.each_draw(&mut self.player, (run, &mut None), &mut |branch| {
+        space.each_draw(&mut self.player, run, &mut |branch| {
             let recipe = run.recipe(branch);
-            see(
-                &branch.run,
-                space.findings(branch).unwrap_or_default(),
-                recipe,
-            )
+            let findings = space.findings(branch).unwrap_or_default();
+            visit(&branch.run, findings, recipe)
         });
     }
 
@@ -140,71 +169,64 @@ impl RecipeRunner for SequenceRunner<'_> {
     }
 
     fn repeat(&mut self, recipe: &RunRecipe, seed: u64, observes: bool) -> Repetition {
-        let (space, key) = (self.space, recipe.key());
+        let space = self.space;
         let Some(symmetry) = &space.symmetry else {
             return Repetition::default();
         };
-        let model = self.model.take().filter(|it| it.0 == key);
-        let model = model.unwrap_or_else(|| (key, self.branches(recipe)));
+        let key = recipe.key();
+        let originals = match self.last_repeated.take() {
+            Some((last_key, branches)) if last_key == key => branches,
+            _ => self.branches(recipe),
+        };
+
         let mut branch = self.start(&RunRecipe {
             seed,
             draw: RecipeDraw::Random,
             ..RunRecipe::default()
         });
         let mut faults = recipe.faults.clone();
-        for (step, (mut operation, model)) in recipe.steps().zip(&model.1).enumerate() {
-            let own =
-                |name: &str| counterpart(symmetry, name, model.run.swarm(), branch.run.swarm());
-            if let Some(original) = operation
-                .map(|it| &space.operations[it])
-                .filter(|it| it.is_on_nodes())
-            {
-                let subject = own(&original.subject);
-                operation = space
-                    .operations
-                    .iter()
-                    .position(|it| it.kind == original.kind && it.subject == subject)
-                    .or(operation);
-            }
-            for fault in faults.iter_mut().filter(|it| it.step == step) {
-                fault.fault.mishap.subject = own(&fault.fault.mishap.subject);
+        for (step, (operation, original)) in recipe.steps().zip(&originals).enumerate() {
+            // Aim at the nodes that have the tasks which the original targets had before this step.
+            let node_for =
+                |name: &str| counterpart(symmetry, name, original.run.swarm(), branch.run.swarm());
+            let operation = operation.map(|index| self.retargeted_operation(index, &node_for));
+            for planned in faults.iter_mut().filter(|it| it.step == step) {
+                let failure = &mut planned.fault.mishap;
+                failure.subject = node_for(&failure.subject);
             }
             space.advance(&mut branch, operation, FaultSource::Replayed(&faults));
         }
-        self.model = Some(model);
-        Repetition {
+        self.last_repeated = Some((key, originals));
+
+        let mut repetition = Repetition {
             broken: space.broken(&branch),
-            findings: observes
-                .then(|| space.findings(&branch))
-                .flatten()
-                .unwrap_or_default(),
+            findings: Vec::new(),
+        };
+        if observes {
+            repetition.findings = space.findings(&branch).unwrap_or_default();
         }
+        repetition
     }
 
     fn failing(&mut self, mut recipe: RunRecipe, requirement: usize) -> Option<RunRecipe> {
-        let (space, all) = (self.space, &recipe.operations);
-        if !(0..all.len()).all(|at| space.may_follow(&all[..at], all[at])) {
+        let space = self.space;
+        let path = &recipe.operations;
+        let is_possible = (0..path.len()).all(|step| space.may_follow(&path[..step], path[step]));
+        if !is_possible {
             return None;
         }
         if self.breaks(&recipe, requirement) {
             return Some(recipe);
         }
+
         // Retry with other ties and timing, because a sampled search may have missed those under
         // which fewer operations are enough.
-        let is_open = !self.is_whole && !all.is_empty() && recipe.draw == RecipeDraw::Own;
-        let mut draws = (0..self.repeat_count() / 4)
-            .filter(|_| is_open)
-            .filter_map(|draw| {
-                let tape = |step| {
-                    let purpose = format!("draw {draw} of step {step}");
-                    Tape::new(
-                        DrawScript::default(),
-                        (draw > 0).then(|| Stream::new(recipe.seed, &purpose)),
-                    )
-                };
-                self.drawn(&recipe, &tape, false).pop()
-            });
-        let branch = draws.find(|it| space.broken(it).contains(&requirement))?;
+        if self.is_whole || path.is_empty() || recipe.draw != RecipeDraw::Own {
+            return None;
+        }
+        let branch = (0..self.repeat_count() / REPEATS_PER_RETRY)
+            .filter_map(|draw| self.redraw(&recipe, draw))
+            .find(|branch| space.broken(branch).contains(&requirement))?;
         recipe.choices = choices_of(&branch.run);
         Some(recipe)
     }

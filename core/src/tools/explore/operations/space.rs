@@ -17,11 +17,12 @@ use crate::run::simulation::{ExpectationOutcome, Prepared, RunLimit, RunOptions,
 use crate::state::chance::{Explorer, Symmetry, Tape};
 use crate::state::context::Ties;
 use crate::state::model::Availability;
+use crate::swarm::Swarm;
 use crate::tools::explore::requirements::baseline::{self, BaselineRun};
 use crate::tools::explore::requirements::fault::Mishap;
 use crate::tools::explore::requirements::moments::MomentLimits;
 use crate::tools::explore::requirements::requirement::{
-    MonitoredRequirement, Requirement, expectations, requirements, updates_finish,
+    MonitoredRequirement, Requirement, at_least, expectations, requirements, updates_finish,
 };
 use crate::tools::explore::requirements::restart_loops::RestartLoops;
 use crate::tools::explore::requirements::unrelated::Unrelated;
@@ -100,6 +101,8 @@ pub(crate) struct SearchSpace {
 }
 
 impl SearchSpace {
+    /// Runs the scenario without operations, and derives the requirements and the operations from
+    /// that run.
     pub(crate) fn new(
         scenario: &ParsedScenario,
         options: &RunOptions,
@@ -108,46 +111,33 @@ impl SearchSpace {
         let seed_count = search.seed_count.min(search.run_count_max as u64);
         let count = seed_count.saturating_add(search.random_run_count.unwrap_or(0) as u64);
         listing::admit(count, count, search.budget)?;
+
         let enumerates_choices = symmetry::enumerates_choices(scenario, options, search.seed_count);
-        let as_given = scenario.with_options(options);
-        let mut scenario = without_reads(&as_given);
+        let given = scenario.with_options(options);
+        let mut scenario = without_reads(&given);
         if search.seed_count > 1 {
             scenario.ties = Ties::Seeded;
         }
+
         let options = &search.budget.into();
         let run = BaselineRun::play(&scenario, options, MomentLimits::default(), &[])?;
-        let mut all = requirements(&scenario, &run, None, options, search.only_expected)?;
+        let mut requirements = requirements(&scenario, &run, None, options, search.only_expected)?;
         // Drop the requirements on the set-up's updates. Operations start updates of their own, so
         // `require_updates` adds new ones.
-        all.retain(|it| !matches!(it.requirement, Requirement::Updated { .. }));
+        requirements.retain(|it| !matches!(it.requirement, Requirement::Updated { .. }));
+        let (baseline_verdict, unmet) = evaluate_baseline(&given, options, &run, search)?;
 
-        let mut baseline_verdict = run.outcome.verdict.without_failures();
-        let mut problems = baseline::problems(&run, search.only_expected);
-        as_written::judge(&as_given, options, &mut problems, &mut baseline_verdict)?;
-        baseline_verdict.note_engine_bugs(&as_given);
-        baseline_verdict.add_problems(
-            problems
-                .iter()
-                .filter(|it| matches!(it, Problem::Line(_) | Problem::Fault(_))),
-        );
+        // Adapt the scenario to runs that go on after its end.
         let has_clients = !scenario.traffic.is_empty();
-        scenario.expectations = expectations(&all);
+        scenario.expectations = expectations(&requirements);
         let written = Outcome::run_prepared(&scenario, &Prepared::new(&scenario), options)?;
         scenario.steps.retain(|step| step.at <= written.ended_at_ns);
-        let begins_at = all
-            .iter()
-            .map(|it| it.from)
-            .fold(written.ended_at_ns, SimTime::max);
-        let is_imported = scenario.existing.tasks.is_some();
-        let begins_at = begins_at.max(if is_imported {
-            FIRST_PROBES_AT
-        } else {
-            SimTime::ZERO
-        });
+        let begins_at = first_operation_at(&scenario, &requirements, &written);
         prolong_traffic(&mut scenario, begins_at);
         let spare = add_spare(&mut scenario);
+
         let mut space = Self {
-            given: as_given,
+            given,
             symmetry: None,
             played: ParsedScenario::default(),
             prepared: Arc::new(Prepared::new(&scenario)),
@@ -164,7 +154,10 @@ impl SearchSpace {
                 depth: search.depth.min(SequenceSearch::DEPTH_MAX),
                 ..search.clone()
             },
-            requirements: all.iter().map(|it| prolonged(it, &written)).collect(),
+            requirements: requirements
+                .iter()
+                .map(|it| prolonged(it, &written))
+                .collect(),
             untested: Vec::new(),
             superseded: FlatMap::new(),
             begins_at,
@@ -172,45 +165,77 @@ impl SearchSpace {
             afterwards: None,
             baseline_verdict,
             baseline_findings: (!search.only_expected).then_some(run.findings),
-            unmet: problems.iter().filter_map(Problem::unmet).collect(),
+            unmet,
             patience: ConvergenceRule::default(),
         };
-        space.set_expectations();
-        let mut start = space.start(space.scenario.seed);
+
+        let loops = RestartLoops::of(&space.scenario, &run.ended, run.outcome.end);
+        let start = space.prepare_start(requirements, &written, loops);
+        space.derive_search_from(&start, enumerates_choices)?;
+        space.complete_verdict(&start, has_clients);
+        Ok(space)
+    }
+
+    /// Decides when the operations begin, and which of the `requirements` still apply then. Returns
+    /// the cluster at that time.
+    fn prepare_start(
+        &mut self,
+        requirements: Vec<MonitoredRequirement>,
+        written: &Outcome,
+        loops: Option<RestartLoops>,
+    ) -> SequenceBranch {
+        self.set_expectations();
+        let start = self.start(self.scenario.seed);
         if !start.has_settled {
-            space.patience = ConvergenceRule::of(&start.run);
+            self.patience = ConvergenceRule::of(&start.run);
         }
-        space.set_aside_untested(all, &written, &start);
-        space.set_expectations();
 
-        if let Some(loops) = RestartLoops::of(&space.scenario, &run.ended, run.outcome.end)
+        self.set_aside_untested(requirements, written, &start);
+        self.set_expectations();
+
+        if let Some(loops) = loops
             && !start.has_settled
-            && space.given.expectations.is_empty()
+            && self.given.expectations.is_empty()
         {
-            space.begin_during(loops);
-            start = space.start(space.scenario.seed);
+            self.begin_during(loops);
+            return self.start(self.scenario.seed);
         }
+        start
+    }
 
+    /// Derives the operations from the initial cluster, and then all that depends on them.
+    fn derive_search_from(
+        &mut self,
+        start: &SequenceBranch,
+        enumerates_choices: bool,
+    ) -> Result<(), Diagnostics> {
         // Derive the operations from the user's expectations only, because the built-in ones do not
         // say which make sense.
-        let own =
-            (space.scenario).edited(|it| it.expectations.clone_from(&space.given.expectations));
-        space.operations = derive::operations_with(start.run.swarm(), &own, true)?;
-        space.try_commands(&start);
-        space.look_at(&start, enumerates_choices);
-        space.require_updates(&start);
-        space.find_superseded();
-        space.note_assumptions(&start, has_clients);
-        space.note_never_placed(&start);
-        if !has_clients && !space.search.only_expected {
-            space.unmet.extend(dead_route_findings(start.run.swarm()));
+        let with_user_expectations = self
+            .scenario
+            .edited(|it| it.expectations.clone_from(&self.given.expectations));
+        self.operations =
+            derive::operations_with(start.run.swarm(), &with_user_expectations, true)?;
+
+        self.try_commands(start);
+        self.survey_cluster(start, enumerates_choices);
+        self.require_updates(start);
+        self.find_superseded();
+        Ok(())
+    }
+
+    /// Adds the assumptions of the search and the findings of the set-up to the verdict.
+    fn complete_verdict(&mut self, start: &SequenceBranch, has_clients: bool) {
+        self.note_assumptions(start, has_clients);
+        self.note_never_placed(start);
+        if !has_clients && !self.search.only_expected {
+            self.unmet.extend(dead_route_findings(start.run.swarm()));
         }
-        let baseline = space.baseline_findings.as_deref().unwrap_or_default();
+
+        let baseline = self.baseline_findings.as_deref().unwrap_or_default();
         let findings = rating::rated(baseline, &[], &[]).into_iter();
-        space
-            .baseline_verdict
-            .find("sequences", findings.chain(space.unmet.clone()));
-        Ok(space)
+        self.baseline_verdict
+            .find("sequences", findings.chain(self.unmet.clone()));
     }
 
     /// Lets the operations begin soon after only `loops` are left. The run without operations has
@@ -237,6 +262,7 @@ impl SearchSpace {
             let labels = derive::other_labels(start.run.swarm(), &self.scenario, &self.operations);
             self.baseline_verdict.assume(AssumptionKind::Zone, labels);
         }
+
         if !has_clients && !self.search.only_expected {
             let (open, _) = open_entrances(start.run.swarm(), true);
             let names = open
@@ -261,6 +287,7 @@ impl SearchSpace {
                 unplaced.retain(|service| !never_placed::was_placed(&branch.run, service.name()));
             }
         }
+
         self.baseline_verdict
             .note_never_placed(&start.run, &unplaced);
     }
@@ -269,35 +296,40 @@ impl SearchSpace {
     /// one. These requirements come last, so that the others keep the indexes that stored runs
     /// have.
     fn require_updates(&mut self, start: &SequenceBranch) {
-        let store = &start.run.swarm().kernel.store;
-        let is_updated = |name: &str| {
-            store
-                .service_by_name(name)
-                .is_some_and(|it| it.update_status.is_some())
-                || self.operations.iter().any(|it| match it.kind {
-                    OperationKind::Update | OperationKind::Rollback => it.subject == name,
-                    kind => kind == OperationKind::Run,
-                })
-        };
-        let all = self
-            .requirements
+        let mut added = Vec::new();
+        for monitored in &self.requirements {
+            if let Requirement::Recovers { service } = &monitored.requirement
+                && self.may_update(service, start.run.swarm())
+            {
+                added.push(updates_finish(service));
+            }
+        }
+
+        added.retain(|monitored| monitored.cost(0, &start.run).is_none());
+        self.requirements.extend(added);
+    }
+
+    /// Whether the set-up has updated a service, or an operation may do so.
+    fn may_update(&self, service: &str, swarm: &Swarm) -> bool {
+        let stored = swarm.kernel.store.service_by_name(service);
+        if stored.is_some_and(|it| it.update_status.is_some()) {
+            return true;
+        }
+
+        self.operations
             .iter()
-            .filter_map(|it| match &it.requirement {
-                Requirement::Recovers { service } if is_updated(service) => {
-                    Some(updates_finish(service))
-                }
-                _ => None,
-            });
-        let holding: Vec<MonitoredRequirement> =
-            all.filter(|it| it.cost(0, &start.run).is_none()).collect();
-        self.requirements.extend(holding);
+            .any(|operation| match operation.kind {
+                OperationKind::Update | OperationKind::Rollback => operation.subject == service,
+                OperationKind::Run => true,
+                _ => false,
+            })
     }
 
     /// Moves to `untested` the expectations that only describe the set-up. They hold as written,
     /// but end before the last step or fail once their period is extended.
     fn set_aside_untested(
         &mut self,
-        all: Vec<MonitoredRequirement>,
+        requirements: Vec<MonitoredRequirement>,
         written: &Outcome,
         start: &SequenceBranch,
     ) {
@@ -308,8 +340,12 @@ impl SearchSpace {
             .map(|it| it.at)
             .unwrap_or_default();
         let broken = self.broken(start);
-        for (index, monitored) in all.into_iter().enumerate().rev() {
-            let holds = (written.expectations.get(index))
+
+        // Go backwards, so that a removal does not shift the remaining indexes.
+        for (index, monitored) in requirements.into_iter().enumerate().rev() {
+            let holds = written
+                .expectations
+                .get(index)
                 .is_some_and(|it| it.judgement.outcome == ExpectationOutcome::Holds);
             let is_over =
                 matches!(monitored.when(), When::Always { to: Some(to), .. } if to < last_step_at);
@@ -321,61 +357,76 @@ impl SearchSpace {
     }
 
     fn set_expectations(&mut self) {
-        let expectations = expectations(&self.requirements);
-        self.played = self
-            .scenario
-            .edited(|it| (it.until, it.expectations) = (None, expectations));
+        self.played = self.scenario.edited(|played| {
+            played.until = None;
+            played.expectations = expectations(&self.requirements);
+        });
     }
 
     /// Derives from the initial cluster its size, its zones, its interchangeable nodes and any
     /// stricter requirements.
-    fn look_at(&mut self, start: &SequenceBranch, enumerates_choices: bool) {
+    fn survey_cluster(&mut self, start: &SequenceBranch, enumerates_choices: bool) {
         let swarm = start.run.swarm();
         self.repeat_count = draws::repeat_count(&start.run);
-        let zones = FailureDomain::of(swarm).into_iter();
-        let zones = zones.filter(|it| it.is_part && is_zone_key(swarm, &self.scenario, &it.key));
-        self.zones = zones.map(|it| it.label).collect();
+        self.zones = FailureDomain::of(swarm)
+            .into_iter()
+            .filter(|domain| domain.is_part && is_zone_key(swarm, &self.scenario, &domain.key))
+            .map(|domain| domain.label)
+            .collect();
         if self.search.fault_count_max > 0 {
             self.first_failures = self.failures(swarm, &|_| true);
         }
-        // Find the services whose slot numbers matter when they are scaled down. That keeps the
-        // lowest slot on each node, so the other numbers only matter with longer sequences or more
-        // tasks.
-        let step_count = self.search.depth + self.search.fault_count_max;
-        // Check whether it matters which of two nodes keeps one more task, since a final scaling
-        // can change nothing else. It matters only to another service, or to a requirement that is
-        // not just about a service as a whole.
-        let is_seen = swarm.kernel.store.service_count() > 1
-            || self
-                .claims()
-                .any(|it| !matches!(it, Claim::Service(it) if it.node.is_none()));
-        let scaled = self.operations.iter().filter(|it| {
-            let service = swarm.kernel.store.service_by_name(&it.subject);
-            let count = service.and_then(|it| derive::replicas(it)).unwrap_or(0);
-            let may_grow = it.kind == OperationKind::Scale
-                && self.search.depth > 1
-                && self.operations.contains(&Operation::grow(&it.subject));
-            let count = count.saturating_add(may_grow.into());
-            it.kind == OperationKind::Scale
-                && count > 1
-                && (step_count > 2 || is_seen && count >= NUMBERED_REPLICA_COUNT)
-        });
-        let scaled: FlatSet<String> = scaled.map(|it| it.subject.clone()).collect();
         if self.search.only_expected {
             self.unrelated = Unrelated::of(swarm, &self.requirements);
         }
-        self.symmetry = enumerates_choices.then(|| {
-            symmetry::of(
-                &self.played,
-                scaled,
-                self.search.lasting_ns,
-                &self.unrelated,
-            )
-        });
-        if enumerates_choices && !self.search.only_expected {
+        if !enumerates_choices {
+            return;
+        }
+
+        self.symmetry = Some(symmetry::find(
+            &self.played,
+            self.numbered_services(swarm),
+            self.search.lasting_ns,
+            &self.unrelated,
+        ));
+        if !self.search.only_expected {
             self.require_best_start(start);
             self.set_expectations();
         }
+    }
+
+    /// Returns the services whose slot numbers matter when they are scaled down. Scaling down keeps
+    /// the lowest slot on each node, so the other numbers only matter with longer sequences or more
+    /// tasks.
+    fn numbered_services(&self, swarm: &Swarm) -> FlatSet<String> {
+        let store = &swarm.kernel.store;
+        let has_long_sequences = self.search.depth + self.search.fault_count_max > 2;
+        // A final scaling can only change which of two nodes keeps one more task. That matters only
+        // to another service, or to a requirement that is not just about a service as a whole.
+        let is_about_whole_service =
+            |claim: &Claim| matches!(claim, Claim::Service(it) if it.node.is_none());
+        let placement_matters =
+            store.service_count() > 1 || !self.claims().all(is_about_whole_service);
+
+        let mut services = FlatSet::new();
+        for operation in &self.operations {
+            if operation.kind != OperationKind::Scale {
+                continue;
+            }
+            let name = &operation.subject;
+            let service = store.service_by_name(name);
+            let mut replicas = service.and_then(|it| derive::replicas(it)).unwrap_or(0);
+            if self.search.depth > 1 && self.operations.contains(&Operation::grow(name)) {
+                replicas = replicas.saturating_add(1);
+            }
+
+            if (has_long_sequences && replicas > 1)
+                || (placement_matters && replicas >= NUMBERED_REPLICA_COUNT)
+            {
+                services.insert(name.clone());
+            }
+        }
+        services
     }
 
     /// Whether the other sequences of the same length are skipped once every requirement is broken.
@@ -390,14 +441,18 @@ impl SearchSpace {
         &self,
         results: impl Iterator<Item = &'r SequenceResult>,
     ) -> Option<usize> {
-        let mut broken = FlatSet::new();
-        let mut counts = results.take_while(|_| self.ends_early()).map(|it| {
-            broken.extend(it.broken.iter().copied());
-            broken.len()
-        });
-        counts
-            .position(|it| it > 0 && it == self.requirements.len())
-            .map(|at| at + 1)
+        if !self.ends_early() || self.requirements.is_empty() {
+            return None;
+        }
+
+        let mut broken = FlatSet::<usize>::new();
+        for (index, result) in results.enumerate() {
+            broken.extend(&result.broken);
+            if broken.len() == self.requirements.len() {
+                return Some(index + 1);
+            }
+        }
+        None
     }
 
     /// Whether an operation can have several outcomes, because the search varies ties and timing or
@@ -410,11 +465,11 @@ impl SearchSpace {
     /// failing command changes nothing, so the search would otherwise pass without having tested
     /// it.
     fn try_commands(&mut self, start: &SequenceBranch) {
-        for operation in self
-            .operations
-            .iter()
-            .filter(|it| it.kind == OperationKind::Run)
-        {
+        for operation in &self.operations {
+            if operation.kind != OperationKind::Run {
+                continue;
+            }
+
             let mut branch = start.clone();
             self.perform(&mut branch, Some(operation), FaultSource::Replayed(&[]));
             self.baseline_verdict.add_problems(
@@ -422,6 +477,7 @@ impl SearchSpace {
                     .iter()
                     .chain(&problems::of_containers(&branch.run)),
             );
+
             let verdict = Verdict::of(&branch.run, []);
             for race in verdict.races {
                 race.merge_into(&mut self.baseline_verdict.races);
@@ -450,6 +506,7 @@ impl SearchSpace {
             branch.begin(tape);
             return branch;
         };
+
         let options = RunOptions {
             notes_choices,
             ..self.options(seed)
@@ -496,6 +553,7 @@ impl SearchSpace {
         }
     }
 
+    /// Runs the set-up of `scenario`, and waits until the cluster is ready for the first operation.
     fn start_as(
         &self,
         scenario: &ParsedScenario,
@@ -520,10 +578,8 @@ impl SearchSpace {
         }
 
         if self.symmetry.is_some() {
-            let all = self.requirements.iter().enumerate();
-            branch.excused = all
-                .filter(|(index, it)| it.is_baseline_variation(*index, &branch.run))
-                .map(|it| it.0)
+            branch.excused = (0..self.requirements.len())
+                .filter(|&index| self.requirements[index].is_baseline_variation(index, &branch.run))
                 .collect();
         }
         branch
@@ -531,23 +587,28 @@ impl SearchSpace {
 
     /// The indexes of the requirements that a branch has broken.
     pub(crate) fn broken(&self, branch: &SequenceBranch) -> Vec<usize> {
-        let SequenceBranch { run, excused, .. } = branch;
-        let broken = self
-            .requirements
-            .iter()
-            .enumerate()
-            .filter(|(index, monitored)| {
-                match &self.adjusted_requirement(monitored, branch).expectation {
-                    // A run that was stopped at its budget has shown nothing, so it counts as
-                    // breaking every requirement.
-                    _ if run.is_over_budget() => true,
-                    _ if excused.contains(index) || self.is_waived(monitored, branch) => false,
-                    None => monitored.cost(*index, run).is_some(),
-                    Some(it) if it.when == When::End => !run.holds(&it.claim),
-                    Some(_) => run.judgements()[*index].outcome == ExpectationOutcome::Fails,
-                }
-            });
-        broken.map(|(index, _)| index).collect()
+        (0..self.requirements.len())
+            .filter(|&index| self.is_broken(index, branch))
+            .collect()
+    }
+
+    fn is_broken(&self, index: usize, branch: &SequenceBranch) -> bool {
+        let monitored = &self.requirements[index];
+        let run = &branch.run;
+        // A run that was stopped at its budget has shown nothing, so it counts as breaking every
+        // requirement.
+        if run.is_over_budget() {
+            return true;
+        }
+        if branch.excused.contains(&index) || self.is_waived(monitored, branch) {
+            return false;
+        }
+
+        match &self.adjusted_requirement(monitored, branch).expectation {
+            None => monitored.cost(index, run).is_some(),
+            Some(expectation) if expectation.when == When::End => !run.holds(&expectation.claim),
+            Some(_) => run.judgements()[index].outcome == ExpectationOutcome::Fails,
+        }
     }
 
     /// Whether a built-in requirement is lifted: its service has lost a task on a healthy node,
@@ -563,12 +624,14 @@ impl SearchSpace {
         {
             return true;
         }
+
         let Requirement::Alone { service } = &monitored.requirement else {
             return false;
         };
         let mut done = branch.done.iter().map(|&it| &self.operations[it]);
-        done.any(|it| {
-            matches!(it.kind, OperationKind::Scale | OperationKind::Grow) && it.subject == *service
+        done.any(|operation| {
+            matches!(operation.kind, OperationKind::Scale | OperationKind::Grow)
+                && operation.subject == *service
         })
     }
 
@@ -585,11 +648,51 @@ impl SearchSpace {
         if self.operations[operation].is_lasting() {
             return self.permanent_operation(path).is_none();
         }
+
         let done = path.iter().map(|&it| &self.operations[it]);
         let first_join = self
             .operations
             .partition_point(|it| it.kind < OperationKind::Join);
         self.operations[operation].can_follow(done, &self.operations[first_join..])
+    }
+}
+
+/// Returns the verdict on the user's scenario without operations, and the expectations that fail in
+/// it.
+fn evaluate_baseline(
+    given: &ParsedScenario,
+    options: &RunOptions,
+    run: &BaselineRun,
+    search: &SequenceSearch,
+) -> Result<(Verdict, Vec<RatedFinding>), Diagnostics> {
+    let mut verdict = run.outcome.verdict.without_failures();
+    let mut problems = baseline::problems(run, search.only_expected);
+    as_written::judge(given, options, &mut problems, &mut verdict)?;
+    verdict.note_engine_bugs(given);
+
+    let failed_steps = problems
+        .iter()
+        .filter(|it| matches!(it, Problem::Line(_) | Problem::Fault(_)));
+    verdict.add_problems(failed_steps);
+    let unmet = problems.iter().filter_map(Problem::unmet).collect();
+    Ok((verdict, unmet))
+}
+
+/// Returns when the scenario as `written` has ended, and every requirement applies.
+fn first_operation_at(
+    scenario: &ParsedScenario,
+    requirements: &[MonitoredRequirement],
+    written: &Outcome,
+) -> SimTime {
+    let at = requirements
+        .iter()
+        .map(|it| it.from)
+        .fold(written.ended_at_ns, SimTime::max);
+    let is_imported = scenario.existing.tasks.is_some();
+    if is_imported {
+        at.max(FIRST_PROBES_AT)
+    } else {
+        at
     }
 }
 
@@ -610,6 +713,7 @@ fn add_spare(scenario: &mut ParsedScenario) -> Option<String> {
     if scenario.nodes.iter().any(|it| !it.joined) {
         return None;
     }
+
     let model = scenario
         .nodes
         .iter()
@@ -621,37 +725,37 @@ fn add_spare(scenario: &mut ParsedScenario) -> Option<String> {
     Some(name)
 }
 
+/// Drops the upper limit of a count.
+fn or_more(count: Count) -> Count {
+    match count {
+        Count::Exactly(least) => at_least(least),
+        Count::Between {
+            at_least: least, ..
+        } => at_least(least.unwrap_or(0)),
+    }
+}
+
 /// Adapts a requirement to a run that continues after the end of the scenario.
 fn prolonged(monitored: &MonitoredRequirement, baseline: &Outcome) -> MonitoredRequirement {
     let mut monitored = monitored.clone();
-    let or_more = |count: Option<Count>| {
-        count.map(|count| Count::Between {
-            at_most: None,
-            at_least: Some(match count {
-                Count::Exactly(least) => least,
-                Count::Between { at_least, .. } => at_least.unwrap_or(0),
-            }),
-        })
-    };
     let Some(expectation) = &mut monitored.expectation else {
         return monitored;
     };
     if let When::Always { to, .. } = &mut expectation.when {
         *to = None;
     }
+
     match (&monitored.requirement, &mut expectation.claim) {
         // Allow more tasks than without operations, because a node that joins gets a task of each
         // global service.
         (Requirement::Recovers { service }, Claim::Service(claim)) => {
-            claim.serving = or_more(claim.serving);
-            claim.pending = baseline
-                .unplaced
-                .iter()
-                .all(|it| it.service != *service)
-                .then_some(Count::Exactly(0));
+            claim.serving = claim.serving.map(or_more);
+            let is_placed = baseline.unplaced.iter().all(|it| it.service != *service);
+            claim.pending = is_placed.then_some(Count::Exactly(0));
         }
         (_, Claim::Traffic(claim)) if claim.node.is_none() => {
-            (claim.sent, claim.ok) = (or_more(claim.sent), or_more(claim.ok));
+            claim.sent = claim.sent.map(or_more);
+            claim.ok = claim.ok.map(or_more);
         }
         _ => {}
     }

@@ -6,7 +6,7 @@ use super::space::SearchSpace;
 use crate::base::collections::{FlatMap, FlatSet};
 use crate::manager::orchestrator::dirty::is_task_dirty;
 use crate::node::agent::script_of;
-use crate::run::scenario::{Claim, OperationKind};
+use crate::run::scenario::{Claim, Operation, OperationKind};
 use crate::state::engine::Image;
 use crate::state::facts::{HasStateFacts as _, StateDigest, StateFacts};
 use crate::state::model::{Service, SlotKey, TaskState};
@@ -35,134 +35,107 @@ impl SearchSpace {
     /// capture it: the cluster is busy or reads files, or a requirement looks at requests or
     /// output.
     pub(crate) fn digest(&self, branch: &SequenceBranch) -> Option<StateDigest> {
-        let (swarm, context) = (branch.run.swarm(), &branch.run.swarm().kernel);
         if !self.depends_only_on_nodes_and_tasks() || !branch.run.is_settled() {
             return None;
         }
+
+        let swarm = branch.run.swarm();
+        let context = &swarm.kernel;
         let mut facts = StateFacts::new(&context.store, context.now, self.symmetry.is_none());
         branch.run.add_facts(&mut facts);
+        self.add_sequence_facts(branch, &mut facts);
+
+        let kinds = self.symmetry.as_ref().map(|symmetry| &symmetry.kinds);
+        for node in context.store.nodes() {
+            // A node without a kind is only equal to itself.
+            let kind = kinds.and_then(|kinds| kinds.get(node.hostname()));
+            facts.of_node(node.id, "kind", kind.ok_or(node.id));
+        }
+        for service in context.store.services() {
+            self.add_service_facts(swarm, service, &mut facts);
+            self.add_image_facts(swarm, service, &mut facts);
+            add_slot_facts(swarm, service, &mut facts);
+        }
+        facts.finish()
+    }
+
+    /// Adds what the operations and failures so far mean for the rest of the search.
+    fn add_sequence_facts(&self, branch: &SequenceBranch, facts: &mut StateFacts<'_>) {
         // The effect of a user's command is unknown, so equal states need the same operations up to
         // the last command.
-        let is_command = |&it: &usize| self.operations[it].kind == OperationKind::Run;
-        let opaque = branch
-            .done
-            .iter()
-            .rposition(is_command)
-            .map_or(0, |at| at + 1);
+        let is_command = |&index: &usize| self.operations[index].kind == OperationKind::Run;
+        let up_to_command: &[usize] = match branch.done.iter().rposition(is_command) {
+            Some(last) => &branch.done[..=last],
+            None => &[],
+        };
         facts.of_swarm(
             "search",
-            (&branch.done[..opaque], branch.faults.len(), &branch.excused),
+            (up_to_command, branch.faults.len(), &branch.excused),
         );
-        let joins = branch
-            .done
-            .iter()
-            .filter(|&&it| self.operations[it].kind == OperationKind::Join);
-        joins.for_each(|it| facts.of_swarm("joined", it));
+
+        for &index in &branch.done {
+            if self.operations[index].kind == OperationKind::Join {
+                facts.of_swarm("joined", index);
+            }
+        }
+
         if let Some(lasting) = self.permanent_operation(&branch.done) {
             // Leave the name of a drained node out of the hash, so that equal nodes stay
             // interchangeable. The node's own state shows the drain.
-            facts.of_swarm(
-                "lasting",
-                (!lasting.is_on_nodes()).then_some(&lasting.subject),
-            );
+            let grown_service = (!lasting.is_on_nodes()).then_some(&lasting.subject);
+            facts.of_swarm("lasting", grown_service);
         }
+
         for (index, monitored) in self.requirements.iter().enumerate() {
             if self.is_waived(monitored, branch) {
                 facts.of_swarm("waived", index);
             }
         }
-        for node in context.store.nodes() {
-            let kind = self
-                .symmetry
-                .as_ref()
-                .and_then(|it| it.kinds.get(node.hostname()));
-            facts.of_node(node.id, "kind", kind.ok_or(node.id));
-        }
-        for service in context.store.services() {
-            let is_numbered = context
-                .chance
-                .explored_by()
-                .is_none_or(|it| it.is_numbered(service.name()));
-            self.add_service_facts(swarm, service, is_numbered, &mut facts);
-        }
-        facts.finish()
     }
 
     /// Adds the facts about a service that only matter because of this search's operations and
     /// requirements.
-    fn add_service_facts(
-        &self,
-        swarm: &Swarm,
-        service: &Service,
-        is_numbered: bool,
-        facts: &mut StateFacts<'_>,
-    ) {
-        let (context, spec) = (&swarm.kernel, &service.spec.task);
+    fn add_service_facts(&self, swarm: &Swarm, service: &Service, facts: &mut StateFacts<'_>) {
+        // A hash cannot capture the files that a script may read from its mounts.
+        let spec = &service.spec.task;
         facts.require(
-            spec.container.mounts.is_empty() || script_of(&context.settings, spec).is_none(),
+            spec.container.mounts.is_empty() || script_of(&swarm.kernel.settings, spec).is_none(),
         );
-        if self
+
+        let expects_update_state = self
             .claims()
-            .any(|it| matches!(it, Claim::Service(it) if it.update.is_some()))
-        {
-            facts.of_swarm(
-                "update",
-                (
-                    service.id,
-                    service.update_status.as_ref().map(|it| it.state as u8),
-                ),
-            );
+            .any(|claim| matches!(claim, Claim::Service(it) if it.update.is_some()));
+        if expects_update_state {
+            let state = service.update_status.as_ref().map(|it| it.state as u8);
+            facts.of_swarm("update", (service.id, state));
         }
-        if self
+
+        let has_commands = self
             .operations
             .iter()
-            .any(|it| it.kind == OperationKind::Run)
-        {
+            .any(|it| it.kind == OperationKind::Run);
+        if has_commands {
             let previous = service.previous_spec.as_ref();
             let differs = previous.map(|it| (it.task != *spec, it.mode != service.spec.mode));
             facts.of_swarm("previous spec", (service.id, differs));
         }
-        // Hash which nodes have the image, because a pull takes time and can change the order of
-        // later events.
-        let is_slow = |it: &Image| it.size.is_some() || self.symmetry.is_none();
-        if image_of(&context.settings, spec).is_some_and(is_slow) {
-            let name = familiar(&spec.container.image);
-            for node in context.store.nodes() {
-                let has_it = context
-                    .images
-                    .of(node.hostname(), context.now)
-                    .named(&name)
-                    .is_some();
-                facts.of_node(node.id, "image", (service.id, has_it));
-            }
+    }
+
+    /// Adds which nodes have the image of a service, because a pull takes time and can change the
+    /// order of later events.
+    fn add_image_facts(&self, swarm: &Swarm, service: &Service, facts: &mut StateFacts<'_>) {
+        let context = &swarm.kernel;
+        let spec = &service.spec.task;
+        let is_slow = |image: &Image| image.size.is_some() || self.symmetry.is_none();
+        if !image_of(&context.settings, spec).is_some_and(is_slow) {
+            return;
         }
-        let is_dirty = |task| is_task_dirty(&context.store, &context.ids, service, task);
-        let (mut newest, mut alive) = (FlatMap::new(), FlatSet::new());
-        for task in context.store.tasks_of_service(service.id) {
-            newest.insert(task.slot_key(), task);
-            if task.is_wanted() {
-                alive.insert(task.slot_key());
-                facts.of_task(task, "dirty", is_dirty(task));
-            }
-        }
-        for (slot, task) in newest {
-            // Hash a task that has ended without a replacement, because it keeps its slot until an
-            // update takes it.
-            if !alive.contains(&slot) && task.desired_state != TaskState::Remove {
-                let ended = (
-                    task.status.state,
-                    is_dirty(task),
-                    task.spec_version == Some(service.spec_version),
-                );
-                facts.of_slot(service.id, slot, "ended", ended);
-            }
-            match slot {
-                SlotKey::Slot(number) if is_numbered => {
-                    facts.of_slot(service.id, slot, "number", number);
-                }
-                SlotKey::Slot(number) => facts.of_swarm("slot", (service.id, number)),
-                SlotKey::Node(_) => {}
-            }
+
+        let name = familiar(&spec.container.image);
+        for node in context.store.nodes() {
+            let images = context.images.of(node.hostname(), context.now);
+            let has_image = images.named(&name).is_some();
+            facts.of_node(node.id, "image", (service.id, has_image));
         }
     }
 
@@ -173,24 +146,64 @@ impl SearchSpace {
         swarm: &Swarm,
         digest: Option<&StateDigest>,
     ) -> Vec<usize> {
+        let digest = match digest {
+            Some(digest) if self.search.prunes => digest,
+            _ => return (0..self.operations.len()).collect(),
+        };
+
         let mut firsts = FlatMap::new();
-        let all = self
-            .operations
-            .iter()
-            .enumerate()
-            .map(|(index, operation)| {
-                let is_on_node =
-                    operation.is_on_nodes() && !operation.subject.contains(['=', '+', ':']);
-                let kind = digest
-                    .filter(|_| is_on_node && self.search.prunes)
-                    .and_then(|digest| {
-                        let node = nodes_named(swarm, &operation.subject).next()?;
-                        digest.nodes.get(&node.id)
-                    });
-                kind.map_or(index, |kind| {
-                    *firsts.entry((operation.kind, kind)).or_insert(index)
-                })
+        let mut representatives = Vec::with_capacity(self.operations.len());
+        for (index, operation) in self.operations.iter().enumerate() {
+            representatives.push(match target_node_digest(operation, swarm, digest) {
+                Some(node) => *firsts.entry((operation.kind, node)).or_insert(index),
+                None => index,
             });
-        all.collect()
+        }
+        representatives
+    }
+}
+
+/// Returns the hash of the node that an operation acts on. None unless it names a single node.
+fn target_node_digest(operation: &Operation, swarm: &Swarm, digest: &StateDigest) -> Option<u64> {
+    if !operation.is_on_nodes() || operation.subject.contains(['=', '+', ':']) {
+        return None;
+    }
+    let node = nodes_named(swarm, &operation.subject).next()?;
+    digest.nodes.get(&node.id).copied()
+}
+
+/// Adds the slots of a service, and which of their tasks an update would replace.
+fn add_slot_facts(swarm: &Swarm, service: &Service, facts: &mut StateFacts<'_>) {
+    let context = &swarm.kernel;
+    let is_dirty = |task| is_task_dirty(&context.store, &context.ids, service, task);
+
+    let mut newest_tasks = FlatMap::new();
+    let mut live_slots = FlatSet::new();
+    for task in context.store.tasks_of_service(service.id) {
+        newest_tasks.insert(task.slot_key(), task);
+        if task.is_wanted() {
+            live_slots.insert(task.slot_key());
+            facts.of_task(task, "dirty", is_dirty(task));
+        }
+    }
+
+    let explorer = context.chance.explored_by();
+    let numbers_matter = explorer.is_none_or(|it| it.is_numbered(service.name()));
+    for (slot, task) in newest_tasks {
+        // Hash a task that has ended without a replacement, because it keeps its slot until an
+        // update takes it.
+        if !live_slots.contains(&slot) && task.desired_state != TaskState::Remove {
+            let has_current_spec = task.spec_version == Some(service.spec_version);
+            let ended = (task.status.state, is_dirty(task), has_current_spec);
+            facts.of_slot(service.id, slot, "ended", ended);
+        }
+
+        match slot {
+            SlotKey::Slot(number) if numbers_matter => {
+                facts.of_slot(service.id, slot, "number", number);
+            }
+            SlotKey::Slot(number) => facts.of_swarm("slot", (service.id, number)),
+            SlotKey::Node(_) => {}
+        }
     }
 }

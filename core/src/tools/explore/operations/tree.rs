@@ -18,6 +18,7 @@ use crate::base::collections::{BTreeMap, FlatMap, StableSort as _};
 use crate::base::rng::Stream;
 use crate::state::chance::DrawScript;
 use crate::tools::explore::requirements::symmetry::has_unenumerable_randomness;
+use crate::tools::explore::requirements::unrelated::PlacementDigests;
 use crate::tools::explore::scheduler::recipe::RunRecipe;
 
 /// The runs of a search.
@@ -39,17 +40,38 @@ pub(crate) struct SequenceTree {
     pub(crate) states: Vec<TreeState>,
     /// For each level, the indexes of the states whose runs are not listed yet.
     pub(crate) waiting: Vec<Vec<usize>>,
-    /// For each level, how many states have their runs listed: of the others, and of the
-    /// [first](TreeState::is_first) ones.
-    pub(crate) admitted_counts: Vec<[usize; 2]>,
-    /// Maps the hash of a state, and whether it [is first](TreeState::is_first), to its index in
-    /// `states`.
-    seen: BTreeMap<(u64, bool), usize>,
-    /// How many states of each level have each of the two [placements](RunEnd::placements).
-    placements: [BTreeMap<(usize, u64), usize>; 2],
+    /// For each level, how many states have their runs listed.
+    pub(crate) admitted_counts: Vec<AdmittedCounts>,
+    /// Maps the hash of each [first](TreeState::is_first) state to its index in `states`.
+    first_states: BTreeMap<u64, usize>,
+    /// Maps the hash of each other state to its index in `states`.
+    other_states: BTreeMap<u64, usize>,
+    /// The number of states for each level and [`PlacementDigests::related`].
+    related_placements: PlacementCounts,
+    /// The number of states for each level and [`PlacementDigests::named`].
+    named_placements: PlacementCounts,
     /// For each broken requirement, the length of the shortest sequence that breaks it.
     broken: FlatMap<usize, usize>,
     lots: Stream,
+}
+
+/// How many [first](TreeState::is_first) states and how many others have their runs listed.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct AdmittedCounts {
+    pub(crate) first: usize,
+    pub(crate) other: usize,
+}
+
+#[derive(Clone, Debug, Default)]
+struct PlacementCounts(BTreeMap<(usize, u64), usize>);
+
+impl PlacementCounts {
+    /// Counts a state, and returns how many earlier states of its level have the same placement.
+    fn count(&mut self, level: usize, placement: u64) -> usize {
+        let count = self.0.entry((level, placement)).or_default();
+        *count += 1;
+        *count - 1
+    }
 }
 
 #[derive(Clone, Debug, Default)]
@@ -142,15 +164,16 @@ impl TreeRun {
         }
         self.path
             .iter()
-            .filter_map(|it| it.0)
+            .filter_map(|&(operation, _)| operation)
             .chain(self.operation)
             .collect()
     }
 
     pub(crate) fn level(&self) -> usize {
-        self.random
-            .as_ref()
-            .map_or(self.path.len(), |it| it.operations.len())
+        match &self.random {
+            Some(recipe) => recipe.operations.len(),
+            None => self.path.len(),
+        }
     }
 
     /// Whether the run has played the draws that it was granted, or has no more.
@@ -170,6 +193,7 @@ impl SequenceTree {
             seed: space.scenario.seed.wrapping_add(offset),
             ..TreeRun::default()
         });
+
         Self {
             runs: starts.collect(),
             random: RandomSequences::default(),
@@ -179,9 +203,11 @@ impl SequenceTree {
             is_sample: space.may_start_better || has_unenumerable_randomness(&space.scenario),
             states: Vec::new(),
             waiting: vec![Vec::new(); search.depth + 1],
-            admitted_counts: vec![[0; 2]; search.depth + 1],
-            seen: BTreeMap::new(),
-            placements: Default::default(),
+            admitted_counts: vec![AdmittedCounts::default(); search.depth + 1],
+            first_states: BTreeMap::new(),
+            other_states: BTreeMap::new(),
+            related_placements: PlacementCounts::default(),
+            named_placements: PlacementCounts::default(),
             broken: FlatMap::new(),
             lots: Stream::new(space.scenario.seed, "sequences"),
         }
@@ -210,13 +236,17 @@ impl SequenceTree {
     /// Takes the further draws of the run with this index, and the states in which they have ended.
     pub(crate) fn add(&mut self, index: usize, played: LevelRun) {
         let LevelRun { progress, ends } = played;
-        let (run, result) = (&self.runs[index], &progress.result);
+        let run = &self.runs[index];
+        let result = &progress.result;
+
         for &requirement in &result.broken {
             let length = self.broken.entry(requirement).or_insert(usize::MAX);
             *length = run.level().min(*length);
         }
-        let lacks_choices = result.has_endless_loop || progress.is_done && !result.is_whole;
+        let lacks_choices = result.has_endless_loop || (progress.is_done && !result.is_whole);
         self.is_sample |= lacks_choices && self.is_needed(run);
+
+        // The very first draw of a run has the default ties and timing.
         let has_first_end = run.progress.result.draws == 0 && self.is_first(run);
         self.runs[index].progress = progress;
         for (number, end) in ends.into_iter().enumerate() {
@@ -231,38 +261,44 @@ impl SequenceTree {
     /// Returns the index of the state in which a draw has ended. That is a new one unless the
     /// search has it already.
     fn add_state(&mut self, run: usize, end: RunEnd, is_first: bool) -> usize {
-        let (level, new) = (self.runs[run].level() + 1, self.states.len());
-        let equal = [true, false].map(|kind| self.seen.get(&(end.key?, kind)).copied());
+        let level = self.runs[run].level() + 1;
+        let equal_first = end.key.and_then(|key| self.first_states.get(&key).copied());
+        let equal_other = end.key.and_then(|key| self.other_states.get(&key).copied());
+
         // The queue serves all levels in turn, so an equal state may be further from the set-up
         // than this one. Fewer operations can then follow it, and it cannot stand for this one.
-        let [first, other] = equal.map(|it| it.filter(|&it| self.states[it].level <= level));
+        let can_stand_in = |&index: &usize| self.states[index].level <= level;
+        if let Some(index) = equal_first.filter(can_stand_in) {
+            return index;
+        }
         // A first state is kept beside an equal one that is not first, because a sample may not
         // continue from that.
-        if let Some(known) = first.or(other.filter(|_| !is_first)) {
-            return known;
+        let stand_in = equal_other.filter(can_stand_in);
+        if !is_first && let Some(index) = stand_in {
+            return index;
         }
-        for index in equal.into_iter().flatten() {
+
+        // The new state stands for the equal ones that are further from the set-up.
+        for index in equal_first.into_iter().chain(equal_other) {
             self.states[index].is_repeat |= self.states[index].level > level;
         }
-        self.seen.extend(end.key.map(|key| ((key, is_first), new)));
-        let [related_count, same_count] = [0, 1].map(|kind| {
-            let count = self.placements[kind]
-                .entry((level, end.placements[kind]))
-                .or_default();
-            std::mem::replace(count, *count + 1)
-        });
+
+        let new = self.states.len();
+        if let Some(key) = end.key {
+            if is_first {
+                self.first_states.insert(key, new);
+            } else {
+                self.other_states.insert(key, new);
+            }
+        }
+        let turn = self.next_turn(run, level, end.placements);
         self.states.push(TreeState {
             run,
             script: end.script,
             level,
             is_first,
-            is_repeat: other.is_some(),
-            turn: StateTurn {
-                is_unrelated: self.runs[run].is_unrelated,
-                has_known_placement: related_count > 0,
-                same_count,
-                lot: self.lots.next_u64(),
-            },
+            is_repeat: stand_in.is_some(),
+            turn,
             operations: end.operations,
             runs: Vec::new(),
         });
@@ -270,10 +306,22 @@ impl SequenceTree {
         new
     }
 
+    /// Counts the placements of a new state that `run` has reached, and returns its sort key.
+    fn next_turn(&mut self, run: usize, level: usize, placements: PlacementDigests) -> StateTurn {
+        StateTurn {
+            is_unrelated: self.runs[run].is_unrelated,
+            has_known_placement: self.related_placements.count(level, placements.related) > 0,
+            same_count: self.named_placements.count(level, placements.named),
+            lot: self.lots.next_u64(),
+        }
+    }
+
     /// Lists a run for each distinct operation that can follow a state, and returns the indexes of
     /// these runs.
     pub(crate) fn expand(&mut self, space: &SearchSpace, index: usize) -> Range<usize> {
-        let (before, state) = (self.runs.len(), &mut self.states[index]);
+        let state = &mut self.states[index];
+        self.depth = self.depth.max(state.level);
+
         let from = &self.runs[state.run];
         let path: Arc<[OperationChoices]> = from
             .path
@@ -281,28 +329,33 @@ impl SequenceTree {
             .cloned()
             .chain([(from.operation, state.script.clone())])
             .collect();
-        let (seed, is_unrelated, done) = (from.seed, from.is_unrelated, from.operations());
-        self.depth = self.depth.max(state.level);
-        for (operation, &same) in state.operations.iter().enumerate() {
-            let run = match state.runs.get(same as usize) {
-                _ if !space.may_follow(&done, operation) => None,
-                Some(&Some(run)) => Some(run),
-                _ => {
-                    self.runs.push(TreeRun {
-                        seed,
-                        path: Arc::clone(&path),
-                        operation: Some(operation),
-                        state: Some(index),
-                        is_unrelated: is_unrelated
-                            || space.unrelated.has_operation(&space.operations[operation]),
-                        ..TreeRun::default()
-                    });
-                    Some(short(self.runs.len() - 1))
-                }
-            };
-            state.runs.push(run);
+        let seed = from.seed;
+        let follows_unrelated = from.is_unrelated;
+        let done = from.operations();
+
+        let first_new = self.runs.len();
+        for (operation, &representative) in state.operations.iter().enumerate() {
+            if !space.may_follow(&done, operation) {
+                state.runs.push(None);
+                continue;
+            }
+            if let Some(&Some(equivalent_run)) = state.runs.get(representative as usize) {
+                state.runs.push(Some(equivalent_run));
+                continue;
+            }
+
+            state.runs.push(Some(narrow_index(self.runs.len())));
+            self.runs.push(TreeRun {
+                seed,
+                path: Arc::clone(&path),
+                operation: Some(operation),
+                state: Some(index),
+                is_unrelated: follows_unrelated
+                    || space.unrelated.has_operation(&space.operations[operation]),
+                ..TreeRun::default()
+            });
         }
-        before..self.runs.len()
+        first_new..self.runs.len()
     }
 
     /// Ends the listing. Drops the runs that got no draw, and sorts the others so that the first
@@ -310,41 +363,62 @@ impl SequenceTree {
     pub(crate) fn close(&mut self, space: &SearchSpace, spent_count: usize) {
         let breaking_length = self.breaking_length(space);
         self.depth = breaking_length.unwrap_or(space.search.depth);
-        if self.is_interrupted || breaking_length.is_some() && space.ends_early() {
+
+        // A search that ends here takes back the draws that it has not played.
+        if self.is_interrupted || (breaking_length.is_some() && space.ends_early()) {
             for run in &mut self.runs {
                 run.granted_count = run.progress.result.draws;
             }
         }
-        let mut waiting = self.waiting[..=self.depth].iter().flatten();
-        let mut skipped = self.runs.iter().filter(|it| it.granted_count == 0);
-        self.is_sample |= waiting.any(|&it| !self.states[it].is_repeat)
-            || skipped.any(|it| it.level() <= self.depth && self.is_needed(it));
-        let mut order: Vec<usize> = (0..self.runs.len()).collect();
-        order.retain(|&it| self.runs[it].granted_count > 0);
-        order.order_by_key(|&it| {
-            let run = &self.runs[it];
-            (run.level(), !self.is_first(run), run.state)
-        });
-        let mut numbers = vec![None; self.runs.len()];
-        for (number, &index) in order.iter().enumerate() {
-            numbers[index] = Some(short(number));
-        }
-        for run in self.states.iter_mut().flat_map(|it| &mut it.runs) {
-            *run = run.and_then(|it| numbers[it as usize]);
-        }
-        let mut runs: Vec<_> = std::mem::take(&mut self.runs)
-            .into_iter()
-            .map(Some)
-            .collect();
-        self.runs = order.iter().filter_map(|&it| runs[it].take()).collect();
+        self.is_sample |= self.skips_needed_runs();
+        self.sort_granted_runs();
+
         let played = self.runs.iter().take_while(|it| it.is_played());
         self.results = played.map(|it| it.progress.result.clone()).collect();
         for run in self.runs.iter_mut().filter(|it| it.is_played()) {
             run.progress.close();
         }
+
         if !self.is_interrupted && breaking_length.is_none() {
             self.random = space.random_runs(spent_count);
         }
+    }
+
+    /// Whether a state was not continued, or a run got no draw, although it is needed to cover
+    /// every choice.
+    fn skips_needed_runs(&self) -> bool {
+        let mut waiting = self.waiting[..=self.depth].iter().flatten();
+        let mut skipped = self.runs.iter().filter(|run| run.granted_count == 0);
+        waiting.any(|&state| !self.states[state].is_repeat)
+            || skipped.any(|run| run.level() <= self.depth && self.is_needed(run))
+    }
+
+    /// Drops the runs without draws, sorts the others by length, and gives the states their new
+    /// indexes.
+    fn sort_granted_runs(&mut self) {
+        let mut order: Vec<usize> = (0..self.runs.len()).collect();
+        order.retain(|&index| self.runs[index].granted_count > 0);
+        order.order_by_key(|&index| {
+            let run = &self.runs[index];
+            (run.level(), !self.is_first(run), run.state)
+        });
+
+        let mut new_indexes = vec![None; self.runs.len()];
+        for (new, &old) in order.iter().enumerate() {
+            new_indexes[old] = Some(narrow_index(new));
+        }
+        for run in self.states.iter_mut().flat_map(|state| &mut state.runs) {
+            *run = run.and_then(|old| new_indexes[old as usize]);
+        }
+
+        let mut unsorted: Vec<_> = std::mem::take(&mut self.runs)
+            .into_iter()
+            .map(Some)
+            .collect();
+        self.runs = order
+            .iter()
+            .filter_map(|&old| unsorted[old].take())
+            .collect();
     }
 
     /// Returns the number of directed and random runs.
@@ -379,9 +453,15 @@ impl SequenceTree {
 
     /// Whether `results`, which belong to the first runs, have tried every choice.
     pub(crate) fn has_every_choice(&self, results: &[SequenceResult]) -> bool {
-        let mut all = self.runs.iter().zip(self.directed(results));
-        !self.is_sample
-            && all.all(|(run, it)| it.is_whole || run.level() > self.depth || !self.is_needed(run))
+        if self.is_sample {
+            return false;
+        }
+        self.runs
+            .iter()
+            .zip(self.directed(results))
+            .all(|(run, result)| {
+                result.is_whole || run.level() > self.depth || !self.is_needed(run)
+            })
     }
 
     /// Counts the sequences that the finished runs cover, including those that pass through
@@ -389,34 +469,41 @@ impl SequenceTree {
     pub(crate) fn coverage(&self, space: &SearchSpace, results: &[SequenceResult]) -> Coverage {
         let sequences = sequence_count(&space.operations, self.depth)
             .saturating_mul(space.search.seed_count.max(1));
-        // For each state, the number of sequences of the current length that lead to it.
-        let mut ways = vec![0_u64; self.states.len()];
-        for state in self.starts().filter_map(|it| it.next) {
-            ways[state] += 1;
+        Coverage {
+            depth: self.depth,
+            sequences,
+            covered: self.covered_count(results.len()),
+            runs: self.directed(results).iter().map(|it| it.draws).sum(),
         }
+    }
+
+    /// Counts the sequences that the first `finished_count` runs cover, one length after another.
+    fn covered_count(&self, finished_count: usize) -> u64 {
+        // For each state, the number of sequences of the current length that lead to it.
+        let mut sequence_counts = vec![0_u64; self.states.len()];
+        for state in self.starts().filter_map(|it| it.next) {
+            sequence_counts[state] += 1;
+        }
+
         let mut covered = 0_u64;
         for _ in 0..self.depth {
-            let counts = std::mem::replace(&mut ways, vec![0; self.states.len()]);
-            for (state, count) in self.states.iter().zip(counts) {
+            let shorter_counts =
+                std::mem::replace(&mut sequence_counts, vec![0; self.states.len()]);
+            for (state, count) in self.states.iter().zip(shorter_counts) {
                 let runs = state.runs.iter().flatten().map(|&it| it as usize);
-                for run in runs.filter(|&it| it < results.len()) {
+                for run in runs.filter(|&run| run < finished_count) {
                     covered = covered.saturating_add(count);
                     if let Some(next) = self.runs[run].next {
-                        ways[next] = ways[next].saturating_add(count);
+                        sequence_counts[next] = sequence_counts[next].saturating_add(count);
                     }
                 }
             }
         }
-        Coverage {
-            depth: self.depth,
-            sequences,
-            covered,
-            runs: self.directed(results).iter().map(|it| it.draws).sum(),
-        }
+        covered
     }
 }
 
 /// Narrows an index to 32 bits to save memory, since every state stores indexes for each operation.
-pub(crate) fn short(number: usize) -> u32 {
+pub(crate) fn narrow_index(number: usize) -> u32 {
     u32::try_from(number).unwrap_or(u32::MAX)
 }

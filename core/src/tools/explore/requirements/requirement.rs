@@ -277,9 +277,10 @@ fn service_requirements(service: &Availability, run: &BaselineRun) -> Vec<Monito
         Some(&since) => since.max(from),
         None => from,
     };
-    of_serving(
+    serving_requirements(
         &service.service,
-        [from, since],
+        from,
+        since,
         Count::Exactly(last.running),
         is_single,
     )
@@ -287,9 +288,10 @@ fn service_requirements(service: &Availability, run: &BaselineRun) -> Vec<Monito
 
 /// Returns the requirements that a service is available from `available_from` on and ends with
 /// `last` available tasks. With `is_single`, it also must not run twice from `runs_from` on.
-pub(crate) fn of_serving(
+pub(crate) fn serving_requirements(
     service: &str,
-    [runs_from, available_from]: [SimTime; 2],
+    runs_from: SimTime,
+    available_from: SimTime,
     last: Count,
     is_single: bool,
 ) -> Vec<MonitoredRequirement> {

@@ -248,7 +248,7 @@ fn edit_flags(scenario: &ParsedScenario) -> impl Iterator<Item = String> {
 
 /// Finds the interchangeable nodes and slots of a scenario. `scaled` names the services whose slot
 /// numbers matter to scaling operations.
-pub(crate) fn of(
+pub(crate) fn find(
     scenario: &ParsedScenario,
     scaled: FlatSet<String>,
     lasting_ns: u64,

@@ -24,6 +24,15 @@ pub(crate) struct Unrelated {
     neighbours: FlatSet<String>,
 }
 
+/// Hashes of where tasks are. Nodes that differ only in their names are interchangeable.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct PlacementDigests {
+    /// The hash for all related services.
+    pub(crate) related: u64,
+    /// The hash for the services that a requirement names.
+    pub(crate) named: u64,
+}
+
 /// Returns the active nodes that meet the constraints of a service.
 pub(crate) fn eligible_nodes<'s>(swarm: &'s Swarm, service: &Service) -> Vec<&'s Node> {
     let constraints = parse_constraints(&service.spec.task.placement.constraints);
@@ -99,14 +108,14 @@ impl Unrelated {
         }
     }
 
-    /// Hashes where the tasks of the related services are, and where those of the services that a
-    /// requirement names are. Nodes that differ only in their names are interchangeable.
-    pub(crate) fn placements(&self, swarm: &Swarm) -> [u64; 2] {
+    pub(crate) fn placements(&self, swarm: &Swarm) -> PlacementDigests {
         let related = self.placement(swarm, &FlatSet::new());
-        if self.neighbours.is_empty() {
-            return [related; 2];
-        }
-        [related, self.placement(swarm, &self.neighbours)]
+        let named = if self.neighbours.is_empty() {
+            related
+        } else {
+            self.placement(swarm, &self.neighbours)
+        };
+        PlacementDigests { related, named }
     }
 
     fn placement(&self, swarm: &Swarm, ignored: &FlatSet<String>) -> u64 {

@@ -122,15 +122,24 @@ pub(crate) struct RunScheduler {
 }
 
 impl Lane {
-    pub(crate) const fn new(level: usize, rank: u32, first_round: u32, covers: bool) -> Self {
+    /// The lane of a run without failures and operations, which comes before all others.
+    pub(crate) const SETUP: Self = Self::new(0, 0, 0);
+
+    pub(crate) const fn new(level: usize, rank: u32, first_round: u32) -> Self {
         Self {
             level,
             rank,
             first_round,
-            covers,
+            covers: false,
             granted_count: 0,
             need: LaneNeed::Unknown,
         }
+    }
+
+    /// Marks the first draw of the lane as one that covers a new sequence of operations.
+    pub(crate) const fn covering(mut self) -> Self {
+        self.covers = true;
+        self
     }
 
     /// Returns the number of draws that the lane is raised to in a round.

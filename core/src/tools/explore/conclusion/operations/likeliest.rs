@@ -13,6 +13,9 @@ use crate::tools::explore::operations::runner::SequenceRunner;
 use crate::tools::explore::operations::tree::TreeRun;
 use crate::tools::explore::scheduler::recipe::{RecipeDraw, RecipeRunner as _, RunRecipe};
 
+/// The search for alternatives gets this many draws for each repetition that measures odds.
+const ALTERNATIVE_DRAWS_PER_REPEAT: usize = 2;
+
 /// Builds the counterexamples of one search.
 pub(crate) struct CounterexampleFinder<'s> {
     runner: SequenceRunner<'s>,
@@ -34,45 +37,69 @@ impl<'s> CounterexampleFinder<'s> {
     ) -> Counterexample {
         let recipe = self.first_violating_run(&runs[0], requirement);
         let first = self.reduced(recipe, requirement);
-        let Some(odds) = first.odds.filter(|it| 2 * it.broken < it.runs) else {
+        let Some(first_odds) = first.odds.filter(|odds| 2 * odds.broken < odds.runs) else {
             return first;
         };
+
+        let alternatives = self.alternatives(runs, &first, requirement);
+        let Some(recipe) = self.likeliest(alternatives, first_odds, requirement) else {
+            return first;
+        };
+
+        let rival = self.reduced(recipe, requirement);
+        let is_likelier = rival
+            .odds
+            .is_none_or(|odds| odds.broken > first_odds.broken);
+        if is_likelier { rival } else { first }
+    }
+
+    /// Returns the alternative that breaks the requirement most often. None if none beats the odds
+    /// `to_beat`.
+    fn likeliest(
+        &mut self,
+        alternatives: Vec<RunRecipe>,
+        to_beat: Odds,
+        requirement: usize,
+    ) -> Option<RunRecipe> {
         // Each alternative gets a part of the usual repetitions, so that all together cost as much
         // as one counterexample.
-        let run_count = odds.runs.div_ceil(self.alternative_count());
-        let (mut best, mut best_count) = (None, odds.broken * run_count / odds.runs);
-        for recipe in self.alternatives(runs, &first, requirement) {
+        let run_count = to_beat.runs.div_ceil(self.alternative_count());
+        let mut best = None;
+        let mut best_count = to_beat.broken * run_count / to_beat.runs;
+
+        for recipe in alternatives {
             let recipe = recipe.written(&mut self.runner, requirement);
             let odds = self.odds(&recipe, requirement, run_count);
-            let count = odds.map_or(run_count, |it| it.broken);
-            if count > best_count {
-                (best, best_count) = (Some(recipe), count);
+            // A violation that occurs in every run has no odds.
+            let broken_count = odds.map_or(run_count, |it| it.broken);
+            if broken_count > best_count {
+                best = Some(recipe);
+                best_count = broken_count;
             }
             if best_count == run_count {
                 break;
             }
         }
-        let rival = best.map(|it| self.reduced(it, requirement));
-        rival
-            .filter(|it| it.odds.is_none_or(|own| own.broken > odds.broken))
-            .unwrap_or(first)
+        best
     }
 
     /// Returns a counterexample that only names the operations and failures with which `run` breaks
     /// a requirement.
     pub(crate) fn outline(&mut self, run: &TreeRun, requirement: usize) -> Counterexample {
         let space = self.runner.space;
-        space.outline(&match space.search.fault_count_max {
-            0 => plain(run),
+        let recipe = match space.search.fault_count_max {
+            0 => plain_recipe(run),
             _ => self.first_violating_run(run, requirement),
-        })
+        };
+        space.outline(&recipe)
     }
 
     /// Returns the recipe of the first draw of `run` that breaks the requirement.
     fn first_violating_run(&mut self, run: &TreeRun, requirement: usize) -> RunRecipe {
-        let (space, mut recipe) = (self.runner.space, plain(run));
+        let space = self.runner.space;
+        let mut recipe = plain_recipe(run);
         if space.has_several_outcomes() {
-            space.each_draw(&mut self.runner.player, (run, &mut None), &mut |branch| {
+            space.each_draw(&mut self.runner.player, run, &mut |branch| {
                 recipe = run.recipe(branch);
                 !space.broken(branch).contains(&requirement)
             });
@@ -84,54 +111,65 @@ impl<'s> CounterexampleFinder<'s> {
         self.runner.repeat_count().isqrt().max(1)
     }
 
-    /// Returns alternatives to the `known` counterexample. Each breaks the requirement with other
-    /// operations or kinds of failures, and is no longer than `known`.
+    /// Returns alternatives to the `first` counterexample. Each breaks the requirement with other
+    /// operations or kinds of failures, and is no longer than `first`.
     fn alternatives(
         &mut self,
         runs: &[Cow<'_, TreeRun>],
-        known: &Counterexample,
+        first: &Counterexample,
         requirement: usize,
     ) -> Vec<RunRecipe> {
-        let (space, count_max) = (self.runner.space, self.alternative_count());
-        let failures = known.steps.iter().flat_map(|it| &it.faults);
-        let failures: Vec<_> = failures.map(|it| it.mishap.kind).collect();
-        let mut seen = FlatSet::from_iter([(runs[0].operations(), failures.clone())]);
-        let (mut found, mut left) = (Vec::new(), 2 * space.repeat_count);
+        let space = self.runner.space;
+        let count_max = self.alternative_count();
+        let first_kinds: Vec<_> = first
+            .steps
+            .iter()
+            .flat_map(|step| &step.faults)
+            .map(|fault| fault.mishap.kind)
+            .collect();
+        let fault_count_max = first_kinds.len();
+
+        // The operations and the kinds of failures of each counterexample so far.
+        let mut seen = FlatSet::from([(runs[0].operations(), first_kinds)]);
+        let mut alternatives = Vec::new();
+        let mut draws_left = ALTERNATIVE_DRAWS_PER_REPEAT * space.repeat_count;
         for run in runs {
             let operations = run.operations();
-            if left == 0 || found.len() == count_max || operations.len() > known.played.len() {
+            if draws_left == 0
+                || alternatives.len() == count_max
+                || operations.len() > first.played.len()
+            {
                 break;
             }
-            let is_done = |seen: &FlatSet<_>| seen.contains(&(operations.clone(), Vec::new()));
-            if is_done(&seen) {
+            // Operations that break the requirement alone need not be tried with failures.
+            let without_failures = (operations.clone(), Vec::new());
+            if seen.contains(&without_failures) {
                 continue;
             }
-            space.each_draw(
-                &mut self.runner.player,
-                (run.as_ref(), &mut None),
-                &mut |branch| {
-                    let kinds = branch.faults.iter().map(|it| it.fault.mishap.kind);
-                    if branch.faults.len() <= failures.len()
-                        && space.broken(branch).contains(&requirement)
-                        && seen.insert((operations.clone(), kinds.collect()))
-                    {
-                        found.push(run.recipe(branch));
-                    }
-                    left -= 1;
-                    left > 0 && found.len() < count_max && !is_done(&seen)
-                },
-            );
+
+            space.each_draw(&mut self.runner.player, run, &mut |branch| {
+                let kinds = branch.faults.iter().map(|it| it.fault.mishap.kind);
+                if branch.faults.len() <= fault_count_max
+                    && space.broken(branch).contains(&requirement)
+                    && seen.insert((operations.clone(), kinds.collect()))
+                {
+                    alternatives.push(run.recipe(branch));
+                }
+
+                draws_left -= 1;
+                draws_left > 0
+                    && alternatives.len() < count_max
+                    && !seen.contains(&without_failures)
+            });
         }
-        found
+        alternatives
     }
 
     /// Shrinks a run to the operations, faults, ties and timing needed to break the requirement.
     /// Returns it as a counterexample, with how often random runs break the requirement.
     fn reduced(&mut self, recipe: RunRecipe, requirement: usize) -> Counterexample {
-        let (space, recipe) = (
-            self.runner.space,
-            recipe.reduced(&mut self.runner, requirement),
-        );
+        let space = self.runner.space;
+        let recipe = recipe.reduced(&mut self.runner, requirement);
         let branches = self.runner.branches(&recipe);
         Counterexample {
             odds: self.odds(&recipe, requirement, self.runner.repeat_count()),
@@ -141,7 +179,7 @@ impl<'s> CounterexampleFinder<'s> {
 
     fn odds(&mut self, recipe: &RunRecipe, requirement: usize, run_count: usize) -> Option<Odds> {
         let is_by_chance = !recipe.choices.is_empty() || recipe.draw == RecipeDraw::Random;
-        (self.meter).odds(
+        self.meter.odds(
             &mut self.runner,
             (recipe, requirement),
             run_count,
@@ -151,7 +189,7 @@ impl<'s> CounterexampleFinder<'s> {
 }
 
 /// Returns the recipe with the operations of a run, and no failures, ties or timings.
-fn plain(run: &TreeRun) -> RunRecipe {
+fn plain_recipe(run: &TreeRun) -> RunRecipe {
     RunRecipe {
         seed: run.seed,
         operations: run.operations(),
