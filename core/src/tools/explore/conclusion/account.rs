@@ -15,7 +15,7 @@ use crate::run::scenario::{
     Claim, Expectation, NodeGrouping, ParsedScenario, PlacementClaim, Step, When,
 };
 use crate::run::simulation::{Judgement, Simulation};
-use crate::state::model::{UpdateOrder, UpdateState};
+use crate::state::model::{Service, UpdateOrder, UpdateState};
 
 /// An account has at most this many chains of causes, and as many stalls.
 const REASON_COUNT_MAX: usize = 3;
@@ -66,15 +66,12 @@ impl<'r> Breach<'r> {
             ..Self::at(broken_at)
         };
 
-        if let (Claim::Tolerant(tolerant), When::Always { .. }) =
-            (&expectation.claim, expectation.when)
+        if let Claim::Tolerant(tolerant) = &expectation.claim
+            && matches!(expectation.when, When::Always { .. })
         {
             // A tolerance is exceeded one nanosecond after it is used up.
-            breach.from = SimTime(
-                broken_at
-                    .0
-                    .saturating_sub(tolerant.tolerance_ns.saturating_add(1)),
-            );
+            let false_for_ns = tolerant.tolerance_ns.saturating_add(1);
+            breach.from = SimTime(broken_at.0.saturating_sub(false_for_ns));
         }
         if let Claim::Traffic(traffic) = expectation.claim.strict() {
             breach.client = Some(&traffic.client);
@@ -230,46 +227,13 @@ fn describe_loops(run: &Simulation, breach: &Breach<'_>) -> Vec<String> {
 fn describe_settings(run: &Simulation, chains: &[CauseChain], breach: &Breach<'_>) -> Vec<String> {
     let swarm = run.swarm();
     let mut lines = Vec::new();
-    for service in swarm
-        .kernel
-        .store
-        .services()
-        .filter(|it| breach.concerns(it.name()))
-    {
+    for service in swarm.kernel.store.services() {
         let name = service.name();
-        let policy = service.spec.update.unwrap_or_default();
-        let has_update_gap = chains.iter().any(|chain| {
-            chain.subject == name
-                && chain.blames_update
-                && matches!(chain.effect, EffectKind::Outage | EffectKind::Shortfall)
-        });
-        if has_update_gap && policy.order == UpdateOrder::StopFirst {
-            lines.push(format!(
-                "{name} has the update order stop-first, Docker's default, so an old task stops before the new one starts."
-            ));
+        if !breach.concerns(name) {
+            continue;
         }
 
-        let is_during_update = service.update_status.as_ref().is_some_and(|status| {
-            status.state != UpdateState::Paused
-                && status.started_at.is_some_and(|at| at <= breach.broken_at)
-                && status.completed_at.is_none_or(|at| breach.broken_at < at)
-        });
-        if is_during_update && policy.order == UpdateOrder::StartFirst {
-            lines.push(format!(
-                "{name} has the update order start-first, so an old task keeps running, with all that it holds, until the new one runs."
-            ));
-        }
-
-        if service
-            .update_status
-            .as_ref()
-            .is_some_and(|it| it.state == UpdateState::Paused)
-        {
-            lines.push(format!(
-                "{name} has the failure action pause, Docker's default, so a failed update neither goes on nor rolls back."
-            ));
-        }
-
+        lines.extend(describe_update_settings(service, chains, breach));
         for stall in stalls::of_service(swarm, service) {
             if matches!(stall.kind, StallKind::Update | StallKind::Unplaced) {
                 lines.push(format!("What would help {name}: {}.", stall.way_out));
@@ -278,6 +242,49 @@ fn describe_settings(run: &Simulation, chains: &[CauseChain], breach: &Breach<'_
     }
 
     lines.truncate(REASON_COUNT_MAX);
+    lines
+}
+
+fn describe_update_settings(
+    service: &Service,
+    chains: &[CauseChain],
+    breach: &Breach<'_>,
+) -> Vec<String> {
+    let name = service.name();
+    let order = service.spec.update.unwrap_or_default().order;
+    let status = service.update_status.as_ref();
+    let mut lines = Vec::new();
+
+    let has_update_gap = chains.iter().any(|chain| {
+        chain.subject == name
+            && chain.blames_update
+            && matches!(chain.effect, EffectKind::Outage | EffectKind::Shortfall)
+    });
+    if has_update_gap && order == UpdateOrder::StopFirst {
+        lines.push(format!(
+            "{name} has the update order stop-first, Docker's default, so an old task stops before \
+             the new one starts."
+        ));
+    }
+
+    let is_during_update = status.is_some_and(|status| {
+        status.state != UpdateState::Paused
+            && status.started_at.is_some_and(|at| at <= breach.broken_at)
+            && status.completed_at.is_none_or(|at| breach.broken_at < at)
+    });
+    if is_during_update && order == UpdateOrder::StartFirst {
+        lines.push(format!(
+            "{name} has the update order start-first, so an old task keeps running, with all that \
+             it holds, until the new one runs."
+        ));
+    }
+
+    if status.is_some_and(|status| status.state == UpdateState::Paused) {
+        lines.push(format!(
+            "{name} has the failure action pause, Docker's default, so a failed update neither \
+             goes on nor rolls back."
+        ));
+    }
     lines
 }
 
@@ -359,8 +366,8 @@ fn describe_steps(
 
     // If there are too many, keep those that lead up to the breach.
     let leading_count = steps.partition_point(|step| step.at <= breach.broken_at);
-    let (earlier, rest) = steps.split_at(leading_count.saturating_sub(STEP_COUNT_MAX));
-    let (shown, later) = rest.split_at(rest.len().min(STEP_COUNT_MAX));
+    let (earlier, from_shown) = steps.split_at(leading_count.saturating_sub(STEP_COUNT_MAX));
+    let (shown, later) = from_shown.split_at(from_shown.len().min(STEP_COUNT_MAX));
     let omission = |omitted: &[&Step]| {
         let line = match omitted.len() {
             1 => "(1 step is not shown)".to_owned(),

@@ -35,12 +35,14 @@ impl FindingOrigin {
 
     /// Returns the recipe of the first draw that has this finding, with the same message.
     pub(crate) fn recipe(&self, runner: &mut dyn RecipeRunner) -> Option<RunRecipe> {
-        let mut found = None;
-        runner.each_draw(self.run, &mut |_, seen, recipe| {
-            found = (seen.iter().any(|it| it.message == self.observed)).then_some(recipe);
-            found.is_none()
+        let mut first = None;
+        runner.each_draw(self.run, &mut |_, findings, recipe| {
+            if findings.iter().any(|it| it.message == self.observed) {
+                first = Some(recipe);
+            }
+            first.is_none()
         });
-        found
+        first
     }
 
     /// Returns the worst finding of each kind and subject over all runs. Of equally bad ones, it
@@ -54,9 +56,12 @@ impl FindingOrigin {
         let worst = rating::worst_of(runs.iter().copied().flatten());
         let origins = worst.into_iter().filter_map(|worst| {
             let is_as_bad = |it: &&SwarmFinding| it.is_like(&worst) && it.harm() == worst.harm();
-            let all = runs.iter().enumerate();
-            let all = all.filter_map(|(run, seen)| Some((run, seen.iter().find(is_as_bad)?)));
-            let (run, observed) = all.min_by_key(|&(run, it)| rank(run, it))?;
+            let (run, observed) = runs
+                .iter()
+                .enumerate()
+                .filter_map(|(run, findings)| Some((run, findings.iter().find(is_as_bad)?)))
+                .min_by_key(|&(run, finding)| rank(run, finding))?;
+
             let mut message = observed.message.clone();
             if observed.needs_slow_node {
                 message = finding::with_slow_node(message);
@@ -81,45 +86,72 @@ pub(crate) fn explain(
     origins: &[FindingOrigin],
     runner: &mut dyn RecipeRunner,
 ) {
+    for (number, mut unexplained) in origins_to_explain(verdict, origins) {
+        runner.each_draw(number, &mut |run, findings, _| {
+            explain_from_draw(verdict, &mut unexplained, run, findings);
+            !unexplained.is_empty()
+        });
+    }
+}
+
+/// Returns the origins of the worst findings that can have causes, by the index of their run.
+fn origins_to_explain<'o>(
+    verdict: &Verdict,
+    origins: &'o [FindingOrigin],
+) -> FlatMap<usize, Vec<&'o FindingOrigin>> {
     // Repeat only as many runs as a short report lists, so that the time does not grow with the
     // number of findings.
-    let count_max = Extent::SHORT.failure_count_max;
-    let mut wanted = FlatMap::<usize, Vec<&FindingOrigin>>::new();
-    for finding in verdict
-        .worst_findings()
-        .into_iter()
-        .chain(&verdict.findings)
-    {
-        if (finding.kind == FindingKind::Requests || !EffectKind::of(finding.kind).is_empty())
-            && let Some(origin) = origins
-                .iter()
-                .find(|it| it.reported.message == finding.message)
-            && (wanted.len() < count_max || wanted.contains_key(&origin.run))
+    let run_count_max = Extent::SHORT.failure_count_max;
+    let worst = verdict.worst_findings();
+
+    let mut by_run = FlatMap::<usize, Vec<&FindingOrigin>>::new();
+    for finding in worst.into_iter().chain(&verdict.findings) {
+        let can_have_causes =
+            finding.kind == FindingKind::Requests || !EffectKind::of(finding.kind).is_empty();
+        if !can_have_causes {
+            continue;
+        }
+
+        let origin = origins
+            .iter()
+            .find(|it| it.reported.message == finding.message);
+        if let Some(origin) = origin
+            && (by_run.len() < run_count_max || by_run.contains_key(&origin.run))
         {
-            wanted.entry(origin.run).or_default().push(origin);
+            by_run.entry(origin.run).or_default().push(origin);
         }
     }
-    for (index, mut open) in wanted {
-        runner.each_draw(index, &mut |run, mut seen, _| {
-            seen.retain(|own| open.iter().any(|it| it.observed == own.message));
-            let mut seen: Vec<RatedFinding> = seen.into_iter().map(Into::into).collect();
-            if !seen.is_empty() {
-                explain_findings(run, &mut seen);
+    by_run
+}
+
+/// Explains the findings that occur again in a traced `run`, and removes them from `unexplained`.
+fn explain_from_draw(
+    verdict: &mut Verdict,
+    unexplained: &mut Vec<&FindingOrigin>,
+    run: &Simulation,
+    findings: Vec<SwarmFinding>,
+) {
+    let mut repeated: Vec<RatedFinding> = findings
+        .into_iter()
+        .filter(|finding| unexplained.iter().any(|it| it.observed == finding.message))
+        .map(Into::into)
+        .collect();
+    if repeated.is_empty() {
+        return;
+    }
+    explain_findings(run, &mut repeated);
+
+    for explained in repeated {
+        for origin in unexplained.extract_if(.., |it| it.observed == explained.message) {
+            let reported = verdict
+                .findings
+                .iter_mut()
+                .filter(|it| it.message == origin.reported.message);
+            for finding in reported {
+                finding.cause.clone_from(&explained.cause);
+                note_failed_requests(finding, run);
             }
-            for own in seen {
-                for origin in open.extract_if(.., |it| it.observed == own.message) {
-                    let same = verdict
-                        .findings
-                        .iter_mut()
-                        .filter(|it| it.message == origin.reported.message);
-                    for finding in same {
-                        finding.cause.clone_from(&own.cause);
-                        note_failed_requests(finding, run);
-                    }
-                }
-            }
-            !open.is_empty()
-        });
+        }
     }
 }
 

@@ -28,6 +28,8 @@ const OTHERS_SHOWN: usize = 3;
 /// A counterexample shows at most this many services if the requirement names none, since all their
 /// tasks then count.
 const ALL_SHOWN: usize = 10;
+/// The effect of a counterexample whose scenario does not repeat the violation.
+const NOT_REPRODUCED: &str = "the scenario of these steps does not show it again";
 
 /// A run that breaks a requirement: its operations and failures, their effect, and a scenario that
 /// repeats it.
@@ -121,28 +123,22 @@ pub struct StoryFault {
 impl StoryStep {
     /// Describes the step, as in `update web, and 10s into it w2 loses power`.
     pub(crate) fn what(&self) -> String {
-        let faults = self
-            .faults
-            .iter()
-            .map(|it| match (it.after_ns, &self.operation) {
-                (Some(after_ns), _) => format!(
-                    "{} into it {}",
-                    format_duration(briefly(after_ns)),
-                    it.mishap
-                ),
-                (None, Some(_)) => format!("after it {}", it.mishap),
-                (None, None) if let Some(at) = it.at => {
-                    format!("{} at {}", it.mishap, format_duration(at.0))
-                }
-                (None, None) => it.mishap.to_string(),
-            });
-        let all: Vec<String> = self
-            .operation
-            .iter()
-            .map(ToString::to_string)
-            .chain(faults)
-            .collect();
-        all.join(", and ")
+        let mut parts: Vec<String> = self.operation.iter().map(ToString::to_string).collect();
+        parts.extend(self.faults.iter().map(|fault| self.describe_fault(fault)));
+        parts.join(", and ")
+    }
+
+    fn describe_fault(&self, fault: &StoryFault) -> String {
+        let failure = &fault.mishap;
+        if let Some(after_ns) = fault.after_ns {
+            format!("{} into it {failure}", format_duration(briefly(after_ns)))
+        } else if self.operation.is_some() {
+            format!("after it {failure}")
+        } else if let Some(at) = fault.at {
+            format!("{failure} at {}", format_duration(at.0))
+        } else {
+            failure.to_string()
+        }
     }
 
     pub(crate) fn of(swarm: &Swarm, operation: Option<&Operation>) -> Self {
@@ -181,6 +177,30 @@ impl StoryStep {
     }
 }
 
+/// Returns the services whose placement a counterexample shows besides the `named` ones.
+fn other_services_to_show(steps: &[StoryStep], named: &[&str]) -> Vec<String> {
+    let Some((last, earlier)) = steps.split_last() else {
+        return Vec::new();
+    };
+
+    let mut services: Vec<String> = last.placement.keys().cloned().collect();
+    if named.is_empty() {
+        services.order_by_key(|service| !has_moved(service, steps));
+        services.truncate(ALL_SHOWN);
+    } else {
+        services
+            .retain(|service| !named.contains(&service.as_str()) && has_moved(service, earlier));
+        services.truncate(OTHERS_SHOWN);
+    }
+    services
+}
+
+fn has_moved(service: &str, steps: &[StoryStep]) -> bool {
+    steps
+        .windows(2)
+        .any(|pair| pair[0].placement.get(service) != pair[1].placement.get(service))
+}
+
 impl Counterexample {
     /// Creates a counterexample that shows the placement of the `named` services, and of a few
     /// others that moved before the last operation.
@@ -191,29 +211,12 @@ impl Counterexample {
         effect: String,
         scenario: ParsedScenario,
     ) -> Self {
-        let before = &steps[..steps.len().saturating_sub(usize::from(!named.is_empty()))];
-        let has_moved = |name: &String| {
-            before
-                .windows(2)
-                .any(|it| it[0].placement.get(name) != it[1].placement.get(name))
-        };
-        let mut others: Vec<String> = steps
-            .last()
-            .into_iter()
-            .flat_map(|it| it.placement.keys())
-            .filter(|it| !named.contains(&it.as_str()) && (named.is_empty() || has_moved(it)))
-            .cloned()
-            .collect();
-        others.order_by_key(|it| !has_moved(it));
-        others.truncate(if named.is_empty() {
-            ALL_SHOWN
-        } else {
-            OTHERS_SHOWN
-        });
+        let others = other_services_to_show(&steps, named);
         for step in &mut steps {
             step.placement
                 .retain(|name, _| named.contains(&name.as_str()) || others.contains(name));
         }
+
         Self {
             seed: scenario.seed,
             played: Vec::new(),
@@ -294,15 +297,15 @@ impl Counterexample {
         scenario: ParsedScenario,
         budget: Budget,
     ) -> Self {
-        const LOST: &str = "the scenario of these steps does not show it again";
         let Some((run, pending)) = replay(&scenario, monitored, budget) else {
-            return Self::new(steps, &[], LOST.to_owned(), scenario);
+            return Self::new(steps, &[], NOT_REPRODUCED.to_owned(), scenario);
         };
         let named = with_tied_services(monitored.main_services(run.swarm()), choices, run.swarm());
 
         // Without an operation or a failure, the only placement would be the one at the end, after
         // the tasks were replaced.
-        if let ([only], When::Always { from, .. }) = (&mut steps[..], monitored.when())
+        if let [only] = &mut steps[..]
+            && let When::Always { from, .. } = monitored.when()
             && only.faults.is_empty()
             && monitored.counts_tasks()
             && let Ok(mut before) = Simulation::start(&scenario, &budget.into())
@@ -319,7 +322,7 @@ impl Counterexample {
             }
         }
 
-        let mut counterexample = Self::new(steps, &named, LOST.to_owned(), scenario);
+        let mut counterexample = Self::new(steps, &named, NOT_REPRODUCED.to_owned(), scenario);
         counterexample.choices = choices.iter().map(ToString::to_string).collect();
         let Some(cost) = monitored.cost(0, &run) else {
             return counterexample;
@@ -450,8 +453,7 @@ fn find_breach<'r>(monitored: &'r MonitoredRequirement, run: &'r Simulation) -> 
         None => Breach::at(run.moment().time),
     };
 
-    let (_, finding_kinds) = monitored.requirement.kinds();
-    breach.effects = EffectKind::of(finding_kinds[0]);
+    breach.effects = EffectKind::of(monitored.requirement.finding_kinds()[0]);
     breach.services = monitored.main_services(run.swarm());
     breach
 }
@@ -468,6 +470,7 @@ fn placement(service: &str, nodes: &[Option<String>]) -> String {
         }
     });
     let groups = groups.collect::<Vec<_>>().join(" ");
+
     match (placed.len(), pending.len()) {
         (0, 0) => format!("{service} has no task"),
         (0, count) => format!("{service} has {count} pending"),
@@ -489,7 +492,8 @@ impl RunRecipe {
         &self,
         scenario: &mut ParsedScenario,
         causes: &[String],
-        (expectation, broken): (Option<Expectation>, &dyn fmt::Display),
+        expectation: Option<Expectation>,
+        broken: &dyn fmt::Display,
     ) {
         self.apply_choices_to(scenario);
         scenario.title = (!causes.is_empty()).then(|| causes.join(", "));
@@ -550,6 +554,7 @@ fn replay(
         ..budget.into()
     };
     let mut run = Simulation::start(scenario, &options).ok()?;
+
     let last_at = scenario.steps.last().map(|it| it.at).unwrap_or_default();
     let mut pending = None;
     run.run_while(RunLimit::until(scenario.until.unwrap_or(last_at)), |run| {

@@ -79,7 +79,7 @@ impl ListedSearch for CaseBatch {
     }
 
     fn broken(result: &CaseResult) -> impl Iterator<Item = usize> {
-        result.broken.iter().map(|it| it.0)
+        result.broken.iter().map(|&(requirement, _)| requirement)
     }
 
     fn violations(
@@ -107,9 +107,9 @@ impl ListedSearch for SequenceBatch {
     }
 
     fn add_level(&mut self, played: Vec<LevelRun>) -> Option<(usize, String)> {
-        let depth = self.depth();
+        let had_only_setup = self.depth() == 0;
         Self::add_level(self, played);
-        (depth == 0 && self.depth() > 0).then(|| (self.size(), self.outlook()))
+        (had_only_setup && self.depth() > 0).then(|| (self.size(), self.outlook()))
     }
 
     fn turn_violations(&self, number: usize, turn: &LevelRun) -> Vec<(usize, String)> {

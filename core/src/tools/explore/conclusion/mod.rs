@@ -205,6 +205,7 @@ impl PlayedSearch for Check {
         findings.measure_odds(request.extent());
         let mut runner = CaseRunner::new(&findings.check, CheckPlayer::default(), None);
         note_slow_nodes(&mut findings.verdict, &findings.origins, &mut runner);
+
         findings.note_counterexamples();
         if shows_causes(&findings.verdict, request.extent()) {
             findings.explain();
@@ -264,6 +265,7 @@ impl PlayedSearch for SequenceBatch {
             &findings.origins,
             &mut self.runner(results),
         );
+
         if shows_causes(&findings.verdict, request.extent()) {
             self.explain(findings);
         }
@@ -273,23 +275,30 @@ impl PlayedSearch for SequenceBatch {
     }
 }
 
+/// Returns the line of the short report about a failed step. The verdict omits the hints of such
+/// steps, and omits the steps that only the cluster refuses.
+fn describe_failed_step(problem: &Problem) -> Option<String> {
+    if !matches!(problem, Problem::Line(_) | Problem::Fault(_)) {
+        return None;
+    }
+    match problem.severity() {
+        ProblemSeverity::Error => Some(format!("Hint: {}", problem.remedy()?)),
+        // The verdict names a step that no file has.
+        _ if problem.line() == Some(0) => None,
+        _ => Some(format!("Even without a failure, a step fails in {problem}")),
+    }
+}
+
 impl SearchReport for Findings {
     fn scope(&self) -> String {
-        // List failed steps here: the verdict omits their hints, and omits the steps that only the
-        // cluster refuses.
-        let steps = self
+        let mut lines: Vec<String> = self
             .problems
             .iter()
-            .filter(|it| matches!(it, Problem::Line(_) | Problem::Fault(_)));
-        let mut lines: Vec<String> = steps
-            .filter_map(|it| match it.severity() {
-                ProblemSeverity::Error => Some(format!("Hint: {}", it.remedy()?)),
-                // The verdict names a step that no file has.
-                _ if it.line() == Some(0) => None,
-                _ => Some(format!("Even without a failure, a step fails in {it}")),
-            })
+            .filter_map(describe_failed_step)
             .collect();
-        lines.extend(self.hold().then(|| self.bounds()));
+        if self.hold() {
+            lines.push(self.bounds());
+        }
         lines.push(
             "`--depth 2` tries updates, drains and power losses in a row instead.".to_owned(),
         );
@@ -305,35 +314,32 @@ impl SearchReport for Findings {
     }
 
     fn counterexamples(&self) -> Vec<(String, ParsedScenario)> {
-        let all = self.promises.iter().enumerate();
-        all.filter_map(|(index, it)| {
-            Some((
-                it.promise.to_string(),
-                self.kept(index, self.reported_failure_set(index))?,
-            ))
-        })
-        .collect()
+        self.promises
+            .iter()
+            .enumerate()
+            .filter_map(|(index, finding)| {
+                let scenario = self.kept(index, self.reported_failure_set(index))?;
+                Some((finding.promise.to_string(), scenario))
+            })
+            .collect()
     }
 }
 
 impl SearchReport for SequenceFindings {
     fn scope(&self) -> String {
-        self.covered()
-            + if self.verdict.passes
-                && self
-                    .operations
-                    .iter()
-                    .any(|it| it.kind == OperationKind::Outage && it.subject.contains('='))
-            {
-                ZONE_BOUND
-            } else {
-                ""
-            }
-            + if self.fault_count_max == 0 {
-                " Partitions, frozen engines and failing processes need `--faults 1`."
-            } else {
-                ""
-            }
+        let has_zone_outage = self
+            .operations
+            .iter()
+            .any(|it| it.kind == OperationKind::Outage && it.subject.contains('='));
+
+        let mut text = self.covered();
+        if self.verdict.passes && has_zone_outage {
+            text += ZONE_BOUND;
+        }
+        if self.fault_count_max == 0 {
+            text += " Partitions, frozen engines and failing processes need `--faults 1`.";
+        }
+        text
     }
 
     fn verdict(&self) -> &Verdict {
@@ -345,13 +351,13 @@ impl SearchReport for SequenceFindings {
     }
 
     fn counterexamples(&self) -> Vec<(String, ParsedScenario)> {
-        let all = self.requirements.iter().filter(|it| !it.is_outline);
-        all.filter_map(|it| {
-            Some((
-                it.requirement.to_string(),
-                it.counterexample.as_ref()?.kept.clone(),
-            ))
-        })
-        .collect()
+        self.requirements
+            .iter()
+            .filter(|finding| !finding.is_outline)
+            .filter_map(|finding| {
+                let scenario = finding.counterexample.as_ref()?.kept.clone();
+                Some((finding.requirement.to_string(), scenario))
+            })
+            .collect()
     }
 }

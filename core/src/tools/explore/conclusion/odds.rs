@@ -5,7 +5,9 @@ use super::chains::FindingOrigin;
 use crate::base::collections::{FlatMap, FlatSet};
 use crate::run::report::finding::SwarmFinding;
 use crate::run::report::verdict::{Odds, Verdict};
-use crate::tools::explore::scheduler::recipe::{RecipeKey, RecipeRunner, RunRecipe};
+use crate::tools::explore::scheduler::recipe::{
+    RecipeKey, RecipeRunner, RepetitionScope, RunRecipe,
+};
 
 /// Remembers the requirements that each recipe breaks with each successive seed. Several
 /// counterexamples often have the same recipe.
@@ -19,20 +21,31 @@ impl OddsMeter {
     pub(crate) fn odds(
         &mut self,
         runner: &mut dyn RecipeRunner,
-        (recipe, requirement): (&RunRecipe, usize),
+        recipe: &RunRecipe,
+        requirement: usize,
         run_count: usize,
         is_by_chance: bool,
     ) -> Option<Odds> {
-        let known = self.0.entry(recipe.key()).or_default();
+        let broken_by_seed = self.0.entry(recipe.key()).or_default();
         let is_certain = |odds: Odds| !is_by_chance && odds.broken == odds.runs;
+
         let mut odds = Odds { broken: 0, runs: 0 };
-        while odds.runs < run_count && !(is_certain(odds) && 3 * odds.runs > runner.repeat_count())
-        {
-            if known.len() == odds.runs {
-                let seed = runner.seed().wrapping_add(odds.runs as u64);
-                known.push(runner.repeat(recipe, seed, false).broken);
+        while odds.runs < run_count {
+            if is_certain(odds) && 3 * odds.runs > runner.repeat_count() {
+                return None;
             }
-            odds.broken += usize::from(known[odds.runs].contains(&requirement));
+
+            if broken_by_seed.len() == odds.runs {
+                let seed = runner.seed().wrapping_add(odds.runs as u64);
+                broken_by_seed.push(
+                    runner
+                        .repeat(recipe, seed, RepetitionScope::Requirements)
+                        .broken,
+                );
+            }
+            if broken_by_seed[odds.runs].contains(&requirement) {
+                odds.broken += 1;
+            }
             odds.runs += 1;
         }
         (odds.runs > 0 && !is_certain(odds)).then_some(odds)
@@ -46,24 +59,46 @@ pub(crate) fn note_slow_nodes(
     runner: &mut dyn RecipeRunner,
 ) {
     let runs = runner.repeat_count();
-    let marked = || origins.iter().filter(|it| it.reported.needs_slow_node);
-    let mut repeated = FlatSet::new();
-    for first in marked().filter(|it| runs > 0 && repeated.insert(it.run)) {
+    if runs == 0 {
+        return;
+    }
+
+    let with_slow_node = origins.iter().filter(|it| it.reported.needs_slow_node);
+    let mut repeated_runs = FlatSet::new();
+    for first in with_slow_node.clone() {
+        // The findings of one run share its repetitions.
+        if !repeated_runs.insert(first.run) {
+            continue;
+        }
         let Some(recipe) = first.recipe(runner) else {
             continue;
         };
-        let all = (0..runs as u64).map(|number| {
-            let seed = runner.seed().wrapping_add(number);
-            runner.repeat(&recipe, seed, true).findings
-        });
-        let all: Vec<Vec<SwarmFinding>> = all.collect();
-        for origin in marked().filter(|it| it.run == first.run) {
-            let has_it =
-                |seen: &&Vec<SwarmFinding>| seen.iter().any(|it| it.is_like(&origin.reported));
-            let broken = all.iter().filter(has_it).count();
+        let findings_by_seed = repeat_for_findings(runner, &recipe, runs);
+
+        for origin in with_slow_node.clone().filter(|it| it.run == first.run) {
+            let broken = findings_by_seed
+                .iter()
+                .filter(|findings| findings.iter().any(|it| it.is_like(&origin.reported)))
+                .count();
             for review in verdict.reviews(&|it| it.message == origin.reported.message) {
                 review.odds = Some(Odds { broken, runs });
             }
         }
     }
+}
+
+/// Returns the findings of a recipe with each of `count` successive seeds.
+fn repeat_for_findings(
+    runner: &mut dyn RecipeRunner,
+    recipe: &RunRecipe,
+    count: usize,
+) -> Vec<Vec<SwarmFinding>> {
+    (0..count as u64)
+        .map(|number| {
+            let seed = runner.seed().wrapping_add(number);
+            runner
+                .repeat(recipe, seed, RepetitionScope::Findings)
+                .findings
+        })
+        .collect()
 }

@@ -13,18 +13,19 @@ impl RunRecipe {
         if self.draw == RecipeDraw::Own {
             return self;
         }
-        let mut own = Self {
+
+        let mut written = Self {
             seed: runner.seed(),
             draw: RecipeDraw::Own,
             ..self.clone()
         };
-        if !runner.breaks(&own, requirement) {
-            own.choices = runner.choices(&self);
-            if self.draw == RecipeDraw::Random && !runner.breaks(&own, requirement) {
+        if !runner.breaks(&written, requirement) {
+            written.choices = runner.choices(&self);
+            if self.draw == RecipeDraw::Random && !runner.breaks(&written, requirement) {
                 return self;
             }
         }
-        own
+        written
     }
 
     /// Drops the failures, operations, ties and timings that the run does not need to break the
@@ -38,83 +39,122 @@ impl RunRecipe {
             let Some(shorter) = shorter else { break };
             self = shorter;
         }
-        self.choices = needed(self.choices.clone(), &mut |choices| {
-            runner.breaks(
-                &Self {
-                    choices: choices.to_vec(),
-                    ..self.clone()
-                },
-                requirement,
-            )
+
+        self.choices = needed_choices(self.choices.clone(), &mut |choices| {
+            let candidate = Self {
+                choices: choices.to_vec(),
+                ..self.clone()
+            };
+            runner.breaks(&candidate, requirement)
         });
         self
     }
 
     /// Returns every copy of this [`RunRecipe`] that lacks one failure or one operation.
     fn shorter(&self) -> impl Iterator<Item = Self> {
-        let without_fault = (0..self.faults.len()).map(|index| {
-            let mut recipe = self.clone();
-            recipe.faults.remove(index);
-            recipe
-        });
-        without_fault.chain((0..self.operations.len()).map(|index| {
-            let mut recipe = self.clone();
-            recipe.operations.remove(index);
-            for fault in recipe.faults.iter_mut().filter(|it| it.step > index) {
-                fault.moment.take_if(|_| fault.step == index + 1);
-                fault.step -= 1;
+        let without_fault = (0..self.faults.len()).map(|index| self.without_fault(index));
+        let without_operation =
+            (0..self.operations.len()).map(|index| self.without_operation(index));
+        without_fault.chain(without_operation)
+    }
+
+    fn without_fault(&self, index: usize) -> Self {
+        let mut recipe = self.clone();
+        recipe.faults.remove(index);
+        recipe
+    }
+
+    fn without_operation(&self, index: usize) -> Self {
+        let mut recipe = self.clone();
+        recipe.operations.remove(index);
+
+        for fault in recipe.faults.iter_mut().filter(|it| it.step > index) {
+            // A failure during the removed operation now strikes after the step before it.
+            if fault.step == index + 1 {
+                fault.moment = None;
             }
-            recipe
-        }))
+            fault.step -= 1;
+        }
+        recipe
     }
 }
 
 /// Drops each [`Choice`] without which `fails` stays true: all at once, then by kind, then in ever
 /// smaller groups.
-fn needed(mut choices: Vec<Choice>, fails: &mut dyn FnMut(&[Choice]) -> bool) -> Vec<Choice> {
-    let mut try_without = |choices: &mut Vec<Choice>,
-                           is_dropped: &dyn Fn(usize, &Choice) -> bool| {
-        let kept = choices
+fn needed_choices(choices: Vec<Choice>, fails: &mut dyn FnMut(&[Choice]) -> bool) -> Vec<Choice> {
+    let mut reducer = ChoiceReducer { choices, fails };
+    reducer.try_without(&|_, _| true);
+    reducer.drop_kinds();
+    reducer.drop_groups();
+    for index in 0..reducer.choices.len() {
+        reducer.shorten_order(index);
+    }
+    reducer.choices
+}
+
+struct ChoiceReducer<'f> {
+    choices: Vec<Choice>,
+    /// Whether the run breaks its requirement with some choices.
+    fails: &'f mut dyn FnMut(&[Choice]) -> bool,
+}
+
+impl ChoiceReducer<'_> {
+    /// Drops some choices if the run still fails without them. `is_dropped` gets each choice with
+    /// its index.
+    fn try_without(&mut self, is_dropped: &dyn Fn(usize, &Choice) -> bool) {
+        let kept: Vec<Choice> = self
+            .choices
             .iter()
             .enumerate()
-            .filter(|&(index, it)| !is_dropped(index, it));
-        let kept: Vec<Choice> = kept.map(|(_, it)| it.clone()).collect();
-        if kept.len() < choices.len() && fails(&kept) {
-            *choices = kept;
+            .filter(|&(index, choice)| !is_dropped(index, choice))
+            .map(|(_, choice)| choice.clone())
+            .collect();
+        if kept.len() < self.choices.len() && (self.fails)(&kept) {
+            self.choices = kept;
         }
-    };
-    try_without(&mut choices, &|_, _| true);
-    let kinds: FlatSet<ChoiceKind> = choices.iter().map(|it| it.kind).collect();
-    for kind in kinds.into_iter().rev() {
-        try_without(&mut choices, &|_, it| it.kind == kind);
     }
-    let mut size = choices.len().div_ceil(4);
-    while size > 0 {
-        let count = choices.len();
-        for first in (0..count).step_by(size).rev() {
-            try_without(&mut choices, &|index, _| {
-                (first..first + size).contains(&index)
-            });
+
+    fn drop_kinds(&mut self) {
+        let kinds: FlatSet<ChoiceKind> = self.choices.iter().map(|it| it.kind).collect();
+        for kind in kinds.into_iter().rev() {
+            self.try_without(&|_, choice| choice.kind == kind);
         }
-        // Dropping one choice can make a later one needless, so single choices are tried until none
-        // can be dropped.
-        size = (size / 2).max((choices.len() < count).into());
     }
-    // Shorten each fixed order of names to a prefix, because usually only the first few names
-    // matter.
-    for index in 0..choices.len() {
-        let ChoiceValue::Order(names) = choices[index].is.clone() else {
-            continue;
+
+    /// Tries to drop each quarter of the choices, then each eighth, and so on.
+    fn drop_groups(&mut self) {
+        let mut size = self.choices.len().div_ceil(4);
+        while size > 0 {
+            let count_before = self.choices.len();
+            for first in (0..count_before).step_by(size).rev() {
+                self.try_without(&|index, _| (first..first + size).contains(&index));
+            }
+
+            // Dropping one choice can make a later one needless, so single choices are tried until
+            // none can be dropped.
+            size /= 2;
+            if self.choices.len() < count_before {
+                size = size.max(1);
+            }
+        }
+    }
+
+    /// If the choice at `index` fixes an order of names, shortens that to a prefix. Usually only
+    /// the first few names matter.
+    fn shorten_order(&mut self, index: usize) {
+        let ChoiceValue::Order(names) = &self.choices[index].is else {
+            return;
         };
-        let lengths = std::iter::successors(Some(1), |it| Some(it + 1.max(it / 2)));
-        let mut shorter = lengths.take_while(|&it| it < names.len()).map(|length| {
-            let mut shorter = choices.clone();
+
+        let mut length = 1;
+        while length < names.len() {
+            let mut shorter = self.choices.clone();
             shorter[index].is = ChoiceValue::Order(names[..length].to_vec());
-            shorter
-        });
-        if let Some(shorter) = shorter.find(|it| fails(it)) {
-            choices = shorter;
+            if (self.fails)(&shorter) {
+                self.choices = shorter;
+                return;
+            }
+            length += (length / 2).max(1);
         }
     }
-    choices
 }

@@ -48,7 +48,8 @@ pub(crate) trait RemedySearch: Sync {
     /// as `requirement` breaks.
     fn search_again(
         &self,
-        changed: (&ParsedScenario, &RemedyChange),
+        scenario: &ParsedScenario,
+        change: &RemedyChange,
         requirement: Option<&Requirement>,
         go_on: GoOn<'_>,
     ) -> Result<(Verdict, Option<Coverage>), TrialFailure>;
@@ -56,8 +57,9 @@ pub(crate) trait RemedySearch: Sync {
     /// Returns the broken requirement for which `finding` is the main finding, the one that carries
     /// its ID.
     fn reported_as(&self, finding: &RatedFinding) -> Option<(usize, &MonitoredRequirement)> {
-        let mut broken = self.broken().into_iter();
-        broken.find(|it| it.1.requirement.is_reported_as(finding))
+        self.broken()
+            .into_iter()
+            .find(|(_, monitored)| monitored.requirement.is_reported_as(finding))
     }
 }
 
@@ -75,7 +77,7 @@ pub(crate) struct FindingTrials {
 
 impl FindingTrials {
     pub(crate) fn advice(&self) -> Option<&Advice> {
-        self.trials.found.as_ref().map(|it| &it.1)
+        self.trials.found.as_ref().map(|(_, advice)| advice)
     }
 }
 
@@ -86,37 +88,48 @@ pub(crate) fn try_remedies(
     search: &impl RemedySearch,
     request: &impl ReportRequest,
 ) -> Vec<FindingTrials> {
-    let verdict = search.verdict();
     let mut wanted: Vec<(RatedFinding, &dyn RemedyInput)> = Vec::new();
     if let Some(ReviewedInput(input)) = request.input() {
-        wanted.extend(
-            verdict
-                .findings_to_remedy()
-                .into_iter()
-                .map(|it| (it, input)),
-        );
-    }
-    if request.extent().has_details || request.input().is_none() {
-        let spent = verdict.certainty.map_or(0, |it| it.runs + it.random_runs);
-        let room = search.run_count_max() as u64 / spent.max(1);
-        for (_, monitored) in search.broken() {
-            let own = verdict.findings.iter().find(|it| {
-                monitored.requirement.is_reported_as(it)
-                    && it.place.is_none()
-                    && wanted.iter().all(|(known, _)| known.id != it.id)
-            });
-            let has_room = wanted.len() < WORST_COUNT || (wanted.len() as u64) < room;
-            wanted.extend(
-                own.filter(|_| has_room)
-                    .map(|it| (it.clone(), &ScenarioInput as _)),
-            );
+        for finding in search.verdict().findings_to_remedy() {
+            wanted.push((finding, input));
         }
     }
-    let all = request.each_remedy(wanted.len(), &|index, go_on| {
+    if request.extent().has_details || request.input().is_none() {
+        add_broken_requirements(search, &mut wanted);
+    }
+
+    let trials = request.each_remedy(wanted.len(), &|index, go_on| {
         let (finding, input) = &wanted[index];
         try_changes(search, *input, RemedyNeed::of(finding), go_on)
     });
-    all.into_iter().flatten().collect()
+    trials.into_iter().flatten().collect()
+}
+
+/// Adds the main finding of each broken requirement to the findings that get a remedy, as far as
+/// `--runs` has room for a search for each.
+fn add_broken_requirements(
+    search: &impl RemedySearch,
+    wanted: &mut Vec<(RatedFinding, &dyn RemedyInput)>,
+) {
+    let verdict = search.verdict();
+    let runs_per_search = verdict.certainty.map_or(0, |it| it.runs + it.random_runs);
+    let search_count_max = search.run_count_max() as u64 / runs_per_search.max(1);
+
+    for (_, monitored) in search.broken() {
+        let has_room = wanted.len() < WORST_COUNT || (wanted.len() as u64) < search_count_max;
+        if !has_room {
+            return;
+        }
+
+        let main_finding = verdict.findings.iter().find(|finding| {
+            monitored.requirement.is_reported_as(finding)
+                && finding.place.is_none()
+                && wanted.iter().all(|(other, _)| other.id != finding.id)
+        });
+        if let Some(finding) = main_finding {
+            wanted.push((finding.clone(), &ScenarioInput));
+        }
+    }
 }
 
 /// Tests the changes that may remove the finding in `need`. None if no change can be tested.
@@ -126,14 +139,15 @@ pub(crate) fn try_changes<'n>(
     mut need: RemedyNeed<'n>,
     go_on: GoOn<'_>,
 ) -> Option<FindingTrials> {
-    let (finding, broken) = (need.finding, search.reported_as(need.finding));
-    let (index, monitored) = broken.unzip();
+    let finding = need.finding;
+    let (index, monitored) = search.reported_as(finding).unzip();
     // An expectation that always fails is a mistake in the scenario, which `swarmlab run` explains.
     if finding.kind == FindingKind::Expected
         && index.is_some_and(|it| search.is_always_violated(it))
     {
         return None;
     }
+
     let (scenario, budget) = search.subject()?;
     let cluster = SearchedCluster::new(scenario, budget)?;
     let settled = &cluster.settled;
@@ -151,23 +165,28 @@ pub(crate) fn try_changes<'n>(
         before: settled.swarm(),
         verdict: search.verdict(),
     };
+
     let trials = unchanged.try_changes(&need, &mut |change, probe| {
         if let Some(kept) = &*kept {
-            cluster.replay(kept, (change, input), finding)?;
+            cluster.replay(kept, change, input, finding)?;
         }
+
         let changed = input
             .changed(scenario, change)
             .ok_or(TrialFailure::Rejected)?;
-        let settled = SettledCluster::of(&changed, &cluster.options)
+        let changed_cluster = SettledCluster::of(&changed, &cluster.options)
             .or(Err(TrialFailure::Rejected))?
             .simulation;
-        probe(&settled)?;
+        probe(&changed_cluster)?;
+
         let requirement = monitored.map(|it| &it.requirement);
-        let (mut verdict, own) = search.search_again((&changed, change), requirement, go_on)?;
-        coverage = own;
-        input.complete(&mut verdict, &changed, &settled);
+        let (mut verdict, new_coverage) =
+            search.search_again(&changed, change, requirement, go_on)?;
+        coverage = new_coverage;
+        input.complete(&mut verdict, &changed, &changed_cluster);
         Ok(verdict)
     });
+
     Some(FindingTrials {
         finding: finding.clone(),
         requirement: index,
@@ -186,27 +205,36 @@ pub(crate) fn play_trial<S: ListedSearch>(
     go_on: GoOn<'_>,
     rejection: fn(&S, usize) -> TrialFailure,
 ) -> Result<S::Findings, TrialFailure> {
-    let proceed = |search: &S, breaks: bool, number, count| {
-        if breaks {
-            return Err(rejection(search, number));
-        }
-        (go_on(number, count).then_some(())).ok_or(TrialFailure::Untried)
-    };
     let mut player = S::Player::default();
     while let Some(level) = search.level() {
-        let turns = level.clone().map(|number| {
+        let mut turns = Vec::new();
+        for number in level.clone() {
             let turn = search.play_level(&mut player, number);
-            let breaks = requirement.is_some_and(|it| S::turn_breaks(&turn, it));
-            proceed(&search, breaks, number, level.end).map(|()| turn)
-        });
-        search.add_level(turns.collect::<Result<_, _>>()?);
+            if requirement.is_some_and(|index| S::turn_breaks(&turn, index)) {
+                return Err(rejection(&search, number));
+            }
+            if !go_on(number, level.end) {
+                return Err(TrialFailure::Untried);
+            }
+            turns.push(turn);
+        }
+        search.add_level(turns);
     }
-    let results = (0..search.run_count()).map(|number| {
-        let result = (search.play(&mut player, number, None)).or(Err(TrialFailure::Rejected))?;
-        let breaks = S::broken(&result).any(|it| Some(it) == requirement);
-        proceed(&search, breaks, number, search.run_count()).map(|()| result)
-    });
-    Ok(search.evaluate(&results.collect::<Result<Vec<_>, _>>()?, Extent::BRIEF))
+
+    let mut results = Vec::new();
+    for number in 0..search.run_count() {
+        let result = search
+            .play(&mut player, number, None)
+            .or(Err(TrialFailure::Rejected))?;
+        if S::broken(&result).any(|index| Some(index) == requirement) {
+            return Err(rejection(&search, number));
+        }
+        if !go_on(number, search.run_count()) {
+            return Err(TrialFailure::Untried);
+        }
+        results.push(result);
+    }
+    Ok(search.evaluate(&results, Extent::BRIEF))
 }
 
 /// The scenario of a search, with its cluster after all steps have run and the swarm has settled.
@@ -237,23 +265,25 @@ impl<'s> SearchedCluster<'s> {
     fn replay(
         &self,
         kept: &ParsedScenario,
-        (change, input): (&RemedyChange, &dyn RemedyInput),
+        change: &RemedyChange,
+        input: &dyn RemedyInput,
         finding: &RatedFinding,
     ) -> Result<(), TrialFailure> {
         // The search repeats a forced update after its operations, which a counterexample cannot
         // express.
         if !matches!(change, RemedyChange::ForcedUpdate(_))
             && let Some(changed) = change.applied_to(kept)
-            && self.shows(&changed, finding, SimTime::ZERO)
+            && self.has_finding(&changed, finding, SimTime::ZERO)
         {
             return Err(TrialFailure::Rejected);
         }
+
         // Also test the change as a docker command on the running cluster. The other tests have the
         // change from the start, but here tasks are already placed, and may hold the room that the
         // change needs.
         if input.takes_settings()
             && let Some((typed, since)) = self.with_command(kept, change)
-            && self.shows(&typed, finding, since)
+            && self.has_finding(&typed, finding, since)
         {
             let why = "it helps a new cluster, but not the running one";
             return Err(TrialFailure::RejectedFor(why.to_owned()));
@@ -270,38 +300,42 @@ impl<'s> SearchedCluster<'s> {
         kept: &ParsedScenario,
         change: &RemedyChange,
     ) -> Option<(ParsedScenario, SimTime)> {
-        let is_own = |step: &Step| self.scenario.steps.contains(step);
-        let first = kept.steps.iter().position(|it| !is_own(it))?;
-        if change.service().is_none() || kept.steps[first..].iter().any(is_own) {
+        let is_user_step = |step: &Step| self.scenario.steps.contains(step);
+        let first_added = kept.steps.iter().position(|it| !is_user_step(it))?;
+        if change.service().is_none() || kept.steps[first_added..].iter().any(is_user_step) {
             return None;
         }
+
         let at = next_second(&self.settled);
-        let since = (at + PATIENCE_NS).max(kept.steps[first].at);
-        let delay_ns = since.since(kept.steps[first].at) + SECOND;
-        let mut typed = kept.edited(|it| {
-            for step in &mut it.steps[first..] {
+        let since = (at + PATIENCE_NS).max(kept.steps[first_added].at);
+        let delay_ns = since.since(kept.steps[first_added].at) + SECOND;
+        let mut typed = kept.edited(|scenario| {
+            for step in &mut scenario.steps[first_added..] {
                 step.at = step.at + delay_ns;
             }
-            for expectation in &mut it.expectations {
+            for expectation in &mut scenario.expectations {
                 if let When::Always { from, to } = &mut expectation.when {
-                    (*from, *to) = (since.max(*from), to.map(|to| to + delay_ns));
+                    *from = since.max(*from);
+                    *to = to.map(|to| to + delay_ns);
                 }
             }
-            it.until = it.until.map(|until| until + delay_ns);
+            scenario.until = scenario.until.map(|until| until + delay_ns);
         });
+
         change.make(&mut typed, at)?;
         Some((typed, since))
     }
 
     /// Whether running the counterexample `kept` still produces the finding from `since` on. Also
     /// true if `kept` cannot start.
-    fn shows(&self, kept: &ParsedScenario, finding: &RatedFinding, since: SimTime) -> bool {
+    fn has_finding(&self, kept: &ParsedScenario, finding: &RatedFinding, since: SimTime) -> bool {
         // Extend the run, because an operation may take longer with the remedy.
         let kept = kept.edited(|it| it.until = it.until.map(|until| until + PATIENCE_NS));
         let Ok(mut run) = Simulation::start(&kept, &self.options) else {
             return true;
         };
         let end = run.run_to_end();
+
         // Use the scenario's expectation only if the user wrote it. A built-in one has the counts
         // and times of the service before the remedy, so compare findings instead.
         if finding.kind == FindingKind::Expected {
@@ -310,12 +344,12 @@ impl<'s> SearchedCluster<'s> {
                 .iter()
                 .any(|it| it.outcome == ExpectationOutcome::Fails);
         }
-        let found = SwarmObserver::of(&run)
+        let findings = SwarmObserver::of(&run)
             .since(since)
             .after_waiting(end == End::Overtime)
             .findings();
-        found
+        findings
             .iter()
-            .any(|it| (it.kind, &it.subject) == (finding.kind, &finding.subject))
+            .any(|it| it.kind == finding.kind && it.subject == finding.subject)
     }
 }

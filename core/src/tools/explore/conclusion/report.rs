@@ -82,35 +82,102 @@ pub(crate) fn rare_item(titles: &[String]) -> Option<ListItem> {
     })
 }
 
+/// Adds a list with its heading, unless the list is empty.
+fn push_list(parts: &mut Vec<DocumentPart>, heading: Option<&str>, items: Vec<ListItem>) {
+    if items.is_empty() {
+        return;
+    }
+    if let Some(heading) = heading {
+        parts.push(DocumentPart::Heading(heading.to_owned()));
+    }
+    parts.push(DocumentPart::List(items));
+}
+
+fn test_case(name: &str, verdict: Rating, text: &str) -> TestCase {
+    TestCase {
+        name: name.to_owned(),
+        verdict,
+        text: text.to_owned(),
+        place: None,
+    }
+}
+
+/// The numbers of requirements that a headline states.
+struct RequirementCounts {
+    total: usize,
+    broken: usize,
+    untested: usize,
+}
+
+impl RequirementCounts {
+    fn new(results: &[RequirementResult<'_>]) -> Self {
+        let broken = results.iter().filter(|it| it.is_broken());
+        // A broken expectation that repeats a built-in requirement is listed once, so it counts
+        // once.
+        let repeated_count = broken
+            .clone()
+            .filter_map(|it| it.repeats)
+            .filter(|&built_in| results[built_in].is_broken())
+            .count();
+
+        Self {
+            total: results.len() - repeated_count,
+            broken: broken.count() - repeated_count,
+            untested: results.iter().filter(|it| !it.is_tested).count(),
+        }
+    }
+}
+
 impl RequirementResult<'_> {
     const fn is_broken(&self) -> bool {
         self.certainty.is_none()
+    }
+
+    fn to_test_case(&self, file: &str, verdict: &Verdict) -> TestCase {
+        let name = self.requirement.title().to_string();
+        let mut case = if self.is_broken() {
+            test_case(&name, Rating::Bad, &self.details.join("\n"))
+        } else if self.is_tested {
+            test_case(&name, Rating::Good, "")
+        } else if verdict.is_aborted() {
+            test_case(&name, Rating::Bad, "not tested")
+        } else {
+            test_case(&name, Rating::Warning, "not tested")
+        };
+
+        case.place = self.line.map(|line| FileLocation {
+            file: file.to_owned(),
+            line: Some(line),
+        });
+        case
     }
 }
 
 impl SearchSummary<'_> {
     /// Returns the report. `file` is the path of the scenario.
-    pub(crate) fn document(mut self, file: &str, extent: Extent) -> Document {
-        let section = |heading: Option<&str>, items: &mut Vec<ListItem>| {
-            let is_shown = !items.is_empty() && (heading.is_none() || extent.has_details);
-            let heading = heading.map(|it| DocumentPart::Heading(it.to_owned()));
-            let list = DocumentPart::List(std::mem::take(items));
-            heading.into_iter().chain([list]).filter(move |_| is_shown)
-        };
+    pub(crate) fn document(self, file: &str, extent: Extent) -> Document {
+        let headline = self.headline();
+        let cases = self.cases(file);
         let is_listed = |finding: &RatedFinding| {
             let mut broken = self.requirements.iter().filter(|it| it.is_broken());
             is_problem(finding) || broken.any(|it| it.requirement.is_violated_by(finding))
         };
-        let parts = section(None, &mut self.problems)
-            .chain(section(None, &mut self.violations))
-            .chain(section(Some("Causes in the worst runs"), &mut self.causes))
-            .chain(self.verdict.other_findings(is_listed, extent.has_details))
-            .chain(section(Some("What helps"), &mut self.remedies))
-            .chain(self.scope.drain(..).map(DocumentPart::Paragraph));
-        let parts = parts.collect();
+
+        let mut parts = Vec::new();
+        push_list(&mut parts, None, self.problems);
+        push_list(&mut parts, None, self.violations);
+        if extent.has_details {
+            push_list(&mut parts, Some("Causes in the worst runs"), self.causes);
+        }
+        parts.extend(self.verdict.other_findings(is_listed, extent.has_details));
+        if extent.has_details {
+            push_list(&mut parts, Some("What helps"), self.remedies);
+        }
+        parts.extend(self.scope.into_iter().map(DocumentPart::Paragraph));
+
         self.verdict.append_to(Document {
-            headline: self.headline(),
-            cases: self.cases(file),
+            headline,
+            cases,
             verdict: if self.verdict.has_notable_findings() {
                 Rating::Warning
             } else {
@@ -122,32 +189,27 @@ impl SearchSummary<'_> {
     }
 
     fn headline(&self) -> String {
-        let (results, verdict) = (&self.requirements, self.verdict);
-        let count = |is_meant: &dyn Fn(&RequirementResult<'_>) -> bool| {
-            results.iter().filter(|it| is_meant(it)).count()
-        };
-        // A broken expectation that repeats a built-in requirement is listed once, so it counts
-        // once.
-        let repeated = count(&|it| {
-            it.is_broken() && it.repeats.is_some_and(|other| results[other].is_broken())
-        });
-        let (broken, all) = (
-            count(&|it| it.is_broken()) - repeated,
-            results.len() - repeated,
-        );
-        let untested = count(&|it| !it.is_tested);
+        let verdict = self.verdict;
+        let RequirementCounts {
+            total,
+            broken,
+            untested,
+        } = RequirementCounts::new(&self.requirements);
         let decided = verdict
             .certainty
             .filter(|it| it.kind != CertaintyKind::NotDecided);
+
         let mut line = if self.is_interrupted {
-            format!("Interrupted: so far, {broken} of {all} requirements break")
-        } else if untested == all {
+            format!("Interrupted: so far, {broken} of {total} requirements break")
+        } else if untested == total {
             "No requirement was tested".to_owned()
         } else if broken > 0 {
-            format!("{broken} of {all} requirements break")
+            format!("{broken} of {total} requirements break")
         } else if untested > 0 && (verdict.passes || decided.is_none()) {
-            format!("{untested} of {all} requirements were not tested")
-        } else if let Some(certainty) = decided.filter(|_| verdict.passes) {
+            format!("{untested} of {total} requirements were not tested")
+        } else if verdict.passes
+            && let Some(certainty) = decided
+        {
             return if verdict.has_notable_findings() {
                 format!("There are other findings, but no requirement broke {certainty}")
             } else {
@@ -156,9 +218,12 @@ impl SearchSummary<'_> {
         } else {
             "The scenario has problems even without a failure or an operation".to_owned()
         };
+
+        // Add what the result rests on.
+        let have_others_held = broken + untested < total && (broken > 0 || verdict.passes);
         match decided {
             None => line.push_str(": not decided"),
-            Some(certainty) if broken + untested < all && (broken > 0 || verdict.passes) => {
+            Some(certainty) if have_others_held => {
                 line = format!("{line}; the others held {certainty}");
             }
             Some(certainty) if broken > 0 => {
@@ -178,46 +243,27 @@ impl SearchSummary<'_> {
     /// Returns a [`TestCase`] for each requirement, one if the search was interrupted, and one for
     /// what it has tried.
     fn cases(&self, file: &str) -> Vec<TestCase> {
-        let case = |name: String, verdict, text: String| TestCase {
-            name,
-            verdict,
-            text,
-            place: None,
-        };
-        let all = self.requirements.iter().map(|it| {
-            let (rating, text) = match it.certainty {
-                None => (Rating::Bad, it.details.join("\n")),
-                _ if it.is_tested => (Rating::Good, String::new()),
-                _ if self.verdict.is_aborted() => (Rating::Bad, "not tested".to_owned()),
-                _ => (Rating::Warning, "not tested".to_owned()),
-            };
-            TestCase {
-                place: it.line.map(|line| FileLocation {
-                    file: file.to_owned(),
-                    line: Some(line),
-                }),
-                ..case(it.requirement.title().to_string(), rating, text)
-            }
-        });
-        let interrupted = self.is_interrupted.then(|| {
-            case(
-                "the search is complete".to_owned(),
+        let mut cases: Vec<TestCase> = self
+            .requirements
+            .iter()
+            .map(|result| result.to_test_case(file, self.verdict))
+            .collect();
+
+        if self.is_interrupted {
+            cases.push(test_case(
+                "the search is complete",
                 Rating::Bad,
-                "it was interrupted".to_owned(),
-            )
-        });
-        let certainty = self.verdict.certainty.map(|it| match it.kind {
-            CertaintyKind::NotDecided => case(
-                "What holds is not decided".to_owned(),
-                Rating::Bad,
-                String::new(),
-            ),
-            _ => case(
-                format!("The search played {}", it.played()),
-                Rating::Good,
-                String::new(),
-            ),
-        });
-        all.chain(interrupted).chain(certainty).collect()
+                "it was interrupted",
+            ));
+        }
+        if let Some(certainty) = self.verdict.certainty {
+            cases.push(if certainty.kind == CertaintyKind::NotDecided {
+                test_case("What holds is not decided", Rating::Bad, "")
+            } else {
+                let name = format!("The search played {}", certainty.played());
+                test_case(&name, Rating::Good, "")
+            });
+        }
+        cases
     }
 }

@@ -26,7 +26,18 @@ pub struct CheckPlayer {
     /// Caches the requirements that a combination of faults violates with one fault removed, in so
     /// many draws. Many combinations share such a subset.
     broken_by_subset: FlatMap<(Case, usize), Vec<usize>>,
-    is_traced: bool,
+    recording: RunRecording,
+}
+
+/// What a run records, beyond what its requirements need.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum RunRecording {
+    #[default]
+    Nothing,
+    /// The trace, with the log of causes.
+    Trace,
+    /// The choices of ties and timing.
+    Choices,
 }
 
 /// The run without faults, paused just before the time `before`.
@@ -286,12 +297,7 @@ impl Check {
     }
 
     /// Starts the run of a recipe, without its faults.
-    pub(crate) fn start(
-        &self,
-        recipe: &RunRecipe,
-        is_traced: bool,
-        notes_choices: bool,
-    ) -> Simulation {
+    pub(crate) fn start(&self, recipe: &RunRecipe, recording: RunRecording) -> Simulation {
         let explorer = match (&recipe.draw, &self.draws) {
             (RecipeDraw::Directed(scripts), Some(draws)) => {
                 let tape = Tape::new(scripts[0].clone(), None);
@@ -302,8 +308,8 @@ impl Check {
 
         self.start_baseline(recipe.seed, explorer, |scenario, options| {
             recipe.apply_choices_to(scenario);
-            options.untraced = !is_traced;
-            options.notes_choices = notes_choices;
+            options.untraced = recording != RunRecording::Trace;
+            options.notes_choices = recording == RunRecording::Choices;
         })
     }
 
@@ -319,7 +325,7 @@ impl CheckPlayer {
     /// Returns a player whose runs log their causes.
     pub(crate) fn traced() -> Self {
         Self {
-            is_traced: true,
+            recording: RunRecording::Trace,
             ..Self::default()
         }
     }
@@ -578,7 +584,7 @@ impl CheckPlayer {
                 let recipe = RunRecipe::of_case(&Case::without_faults(seed), draw.clone());
                 BranchPoint {
                     before: at,
-                    run: Box::new(check.start(&recipe, self.is_traced, false)),
+                    run: Box::new(check.start(&recipe, self.recording)),
                     excused: cached.and_then(|it| it.excused),
                 }
             }

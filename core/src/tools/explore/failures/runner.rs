@@ -1,14 +1,14 @@
 //! Plays the [recipes](RunRecipe) of a check.
 
 use super::check::{Check, violations};
-use super::player::CheckPlayer;
+use super::player::{CheckPlayer, RunRecording};
 use crate::state::chance::{Choice, Tape};
 use crate::tools::explore::requirements::fault::Case;
 use crate::tools::explore::requirements::requirement::{Cost, Requirement};
 use crate::tools::explore::requirements::symmetry::counterpart;
 use crate::tools::explore::scheduler::draws::choices_of;
 use crate::tools::explore::scheduler::recipe::{
-    DrawVisitor, RecipeDraw, RecipeRunner, Repetition, RunRecipe,
+    DrawVisitor, RecipeDraw, RecipeRunner, Repetition, RepetitionScope, RunRecipe,
 };
 
 /// The [`RecipeRunner`] of a check.
@@ -130,7 +130,7 @@ impl RecipeRunner for CaseRunner<'_> {
     fn breaks(&mut self, recipe: &RunRecipe, requirement: usize) -> bool {
         let check = self.check;
         let case = recipe.case();
-        let mut run = check.start(recipe, false, false);
+        let mut run = check.start(recipe, RunRecording::Nothing);
         check.finish(&mut run, &case);
 
         let broken = violations(check, &case, &run);
@@ -139,7 +139,7 @@ impl RecipeRunner for CaseRunner<'_> {
 
     fn choices(&mut self, recipe: &RunRecipe) -> Vec<Choice> {
         let case = recipe.case();
-        let mut run = self.check.start(recipe, false, true);
+        let mut run = self.check.start(recipe, RunRecording::Choices);
 
         // The second script takes over at the first failure.
         if let RecipeDraw::Directed(scripts) = &recipe.draw
@@ -157,7 +157,7 @@ impl RecipeRunner for CaseRunner<'_> {
         choices_of(&run)
     }
 
-    fn repeat(&mut self, recipe: &RunRecipe, seed: u64, observes: bool) -> Repetition {
+    fn repeat(&mut self, recipe: &RunRecipe, seed: u64, scope: RepetitionScope) -> Repetition {
         let check = self.check;
         let case = self.equivalent_case(recipe, seed);
 
@@ -166,7 +166,7 @@ impl RecipeRunner for CaseRunner<'_> {
             .play_random(check, &case, case.first_at(), 0, &mut |played| {
                 let violations = played.violations(check);
                 repetition.broken = violations.into_iter().map(|(index, _)| index).collect();
-                if observes {
+                if scope == RepetitionScope::Findings {
                     repetition.findings = played.findings(check);
                 }
                 true

@@ -10,7 +10,7 @@ use crate::state::chance::{Choice, DrawScript, Tape};
 use crate::tools::explore::requirements::symmetry::counterpart;
 use crate::tools::explore::scheduler::draws::choices_of;
 use crate::tools::explore::scheduler::recipe::{
-    DrawVisitor, RecipeDraw, RecipeKey, RecipeRunner, Repetition, RunRecipe,
+    DrawVisitor, RecipeDraw, RecipeKey, RecipeRunner, Repetition, RepetitionScope, RunRecipe,
 };
 
 /// A shortened recipe is retried in one draw for so many repetitions that measure odds.
@@ -168,7 +168,7 @@ impl RecipeRunner for SequenceRunner<'_> {
         ended.map(|it| choices_of(&it.run)).unwrap_or_default()
     }
 
-    fn repeat(&mut self, recipe: &RunRecipe, seed: u64, observes: bool) -> Repetition {
+    fn repeat(&mut self, recipe: &RunRecipe, seed: u64, scope: RepetitionScope) -> Repetition {
         let space = self.space;
         let Some(symmetry) = &space.symmetry else {
             return Repetition::default();
@@ -202,7 +202,7 @@ impl RecipeRunner for SequenceRunner<'_> {
             broken: space.broken(&branch),
             findings: Vec::new(),
         };
-        if observes {
+        if scope == RepetitionScope::Findings {
             repetition.findings = space.findings(&branch).unwrap_or_default();
         }
         repetition

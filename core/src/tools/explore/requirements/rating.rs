@@ -79,7 +79,7 @@ fn rate_violation(
     cost: &Cost,
     observed: &[SwarmFinding],
 ) -> Vec<RatedFinding> {
-    let (word, kinds) = requirement.kinds();
+    let word = requirement.id_word();
     let former = former_severity(requirement, cost);
     let mut findings = observed
         .iter()
@@ -91,7 +91,8 @@ fn rate_violation(
         // not evaluate expectations, and a run may have been stopped, or stored by an earlier
         // version.
         let message = finding::violated(requirement.title(), cost.message.clone());
-        let mut created = SwarmFinding::new(kinds[0], requirement.subject(), message).rated(former);
+        let kind = requirement.finding_kinds()[0];
+        let mut created = SwarmFinding::new(kind, requirement.subject(), message).rated(former);
         created.remedy.clone_from(&cost.remedy);
         created
     });

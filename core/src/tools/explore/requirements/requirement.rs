@@ -500,7 +500,7 @@ impl MonitoredRequirement {
         let troubles = SwarmObserver::of(run).after_waiting(true).troubles(service);
         let is_broken = troubles
             .iter()
-            .any(|trouble| self.requirement.kinds().1.contains(&trouble.kind));
+            .any(|trouble| self.requirement.finding_kinds().contains(&trouble.kind));
         is_broken.then(|| Cost::new(0, message::update_state(&state.to_string()), None))
     }
 
@@ -673,53 +673,59 @@ impl Requirement {
         }
     }
 
-    /// Returns the word that stands for the requirement in finding IDs, and the kinds of findings
-    /// that violate it.
-    pub(crate) const fn kinds(&self) -> (&'static str, &'static [FindingKind]) {
+    /// Returns the word that stands for the requirement in finding IDs.
+    pub(crate) const fn id_word(&self) -> &'static str {
+        match self {
+            Self::Expected { .. } => "expected",
+            Self::Served { .. } => "served",
+            Self::Alone { .. } => "alone",
+            Self::Recovers { .. } => "recovers",
+            Self::Updated { .. } => "updated",
+            Self::Answered { .. } => "answered",
+            Self::KeepsData { .. } => "data-left-behind",
+        }
+    }
+
+    /// Returns the kinds of findings that violate the requirement, the main one first.
+    pub(crate) const fn finding_kinds(&self) -> &'static [FindingKind] {
         use FindingKind as Kind;
         match self {
-            Self::Expected { .. } => ("expected", &[Kind::Expected]),
-            Self::Served { .. } => ("served", &[Kind::Outage, Kind::Loop]),
-            Self::Alone { .. } => ("alone", &[Kind::RunsTwice, Kind::TwoWriters]),
-            Self::Recovers { .. } => (
-                "recovers",
-                &[
-                    Kind::Short,
-                    Kind::RestartsUsedUp,
-                    Kind::Loop,
-                    Kind::UpdateStuck,
-                ],
-            ),
-            Self::Updated { .. } => (
-                "updated",
-                &[Kind::UpdatePaused, Kind::UpdateStuck, Kind::RolledBack],
-            ),
-            Self::Answered { .. } => ("answered", &[Kind::Requests]),
-            Self::KeepsData { .. } => ("data-left-behind", &[Kind::DataLeftBehind]),
+            Self::Expected { .. } => &[Kind::Expected],
+            Self::Served { .. } => &[Kind::Outage, Kind::Loop],
+            Self::Alone { .. } => &[Kind::RunsTwice, Kind::TwoWriters],
+            Self::Recovers { .. } => &[
+                Kind::Short,
+                Kind::RestartsUsedUp,
+                Kind::Loop,
+                Kind::UpdateStuck,
+            ],
+            Self::Updated { .. } => &[Kind::UpdatePaused, Kind::UpdateStuck, Kind::RolledBack],
+            Self::Answered { .. } => &[Kind::Requests],
+            Self::KeepsData { .. } => &[Kind::DataLeftBehind],
         }
     }
 
     /// Whether a finding is the reason why the requirement is violated.
     pub(crate) fn is_violated_by(&self, finding: &RatedFinding) -> bool {
-        self.kinds().1.contains(&finding.kind) && finding.subject.name == self.subject()
+        self.finding_kinds().contains(&finding.kind) && finding.subject.name == self.subject()
     }
 
     /// Whether a finding of a run is of a kind that violates the requirement, and is about the same
     /// service, client or expectation.
     pub(crate) fn is_about(&self, finding: &SwarmFinding) -> bool {
-        self.kinds().1.contains(&finding.kind) && finding.subject.name == self.subject()
+        self.finding_kinds().contains(&finding.kind) && finding.subject.name == self.subject()
     }
 
     /// Whether a finding is the main one for this requirement, and carries the requirement's ID.
     /// The requirement holds once that finding is gone. Removing another finding that violates the
     /// requirement may not be enough.
     pub(crate) fn is_reported_as(&self, finding: &RatedFinding) -> bool {
-        self.is_violated_by(finding) && finding.requirement_word == Some(self.kinds().0)
+        self.is_violated_by(finding) && finding.requirement_word == Some(self.id_word())
     }
 
     /// What helps if the requirement is violated.
     pub fn remedy(&self) -> Option<Message> {
-        self.kinds().1[0].remedy()
+        self.finding_kinds()[0].remedy()
     }
 }
 

@@ -33,9 +33,9 @@ pub(crate) fn exempts_requirement(requirement: &Requirement, run: &Simulation) -
 pub(crate) fn requirement_word(kind: FindingKind) -> Option<&'static str> {
     WAIVED
         .iter()
-        .map(|requirement_for| requirement_for(String::new()).kinds())
-        .find(|(_, kinds)| kinds.contains(&kind))
-        .map(|(word, _)| word)
+        .map(|requirement_for| requirement_for(String::new()))
+        .find(|requirement| requirement.finding_kinds().contains(&kind))
+        .map(|requirement| requirement.id_word())
 }
 
 /// Marks the findings of a run whose requirements are lifted in it.

@@ -53,6 +53,15 @@ pub(crate) type RecipeKey = (u64, Vec<usize>, Vec<BranchFault>, RecipeDraw, Vec<
 pub(crate) type DrawVisitor<'v> =
     &'v mut dyn FnMut(&Simulation, Vec<SwarmFinding>, RunRecipe) -> bool;
 
+/// What a [`Repetition`] has to show.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum RepetitionScope {
+    /// Only the broken requirements.
+    Requirements,
+    /// The broken requirements and the findings.
+    Findings,
+}
+
 /// What a repetition of a [`RunRecipe`] has shown.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Repetition {
@@ -82,7 +91,7 @@ pub(crate) trait RecipeRunner {
 
     /// Plays the operations and failures of a recipe with another seed, at the odds of a real
     /// swarm. If that seed gives the tasks of a node to an equal one, that node takes its place.
-    fn repeat(&mut self, recipe: &RunRecipe, seed: u64, observes: bool) -> Repetition;
+    fn repeat(&mut self, recipe: &RunRecipe, seed: u64, scope: RepetitionScope) -> Repetition;
 
     /// Returns the shortened [`RunRecipe`] if it still breaks the requirement. An implementation
     /// may try other ties and timings to make it break, and return the recipe with those.

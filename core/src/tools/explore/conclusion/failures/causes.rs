@@ -1,6 +1,9 @@
 //! Groups the findings of `check` by the node, zone or process that fails, the worst first.
 
+use std::cmp::Reverse;
+
 use super::findings::{Findings, Way};
+use super::odds::FailureSetIndex;
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::tools::explore::requirements::fault::{Kind, Mishap, Target};
 use crate::tools::explore::requirements::requirement::{Cost, Requirement};
@@ -20,10 +23,10 @@ pub(crate) enum FailingPart<'f> {
 
 impl<'f> FailingPart<'f> {
     fn of(way: &'f Way) -> Self {
+        let is_in_a_row =
+            matches!(&way.worst.faults[..], [first, second] if first.until_ns < second.at_ns);
         match &way.mishaps[..] {
-            [first, second] if matches!(&way.worst.faults[..], [a, b] if a.until_ns < b.at_ns) => {
-                Self::InARow(first, second)
-            }
+            [first, second] if is_in_a_row => Self::InARow(first, second),
             [] => Self::Nothing,
             [failure] => match failure.kind.target() {
                 Target::Node => Self::Node(&failure.subject),
@@ -38,17 +41,29 @@ impl<'f> FailingPart<'f> {
 /// The worst effect that the failure of one node, zone or process has on one requirement.
 pub(crate) struct FaultEffect<'f> {
     pub(crate) requirement: &'f Requirement,
-    /// The index of the requirement, and the index of the [`Way`] that has the worst case.
-    pub(crate) worst: (usize, usize),
+    /// The requirement and the [`Way`] that has the worst case.
+    pub(crate) worst: FailureSetIndex,
     pub(crate) cost: &'f Cost,
     pub(crate) kinds: FlatSet<Kind>,
 }
 
 impl<'f> FaultEffect<'f> {
     fn add(&mut self, index: usize, way: &'f Way) {
-        self.kinds.extend(way.mishaps.iter().map(|one| one.kind));
+        self.kinds
+            .extend(way.mishaps.iter().map(|failure| failure.kind));
         if way.cost.size > self.cost.size {
-            (self.cost, self.worst.1) = (&way.cost, index);
+            self.cost = &way.cost;
+            self.worst.way = index;
+        }
+    }
+
+    const fn is_permanent(&self) -> bool {
+        match self.requirement {
+            Requirement::Recovers { .. }
+            | Requirement::Updated { .. }
+            | Requirement::KeepsData { .. } => true,
+            Requirement::Expected { .. } => self.cost.size == 0,
+            _ => false,
         }
     }
 }
@@ -59,63 +74,81 @@ pub(crate) struct EffectGroup<'f> {
     pub(crate) effects: Vec<FaultEffect<'f>>,
 }
 
-impl EffectGroup<'_> {
-    /// Returns a sort key that is greater for worse groups. Violations without any failure weigh
-    /// most, then permanent effects, then the total duration of the effects.
-    fn harm(&self) -> (bool, usize, u64, usize) {
-        let is_lasting = |effect: &&FaultEffect<'_>| match effect.requirement {
-            Requirement::Recovers { .. }
-            | Requirement::Updated { .. }
-            | Requirement::KeepsData { .. } => true,
-            Requirement::Expected { .. } => effect.cost.size == 0,
-            _ => false,
-        };
-        let lasting = self.effects.iter().filter(is_lasting).count();
-        let durations = self
+/// A sort key that is greater for a worse [`EffectGroup`]. The fields are in order of weight.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct EffectGroupHarm {
+    needs_no_failure: bool,
+    permanent_count: usize,
+    duration_ns: u64,
+    effect_count: usize,
+}
+
+impl<'f> EffectGroup<'f> {
+    /// Creates a group from the effect on each requirement, by the requirement's index. Leaves out
+    /// an expectation that repeats a built-in requirement of the group.
+    fn new(
+        cause: FailingPart<'f>,
+        effects: FlatMap<usize, FaultEffect<'f>>,
+        findings: &Findings,
+    ) -> Self {
+        let broken: FlatSet<usize> = effects.keys().copied().collect();
+        let mut effects: Vec<FaultEffect<'f>> = effects.into_values().collect();
+        effects.retain(|effect| {
+            let built_in = findings.repeated_by(effect.worst.requirement);
+            built_in.is_none_or(|index| !broken.contains(&index))
+        });
+
+        effects.order_by_key(|effect| {
+            let loses_data = matches!(effect.requirement, Requirement::KeepsData { .. });
+            Reverse((loses_data, effect.cost.size))
+        });
+        Self { cause, effects }
+    }
+
+    fn harm(&self) -> EffectGroupHarm {
+        // The size of an effect on a client is a number of requests.
+        let with_duration = self
             .effects
             .iter()
             .filter(|effect| !matches!(effect.requirement, Requirement::Answered { .. }));
-        let sum_ns = durations.map(|effect| effect.cost.size).sum();
-        let is_baseline = self.cause == FailingPart::Nothing;
-        (is_baseline, lasting, sum_ns, self.effects.len())
+        EffectGroupHarm {
+            needs_no_failure: self.cause == FailingPart::Nothing,
+            permanent_count: self.effects.iter().filter(|it| it.is_permanent()).count(),
+            duration_ns: with_duration.map(|effect| effect.cost.size).sum(),
+            effect_count: self.effects.len(),
+        }
     }
 }
 
 /// Groups the violated requirements by the part of the cluster that fails, the worst group first.
 pub(crate) fn groups(findings: &Findings) -> Vec<EffectGroup<'_>> {
-    let mut groups: FlatMap<FailingPart<'_>, FlatMap<usize, FaultEffect<'_>>> = FlatMap::new();
-    for (number, finding) in findings.promises.iter().enumerate() {
+    let mut by_part: FlatMap<FailingPart<'_>, FlatMap<usize, FaultEffect<'_>>> = FlatMap::new();
+    for (requirement, finding) in findings.promises.iter().enumerate() {
         // If the requirement is violated even without a failure, no failure is blamed for it.
         let is_baseline = finding.ways.iter().any(|way| way.mishaps.is_empty());
-        let ways = finding.ways.iter().enumerate();
-        for (index, way) in ways.filter(|(_, way)| !is_baseline || way.mishaps.is_empty()) {
-            let effects = groups.entry(FailingPart::of(way)).or_default();
-            let effect = effects.entry(number).or_insert_with(|| FaultEffect {
+        for (index, way) in finding.ways.iter().enumerate() {
+            if is_baseline && !way.mishaps.is_empty() {
+                continue;
+            }
+
+            let effects = by_part.entry(FailingPart::of(way)).or_default();
+            let effect = effects.entry(requirement).or_insert_with(|| FaultEffect {
                 requirement: &finding.promise,
                 cost: &way.cost,
-                worst: (number, index),
+                worst: FailureSetIndex {
+                    requirement,
+                    way: index,
+                },
                 kinds: FlatSet::new(),
             });
             effect.add(index, way);
         }
     }
-    let groups = groups.into_iter().map(|(cause, effects)| {
-        let is_shown = |number: &usize| {
-            let twin = findings.repeated_by(*number);
-            !twin.is_some_and(|it| effects.contains_key(&it))
-        };
-        let shown: FlatSet<usize> = effects.keys().copied().filter(is_shown).collect();
-        let effects = effects
-            .into_values()
-            .filter(|it| shown.contains(&it.worst.0));
-        let mut effects: Vec<FaultEffect<'_>> = effects.collect();
-        effects.order_by_key(|it| {
-            let keeps_data = matches!(it.requirement, Requirement::KeepsData { .. });
-            std::cmp::Reverse((keeps_data, it.cost.size))
-        });
-        EffectGroup { cause, effects }
-    });
-    let mut groups: Vec<EffectGroup<'_>> = groups.collect();
-    groups.order_by(|a, b| b.harm().cmp(&a.harm()));
+
+    let mut groups: Vec<EffectGroup<'_>> = by_part
+        .into_iter()
+        .map(|(cause, effects)| EffectGroup::new(cause, effects, findings))
+        .collect();
+    groups.order_by_key(|group| Reverse(group.harm()));
     groups
 }

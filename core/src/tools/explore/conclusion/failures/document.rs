@@ -17,6 +17,9 @@ use crate::tools::explore::conclusion::report::{
 use crate::tools::explore::requirements::fault::{Kind, Mishap};
 use crate::tools::explore::requirements::requirement::Requirement;
 
+/// A chain of causes takes about as many lines as this many failures, so a report shows fewer.
+const FAILURES_PER_CHAIN: usize = 3;
+
 impl FailingPart<'_> {
     fn text(self) -> String {
         match self {
@@ -36,7 +39,8 @@ impl FailingPart<'_> {
 impl FaultEffect<'_> {
     /// Says what happens to the subject of the requirement.
     fn text(&self) -> String {
-        let (lasting, cost) = (|| format_duration(briefly(self.cost.size)), &self.cost.text);
+        let lasting = || format_duration(briefly(self.cost.size));
+        let cost = &self.cost.text;
         match self.requirement {
             Requirement::Served { service } => format!("{service} is down for {}", lasting()),
             Requirement::Alone { service } => format!("{service} runs twice for {}", lasting()),
@@ -70,38 +74,40 @@ fn heading(requirement: &Requirement) -> String {
 impl EffectGroup<'_> {
     /// A line for each kind of effect, with the kinds of faults that cause it.
     fn details(&self, findings: &Findings) -> Vec<String> {
-        let mut lines = Vec::new();
-        let mut kinds_of_effects: Vec<String> = Vec::new();
+        let mut headings: Vec<String> = Vec::new();
         for effect in &self.effects {
             let heading = heading(effect.requirement);
-            if !kinds_of_effects.contains(&heading) {
-                kinds_of_effects.push(heading);
+            if !headings.contains(&heading) {
+                headings.push(heading);
             }
         }
-        for kind in kinds_of_effects {
-            let alike = self
-                .effects
-                .iter()
-                .filter(|effect| heading(effect.requirement) == kind);
-            let texts: Vec<String> = alike
-                .clone()
-                .map(|effect| {
-                    let odds = findings
-                        .odds_of(effect.worst)
-                        .map(|it| format!(" ({it})"))
-                        .unwrap_or_default();
-                    format!("{}{odds}", effect.text())
-                })
-                .collect();
-            let kinds: FlatSet<Kind> = alike.flat_map(|effect| &effect.kinds).copied().collect();
-            let mut line = listed(&texts);
-            if matches!(self.cause, FailingPart::Node(_)) {
-                let kinds: Vec<&str> = kinds.iter().map(|kind| kind.as_str()).collect();
-                let _ = write!(line, " [{}]", kinds.join(", "));
+        headings
+            .iter()
+            .map(|harm| self.describe_effects(harm, findings))
+            .collect()
+    }
+
+    /// Lists the effects whose [`heading`] is `harm` on one line.
+    fn describe_effects(&self, harm: &str, findings: &Findings) -> String {
+        let mut texts = Vec::new();
+        let mut fault_kinds = FlatSet::<Kind>::new();
+        for effect in &self.effects {
+            if heading(effect.requirement) != harm {
+                continue;
             }
-            lines.push(line);
+            texts.push(match findings.odds_of(effect.worst) {
+                Some(odds) => format!("{} ({odds})", effect.text()),
+                None => effect.text(),
+            });
+            fault_kinds.extend(&effect.kinds);
         }
-        lines
+
+        let mut line = listed(&texts);
+        if matches!(self.cause, FailingPart::Node(_)) {
+            let names: Vec<&str> = fault_kinds.iter().map(|kind| kind.as_str()).collect();
+            let _ = write!(line, " [{}]", names.join(", "));
+        }
+        line
     }
 }
 
@@ -122,6 +128,7 @@ fn take_rare(
     if extent != Extent::SHORT || groups.iter().flat_map(|it| &it.effects).all(is_rare) {
         return rare;
     }
+
     for group in &mut *groups {
         for effect in group.effects.extract_if(.., |it| is_rare(it)) {
             let title = format!("`{}`", effect.requirement.title());
@@ -137,19 +144,22 @@ fn take_rare(
 /// Returns the effects that a document of this [`Extent`] may list by name. The document only
 /// counts the other effects.
 pub(crate) fn named_effects(findings: &Findings, extent: Extent) -> FlatSet<FailureSetIndex> {
-    let (mut groups, mut named) = (groups(findings), FlatSet::new());
-    groups.truncate(if extent.has_details {
-        extent.failure_count_max
-    } else {
-        0
-    });
+    if !extent.has_details {
+        return FlatSet::new();
+    }
+    let mut groups = groups(findings);
+    groups.truncate(extent.failure_count_max);
     take_rare(&mut groups, findings, extent);
+
+    let mut named = FlatSet::new();
     for group in groups {
         let mut counts = FlatMap::<String, usize>::new();
         for effect in group.effects {
             let count = counts.entry(heading(effect.requirement)).or_default();
             *count += 1;
-            named.extend((*count <= NAME_COUNT_MAX).then_some(effect.worst));
+            if *count <= NAME_COUNT_MAX {
+                named.insert(effect.worst);
+            }
         }
     }
     named
@@ -158,48 +168,33 @@ pub(crate) fn named_effects(findings: &Findings, extent: Extent) -> FlatSet<Fail
 /// Lists the failures with their effects.
 fn failures(findings: &Findings, extent: Extent) -> Vec<ListItem> {
     let mut groups = groups(findings);
-    let left = groups.len().saturating_sub(extent.failure_count_max);
+    let omitted_count = groups.len().saturating_sub(extent.failure_count_max);
     groups.truncate(extent.failure_count_max);
     let rare = take_rare(&mut groups, findings, extent);
-    let items = groups.iter().map(|group| {
-        let details = if extent.has_details {
-            group.details(findings)
-        } else {
-            Vec::new()
-        };
-        ListItem::judged(Rating::Bad, group.cause.text()).with(details)
-    });
-    let plural = if left == 1 { "" } else { "s" };
-    let more = (left > 0)
-        .then(|| ListItem::new(format!("and {left} more failure{plural} with less effect")));
-    items.chain(rare_item(&rare)).chain(more).collect()
+
+    let mut items = Vec::new();
+    for group in &groups {
+        let mut item = ListItem::judged(Rating::Bad, group.cause.text());
+        if extent.has_details {
+            item = item.with(group.details(findings));
+        }
+        items.push(item);
+    }
+
+    items.extend(rare_item(&rare));
+    if omitted_count > 0 {
+        let plural = if omitted_count == 1 { "" } else { "s" };
+        items.push(ListItem::new(format!(
+            "and {omitted_count} more failure{plural} with less effect"
+        )));
+    }
+    items
 }
 
 /// The findings as a document. `file` is the path of the scenario.
 pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
-    let mut scope = Vec::from_iter(extent.has_details.then(|| tried(findings)));
-    if findings.runs.len() == 2 && (extent.has_details || findings.hold()) {
-        scope.push(
-            "Only single failures were tried. `--depth 2` also tries one operation after another."
-                .to_owned(),
-        );
-    }
-    let requirements = findings
-        .promises
-        .iter()
-        .enumerate()
-        .map(|(index, it)| RequirementResult {
-            requirement: &it.promise,
-            is_tested: it.is_tested,
-            certainty: findings.certainties[index],
-            repeats: findings.repeated_by(index),
-            line: findings.line_of(&it.promise),
-            details: it
-                .rows()
-                .iter()
-                .map(|row| format!("{}: {} ({})", row.what, row.cost, row.when))
-                .collect(),
-        });
+    let requirements =
+        (0..findings.promises.len()).map(|index| requirement_result(findings, index));
     let summary = SearchSummary {
         title: match findings.title() {
             Some(title) => format!("{title}: what breaks if something fails"),
@@ -212,29 +207,65 @@ pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
         violations: failures(findings, extent),
         causes: chains(findings, extent),
         remedies: remedies(findings),
-        scope,
+        scope: scope(findings, extent),
     };
     summary.document(file, extent)
 }
 
+fn requirement_result(findings: &Findings, index: usize) -> RequirementResult<'_> {
+    let finding = &findings.promises[index];
+    let details = finding
+        .rows()
+        .into_iter()
+        .map(|row| format!("{}: {} ({})", row.what, row.cost, row.when));
+    RequirementResult {
+        requirement: &finding.promise,
+        is_tested: finding.is_tested,
+        certainty: findings.certainties[index],
+        repeats: findings.repeated_by(index),
+        line: findings.line_of(&finding.promise),
+        details: details.collect(),
+    }
+}
+
+/// Returns the paragraphs that say what the check has tried.
+fn scope(findings: &Findings, extent: Extent) -> Vec<String> {
+    let mut paragraphs = Vec::new();
+    if extent.has_details {
+        paragraphs.push(tried(findings));
+    }
+
+    // `runs` has an entry for each number of faults, beginning with none.
+    let has_only_single_failures = findings.runs.len() == 2;
+    if has_only_single_failures && (extent.has_details || findings.hold()) {
+        paragraphs.push(
+            "Only single failures were tried. `--depth 2` also tries one operation after another."
+                .to_owned(),
+        );
+    }
+    paragraphs
+}
+
 /// Lists the counterexamples and the chains of causes of the findings that violate a requirement.
 fn chains(findings: &Findings, extent: Extent) -> Vec<ListItem> {
-    let all = findings.verdict.findings.iter();
-    let all = all.filter(|it| is_problem(it) || findings.violated_by(it).is_some());
+    let failing = findings
+        .verdict
+        .findings
+        .iter()
+        .filter(|it| is_problem(it) || findings.violated_by(it).is_some());
 
     let mut items = Vec::new();
-    for finding in all.clone() {
+    for finding in failing.clone() {
         let lines = finding.counterexample_lines();
         if !lines.is_empty() {
             items.push(ListItem::new(format!("{}.", finding.text)).with(lines));
         }
     }
 
-    for chain in all.filter_map(|it| it.cause.as_ref()) {
+    let count_max = extent.failure_count_max.div_ceil(FAILURES_PER_CHAIN);
+    for chain in failing.filter_map(|it| it.cause.as_ref()) {
         let item = ListItem::new(format!("{}.", chain.message)).with(chain.part_lines());
-        // Show a third as many chains of causes as failures, because each takes about three times
-        // as many lines.
-        if !items.contains(&item) && items.len() < extent.failure_count_max.div_ceil(3) {
+        if !items.contains(&item) && items.len() < count_max {
             items.push(item);
         }
     }
@@ -248,10 +279,14 @@ fn problems(findings: &Findings, extent: Extent) -> Vec<ListItem> {
             ProblemSeverity::Error => Rating::Bad,
             ProblemSeverity::Warning | ProblemSeverity::Expected => Rating::Warning,
         };
+        let item = ListItem::judged(verdict, problem.to_string());
+        if !extent.has_details {
+            return item;
+        }
+
+        let why = problem.why().map(|why| why.trim_end().to_owned());
         let remedy = problem.remedy().map(|remedy| format!("→ {remedy}"));
-        let details = problem.why().map(|why| why.trim_end().to_owned());
-        let details = details.into_iter().chain(remedy);
-        ListItem::judged(verdict, problem.to_string()).with(details.filter(|_| extent.has_details))
+        item.with(why.into_iter().chain(remedy))
     });
     problems.collect()
 }
@@ -275,16 +310,16 @@ fn tried(findings: &Findings) -> String {
 /// the kind of violation that it is for.
 fn remedies(findings: &Findings) -> Vec<ListItem> {
     let mut items: Vec<ListItem> = Vec::new();
-    for (index, finding) in findings
-        .promises
-        .iter()
-        .enumerate()
-        .filter(|it| !it.1.ways.is_empty())
-    {
+    for (index, finding) in findings.promises.iter().enumerate() {
+        if finding.ways.is_empty() {
+            continue;
+        }
+
         let tested = findings.remedies.iter().find(|it| it.promise == index);
         if let Some(tested) = tested {
             items.push(ListItem::new(finding.promise.violation()).with(tested.lines()));
         }
+
         if let Some(remedy) = findings.untested_remedy(index) {
             let item = ListItem::new(match &finding.promise {
                 Requirement::Expected { .. } => remedy.to_string(),

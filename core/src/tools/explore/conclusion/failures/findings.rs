@@ -110,22 +110,21 @@ pub struct Way {
 
 /// Returns the worst finding of each kind and subject over all runs, with the failures that led to
 /// it.
-fn worst_findings(check: &Check, verdicts: &[CaseResult]) -> Vec<FindingOrigin> {
-    let runs: Vec<_> = verdicts
+fn worst_findings(check: &Check, results: &[CaseResult]) -> Vec<FindingOrigin> {
+    let runs: Vec<_> = results
         .iter()
         .map(|it| it.findings.as_deref().unwrap_or_default())
         .collect();
     let rank = |run: usize, finding: &SwarmFinding| {
-        let is_meant = |it: usize| {
-            let monitored = check.requirements.get(it);
+        let is_relevant = |requirement: usize| {
+            let monitored = check.requirements.get(requirement);
             monitored.is_some_and(|it| it.requirement.is_about(finding))
         };
         let case = &check.cases[run];
-        (
-            case.faults.len(),
-            CaseRarity::of(check, case, &verdicts[run], &is_meant),
-        )
+        let rarity = CaseRarity::of(check, case, &results[run], &is_relevant);
+        (case.faults.len(), rarity)
     };
+
     FindingOrigin::worst_of(&runs, &rank, &|run, observed| {
         let faults = check.cases[run].faults.iter().map(|it| it.mishap.message());
         match joined(faults, message::failures) {
@@ -148,27 +147,28 @@ struct CaseRarity {
 }
 
 impl CaseRarity {
-    /// Rates how unlikely a [`Case`] is to break the requirements whose indexes `is_meant` accepts.
+    /// Rates how unlikely a [`Case`] is to break the requirements whose indexes `is_relevant` accepts.
     /// If the check does not vary ties and timing, all cases get the same rating.
     fn of(
         check: &Check,
         case: &Case,
         result: &CaseResult,
-        is_meant: &dyn Fn(usize) -> bool,
+        is_relevant: &dyn Fn(usize) -> bool,
     ) -> Self {
+        let Some(draws) = &result.draws else {
+            return Self::default();
+        };
+
         let is_manager = |name: &str| {
             let mut nodes = check.scenario.nodes.iter();
             nodes.any(|it| it.name == name && it.role == NodeRole::Manager)
         };
-        result
-            .draws
-            .as_ref()
-            .map_or_else(Self::default, |draws| Self {
-                is_by_chance: draws.count == 1 && !draws.is_whole
-                    || draws.by_chance.iter().any(|&it| is_meant(it)),
-                is_of_manager: case.faults.iter().any(|it| is_manager(&it.mishap.subject)),
-                is_early: case.faults.first().map(|it| it.at_ns) != check.idle_at(),
-            })
+        let has_one_of_many_draws = draws.count == 1 && !draws.is_whole;
+        Self {
+            is_by_chance: has_one_of_many_draws || draws.by_chance.iter().copied().any(is_relevant),
+            is_of_manager: case.faults.iter().any(|it| is_manager(&it.mishap.subject)),
+            is_early: case.faults.first().map(|it| it.at_ns) != check.idle_at(),
+        }
     }
 }
 
@@ -182,61 +182,87 @@ fn runs_by_fault_count(check: &Check) -> Vec<usize> {
     runs
 }
 
+/// How often one set of failures violated a requirement, and how badly at worst.
+struct ViolationTally {
+    count: usize,
+    cost: Cost,
+    /// The index of the case that had `cost`.
+    worst_case: usize,
+    rarity: CaseRarity,
+}
+
+/// Returns for each requirement a tally of each set of failures that violated it.
+fn tally_violations<'c>(
+    check: &'c Check,
+    results: &[CaseResult],
+) -> Vec<FlatMap<Vec<&'c Mishap>, ViolationTally>> {
+    let mut tallies = Vec::new();
+    tallies.resize_with(check.requirements.len(), FlatMap::new);
+
+    for (number, (case, result)) in check.cases.iter().zip(results).enumerate() {
+        for (requirement, cost) in &result.broken {
+            let rarity = CaseRarity::of(check, case, result, &|index| index == *requirement);
+            let tally = tallies[*requirement]
+                .entry(failures(case))
+                .or_insert_with(|| ViolationTally {
+                    count: 0,
+                    cost: cost.clone(),
+                    worst_case: number,
+                    rarity,
+                });
+            tally.count += 1;
+
+            // Of equally bad cases, keep the likeliest.
+            if (cost.size, Reverse(rarity)) > (tally.cost.size, Reverse(tally.rarity)) {
+                tally.cost.clone_from(cost);
+                tally.worst_case = number;
+                tally.rarity = rarity;
+            }
+        }
+    }
+    tallies
+}
+
 /// Returns each requirement with the sets of faults that violated it, and where the worst run of
 /// each set comes from.
 fn by_requirement(
     check: &Check,
-    verdicts: &[CaseResult],
+    results: &[CaseResult],
 ) -> (Vec<Finding>, FlatMap<FailureSetIndex, FailureSetOrigin>) {
-    let mut broken: Vec<FlatMap<Vec<&Mishap>, ViolationTally>> = Vec::new();
-    broken.resize_with(check.requirements.len(), FlatMap::new);
-    for (number, (case, verdict)) in check.cases.iter().zip(verdicts).enumerate() {
-        for (requirement, cost) in &verdict.broken {
-            let ways = broken[*requirement].entry(failures(case));
-            let rarity = CaseRarity::of(check, case, verdict, &|it| it == *requirement);
-            let way = ways.or_insert_with(|| ViolationTally {
-                count: 0,
-                cost: cost.clone(),
-                worst: number,
-                rarity,
-            });
-            way.count += 1;
-            if (cost.size, Reverse(rarity)) > (way.cost.size, Reverse(way.rarity)) {
-                (way.cost, way.worst, way.rarity) = (cost.clone(), number, rarity);
-            }
-        }
-    }
     let mut tried: FlatMap<Vec<&Mishap>, Vec<&Case>> = FlatMap::new();
     for case in &check.cases {
         tried.entry(failures(case)).or_default().push(case);
     }
     let untested: Vec<&Requirement> = check.untested().collect();
-    let (mut findings, mut origins) = (Vec::new(), FlatMap::new());
-    for (index, (monitored, ways)) in check.requirements.iter().zip(broken).enumerate() {
-        let mut ways: Vec<_> = ways.into_iter().collect();
-        ways.order_by_key(|(failures, way)| (failures.len(), Reverse(way.cost.size)));
-        let ways = ways
-            .into_iter()
-            .enumerate()
-            .map(|(number, (failures, way))| {
-                let origin = FailureSetOrigin::of(check, way.worst, &verdicts[way.worst], index);
-                let cases = tried.get(&failures).into_iter().flatten();
-                let way = Way {
-                    broken: way.count,
-                    // A random run can be later than its case, and so count for a requirement that
-                    // does not apply to that.
-                    of: cases
-                        .filter(|it| monitored.is_about(it))
-                        .count()
-                        .max(way.count),
-                    cost: way.cost,
-                    worst: origin.start.case(),
-                    mishaps: failures.into_iter().cloned().collect(),
-                };
-                origins.insert((index, number), origin);
-                way
+    let tallies = tally_violations(check, results);
+
+    let mut findings = Vec::new();
+    let mut origins = FlatMap::new();
+    for (requirement, by_failures) in tallies.into_iter().enumerate() {
+        let monitored = &check.requirements[requirement];
+        let mut worst_first: Vec<_> = by_failures.into_iter().collect();
+        worst_first.order_by_key(|(failures, tally)| (failures.len(), Reverse(tally.cost.size)));
+
+        let mut ways = Vec::new();
+        for (way, (failures, tally)) in worst_first.into_iter().enumerate() {
+            let worst_result = &results[tally.worst_case];
+            let origin = FailureSetOrigin::of(check, tally.worst_case, worst_result, requirement);
+            let tried_count = tried[&failures]
+                .iter()
+                .filter(|case| monitored.is_about(case))
+                .count();
+            ways.push(Way {
+                broken: tally.count,
+                // A random run can be later than its case, and so count for a requirement that does
+                // not apply to that.
+                of: tried_count.max(tally.count),
+                cost: tally.cost,
+                worst: origin.start.case(),
+                mishaps: failures.into_iter().cloned().collect(),
             });
-        let ways: Vec<Way> = ways.collect();
+            origins.insert(FailureSetIndex { requirement, way }, origin);
+        }
+
         findings.push(Finding {
             promise: monitored.requirement.clone(),
             is_tested: !ways.is_empty() || !untested.contains(&&monitored.requirement),
@@ -245,6 +271,24 @@ fn by_requirement(
         });
     }
     (findings, origins)
+}
+
+/// Counts the violations that also occur with fewer faults, but only for the requirements that no
+/// case violates otherwise.
+fn restore_broken_by_fewer(results: &mut [CaseResult]) {
+    let broken: FlatSet<usize> = results
+        .iter()
+        .flat_map(|result| &result.broken)
+        .map(|&(requirement, _)| requirement)
+        .collect();
+
+    for result in results {
+        for (requirement, cost) in std::mem::take(&mut result.broken_by_fewer) {
+            if !broken.contains(&requirement) {
+                result.broken.push((requirement, cost));
+            }
+        }
+    }
 }
 
 impl Check {
@@ -256,14 +300,14 @@ impl Check {
 
     /// Builds the findings from the violations of each [`Case`], given in the order of
     /// [`Self::cases`]. [`Self::conclude`] also reports problems that violate no requirement.
-    pub fn findings(self, verdicts: Vec<Violations>) -> Findings {
-        self.findings_of_played(verdicts.into_iter().map(Some).collect())
+    pub fn findings(self, results: Vec<Violations>) -> Findings {
+        self.findings_of_played(results.into_iter().map(Some).collect())
     }
 
     /// Like [`Self::findings`], but a case without a result counts as missing.
-    pub fn findings_of_played(self, verdicts: Vec<Option<Violations>>) -> Findings {
+    pub fn findings_of_played(self, results: Vec<Option<Violations>>) -> Findings {
         self.conclude(
-            verdicts
+            results
                 .into_iter()
                 .map(|it| it.map(CaseResult::from))
                 .collect(),
@@ -272,41 +316,37 @@ impl Check {
 
     /// Returns the findings for the results, which are in the order of [`Self::cases`]. A `None`
     /// counts as a missing run.
-    pub fn conclude(self, verdicts: Vec<Option<CaseResult>>) -> Findings {
-        let mut findings = self.findings_without_odds(verdicts, 0);
+    pub fn conclude(self, results: Vec<Option<CaseResult>>) -> Findings {
+        let mut findings = self.findings_without_odds(results, 0);
         findings.measure_odds(Extent::FULL);
         findings
     }
 
     pub(crate) fn findings_without_odds(
         mut self,
-        verdicts: Vec<Option<CaseResult>>,
+        results: Vec<Option<CaseResult>>,
         missing_random_count: usize,
     ) -> Findings {
         let total = self.cases.len();
-        let cases = std::mem::take(&mut self.cases).into_iter().zip(verdicts);
-        let played = cases.filter_map(|(case, verdict)| Some((case, verdict?)));
-        let (cases, mut verdicts): (_, Vec<CaseResult>) = played.unzip();
-        let broken = verdicts.iter().flat_map(|it| &it.broken);
-        let broken: FlatSet<usize> = broken.map(|it| it.0).collect();
-        for verdict in &mut verdicts {
-            let others = std::mem::take(&mut verdict.broken_by_fewer).into_iter();
-            verdict
-                .broken
-                .extend(others.filter(|it| !broken.contains(&it.0)));
-        }
-        self.cases = cases;
+        let (played_cases, mut results): (_, Vec<CaseResult>) = std::mem::take(&mut self.cases)
+            .into_iter()
+            .zip(results)
+            .filter_map(|(case, result)| Some((case, result?)))
+            .unzip();
+        self.cases = played_cases;
+        restore_broken_by_fewer(&mut results);
+
         let missing = total - self.cases.len() + missing_random_count;
-        Findings::new(self, &verdicts, missing)
+        Findings::new(self, &results, missing)
     }
 }
 
 impl CaseBatch {
-    /// Returns the findings so far. `verdicts` holds the results in the order of the batch's runs,
+    /// Returns the findings so far. `results` holds the results in the order of the batch's runs,
     /// and may stop early. The check cannot pass while results are missing.
     #[expect(clippy::needless_pass_by_value, reason = "the signature is released")]
-    pub fn findings(&self, verdicts: Vec<CaseResult>) -> Findings {
-        let mut findings = self.findings_without_odds(&verdicts);
+    pub fn findings(&self, results: Vec<CaseResult>) -> Findings {
+        let mut findings = self.findings_without_odds(&results);
         findings.measure_odds(Extent::FULL);
         findings
     }
@@ -320,105 +360,119 @@ impl CaseBatch {
 }
 
 impl Findings {
-    pub(crate) fn new(check: Check, verdicts: &[CaseResult], missing: usize) -> Self {
-        let worst = worst_findings(&check, verdicts);
-        let unobserved = verdicts.iter().filter(|it| it.findings.is_none()).count();
-        let mut tally = DrawTally::default();
-        for verdict in verdicts {
-            tally.add(verdict);
-        }
-        let certainty = check.certainty(tally);
-        let has_bystander = verdicts
+    pub(crate) fn new(check: Check, results: &[CaseResult], missing: usize) -> Self {
+        let (promises, failure_set_origins) = by_requirement(&check, results);
+        let problems = check
+            .problems
             .iter()
-            .flat_map(|it| &it.draws)
-            .any(|it| it.has_bystander);
-        let (requirements, failure_set_origins) = by_requirement(&check, verdicts);
-        let mut verdict = check.baseline_verdict.clone();
-        let violated =
-            check
-                .requirements
-                .iter()
-                .zip(&requirements)
-                .filter_map(|(monitored, it)| {
-                    let costs = it.ways.iter().map(|way| &way.cost);
-                    Some((monitored, costs.max_by_key(|cost| cost.size)?.clone()))
-                });
-        let violated: Vec<_> = violated.collect();
-        let baseline = check.baseline_findings.as_deref();
-        let reported: Vec<_> = worst.iter().map(|it| &it.reported).collect();
-        let rated = rating::rated(baseline.unwrap_or_default(), &reported, &violated);
-        check.judge(&mut verdict, rated);
-        rating::note_unobserved(&mut verdict, baseline.map_or(0, |_| unobserved));
-        // An expectation that fails without any fault is already reported as a violated
-        // requirement.
-        let is_reported = |problem: &Problem| {
-            requirements.iter().any(|it| {
-                matches!((&it.promise, problem),
-                    (Requirement::Expected { line, .. }, Problem::Expectation(failed))
-                    if *line == failed.line)
-                    && it.ways.iter().any(|way| way.mishaps.is_empty())
-            })
+            .filter(|problem| !promises.iter().any(|it| it.reports(problem)))
+            .cloned()
+            .collect();
+
+        let mut findings = Self {
+            schema_version: SCHEMA_VERSION,
+            runs: runs_by_fault_count(&check),
+            missing,
+            single_count: check.single_count,
+            lasting_ns: check.lasting_ns,
+            problems,
+            promises,
+            certainties: Vec::new(),
+            odds: Vec::new(),
+            remedies: Vec::new(),
+            verdict: check.baseline_verdict.clone(),
+            origins: worst_findings(&check, results),
+            failure_set_origins,
+            check,
         };
-        let problems = check.problems.iter().filter(|it| !is_reported(it));
-        let problems = problems.cloned().collect();
-        let all = check.requirements.iter().zip(&requirements);
-        for (monitored, _) in all.filter(|it| !it.1.is_tested) {
-            check.note_untested(&mut verdict, monitored, missing > 0);
+        findings.rate_violations();
+        findings.note_gaps(results);
+        findings.assign_certainty(results);
+        findings
+    }
+
+    /// Adds the violated requirements and the worst findings of the runs to the verdict.
+    fn rate_violations(&mut self) {
+        let mut violated = Vec::new();
+        for (monitored, finding) in self.check.requirements.iter().zip(&self.promises) {
+            if let Some(worst) = finding.ways.iter().max_by_key(|way| way.cost.size) {
+                violated.push((monitored, worst.cost.clone()));
+            }
         }
-        if requirements.is_empty() {
+
+        let baseline = self.check.baseline_findings.as_deref().unwrap_or_default();
+        let reported: Vec<_> = self.origins.iter().map(|it| &it.reported).collect();
+        let rated = rating::rated(baseline, &reported, &violated);
+        self.check.judge(&mut self.verdict, rated);
+    }
+
+    /// Notes in the verdict what the runs have left untested, and what they have assumed.
+    fn note_gaps(&mut self, results: &[CaseResult]) {
+        let check = &self.check;
+        let verdict = &mut self.verdict;
+        let is_interrupted = self.missing > 0;
+
+        if check.baseline_findings.is_some() {
+            let unobserved = results.iter().filter(|it| it.findings.is_none());
+            rating::note_unobserved(verdict, unobserved.count());
+        }
+
+        for (monitored, finding) in check.requirements.iter().zip(&self.promises) {
+            if !finding.is_tested {
+                check.note_untested(verdict, monitored, is_interrupted);
+            }
+        }
+        if self.promises.is_empty() {
             let why = why_no_requirement(check.search.only_expected);
             verdict
                 .cut_short
                 .push(format!("there is no requirement to check, because {why}"));
         }
-        let runs = runs_by_fault_count(&check);
-        if let Some(tried) = runs
-            .get(1)
-            .filter(|&&tried| tried < check.single_count && missing == 0)
+
+        // `runs` is indexed by the number of faults.
+        if let Some(&tried) = self.runs.get(1)
+            && tried < check.single_count
+            && !is_interrupted
         {
             verdict.cut_short.push(format!(
                 "only {tried} of {} single failures were tried, so raise `--runs` to try more",
                 check.single_count
             ));
         }
-        if has_bystander {
+
+        let mut draws = results.iter().flat_map(|result| &result.draws);
+        if draws.any(|it| it.has_bystander) {
             verdict.assume_in_general(AssumptionKind::Straggler);
         }
-        if missing > 0 {
+        if is_interrupted {
             verdict.abort(format!(
-                "the search was interrupted with {missing} runs left"
+                "the search was interrupted with {} runs left",
+                self.missing
             ));
         }
-        let evidence = requirements
-            .iter()
-            .enumerate()
-            .map(|(index, it)| match it.broken {
-                0 if it.is_tested && missing == 0 => check.evidence(index, verdicts),
+    }
+
+    /// Sets the certainty of each requirement, and the overall certainty of the verdict.
+    fn assign_certainty(&mut self, results: &[CaseResult]) {
+        let mut evidence = Vec::new();
+        for (index, finding) in self.promises.iter().enumerate() {
+            evidence.push(match finding.broken {
+                0 if finding.is_tested && self.missing == 0 => self.check.evidence(index, results),
                 0 => SearchEvidence::Undecided,
                 _ => SearchEvidence::Broken,
             });
-        let evidence: Vec<SearchEvidence> = evidence.collect();
-        coverage::assign_certainty(
-            &mut verdict,
-            certainty,
-            requirements.iter().map(|it| &it.promise).zip(&evidence),
-        );
-        Self {
-            certainties: evidence.iter().map(SearchEvidence::certainty).collect(),
-            failure_set_origins,
-            odds: Vec::new(),
-            remedies: Vec::new(),
-            verdict,
-            schema_version: SCHEMA_VERSION,
-            promises: requirements,
-            problems,
-            runs,
-            missing,
-            single_count: check.single_count,
-            lasting_ns: check.lasting_ns,
-            origins: worst,
-            check,
         }
+        self.certainties = evidence.iter().map(SearchEvidence::certainty).collect();
+
+        let mut tally = DrawTally::default();
+        for result in results {
+            tally.add(result);
+        }
+        coverage::assign_certainty(
+            &mut self.verdict,
+            self.check.certainty(tally),
+            self.promises.iter().map(|it| &it.promise).zip(&evidence),
+        );
     }
 
     /// Plays the runs with the worst findings again, and gives those findings their chains of
@@ -427,12 +481,14 @@ impl Findings {
         let check = &self.check;
         let mut runner = CaseRunner::new(check, CheckPlayer::traced(), None);
         chains::explain(&mut self.verdict, &self.origins, &mut runner);
+
         // Also explain the requests that fail without any injected failure. The runs repeated above
         // cover only the findings that failures add.
-        let (baseline, ended) = (check.baseline_findings.iter().flatten(), OnceCell::new());
-        for own in baseline.filter(|it| it.kind == FindingKind::Requests) {
+        let baseline = check.baseline_findings.iter().flatten();
+        let ended = OnceCell::new();
+        for of_baseline in baseline.filter(|it| it.kind == FindingKind::Requests) {
             let mut findings = self.verdict.findings.iter_mut();
-            if let Some(finding) = findings.find(|it| it.message == own.message) {
+            if let Some(finding) = findings.find(|it| it.message == of_baseline.message) {
                 chains::note_failed_requests(finding, ended.get_or_init(|| check.ended_baseline()));
             }
         }
@@ -450,6 +506,7 @@ impl Findings {
         let kinds: FlatSet<Kind> = failures.map(|it| it.mishap.kind).collect();
         let has_zone = kinds.iter().any(|it| it.target() == Target::Zone);
         let kinds: Vec<&str> = kinds.iter().map(|it| it.as_str()).collect();
+
         let count = match self.runs.len() {
             0 | 1 => return "No failure was tried.".to_owned(),
             2 => "one failure".to_owned(),
@@ -471,9 +528,14 @@ impl Findings {
     /// If the requirement at this index is an expectation that duplicates a built-in requirement,
     /// returns the built-in one's index.
     pub(crate) fn repeated_by(&self, requirement: usize) -> Option<usize> {
-        let all = &self.check.requirements;
-        let is_own = matches!(all[requirement].requirement, Requirement::Expected { .. });
-        is_own.then(|| all.iter().position(|other| all[requirement].repeats(other)))?
+        let requirements = &self.check.requirements;
+        let monitored = &requirements[requirement];
+        if !monitored.requirement.is_expectation() {
+            return None;
+        }
+        requirements
+            .iter()
+            .position(|other| monitored.repeats(other))
     }
 
     /// The title of the scenario.
@@ -489,6 +551,7 @@ impl Findings {
         if single == 0 {
             return message::runs_without_failure(counts().sum());
         }
+
         let mut tried = message::runs(counts().sum(), single, Duration(self.lasting_ns));
         let possible = self.single_count as u64;
         if single < possible {
@@ -501,16 +564,8 @@ impl Findings {
     }
 }
 
-/// How often some failures violated a requirement, and the index of the worst case.
-struct ViolationTally {
-    count: usize,
-    cost: Cost,
-    worst: usize,
-    rarity: CaseRarity,
-}
-
 fn failures(case: &Case) -> Vec<&Mishap> {
-    case.faults.iter().map(|one| &one.mishap).collect()
+    case.faults.iter().map(|fault| &fault.mishap).collect()
 }
 
 impl fmt::Display for Findings {
@@ -555,6 +610,16 @@ pub struct RowMessages {
 }
 
 impl Finding {
+    /// Whether this finding already reports a problem of the scenario, as an expectation that fails
+    /// without any fault.
+    fn reports(&self, problem: &Problem) -> bool {
+        let Requirement::Expected { line, .. } = self.promise else {
+            return false;
+        };
+        matches!(problem, Problem::Expectation(failed) if failed.line == line)
+            && self.ways.iter().any(|way| way.mishaps.is_empty())
+    }
+
     /// What helps, if known.
     pub fn remedy(&self) -> Option<Message> {
         let mut of_ways = self.ways.iter().filter_map(|way| way.cost.remedy.clone());
@@ -570,9 +635,12 @@ impl Finding {
     pub fn rows(&self) -> Vec<FindingRow> {
         let mut groups: Vec<Vec<usize>> = Vec::new();
         for (number, way) in self.ways.iter().enumerate() {
-            let is_alike = |group: &&mut Vec<usize>| {
-                let (a, b) = (&way.mishaps[..], &self.ways[group[0]].mishaps[..]);
-                matches!((a, b), ([a], [b]) if a.kind == b.kind)
+            let is_alike = |group: &&mut Vec<usize>| match (
+                &way.mishaps[..],
+                &self.ways[group[0]].mishaps[..],
+            ) {
+                ([failure], [of_group]) => failure.kind == of_group.kind,
+                _ => false,
             };
             // Look only at the first groups. Only single faults are merged, and they come right
             // after the run without faults.
@@ -581,33 +649,39 @@ impl Finding {
                 None => groups.push(vec![number]),
             }
         }
-        let row = |group: Vec<usize>| {
-            let ways: Vec<&Way> = group.iter().map(|&number| &self.ways[number]).collect();
-            let messages = RowMessages {
-                what: what(&ways),
-                cost: ways[0].cost.message.clone(),
-                when: when(&ways[0].worst, ways.len() == 1),
-            };
-            FindingRow {
-                what: messages.what.to_string(),
-                broken: ways.iter().map(|way| way.broken).sum(),
-                of: ways.iter().map(|way| way.of).sum(),
-                cost: messages.cost.to_string(),
-                when: messages.when.to_string(),
-                messages,
-                way: group[0],
-            }
+
+        groups.iter().map(|group| self.row(group)).collect()
+    }
+
+    /// Returns the row for the `ways` with the indexes in `group`, of which the first is the worst.
+    fn row(&self, group: &[usize]) -> FindingRow {
+        let ways: Vec<&Way> = group.iter().map(|&number| &self.ways[number]).collect();
+        let messages = RowMessages {
+            what: describe_failures(&ways),
+            cost: ways[0].cost.message.clone(),
+            when: describe_times(&ways[0].worst, ways.len() == 1),
         };
-        groups.into_iter().map(row).collect()
+        FindingRow {
+            what: messages.what.to_string(),
+            broken: ways.iter().map(|way| way.broken).sum(),
+            of: ways.iter().map(|way| way.of).sum(),
+            cost: messages.cost.to_string(),
+            when: messages.when.to_string(),
+            messages,
+            way: group[0],
+        }
     }
 }
 
 /// Describes sets of faults that differ only in their target, as in
 /// `worker1 or worker2 loses power`.
-fn what(ways: &[&Way]) -> Message {
+fn describe_failures(ways: &[&Way]) -> Message {
     if let [failure] = &ways[0].mishaps[..] {
-        let subjects = ways.iter().flat_map(|way| &way.mishaps);
-        let mut subjects: Vec<&str> = subjects.map(|one| &*one.subject).collect();
+        let mut subjects: Vec<&str> = ways
+            .iter()
+            .flat_map(|way| &way.mishaps)
+            .map(|failure| &*failure.subject)
+            .collect();
         subjects.order();
         return failure.kind.happens_to(AnyOf::names(&subjects));
     }
@@ -617,7 +691,7 @@ fn what(ways: &[&Way]) -> Message {
 
 /// When the faults were injected: `at 44.000s`, `worker1 at 44.000s`. Without faults, the seed of
 /// the run.
-fn when(case: &Case, has_one_subject: bool) -> Message {
+fn describe_times(case: &Case, has_one_subject: bool) -> Message {
     let times = case.faults.iter().map(|fault| {
         let at = fault.at_ns.to_string();
         match case.faults.len() {

@@ -4,20 +4,28 @@ use serde::Serialize;
 
 use super::causes::groups;
 use super::document::named_effects;
-use super::findings::Findings;
+use super::findings::{Findings, Way};
 use crate::base::collections::{FlatSet, StableSort as _};
 use crate::run::report::verdict::Odds;
 use crate::tools::explore::conclusion::counterexample::FindingDetails;
 use crate::tools::explore::conclusion::odds::OddsMeter;
 use crate::tools::explore::conclusion::report::Extent;
-use crate::tools::explore::failures::check::{CaseResult, Check};
+use crate::tools::explore::failures::check::{CaseDraws, CaseResult, Check};
 use crate::tools::explore::failures::player::{CaseDraw, CheckPlayer};
 use crate::tools::explore::failures::runner::CaseRunner;
-use crate::tools::explore::requirements::requirement::Requirement;
 use crate::tools::explore::scheduler::recipe::RunRecipe;
 
-/// An index into [`Findings::promises`], and an index into the `ways` of that requirement.
-pub(crate) type FailureSetIndex = (usize, usize);
+/// The number of runs that measure odds is a multiple of the usual repetitions divided by this.
+const RUN_COUNT_STEPS: usize = 5;
+
+/// Identifies one set of failures that violates a requirement.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct FailureSetIndex {
+    /// The index in [`Findings::promises`].
+    pub(crate) requirement: usize,
+    /// The index in the `ways` of that requirement.
+    pub(crate) way: usize,
+}
 
 /// How often some faults violate a requirement.
 #[derive(Clone, Debug, Serialize)]
@@ -50,23 +58,22 @@ pub(crate) struct FailureSetOrigin {
 
 impl FailureSetOrigin {
     pub(crate) fn of(check: &Check, case: usize, result: &CaseResult, requirement: usize) -> Self {
-        let (owner, mut draw) = (&check.cases[case], CaseDraw::Directed(0));
-        let (mut worst, mut is_by_chance, mut is_untried) = (owner.clone(), false, false);
-        if let (Some(lanes), Some(draws)) = (&check.draws, &result.draws) {
-            let own =
-                |all: &[(usize, usize)]| all.iter().find(|it| it.0 == requirement).map(|it| it.1);
-            // A record from another version can name an initial state that this check lacks.
-            let state = own(&draws.worst_initial_states).filter(|&it| it < lanes.states.list.len());
-            draw = CaseDraw::Directed(state.unwrap_or(0));
-            if let Some(number) = own(&draws.worst_random_runs) {
-                (worst, draw) = (
-                    lanes.random.case(check, owner, number).0,
-                    CaseDraw::Random(number),
-                );
+        let mut worst = check.cases[case].clone();
+        let mut draw = CaseDraw::Directed(0);
+        let mut is_by_chance = false;
+        let mut is_untried = false;
+
+        if let Some(lanes) = &check.draws
+            && let Some(draws) = &result.draws
+        {
+            draw = worst_draw(draws, requirement, lanes.states.list.len());
+            if let CaseDraw::Random(number) = draw {
+                (worst, _) = lanes.random.case(check, &worst, number);
             }
             is_by_chance = draws.by_chance.contains(&requirement);
             is_untried = draws.count + draws.random_count == 1 && !draws.is_whole;
         }
+
         Self {
             case,
             start: RunRecipe::of_case(&worst, check.start_of(draw)),
@@ -76,14 +83,32 @@ impl FailureSetOrigin {
     }
 }
 
+/// Returns which run of a case was the worst for a requirement.
+fn worst_draw(draws: &CaseDraws, requirement: usize, state_count: usize) -> CaseDraw {
+    let is_for_requirement = |&&(index, _): &&(usize, usize)| index == requirement;
+    if let Some(&(_, number)) = draws.worst_random_runs.iter().find(is_for_requirement) {
+        return CaseDraw::Random(number);
+    }
+
+    match draws.worst_initial_states.iter().find(is_for_requirement) {
+        // A record from another version can name an initial state that this check lacks.
+        Some(&(_, state)) if state < state_count => CaseDraw::Directed(state),
+        _ => CaseDraw::Directed(0),
+    }
+}
+
 impl Findings {
+    pub(super) fn failure_set(&self, index: FailureSetIndex) -> &Way {
+        &self.promises[index.requirement].ways[index.way]
+    }
+
     /// Attaches the measured odds to the findings that are rare no matter which node fails.
     pub fn note_odds(&mut self) {
         let effects = self.effects(usize::MAX);
         for (index, finding) in self.promises.iter().enumerate() {
             // Skip expectations, because their findings get the odds of their counterexample
             // instead.
-            if !matches!(finding.promise, Requirement::Expected { .. })
+            if !finding.promise.is_expectation()
                 && let Some(odds) = self.rare_odds(index, &effects, &[])
                 && let Some(odds) = odds.into_iter().max_by_key(|it| it.broken)
             {
@@ -105,23 +130,27 @@ impl Findings {
 
     /// Returns how often random runs had a violation. None if that was not measured, or if all of
     /// them had it.
-    pub(crate) fn odds_of(&self, way: FailureSetIndex) -> Option<Odds> {
-        let own = self.odds.iter().find(|it| (it.promise, it.way) == way);
-        own.map(|it| it.odds)
+    pub(crate) fn odds_of(&self, index: FailureSetIndex) -> Option<Odds> {
+        self.odds
+            .iter()
+            .find(|it| it.promise == index.requirement && it.way == index.way)
+            .map(|it| it.odds)
     }
 
     /// Returns the measured odds of the `effects` that violate a requirement, skipping those in
-    /// `open`. None if one has no odds, or if together they occur in at least half of the runs.
+    /// `unmeasured`. None if one has no odds, or if together they occur in at least half of the runs.
     fn rare_odds(
         &self,
         requirement: usize,
         effects: &[FailureSetIndex],
-        open: &[FailureSetIndex],
+        unmeasured: &[FailureSetIndex],
     ) -> Option<Vec<Odds>> {
-        let own = effects
+        let odds: Vec<Odds> = effects
             .iter()
-            .filter(|it| it.0 == requirement && !open.contains(it));
-        let odds: Vec<Odds> = own.map(|&it| self.odds_of(it)).collect::<Option<_>>()?;
+            .filter(|effect| effect.requirement == requirement && !unmeasured.contains(effect))
+            .map(|&effect| self.odds_of(effect))
+            .collect::<Option<_>>()?;
+
         // Sum the odds over the failing nodes. If chance only decides which node's failure does the
         // harm, each one looks rare, but the violation is not.
         let sum: usize = odds.iter().map(|it| it.broken).sum();
@@ -132,54 +161,100 @@ impl Findings {
     /// that a report of this [`Extent`] shows. Even a full report measures only as many failures as
     /// a short one lists.
     pub(crate) fn measure_odds(&mut self, extent: Extent) {
-        let (effects, mut open) = (
-            self.effects(usize::MAX),
-            self.effects(Extent::SHORT.failure_count_max),
-        );
-        open.retain(|it| self.failure_set_origins[it].is_unsure);
-        let starts: FlatSet<_> = open
-            .iter()
-            .map(|it| self.failure_set_origins[it].start.key())
-            .collect();
-        // All measured runs share half of `--runs`, in round numbers.
-        let (most, allowed) = (self.check.repeat_count, self.check.search.run_count_max);
-        let (share, least) = (allowed / 2 / starts.len().max(1), most / 5);
-        let run_count = (share - share % least).clamp(least, most).min(allowed);
-        let mut meter = OddsMeter::default();
+        let effects = self.effects(usize::MAX);
+        let mut unmeasured = self.effects(Extent::SHORT.failure_count_max);
+        unmeasured.retain(|effect| self.failure_set_origins[effect].is_unsure);
+        let run_count = self.run_count_for_odds(&unmeasured);
+
         // Measure in rounds, because an effect that turns out to be rare makes room in the report
         // for an unmeasured one.
+        let mut meter = OddsMeter::default();
         loop {
-            let mut wanted = named_effects(self, extent);
-            for index in self.leading_requirements() {
-                // Measure a built-in requirement one effect at a time. Its odds are only shown if
-                // it rarely breaks, and one frequent effect rules that out.
-                let count = match self.promises[index].promise {
-                    Requirement::Expected { .. } => usize::MAX,
-                    _ => self.rare_odds(index, &effects, &open).map_or(0, |_| 1),
-                };
-                wanted.extend(open.iter().copied().filter(|it| it.0 == index).take(count));
-            }
-            let shown = open.extract_if(.., |it| extent == Extent::FULL || wanted.contains(it));
-            let mut shown: Vec<FailureSetIndex> = shown.collect();
-            if shown.is_empty() {
+            let shown = self.shown_effects(extent, &effects, &unmeasured);
+            let due: Vec<FailureSetIndex> = unmeasured
+                .extract_if(.., |effect| {
+                    extent == Extent::FULL || shown.contains(effect)
+                })
+                .collect();
+            if due.is_empty() {
                 return;
             }
-            // Sort by time, because all cases of a seed fork from one run without failures, which
-            // cannot go back.
-            shown.order_by_key(|it| self.promises[it.0].ways[it.1].worst.first_at());
-            let mut runner = CaseRunner::new(&self.check, CheckPlayer::default(), None);
-            for (promise, way) in shown {
-                let Some(origin) = self.failure_set_origins.get_mut(&(promise, way)) else {
-                    continue;
-                };
-                let question = (&origin.start, promise);
-                let odds = meter.odds(&mut runner, question, run_count, origin.is_by_chance);
-                let odds = odds.filter(|it| it.broken < it.runs);
-                origin.is_unsure = odds.is_some();
-                self.odds
-                    .extend(odds.map(|odds| WayOdds { promise, way, odds }));
-            }
+            self.measure_effects(due, &mut meter, run_count);
             self.note_odds();
+        }
+    }
+
+    /// Returns how often the run of each effect is repeated. All distinct runs share half of
+    /// `--runs`, in round numbers.
+    fn run_count_for_odds(&self, effects: &[FailureSetIndex]) -> usize {
+        let recipes: FlatSet<_> = effects
+            .iter()
+            .map(|effect| self.failure_set_origins[effect].start.key())
+            .collect();
+        let run_count_max = self.check.search.run_count_max;
+        let share = run_count_max / 2 / recipes.len().max(1);
+
+        let repeat_count = self.check.repeat_count;
+        let step = repeat_count / RUN_COUNT_STEPS;
+        let rounded = share - share % step;
+        rounded.clamp(step, repeat_count).min(run_count_max)
+    }
+
+    /// Returns the effects whose odds a report needs, as far as the odds so far can tell.
+    fn shown_effects(
+        &self,
+        extent: Extent,
+        effects: &[FailureSetIndex],
+        unmeasured: &[FailureSetIndex],
+    ) -> FlatSet<FailureSetIndex> {
+        let mut shown = named_effects(self, extent);
+        for requirement in self.leading_requirements() {
+            let candidates = unmeasured.iter().filter(|it| it.requirement == requirement);
+            if self.promises[requirement].promise.is_expectation() {
+                shown.extend(candidates);
+            } else if self.rare_odds(requirement, effects, unmeasured).is_some() {
+                // Measure a built-in requirement one effect at a time. Its odds are only shown if
+                // it rarely breaks, and one frequent effect rules that out.
+                shown.extend(candidates.take(1));
+            }
+        }
+        shown
+    }
+
+    /// Repeats the worst run of each effect, and keeps its odds unless it occurs every time.
+    fn measure_effects(
+        &mut self,
+        mut effects: Vec<FailureSetIndex>,
+        meter: &mut OddsMeter,
+        run_count: usize,
+    ) {
+        // Sort by time, because all cases of a seed fork from one run without failures, which
+        // cannot go back.
+        effects.order_by_key(|&effect| self.failure_set(effect).worst.first_at());
+
+        let mut runner = CaseRunner::new(&self.check, CheckPlayer::default(), None);
+        for effect in effects {
+            let Some(origin) = self.failure_set_origins.get_mut(&effect) else {
+                continue;
+            };
+            let odds = meter
+                .odds(
+                    &mut runner,
+                    &origin.start,
+                    effect.requirement,
+                    run_count,
+                    origin.is_by_chance,
+                )
+                .filter(|odds| odds.broken < odds.runs);
+
+            origin.is_unsure = odds.is_some();
+            if let Some(odds) = odds {
+                self.odds.push(WayOdds {
+                    promise: effect.requirement,
+                    way: effect.way,
+                    odds,
+                });
+            }
         }
     }
 }

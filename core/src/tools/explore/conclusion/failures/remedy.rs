@@ -5,6 +5,7 @@ use serde::Serialize;
 
 use super::causes::groups;
 use super::findings::Findings;
+use super::odds::FailureSetIndex;
 use crate::base::collections::FlatSet;
 use crate::run::mask::ValueMask;
 use crate::run::report::finding::{Advice, RatedFinding, trial_lines};
@@ -21,6 +22,7 @@ use crate::tools::explore::conclusion::{FullRequest, ReportRequest};
 use crate::tools::explore::failures::batch::CaseBatch;
 use crate::tools::explore::failures::check::Check;
 use crate::tools::explore::operations::tree::Coverage;
+use crate::tools::explore::requirements::fault::Case;
 use crate::tools::explore::requirements::requirement::{MonitoredRequirement, Requirement};
 use crate::tools::explore::scheduler::GoOn;
 use crate::tools::remedy::{RemedyChange, RemedyNeed, ScenarioInput, TrialFailure};
@@ -77,16 +79,19 @@ impl Findings {
 
     pub(crate) fn add_remedies(&mut self, request: &impl ReportRequest) {
         for tested in try_remedies(self, request) {
-            let (found, trials) = (tested.advice().cloned(), tested.trials);
-            let is_meant = |it: &RatedFinding| it.id == tested.finding.id;
-            (self.verdict).note_trial(&is_meant, found.as_ref(), &trials.rejected);
-            if let Some(promise) = tested.requirement
-                && (found.is_some() || !trials.rejected.is_empty() || !trials.untried.is_empty())
-            {
+            let advice = tested.advice().cloned();
+            let trials = tested.trials;
+            let is_tested_finding = |finding: &RatedFinding| finding.id == tested.finding.id;
+            self.verdict
+                .note_trial(&is_tested_finding, advice.as_ref(), &trials.rejected);
+
+            let has_changes =
+                advice.is_some() || !trials.rejected.is_empty() || !trials.untried.is_empty();
+            if has_changes && let Some(promise) = tested.requirement {
                 self.remedies.push(CheckRemedy {
                     promise,
-                    certainty: found.as_ref().and_then(|it| it.certainty),
-                    found,
+                    certainty: advice.as_ref().and_then(|it| it.certainty),
+                    found: advice,
                     rejected: trials.rejected,
                     untried: trials.untried,
                 });
@@ -98,26 +103,12 @@ impl Findings {
     /// not, or if the requirement is not about a client.
     pub fn client_remedy(&self, requirement: usize) -> Option<ClientRemedy> {
         let broken = self.promises.get(requirement)?;
-        let Check { given, search, .. } = &self.check;
-        let (Requirement::Answered { client }, Some(worst)) =
-            (&broken.promise, broken.ways.first())
-        else {
+        let Requirement::Answered { client } = &broken.promise else {
             return None;
         };
-        let finding = self
-            .verdict
-            .findings
-            .iter()
-            .find(|it| broken.promise.is_violated_by(it))?;
-        let need = RemedyNeed {
-            client: Some(client),
-            ..RemedyNeed::of(finding)
-        };
-        let found = try_changes(self, &ScenarioInput, need, &|_, _| true)?
-            .trials
-            .found;
-        // A `ClientRemedy` has no field for side effects, so reject a change that adds findings.
-        let (change, _) = found.filter(|(_, advice)| advice.adds.is_empty())?;
+        let worst = broken.ways.first()?;
+
+        let change = self.change_for_client(client, &broken.promise)?;
         let RemedyChange::Client {
             check_every,
             retries,
@@ -126,39 +117,77 @@ impl Findings {
         else {
             return None;
         };
-        // Replay the worst failure with node checks but no added retries. If most failed requests
-        // disappear, the client was calling a lost node.
-        let careful = change.set_in(given)?;
-        let mut checking = careful.clone();
-        for (own, before) in checking.traffic.iter_mut().zip(&given.traffic) {
-            own.retries = before.retries;
-        }
-        let check = Check::prepare(&checking, &self.check.options.budget.into(), search).ok()?;
-        let mut left = check.play(&worst.worst).into_iter();
-        let left = left.find(|(index, _)| check.requirements[*index].requirement == broken.promise);
+        let changed = change.set_in(&self.check.given)?;
+
+        // If node checks alone save most of the failed requests, the client was calling a lost node.
+        let failed_count =
+            self.failed_without_new_retries(&changed, &worst.worst, &broken.promise)?;
         Some(ClientRemedy {
             client: client.clone(),
-            calls_lost_nodes: check_every.is_some()
-                && left.map_or(0, |(_, cost)| cost.size) < worst.cost.size / 2,
-            check_every_ns: check_every.map(|it| it.0),
+            calls_lost_nodes: check_every.is_some() && failed_count < worst.cost.size / 2,
+            check_every_ns: check_every.map(|interval| interval.0),
             retries,
-            yaml: careful.to_yaml(),
+            yaml: changed.to_yaml(),
         })
+    }
+
+    /// Returns a tested change with which the requirement of a client holds.
+    fn change_for_client(&self, client: &str, requirement: &Requirement) -> Option<RemedyChange> {
+        let finding = self
+            .verdict
+            .findings
+            .iter()
+            .find(|it| requirement.is_violated_by(it))?;
+        let need = RemedyNeed {
+            client: Some(client),
+            ..RemedyNeed::of(finding)
+        };
+
+        let tested = try_changes(self, &ScenarioInput, need, &|_, _| true)?;
+        let (change, advice) = tested.trials.found?;
+        // A `ClientRemedy` has no field for side effects, so reject a change that adds findings.
+        advice.adds.is_empty().then_some(change)
+    }
+
+    /// Plays a case on the `changed` scenario, but with the retries of the user's clients. Returns
+    /// how many requests fail, or 0 if the client's requirement holds.
+    fn failed_without_new_retries(
+        &self,
+        changed: &ParsedScenario,
+        case: &Case,
+        requirement: &Requirement,
+    ) -> Option<u64> {
+        let mut scenario = changed.clone();
+        for (client, original) in scenario.traffic.iter_mut().zip(&self.check.given.traffic) {
+            client.retries = original.retries;
+        }
+
+        let options = self.check.options.budget.into();
+        let check = Check::prepare(&scenario, &options, &self.check.search).ok()?;
+        let violation = check
+            .play(case)
+            .into_iter()
+            .find(|(index, _)| check.requirements[*index].requirement == *requirement);
+        Some(violation.map_or(0, |(_, cost)| cost.size))
     }
 
     /// Returns the untested advice for the requirement with this index. It is that of the
     /// requirement's finding, which follows from the recorded cause.
     pub(crate) fn untested_remedy(&self, index: usize) -> Option<Message> {
-        let own = &self.promises[index];
+        let broken = &self.promises[index];
         let tested = self.remedies.iter().find(|it| it.promise == index);
-        let found = tested.and_then(|it| it.found.as_ref());
-        if let Requirement::Expected { .. } = own.promise {
-            return own.remedy().filter(|_| found.is_none());
+        let advice = tested.and_then(|it| it.found.as_ref());
+        if broken.promise.is_expectation() {
+            return match advice {
+                Some(_) => None,
+                None => broken.remedy(),
+            };
         }
+
         let mut findings = self.verdict.findings.iter();
-        let finding = findings.find(|it| own.promise.is_reported_as(it))?;
+        let finding = findings.find(|it| broken.promise.is_reported_as(it))?;
         let rejected = tested.map_or(&[][..], |it| &it.rejected);
-        finding.remedy_after_trials(found, rejected).cloned()
+        finding.remedy_after_trials(advice, rejected).cloned()
     }
 
     /// Returns the index of the broken requirement that a finding violates.
@@ -183,23 +212,31 @@ impl RemedySearch for Findings {
     }
 
     fn broken(&self) -> Vec<(usize, &MonitoredRequirement)> {
-        let listed = groups(self).into_iter().flat_map(|it| it.effects);
-        let (all, mut seen) = (0..self.promises.len(), FlatSet::new());
-        let indexes = listed.map(|it| it.worst.0).chain(all);
-        let broken = indexes.filter(|&it| self.promises[it].broken > 0 && seen.insert(it));
-        broken
-            .map(|it| (it, &self.check.requirements[it]))
+        // The requirements that the report lists come first, in its order.
+        let listed = groups(self).into_iter().flat_map(|group| group.effects);
+        let mut seen = FlatSet::new();
+        listed
+            .map(|effect| effect.worst.requirement)
+            .chain(0..self.promises.len())
+            .filter(|&index| self.promises[index].broken > 0 && seen.insert(index))
+            .map(|index| (index, &self.check.requirements[index]))
             .collect()
     }
 
     fn is_always_violated(&self, index: usize) -> bool {
-        self.promises[index].ways[0].mishaps.is_empty() && self.odds_of((index, 0)).is_none()
+        // The run without failures sorts before all sets of failures.
+        let first = FailureSetIndex {
+            requirement: index,
+            way: 0,
+        };
+        self.failure_set(first).mishaps.is_empty() && self.odds_of(first).is_none()
     }
 
     fn add_cause<'n>(&'n self, need: &mut RemedyNeed<'n>, index: Option<usize>, settled: &Swarm) {
         let mut services = settled.kernel.store.services();
         need.has_update |=
             need.finding.cause.is_none() && services.any(|it| it.update_status.is_some());
+
         let Some(index) = index else {
             return;
         };
@@ -217,12 +254,20 @@ impl RemedySearch for Findings {
 
     fn search_again(
         &self,
-        (scenario, _): (&ParsedScenario, &RemedyChange),
+        scenario: &ParsedScenario,
+        _: &RemedyChange,
         requirement: Option<&Requirement>,
         go_on: GoOn<'_>,
     ) -> Result<(Verdict, Option<Coverage>), TrialFailure> {
-        let check = (self.check.begin_with_fix(scenario)).or(Err(TrialFailure::Rejected))?;
-        let index = (check.requirements.iter()).position(|it| Some(&it.requirement) == requirement);
+        let check = self
+            .check
+            .begin_with_fix(scenario)
+            .or(Err(TrialFailure::Rejected))?;
+        let index = check
+            .requirements
+            .iter()
+            .position(|it| Some(&it.requirement) == requirement);
+
         let batch = CaseBatch::of(BatchIds::default(), ValueMask::default(), check);
         let findings = play_trial(batch, index, go_on, |_, _| TrialFailure::Rejected)?;
         Ok((findings.verdict, None))

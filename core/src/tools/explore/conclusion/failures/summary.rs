@@ -4,6 +4,7 @@ use serde::Serialize;
 
 use super::causes::{FailingPart, groups};
 use super::findings::{FindingRow, Findings};
+use super::odds::FailureSetIndex;
 use crate::run::report::problems::Problem;
 use crate::run::report::verdict::Verdict;
 use crate::state::message::{Message, check as message, joined};
@@ -53,7 +54,8 @@ impl Sheet {
             .iter()
             .enumerate()
             .map(|(index, finding)| {
-                let (message, remedy) = (finding.promise.title(), findings.untested_remedy(index));
+                let message = finding.promise.title();
+                let remedy = findings.untested_remedy(index);
                 PromiseView {
                     promise: message.to_string(),
                     message,
@@ -63,6 +65,7 @@ impl Sheet {
                     remedy,
                 }
             });
+
         let tried = findings.tried();
         let problems = findings.problems.iter();
         Self {
@@ -106,17 +109,18 @@ impl CauseView {
     /// Returns the nodes, zones and processes whose failure breaks a requirement, worst first, as
     /// `swarmlab check` lists them.
     pub fn ranked(findings: &Findings) -> Vec<Self> {
-        let fault = |(requirement, way): (usize, usize)| {
-            let failures = findings.promises[requirement].ways[way].mishaps.iter();
+        let fault = |index: FailureSetIndex| {
+            let failures = findings.failure_set(index).mishaps.iter();
             joined(failures.map(Mishap::message), message::failures)
                 .unwrap_or_else(message::nothing)
         };
+
         let causes = groups(findings).into_iter().map(|group| {
-            let effects = group.effects.iter().map(|it| EffectView {
-                promise: it.worst.0,
-                way: it.worst.1,
-                fault: fault(it.worst),
-                cost: it.cost.message.clone(),
+            let effects = group.effects.iter().map(|effect| EffectView {
+                promise: effect.worst.requirement,
+                way: effect.worst.way,
+                fault: fault(effect.worst),
+                cost: effect.cost.message.clone(),
             });
             Self {
                 what: match group.cause {

@@ -29,6 +29,52 @@ fn counterexample_expectation(
     update_ends(service, state).expectation
 }
 
+/// Returns the start and each operation, with their failures and the placement after them.
+/// `branches` has the cluster after each, and `begins` the time at which each operation begins.
+fn counterexample_steps(
+    operations: &[&Operation],
+    branches: &[SequenceBranch],
+    begins: &[SimTime],
+) -> Vec<StoryStep> {
+    let ended = &branches[operations.len()];
+    let mut steps = Vec::new();
+    for (number, after) in branches.iter().enumerate() {
+        // Step 0 is the start, which has no operation.
+        let index = number.checked_sub(1);
+        let begin = index.and_then(|index| begins.get(index));
+        let mut step = StoryStep::of(after.run.swarm(), index.map(|index| operations[index]));
+
+        for injected in ended.faults.iter().filter(|it| it.step == number) {
+            let after_ns = match begin {
+                Some(&begin) if injected.moment.is_some() => {
+                    Some(injected.fault.at_ns.since(begin))
+                }
+                _ => None,
+            };
+            step.faults.push(StoryFault {
+                mishap: injected.fault.mishap.clone(),
+                at: None,
+                after_ns,
+            });
+        }
+        steps.push(step);
+    }
+    steps
+}
+
+/// Returns when the scenario that repeats a branch ends.
+fn scenario_end(branch: &SequenceBranch, requirement: &Requirement) -> SimTime {
+    if !branch.run.is_settled() {
+        return branch.run.moment().time;
+    }
+    match requirement {
+        // Leave extra time, so that the scenario passes once the cause is fixed. An update that
+        // completes takes longer to settle than one that hangs.
+        Requirement::Updated { .. } => next_second(&branch.run) + PATIENCE_NS,
+        _ => next_second(&branch.run),
+    }
+}
+
 impl SearchSpace {
     /// Returns a counterexample that only names the operations and failures of a [`RunRecipe`]. It
     /// simulates nothing.
@@ -41,19 +87,19 @@ impl SearchSpace {
             inputs: 0..0,
         });
         let steps: Vec<StoryStep> = steps.collect();
+
         let mut words = Vec::new();
         for (index, step) in steps.iter().enumerate() {
             words.extend(step.operation.iter().map(ToString::to_string));
-            let faults = recipe.faults.iter().filter(|it| it.step == index);
-            words.extend(faults.map(|it| {
-                let when = if it.moment.is_some() {
-                    "and during it "
-                } else {
-                    ""
-                };
-                format!("{when}{}", it.fault.mishap)
-            }));
+            for injected in recipe.faults.iter().filter(|it| it.step == index) {
+                let failure = &injected.fault.mishap;
+                words.push(match injected.moment {
+                    Some(_) => format!("and during it {failure}"),
+                    None => failure.to_string(),
+                });
+            }
         }
+
         let named = ParsedScenario::default()
             .edited(|it| it.title = (!words.is_empty()).then(|| words.join(", ")));
         Counterexample::new(steps, &[], String::new(), named)
@@ -71,63 +117,29 @@ impl SearchSpace {
         let operations: Vec<&Operation> = path.iter().map(|&it| &self.operations[it]).collect();
         let branch = &branches[path.len()];
         let monitored = &*self.adjusted_requirement(&self.requirements[requirement], branch);
-        let firsts = branches
+
+        // An operation begins with the first step that the cluster before it has not had.
+        let begins: Vec<SimTime> = branches
             .iter()
-            .filter_map(|it| branch.steps.get(it.steps.len()));
-        let begins: Vec<SimTime> = firsts.map(|step| step.at).collect();
-        let steps = branches.iter().enumerate().map(|(count, after)| {
-            let own = branch.faults.iter().filter(|it| it.step == count);
-            let begin = count.checked_sub(1).and_then(|it| begins.get(it));
-            let faults = own.map(|it| StoryFault {
-                mishap: it.fault.mishap.clone(),
-                at: None,
-                after_ns: begin
-                    .filter(|_| it.moment.is_some())
-                    .map(|&at| it.fault.at_ns.since(at)),
-            });
-            StoryStep {
-                faults: faults.collect(),
-                ..StoryStep::of(after.run.swarm(), operations[..count].last().copied())
-            }
-        });
-        let steps: Vec<StoryStep> = steps.collect();
+            .filter_map(|before| branch.steps.get(before.steps.len()))
+            .map(|step| step.at)
+            .collect();
+        let steps = counterexample_steps(&operations, branches, &begins);
+
         let title: Vec<String> = steps
             .iter()
             .map(StoryStep::what)
             .filter(|it| !it.is_empty())
             .collect();
-        let until = if branch.run.is_settled()
-            && matches!(monitored.requirement, Requirement::Updated { .. })
-        {
-            // Leave extra time, so that the scenario passes once the cause is fixed. An update that
-            // completes takes longer to settle than one that hangs.
-            next_second(&branch.run) + PATIENCE_NS
-        } else if branch.run.is_settled() {
-            next_second(&branch.run)
-        } else {
-            branch.run.moment().time
+        let broken = match monitored.claim() {
+            Some(claim) => claim.message().masked(&self.scenario.mask).to_string(),
+            None => monitored.requirement.to_string(),
         };
-        let broken = monitored
-            .claim()
-            .map_or(monitored.requirement.to_string(), |it| {
-                it.message().masked(&self.scenario.mask).to_string()
-            });
-        let mut scenario = self.scenario.edited(|it| it.until = Some(until));
         let expectation = counterexample_expectation(monitored, &operations);
-        recipe.write_counterexample_into(&mut scenario, &title, (expectation, &broken));
-        let is_refused = |at| branch.run.failed_lines().iter().any(|it| it.at_ns == at);
-        scenario.steps.extend(branch.steps.iter().map(|step| Step {
-            fails: is_refused(step.at),
-            ..step.clone()
-        }));
-        scenario.steps.order_by_key(|it| it.at);
-        scenario.nodes.retain(|it| {
-            self.spare.as_ref() != Some(&it.name)
-                || operations.contains(&&Operation::join(&it.name))
-        });
-        for client in &mut scenario.traffic {
-            client.until = until.max(client.from);
-        }
+        let until = scenario_end(branch, &monitored.requirement);
+        let mut scenario = self.scenario.edited(|it| it.until = Some(until));
+        recipe.write_counterexample_into(&mut scenario, &title, expectation, &broken);
+        self.write_branch_into(&mut scenario, branch, &operations, until);
 
         let mut counterexample = Counterexample::replayed(
             steps,
@@ -140,5 +152,31 @@ impl SearchSpace {
         counterexample.begins = begins;
         counterexample.played = operations.into_iter().cloned().collect();
         counterexample
+    }
+
+    /// Adds the steps of a branch to a scenario that ends at `until`. Removes the spare node unless
+    /// it joins, and stops the clients at the end.
+    fn write_branch_into(
+        &self,
+        scenario: &mut ParsedScenario,
+        branch: &SequenceBranch,
+        operations: &[&Operation],
+        until: SimTime,
+    ) {
+        let is_refused = |at| branch.run.failed_lines().iter().any(|it| it.at_ns == at);
+        scenario.steps.extend(branch.steps.iter().map(|step| Step {
+            fails: is_refused(step.at),
+            ..step.clone()
+        }));
+        scenario.steps.order_by_key(|step| step.at);
+
+        if let Some(spare) = &self.spare
+            && !operations.contains(&&Operation::join(spare))
+        {
+            scenario.nodes.retain(|node| node.name != *spare);
+        }
+        for client in &mut scenario.traffic {
+            client.until = until.max(client.from);
+        }
     }
 }

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use super::findings::{SequenceFinding, SequenceFindings};
+use super::findings::{SequenceFinding, SequenceFindings, SequenceViolation};
 use super::remedy::RemedyTrial;
 use crate::base::collections::StableSort as _;
 use crate::base::time::format_duration;
@@ -16,141 +16,177 @@ use crate::tools::explore::conclusion::report::{
 };
 use crate::tools::explore::requirements::requirement::Requirement;
 
+/// The width of the findings as text.
+const TEXT_WIDTH: usize = 100;
+
+impl SequenceViolation<'_> {
+    /// Whether the requirement is a built-in one that no random run has broken.
+    fn is_rare(&self) -> bool {
+        self.counterexample
+            .odds
+            .is_some_and(|odds| odds.broken == 0)
+            && !self.finding.requirement.is_expectation()
+    }
+
+    /// Names the violation and its operations on one line.
+    fn brief_item(&self) -> ListItem {
+        let title = self.counterexample.kept.title.as_deref();
+        let operations = title.unwrap_or("without any operation");
+        let violation = self.finding.requirement.violation();
+        ListItem::judged(Rating::Bad, format!("{violation} ({operations})"))
+    }
+
+    fn detailed_item(&self) -> ListItem {
+        ListItem::judged(Rating::Bad, self.finding.requirement.violation())
+            .with(details(self.finding))
+    }
+}
+
 impl SequenceFindings {
     /// The report. `file` is the path of the scenario.
     pub fn document(&self, file: &str, extent: Extent) -> Document {
-        let verdict = &self.verdict;
-        let others = verdict.findings.iter().filter(|finding| {
-            let mut broken = self.requirements.iter().filter(|it| it.certainty.is_none());
-            is_problem(finding) && !broken.any(|it| it.requirement.is_violated_by(finding))
-        });
-        let mut problems = verdict.error_items();
-        problems.extend(others.map(|it| ListItem::judged(Rating::Bad, &it.text)));
-        let requirements = self.requirements.iter().map(|it| RequirementResult {
-            requirement: &it.requirement,
-            is_tested: it.is_tested,
-            certainty: it.certainty,
-            repeats: it.repeats,
-            line: match it.requirement {
+        let requirements = self.requirements.iter().map(|finding| RequirementResult {
+            requirement: &finding.requirement,
+            is_tested: finding.is_tested,
+            certainty: finding.certainty,
+            repeats: finding.repeats,
+            line: match finding.requirement {
                 Requirement::Expected { line, .. } => Some(line),
                 _ => None,
             },
-            details: details(it),
+            details: details(finding),
         });
+        let scope = if extent.has_details {
+            self.tried()
+        } else {
+            self.covered()
+        };
+
         let summary = SearchSummary {
             title: match &self.title {
                 Some(title) => format!("{title}: sequences of operations"),
                 None => "Search for sequences of operations".to_owned(),
             },
-            verdict,
+            verdict: &self.verdict,
             requirements: requirements.collect(),
             is_interrupted: self.is_interrupted,
-            problems,
+            problems: self.problems(),
             violations: self.counterexamples(extent),
             causes: Vec::new(),
             remedies: Vec::new(),
-            scope: vec![if extent.has_details {
-                self.tried()
-            } else {
-                self.covered()
-            }],
+            scope: vec![scope],
         };
         summary.document(file, extent)
+    }
+
+    /// Lists what is wrong without any operation, unless a broken requirement reports it.
+    fn problems(&self) -> Vec<ListItem> {
+        let mut items = self.verdict.error_items();
+        for finding in &self.verdict.findings {
+            let mut broken = self.requirements.iter().filter(|it| it.certainty.is_none());
+            if is_problem(finding) && !broken.any(|it| it.requirement.is_violated_by(finding)) {
+                items.push(ListItem::judged(Rating::Bad, &finding.text));
+            }
+        }
+        items
     }
 
     /// Lists the broken requirements. A short report has one line for the built-in ones that no
     /// random run has broken.
     fn counterexamples(&self, extent: Extent) -> Vec<ListItem> {
         let broken = self.ranked();
-        let is_rare = |finding: &SequenceFinding, counterexample: &Counterexample| {
-            counterexample.odds.is_some_and(|it| it.broken == 0)
-                && !matches!(finding.requirement, Requirement::Expected { .. })
-        };
         // Show the rare violations in full if nothing else was found.
-        let folds = extent == Extent::SHORT
-            && !broken
-                .iter()
-                .take(extent.failure_count_max)
-                .all(|it| is_rare(it.1, it.2));
-        let (mut items, mut rare) = (Vec::new(), Vec::new());
-        for (place, (_, finding, counterexample)) in broken.into_iter().enumerate() {
-            if !extent.has_details || place >= extent.failure_count_max {
-                let title = counterexample
-                    .kept
-                    .title
-                    .as_deref()
-                    .unwrap_or("without any operation");
-                items.push(ListItem::judged(
-                    Rating::Bad,
-                    format!("{} ({title})", finding.requirement.violation()),
-                ));
-            } else if folds && is_rare(finding, counterexample) {
-                rare.push(format!("`{}`", finding.text));
+        let are_all_rare = broken
+            .iter()
+            .take(extent.failure_count_max)
+            .all(SequenceViolation::is_rare);
+        let folds_rare = extent == Extent::SHORT && !are_all_rare;
+
+        let mut items = Vec::new();
+        let mut rare_titles = Vec::new();
+        for (position, violation) in broken.iter().enumerate() {
+            if !extent.has_details || position >= extent.failure_count_max {
+                items.push(violation.brief_item());
+            } else if folds_rare && violation.is_rare() {
+                rare_titles.push(format!("`{}`", violation.finding.text));
             } else {
-                items.push(
-                    ListItem::judged(Rating::Bad, finding.requirement.violation())
-                        .with(details(finding)),
-                );
+                items.push(violation.detailed_item());
             }
         }
-        items.extend(rare_item(&rare));
+        items.extend(rare_item(&rare_titles));
         items
     }
 
+    /// Says how many sequences the search has covered, or why it has ended early.
     pub(crate) fn covered(&self) -> String {
-        let (runs, plural) = (
-            grouped(self.coverage.runs as u64),
-            if self.coverage.runs == 1 { "" } else { "s" },
-        );
-        let mut requirements = self.requirements.iter();
-        let is_ended = requirements.len() > 0 && requirements.all(|it| it.counterexample.is_some());
-        if is_ended && (self.coverage.depth == 0 || self.coverage.covered < self.coverage.sequences)
-        {
-            return format!(
-                "The search has ended after {runs} run{plural}, because every requirement was broken."
-            );
+        let coverage = self.coverage;
+        let are_all_broken = !self.requirements.is_empty()
+            && self
+                .requirements
+                .iter()
+                .all(|it| it.counterexample.is_some());
+        let has_sequences_left = coverage.depth == 0 || coverage.covered < coverage.sequences;
+        if !are_all_broken || !has_sequences_left {
+            return format!("The search covers {coverage}.");
         }
-        format!("The search covers {}.", self.coverage)
+
+        let runs = grouped(coverage.runs as u64);
+        let plural = if coverage.runs == 1 { "" } else { "s" };
+        format!(
+            "The search has ended after {runs} run{plural}, because every requirement was broken."
+        )
     }
 
+    /// Says in full what the search has tried.
     fn tried(&self) -> String {
+        let lasting = format_duration(self.lasting_ns);
+        let mut sentences = vec![self.covered(), self.describe_operations()];
+        sentences.extend(self.describe_failures());
+        sentences.push(format!("A node is drained or down for {lasting}."));
+        sentences.extend(self.describe_ties());
+        sentences.join(" ")
+    }
+
+    fn describe_operations(&self) -> String {
+        // Within each kind, zones come before nodes.
         let mut operations = self.operations.clone();
         operations.order_by_key(|it| (it.kind, !it.subject.contains('=')));
-        let kinds = operations.chunk_by(|a, b| a.kind == b.kind).map(|same| {
-            format!(
+
+        let mut kinds = Vec::new();
+        for of_kind in operations.chunk_by(|a, b| a.kind == b.kind) {
+            let subjects: Vec<&String> = of_kind.iter().map(|it| &it.subject).collect();
+            kinds.push(format!(
                 "{} {}",
-                same[0].kind.as_str(),
-                listed(&same.iter().map(|it| it.subject.clone()).collect::<Vec<_>>())
-            )
-        });
+                of_kind[0].kind.as_str(),
+                listed(&subjects)
+            ));
+        }
+        format!("Its operations: {}.", kinds.join("; "))
+    }
+
+    fn describe_failures(&self) -> Option<String> {
+        let names: Vec<&str> = self.kinds.iter().map(|it| it.as_str()).collect();
+        let kinds = names.join(", ");
+        match self.fault_count_max {
+            0 => None,
+            1 => Some(format!("A sequence has up to 1 failure: {kinds}.")),
+            count => Some(format!("A sequence has up to {count} failures: {kinds}.")),
+        }
+    }
+
+    /// Says what has decided the ties. None if the search has enumerated them.
+    fn describe_ties(&self) -> Option<String> {
         let is_fixed = self.verdict.certainty.is_some_and(|it| it.seeds.is_some());
-        let ties = match (self.ties, &self.seeds[..]) {
-            _ if !is_fixed => String::new(),
-            (Ties::Seeded, [first, .., last]) => {
-                format!(" The scheduler's ties are broken by the seeds {first} to {last}.")
-            }
-            (Ties::Seeded, [seed]) => {
-                format!(" The scheduler's ties are broken by the seed {seed}.")
-            }
-            _ => {
-                " The scheduler's ties are broken by name, which a real one never does.".to_owned()
-            }
+        if !is_fixed {
+            return None;
+        }
+
+        let rule = match (self.ties, &self.seeds[..]) {
+            (Ties::Seeded, [first, .., last]) => format!("the seeds {first} to {last}"),
+            (Ties::Seeded, [seed]) => format!("the seed {seed}"),
+            _ => "name, which a real one never does".to_owned(),
         };
-        let faults: Vec<&str> = self.kinds.iter().map(|it| it.as_str()).collect();
-        let faults = match self.fault_count_max {
-            0 => String::new(),
-            1 => format!(" A sequence has up to 1 failure: {}.", faults.join(", ")),
-            count => format!(
-                " A sequence has up to {count} failures: {}.",
-                faults.join(", ")
-            ),
-        };
-        format!(
-            "{} Its operations: {}.{faults} A node is drained or down for {}.{ties}",
-            self.covered(),
-            kinds.collect::<Vec<_>>().join("; "),
-            format_duration(self.lasting_ns)
-        )
+        Some(format!("The scheduler's ties are broken by {rule}."))
     }
 }
 
@@ -167,6 +203,6 @@ fn details(finding: &SequenceFinding) -> Vec<String> {
 impl fmt::Display for SequenceFindings {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let document = self.document("", Extent::SHORT);
-        f.write_str(&text(&document.with_headline_first(), 100))
+        f.write_str(&text(&document.with_headline_first(), TEXT_WIDTH))
     }
 }

@@ -96,6 +96,15 @@ pub struct SequenceFinding {
     pub(crate) is_outline: bool,
 }
 
+/// A requirement that a search for sequences has broken.
+#[derive(Clone, Copy)]
+pub(crate) struct SequenceViolation<'f> {
+    /// The index of the requirement.
+    pub(crate) index: usize,
+    pub(crate) finding: &'f SequenceFinding,
+    pub(crate) counterexample: &'f Counterexample,
+}
+
 impl SequenceFindings {
     /// Whether the search passes: no sequence breaks anything, the scenario has no errors, and
     /// nothing interrupted it.
@@ -113,24 +122,48 @@ impl SequenceFindings {
         }
     }
 
-    /// The requirements that break, with their indexes, in the order of reports.
-    pub(crate) fn ranked(&self) -> Vec<(usize, &SequenceFinding, &Counterexample)> {
-        let all = self.requirements.iter().enumerate();
-        let mut broken: Vec<_> = all
-            .filter_map(|(index, it)| Some((index, it, it.counterexample.as_ref()?)))
-            .collect();
+    /// Returns the requirements that break, in the order of reports.
+    pub(crate) fn ranked(&self) -> Vec<SequenceViolation<'_>> {
+        let mut broken = Vec::new();
+        for (index, finding) in self.requirements.iter().enumerate() {
+            if let Some(counterexample) = &finding.counterexample {
+                broken.push(SequenceViolation {
+                    index,
+                    finding,
+                    counterexample,
+                });
+            }
+        }
+
         // An expectation that repeats a built-in requirement is shown once, as the user's.
-        let repeated: Vec<usize> = broken.iter().filter_map(|(_, it, _)| it.repeats).collect();
-        broken.retain(|(index, ..)| !repeated.contains(index));
+        let repeated: Vec<usize> = broken.iter().filter_map(|it| it.finding.repeats).collect();
+        broken.retain(|it| !repeated.contains(&it.index));
+
         // The user's expectations come first. Within each group, violations by a single operation
         // come last, because they are the least surprising.
-        broken.order_by_key(|(_, it, counterexample)| {
-            (
-                !matches!(it.requirement, Requirement::Expected { .. }),
-                counterexample.operations().count() == 1,
-            )
+        broken.order_by_key(|violation| {
+            let is_built_in = !violation.finding.requirement.is_expectation();
+            let has_one_operation = violation.counterexample.operations().count() == 1;
+            (is_built_in, has_one_operation)
         });
         broken
+    }
+
+    /// Returns the index of the first requirement whose counterexample is only an outline, although
+    /// a report of this extent shows it in full.
+    fn first_shown_outline(&self, extent: Extent) -> Option<usize> {
+        if extent.has_details {
+            let mut listed = self.ranked().into_iter().take(extent.failure_count_max);
+            if let Some(violation) = listed.find(|it| it.finding.is_outline) {
+                return Some(violation.index);
+            }
+        }
+
+        let leading = leading_findings(&self.verdict);
+        self.requirements.iter().position(|finding| {
+            let requirement = &finding.requirement;
+            finding.is_outline && leading.iter().any(|it| requirement.is_violated_by(it))
+        })
     }
 }
 
@@ -139,24 +172,24 @@ impl fmt::Display for Coverage {
         if self.depth == 0 {
             return f.write_str("the set-up");
         }
-        let (all, plural) = (
-            grouped(self.sequences),
-            if self.depth == 1 { "" } else { "s" },
-        );
+
+        let total = grouped(self.sequences);
         if self.covered == 1 && self.sequences == 1 {
             f.write_str("the only sequence")?;
         } else if self.covered == self.sequences {
-            write!(f, "all {all} sequences")?;
+            write!(f, "all {total} sequences")?;
         } else {
             let permille = u128::from(self.covered) * 1000 / u128::from(self.sequences.max(1));
             write!(
                 f,
-                "{} of {all} sequences ({}.{} %)",
+                "{} of {total} sequences ({}.{} %)",
                 grouped(self.covered),
                 permille / 10,
                 permille % 10
             )?;
         }
+
+        let plural = if self.depth == 1 { "" } else { "s" };
         write!(f, " of up to {} operation{plural}", self.depth)
     }
 }
@@ -187,8 +220,10 @@ impl SequenceBatch {
         } else {
             results
         };
-        let count = self.space.early_stop_count(results.iter());
-        &results[..count.map_or(results.len(), |it| it.max(self.tree.results.len()))]
+        match self.space.early_stop_count(results.iter()) {
+            Some(count) => &results[..count.max(self.tree.results.len())],
+            None => results,
+        }
     }
 
     /// Returns the first of the shortest runs that break a requirement, and the equally long ones
@@ -212,7 +247,7 @@ impl SequenceBatch {
 
         // An alternative that uses the generated spare node would add an assumption to the report.
         let is_generated =
-            |&it: &usize| space.spare.as_ref() == Some(&space.operations[it].subject);
+            |&operation: &usize| space.spare.as_ref() == Some(&space.operations[operation].subject);
         let level = run(first).level();
         let others = (first + 1..self.tree.run_count())
             .filter(may_break)
@@ -238,24 +273,10 @@ impl SequenceBatch {
         let mut finder = CounterexampleFinder::new(self.runner(results));
         loop {
             findings.note_odds();
-            let (all, worst) = (&findings.requirements, leading_findings(&findings.verdict));
-            let leading = (0..all.len()).filter(|&index| {
-                worst
-                    .iter()
-                    .any(|it| all[index].requirement.is_violated_by(it))
-            });
-            let listed = findings
-                .ranked()
-                .into_iter()
-                .take(extent.failure_count_max)
-                .filter(|_| extent.has_details);
-            let Some(index) = listed
-                .map(|it| it.0)
-                .chain(leading)
-                .find(|&it| all[it].is_outline)
-            else {
+            let Some(index) = findings.first_shown_outline(extent) else {
                 return;
             };
+
             let finding = &mut findings.requirements[index];
             finding.counterexample =
                 Some(finder.counterexample(&self.shortest_runs(results, index), index));
@@ -265,38 +286,35 @@ impl SequenceBatch {
 
     /// Sets the certainty of each requirement, and the overall certainty of the verdict.
     fn assign_certainty(&self, findings: &mut SequenceFindings, results: &[SequenceResult]) {
-        let (coverage, seeds) = (
-            findings.coverage,
-            self.space
-                .symmetry
-                .is_none()
-                .then_some(findings.seeds.len()),
-        );
+        let coverage = findings.coverage;
+        let is_seeded = self.space.symmetry.is_none();
         let is_whole =
             self.tree.has_every_choice(results) && coverage.covered == coverage.sequences;
-        let random_count = results.len() - self.tree.directed(results).len();
-        let mut all = Vec::new();
+
+        let mut evidence_list = Vec::new();
         for (index, finding) in findings.requirements.iter_mut().enumerate() {
-            let has = |doubt| {
-                seeds.is_none() && results.iter().any(|it| it.doubts.contains(&(index, doubt)))
-            };
+            let has_doubt =
+                |doubt| !is_seeded && results.iter().any(|it| it.doubts.contains(&(index, doubt)));
             let evidence = match finding.counterexample {
                 Some(_) => SearchEvidence::Broken,
                 None if findings.is_interrupted || !finding.is_tested => SearchEvidence::Undecided,
                 None => SearchEvidence::holds(&[
-                    (CoverageGap::Choices, !is_whole || seeds.is_some()),
-                    (CoverageGap::SplitVotes, has(ToleranceDoubt::Election)),
-                    (CoverageGap::Margin, has(ToleranceDoubt::Margin)),
+                    (CoverageGap::Choices, !is_whole || is_seeded),
+                    (CoverageGap::SplitVotes, has_doubt(ToleranceDoubt::Election)),
+                    (CoverageGap::Margin, has_doubt(ToleranceDoubt::Margin)),
                 ]),
             };
             finding.certainty = evidence.certainty();
-            all.push(evidence);
+            evidence_list.push(evidence);
         }
+
+        let random_count = results.len() - self.tree.directed(results).len();
+        let seed_count = is_seeded.then_some(findings.seeds.len());
         let requirements = findings.requirements.iter().map(|it| &it.requirement);
         coverage::assign_certainty(
             &mut findings.verdict,
-            Certainty::new(is_whole, [coverage.runs, random_count], seeds),
-            requirements.zip(&all),
+            Certainty::new(is_whole, [coverage.runs, random_count], seed_count),
+            requirements.zip(&evidence_list),
         );
     }
 
@@ -307,10 +325,58 @@ impl SequenceBatch {
         results: &[SequenceResult],
         extent: Extent,
     ) -> SequenceFindings {
-        let (space, tree, results) = (&self.space, &self.tree, self.counted(results));
-        let early_stop_count = space.early_stop_count(results.iter());
-        let (coverage, origins) = (tree.coverage(space, results), self.worst_findings(results));
+        let space = &self.space;
+        let tree = &self.tree;
+        let results = self.counted(results);
+        let coverage = tree.coverage(space, results);
+        let origins = self.worst_findings(results);
+
+        let has_stopped_early = space.early_stop_count(results.iter()).is_some();
+        let lacks_results = !has_stopped_early && results.len() < tree.run_count();
+        let operations = space
+            .operations
+            .iter()
+            .map(|it| it.masked(&space.scenario.mask));
+        let kinds = match space.search.fault_count_max {
+            0 => Vec::new(),
+            _ => space.search.kinds().to_vec(),
+        };
+
+        let mut findings = SequenceFindings {
+            schema_version: SCHEMA_VERSION,
+            title: space.scenario.title.clone(),
+            operations: operations.collect(),
+            lasting_ns: space.search.lasting_ns,
+            fault_count_max: space.search.fault_count_max,
+            kinds,
+            ties: space.scenario.ties,
+            seeds: tree.starts().map(|run| run.seed).collect(),
+            coverage,
+            is_interrupted: tree.is_interrupted || lacks_results,
+            requirements: self.requirement_findings(results, &origins, coverage, extent),
+            verdict: space.baseline_verdict.clone(),
+            origins,
+        };
+
+        self.rate_violations(&mut findings);
+        self.note_gaps(&mut findings, results);
+        self.note_spare_node(&mut findings);
+        self.assign_certainty(&mut findings, results);
+        self.note_irregular_runs(&mut findings.verdict, results);
+        findings
+    }
+
+    /// Returns each requirement with its counterexample, and the untested ones last.
+    fn requirement_findings(
+        &self,
+        results: &[SequenceResult],
+        origins: &[FindingOrigin],
+        coverage: Coverage,
+        extent: Extent,
+    ) -> Vec<SequenceFinding> {
+        let space = &self.space;
         let mut finder = CounterexampleFinder::new(self.runner(results));
+
         let mut requirements = Vec::new();
         for (index, monitored) in space.requirements.iter().chain(&space.untested).enumerate() {
             let runs = self.shortest_runs(results, index);
@@ -327,11 +393,12 @@ impl SequenceBatch {
                     finder.counterexample(&runs, index)
                 }
             });
+
+            let is_covered = index < space.requirements.len() && coverage.covered > 0;
             requirements.push(SequenceFinding {
                 requirement: monitored.requirement.clone(),
                 text: monitored.requirement.title().to_string(),
-                is_tested: counterexample.is_some()
-                    || index < space.requirements.len() && coverage.covered > 0,
+                is_tested: counterexample.is_some() || is_covered,
                 counterexample,
                 remedy: None,
                 certainty: None,
@@ -342,63 +409,47 @@ impl SequenceBatch {
                     .position(|other| monitored.repeats(other)),
             });
         }
-        let mut findings = SequenceFindings {
-            schema_version: SCHEMA_VERSION,
-            title: space.scenario.title.clone(),
-            operations: space
-                .operations
-                .iter()
-                .map(|it| it.masked(&space.scenario.mask))
-                .collect(),
-            lasting_ns: space.search.lasting_ns,
-            fault_count_max: space.search.fault_count_max,
-            kinds: space
-                .search
-                .kinds()
-                .iter()
-                .copied()
-                .filter(|_| space.search.fault_count_max > 0)
-                .collect(),
-            ties: space.scenario.ties,
-            seeds: tree.starts().map(|run| run.seed).collect(),
-            coverage,
-            is_interrupted: tree.is_interrupted
-                || early_stop_count.is_none() && results.len() < tree.run_count(),
-            requirements,
-            verdict: space.baseline_verdict.clone(),
-            origins,
-        };
-        self.judge(&mut findings, results);
-        self.assign_certainty(&mut findings, results);
+        requirements
+    }
+
+    /// Notes in the verdict the runs in which a worker lost its manager, or an operation did not go
+    /// as planned.
+    fn note_irregular_runs(&self, verdict: &mut Verdict, results: &[SequenceResult]) {
         if results.iter().any(|it| it.has_bystander) {
-            findings
-                .verdict
-                .assume_in_general(AssumptionKind::Straggler);
+            verdict.assume_in_general(AssumptionKind::Straggler);
         }
-        let mut note = |what: &str, has_it: fn(&SequenceResult) -> bool| {
-            let Some(first) = results.iter().position(has_it) else {
-                return;
-            };
-            let count = results.iter().filter(|it| has_it(it)).count();
-            let first = match &tree.run(space, first).operations()[..] {
-                [] => "the start".to_owned(),
-                path => format!("`{}`", space.name(path)),
-            };
-            findings
-                .verdict
+
+        let mut note = |what: &str, applies_to: fn(&SequenceResult) -> bool| {
+            verdict
                 .cut_short
-                .push(format!("in {count} of the runs {what}, first at {first}"));
+                .extend(self.describe_runs(results, what, applies_to));
         };
         note(
             "the cluster stayed busy or a node did not come back",
-            |it| it.is_cut_short && !it.has_endless_loop,
+            |result| result.is_cut_short && !result.has_endless_loop,
         );
         note(
-            "the cluster stayed busy, and an endless restart loop was only sampled in its first rounds",
-            |it| it.has_endless_loop,
+            "the cluster stayed busy, and an endless restart loop was only sampled in its first \
+             rounds",
+            |result| result.has_endless_loop,
         );
-        note("docker refused a command", |it| it.is_refused);
-        findings
+        note("docker refused a command", |result| result.is_refused);
+    }
+
+    /// Says in how many runs `what` happened, and names the first. None if it happened in none.
+    fn describe_runs(
+        &self,
+        results: &[SequenceResult],
+        what: &str,
+        applies_to: fn(&SequenceResult) -> bool,
+    ) -> Option<String> {
+        let number = results.iter().position(applies_to)?;
+        let first = match &self.tree.run(&self.space, number).operations()[..] {
+            [] => "the start".to_owned(),
+            path => format!("`{}`", self.space.name(path)),
+        };
+        let count = results.iter().filter(|result| applies_to(result)).count();
+        Some(format!("in {count} of the runs {what}, first at {first}"))
     }
 
     /// Plays the runs with the worst findings again, and gives those findings their chains of
@@ -460,40 +511,47 @@ impl SequenceBatch {
         }
     }
 
-    /// Adds to the verdict the violations, notes on what was not tested, and the assumptions of the
-    /// counterexamples.
-    fn judge(&self, findings: &mut SequenceFindings, results: &[SequenceResult]) {
+    /// Adds the violated requirements and the worst findings of the runs to the verdict.
+    fn rate_violations(&self, findings: &mut SequenceFindings) {
+        let space = &self.space;
+        let mut violated = Vec::new();
+        for (monitored, finding) in space.requirements.iter().zip(&findings.requirements) {
+            if let Some(counterexample) = &finding.counterexample {
+                let effect = counterexample.cost.clone().unwrap_or_else(check::nothing);
+                // Version 0.2 rated every outage in a counterexample as a long one, hence the
+                // maximal size.
+                violated.push((monitored, Cost::new(u64::MAX, effect, None)));
+            }
+        }
+
+        let baseline = space.baseline_findings.as_deref().unwrap_or_default();
+        let reported: Vec<_> = findings.origins.iter().map(|it| &it.reported).collect();
+        let rated = rating::rated(baseline, &reported, &violated);
+        findings
+            .verdict
+            .find("sequences", rated.into_iter().chain(space.unmet.clone()));
+    }
+
+    /// Notes in the verdict what the search has left untested.
+    fn note_gaps(&self, findings: &mut SequenceFindings, results: &[SequenceResult]) {
         let SequenceFindings {
             verdict,
             requirements,
             coverage,
-            origins,
             ..
         } = findings;
-        let space = &self.space;
-        let violated = space.requirements.iter().zip(&*requirements);
-        let violated = violated.filter_map(|(monitored, it)| {
-            let effect = it.counterexample.as_ref()?.cost.clone();
-            // Version 0.2 rated every outage in a counterexample as a long one, hence the maximal
-            // size.
-            Some((
-                monitored,
-                Cost::new(u64::MAX, effect.unwrap_or_else(check::nothing), None),
-            ))
-        });
-        let violated: Vec<_> = violated.collect();
-        let baseline = space.baseline_findings.as_deref();
-        let reported: Vec<_> = origins.iter().map(|it| &it.reported).collect();
-        let rated = rating::rated(baseline.unwrap_or_default(), &reported, &violated);
-        verdict.find("sequences", rated.into_iter().chain(space.unmet.clone()));
-        let unobserved = results.iter().filter(|it| it.findings.is_none());
-        rating::note_unobserved(verdict, baseline.map_or(0, |_| unobserved.count()));
+
+        if self.space.baseline_findings.is_some() {
+            let unobserved = results.iter().filter(|it| it.findings.is_none());
+            rating::note_unobserved(verdict, unobserved.count());
+        }
         for monitored in &self.space.untested {
             verdict.cut_short.push(format!(
                 "{}: it applies only before the first operation",
                 monitored.requirement
             ));
         }
+
         if findings.is_interrupted {
             verdict.abort("the search was interrupted".to_owned());
         } else if !requirements.iter().any(|it| it.is_tested) {
@@ -509,17 +567,19 @@ impl SequenceBatch {
                     .to_owned(),
             );
         }
-        let counterexamples = requirements
+    }
+
+    /// Adds an assumption if a counterexample uses the generated spare node.
+    fn note_spare_node(&self, findings: &mut SequenceFindings) {
+        let spare_uses = findings
+            .requirements
             .iter()
-            .filter_map(|it| it.counterexample.as_ref());
-        let subjects = counterexamples
+            .filter_map(|finding| finding.counterexample.as_ref())
             .flat_map(Counterexample::operations)
-            .map(|it| &it.subject);
-        verdict.assume(
-            AssumptionKind::NewNode,
-            subjects
-                .filter(|&name| self.space.spare.as_ref() == Some(name))
-                .cloned(),
-        );
+            .map(|operation| &operation.subject)
+            .filter(|&name| self.space.spare.as_ref() == Some(name));
+        findings
+            .verdict
+            .assume(AssumptionKind::NewNode, spare_uses.cloned());
     }
 }

@@ -181,7 +181,8 @@ impl<'s> CounterexampleFinder<'s> {
         let is_by_chance = !recipe.choices.is_empty() || recipe.draw == RecipeDraw::Random;
         self.meter.odds(
             &mut self.runner,
-            (recipe, requirement),
+            recipe,
+            requirement,
             run_count,
             is_by_chance,
         )

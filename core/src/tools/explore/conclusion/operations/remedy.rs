@@ -56,9 +56,11 @@ pub struct TestedRemedy {
     pub coverage: Coverage,
     /// Whether the change was tested with every choice or with a sample, and in how many runs.
     pub certainty: Certainty,
-    /// The change, and a time at which the cluster is idle so that it can be made.
     #[serde(skip)]
-    change: (RemedyChange, SimTime),
+    change: RemedyChange,
+    /// A time at which the cluster is idle, so that the change can be made.
+    #[serde(skip)]
+    idle_at: SimTime,
     #[serde(skip)]
     advice: Advice,
 }
@@ -82,7 +84,8 @@ impl RemedyTrial {
                 assumes: advice.assumes.clone(),
                 coverage: tested.coverage?,
                 certainty: advice.certainty?,
-                change: (change, tested.idle_at),
+                change,
+                idle_at: tested.idle_at,
                 advice,
             })
         });
@@ -101,10 +104,10 @@ impl TestedRemedy {
         &self,
         scenario: &ParsedScenario,
     ) -> Option<(ParsedScenario, SimTime)> {
-        let (change, at) = (&self.change.0, self.change.1);
+        let at = self.idle_at;
         // Drop the steps after the end of the scenario, as the search did.
         let mut scenario = scenario.edited(|it| it.steps.retain(|step| step.at < at));
-        change.make(&mut scenario, at)?;
+        self.change.make(&mut scenario, at)?;
         scenario.until = scenario.until.map(|until| until.max(at + MINUTE));
         Some((scenario, at))
     }
@@ -114,7 +117,9 @@ impl SequenceFindings {
     /// Takes the result of [`SequenceBatch::remedy`] for each requirement.
     pub fn set_remedies(&mut self, remedies: Vec<Option<RemedyTrial>>) {
         for (index, remedy) in remedies.into_iter().enumerate() {
-            if let Some((finding, trial)) = self.finding_of(index).cloned().zip(remedy) {
+            if let Some(trial) = remedy
+                && let Some(finding) = self.finding_of(index).cloned()
+            {
                 self.note_trial(&finding, Some(index), trial);
             }
         }
@@ -123,7 +128,8 @@ impl SequenceFindings {
     /// Records the changes that were tried against a finding, both in the verdict and on its
     /// requirement.
     fn note_trial(&mut self, finding: &RatedFinding, index: Option<usize>, trial: RemedyTrial) {
-        (self.verdict).note_trial(&|it| it.id == finding.id, trial.advice(), &trial.rejected);
+        self.verdict
+            .note_trial(&|it| it.id == finding.id, trial.advice(), &trial.rejected);
         if let Some(index) = index {
             self.requirements[index].remedy = Some(trial);
         }
@@ -131,7 +137,10 @@ impl SequenceFindings {
 
     /// Returns the finding of the requirement with an index, if that is violated.
     fn finding_of(&self, index: usize) -> Option<&RatedFinding> {
-        let violated = (self.requirements.get(index)).filter(|it| it.counterexample.is_some())?;
+        let violated = self
+            .requirements
+            .get(index)
+            .filter(|it| it.counterexample.is_some())?;
         let mut findings = self.verdict.findings.iter();
         findings.find(|it| violated.requirement.is_reported_as(it))
     }
@@ -146,7 +155,8 @@ impl SequenceBatch {
         index: usize,
         go_on: GoOn<'_>,
     ) -> Option<RemedyTrial> {
-        let (space, need) = (&self.space, RemedyNeed::of(findings.finding_of(index)?));
+        let need = RemedyNeed::of(findings.finding_of(index)?);
+        let space = &self.space;
         let search = SearchedSequences { space, findings };
         try_changes(&search, &ScenarioInput, need, go_on).map(RemedyTrial::of)
     }
@@ -158,7 +168,8 @@ impl SequenceBatch {
     ) {
         let space = &self.space;
         for tested in try_remedies(&SearchedSequences { space, findings }, request) {
-            let (finding, index) = (tested.finding.clone(), tested.requirement);
+            let finding = tested.finding.clone();
+            let index = tested.requirement;
             findings.note_trial(&finding, index, RemedyTrial::of(tested));
         }
     }
@@ -172,7 +183,10 @@ struct SearchedSequences<'s> {
 impl SearchedSequences<'_> {
     fn counterexample(&self, index: usize) -> Option<&Counterexample> {
         let finding = &self.findings.requirements[index];
-        (finding.counterexample.as_ref()).filter(|_| !finding.is_outline)
+        if finding.is_outline {
+            return None;
+        }
+        finding.counterexample.as_ref()
     }
 }
 
@@ -192,35 +206,45 @@ impl RemedySearch for SearchedSequences<'_> {
 
     fn broken(&self) -> Vec<(usize, &MonitoredRequirement)> {
         let ranked = self.findings.ranked();
-        let repeated = ranked.iter().filter_map(|it| it.1.repeats);
-        let indexes = ranked.iter().map(|it| it.0).chain(repeated);
-        let broken = indexes.filter(|&it| self.counterexample(it).is_some());
-        broken
-            .map(|it| (it, &self.space.requirements[it]))
+        let repeated = ranked.iter().filter_map(|it| it.finding.repeats);
+        ranked
+            .iter()
+            .map(|violation| violation.index)
+            .chain(repeated)
+            .filter(|&index| self.counterexample(index).is_some())
+            .map(|index| (index, &self.space.requirements[index]))
             .collect()
     }
 
     fn is_always_violated(&self, index: usize) -> bool {
-        self.counterexample(index).is_some_and(|it| {
-            it.steps.len() == 1 && it.steps[0].faults.is_empty() && it.odds.is_none()
-        })
+        let Some(counterexample) = self.counterexample(index) else {
+            return false;
+        };
+        let has_only_setup =
+            matches!(&counterexample.steps[..], [start] if start.faults.is_empty());
+        has_only_setup && counterexample.odds.is_none()
     }
 
     fn add_cause<'n>(&'n self, need: &mut RemedyNeed<'n>, index: Option<usize>, _: &Swarm) {
         use OperationKind::{Outage, Rollback, Run, Update};
+
         let Some(counterexample) = index.and_then(|it| self.counterexample(it)) else {
             return;
         };
         let Counterexample { steps, played, .. } = counterexample;
+
         let outages = played.iter().filter(|it| it.kind == Outage);
         let faults = steps.iter().flat_map(|it| &it.faults);
         need.lost = outages.map(|it| it.subject.as_str()).collect();
         need.lost
             .extend(faults.map(|it| it.mishap.subject.as_str()));
+
         need.others = steps[0].placement.keys().map(String::as_str).collect();
         need.may_repeat = played.iter().any(Operation::is_on_nodes);
         need.has_failure = need.may_repeat || !need.lost.is_empty();
-        need.has_update = (played.iter()).any(|it| matches!(it.kind, Update | Rollback | Run));
+        need.has_update = played
+            .iter()
+            .any(|it| matches!(it.kind, Update | Rollback | Run));
     }
 
     fn reproduction(&self, _: &RatedFinding, index: Option<usize>) -> Option<ParsedScenario> {
@@ -229,7 +253,8 @@ impl RemedySearch for SearchedSequences<'_> {
 
     fn search_again(
         &self,
-        (scenario, change): (&ParsedScenario, &RemedyChange),
+        scenario: &ParsedScenario,
+        change: &RemedyChange,
         requirement: Option<&Requirement>,
         go_on: GoOn<'_>,
     ) -> Result<(Verdict, Option<Coverage>), TrialFailure> {
@@ -238,17 +263,27 @@ impl RemedySearch for SearchedSequences<'_> {
         if let RemedyChange::ForcedUpdate(service) = change {
             space.afterwards = Some(Operation::update(service));
         }
-        let index = (space.requirements.iter()).position(|it| Some(&it.requirement) == requirement);
+        let index = space
+            .requirements
+            .iter()
+            .position(|it| Some(&it.requirement) == requirement);
+
         let batch = SequenceBatch::of(&BatchInput::default(), ValueMask::default(), space);
-        let findings = play_trial(batch, index, go_on, |batch, number| {
-            let path = batch.run(number).operations();
-            let why = format!("`{}` still breaks it", batch.space.name(&path));
-            match batch.space.afterwards {
-                _ if path.is_empty() => TrialFailure::Rejected,
-                Some(_) => TrialFailure::RejectedFor(why + ", or that update does"),
-                None => TrialFailure::RejectedFor(why),
-            }
-        })?;
+        let findings = play_trial(batch, index, go_on, rejection_by_run)?;
         Ok((findings.verdict, Some(findings.coverage)))
     }
+}
+
+/// Rejects a change because the run with this number still breaks the requirement.
+fn rejection_by_run(batch: &SequenceBatch, number: usize) -> TrialFailure {
+    let path = batch.run(number).operations();
+    if path.is_empty() {
+        return TrialFailure::Rejected;
+    }
+
+    let mut why = format!("`{}` still breaks it", batch.space.name(&path));
+    if batch.space.afterwards.is_some() {
+        why += ", or that update does";
+    }
+    TrialFailure::RejectedFor(why)
 }

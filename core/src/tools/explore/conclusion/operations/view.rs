@@ -124,13 +124,13 @@ impl StorySearch {
         let findings = self
             .findings
             .insert(conclude_in_full(&self.batch, &self.results, None));
-        let counterexamples = findings.ranked().into_iter();
-        let counterexamples = counterexamples.map(|(index, finding, counterexample)| StoryView {
-            index,
-            promise: finding.requirement.title(),
-            steps: steps(counterexample),
-            cost: counterexample.cost.clone(),
-            odds: counterexample.odds,
+
+        let counterexamples = findings.ranked().into_iter().map(|violation| StoryView {
+            index: violation.index,
+            promise: violation.finding.requirement.title(),
+            steps: steps(violation.counterexample),
+            cost: violation.counterexample.cost.clone(),
+            odds: violation.counterexample.odds,
         });
         StoriesView {
             stories: counterexamples.collect(),
@@ -152,14 +152,15 @@ impl StorySearch {
     /// Tests remedies for the requirement with this index. None if it holds or no remedy can be
     /// tested. Call [`Self::finish`] first.
     pub fn remedy(&self, index: usize) -> Option<RemedyView> {
-        let trial = (self.batch).remedy(self.findings.as_ref()?, index, &|_, _| true)?;
+        let findings = self.findings.as_ref()?;
+        let trial = self.batch.remedy(findings, index, &|_, _| true)?;
         let applied = trial
             .found
             .as_ref()
             .and_then(|it| it.applied_to(&self.scenario));
         Some(RemedyView {
-            yaml: applied.as_ref().map(|it| it.0.to_yaml()),
-            at_ns: applied.map_or(0, |it| it.1.as_nanos()),
+            yaml: applied.as_ref().map(|(scenario, _)| scenario.to_yaml()),
+            at_ns: applied.map_or(0, |(_, at)| at.as_nanos()),
             trial,
         })
     }
