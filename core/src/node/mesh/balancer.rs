@@ -6,10 +6,10 @@
 //! while the first exists, and the backends that arrive meanwhile are never added.
 
 use super::gossip::{BackendCandidate, GossipUpdate, TableChange};
-use super::{MeshPort, MeshView, facts_of, target_port};
+use super::{MeshPort, MeshView, candidates_of, target_port};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
-use crate::base::ids::{NodeId, ServiceId};
-use crate::base::time::SimTime;
+use crate::base::ids::{NodeId, ServiceId, TaskId};
+use crate::base::time::{SECOND, SimTime};
 use crate::state::context::Context;
 use crate::state::engine::bugs::EngineBug;
 use crate::state::model::PublishMode;
@@ -18,25 +18,142 @@ use crate::state::request_stats::Cause;
 /// What a node balances connections to.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Balancer {
-    /// The indexes of its candidates, oldest first, and whether they take new connections.
-    pub(crate) backends: Vec<(usize, bool)>,
+    /// Its backends, oldest first.
+    pub(crate) backends: Vec<BalancedBackend>,
     /// Whether the engine knows backends that it has failed to add.
     has_lost_some: bool,
+}
+
+/// A backend that a node has learnt of.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct BalancedBackend {
+    /// The position of the gossip update that added it.
+    added_at: usize,
+    /// Its index among the candidates.
+    pub(crate) index: usize,
+    /// Whether it takes new connections.
+    pub(crate) is_open: bool,
 }
 
 /// The state of one of an engine's load balancers.
 struct Binding<'f> {
     /// One of its backends, for the service and the ports.
     sample: &'f BackendCandidate,
-    count: usize,
-    /// The position of the change with which it was set up in the kernel.
+    backend_count: usize,
+    /// The position of the gossip update with which it was set up in the kernel.
     set_up_at: Option<usize>,
+}
+
+/// Replays what an engine sets up in the kernel for one published port.
+struct IngressReplay<'c> {
+    port: MeshPort,
+    loses_changed_ports: bool,
+    bindings: Vec<Binding<'c>>,
+    /// The services whose virtual IP is on the node's interface.
+    aliases: FlatSet<ServiceId>,
+    /// How often the port is opened, by target port.
+    open_counts: FlatMap<Option<u32>, u32>,
+}
+
+impl<'c> IngressReplay<'c> {
+    fn new(port: MeshPort, loses_changed_ports: bool) -> Self {
+        Self {
+            port,
+            loses_changed_ports,
+            bindings: Vec::new(),
+            aliases: FlatSet::new(),
+            open_counts: FlatMap::new(),
+        }
+    }
+
+    fn target_port(&self, candidate: &BackendCandidate) -> Option<u32> {
+        candidate.target_port(self.port, PublishMode::Ingress)
+    }
+
+    /// The index of the binding of a backend, which is created if necessary.
+    fn binding_index(&mut self, candidate: &'c BackendCandidate) -> usize {
+        let existing = self
+            .bindings
+            .iter()
+            .position(|binding| binding.sample.shares_binding(candidate));
+        existing.unwrap_or_else(|| {
+            self.bindings.push(Binding {
+                sample: candidate,
+                backend_count: 0,
+                set_up_at: None,
+            });
+            self.bindings.len() - 1
+        })
+    }
+
+    /// Adds a backend with the gossip update at `position`. False if its binding cannot be set up.
+    fn add(&mut self, candidate: &'c BackendCandidate, position: usize) -> bool {
+        let index = self.binding_index(candidate);
+        let binding = &mut self.bindings[index];
+        binding.backend_count += 1;
+        if binding.set_up_at.is_some() {
+            return true;
+        }
+
+        let is_new_alias = self.aliases.insert(candidate.service);
+        if !is_new_alias && self.loses_changed_ports {
+            return false;
+        }
+
+        binding.set_up_at = Some(position);
+        let target = self.target_port(candidate);
+        *self.open_counts.entry(target).or_default() += 1;
+        true
+    }
+
+    /// Removes a backend, and with the last one its binding.
+    fn remove(&mut self, candidate: &'c BackendCandidate) {
+        let index = self.binding_index(candidate);
+        let binding = &mut self.bindings[index];
+        if binding.backend_count > 1 {
+            binding.backend_count -= 1;
+            return;
+        }
+
+        // The engine also takes down a binding that it has failed to set up, and with it what the
+        // other binding of the service needs.
+        self.bindings.remove(index);
+        self.aliases.remove(&candidate.service);
+        let target = self.target_port(candidate);
+        let count = self.open_counts.entry(target).or_default();
+        *count = count.saturating_sub(1);
+    }
+
+    /// Whether the port is open towards the target port of a backend.
+    fn is_opened(&self, candidate: &BackendCandidate) -> bool {
+        let target = self.target_port(candidate);
+        target.is_some()
+            && self
+                .open_counts
+                .get(&target)
+                .is_some_and(|&count| count > 0)
+    }
+
+    /// The binding that gets the connections: the newest one that works.
+    fn active_binding(&self) -> Option<&Binding<'c>> {
+        self.bindings
+            .iter()
+            .filter(|binding| binding.set_up_at.is_some() && self.is_opened(binding.sample))
+            .max_by_key(|binding| binding.set_up_at)
+    }
 }
 
 impl BackendCandidate {
     /// The port of its process behind a published one.
     pub(crate) fn target_port(&self, port: MeshPort, mode: PublishMode) -> Option<u32> {
-        target_port(self.ports.published_as(port.0), port, mode)
+        let (number, _) = port;
+        target_port(self.ports.published_as(number), port, mode)
+    }
+
+    /// Whether it is on the ingress network of the entered swarm.
+    pub(crate) fn is_on_ingress(&self, context: &Context) -> bool {
+        let mut networks = self.task.networks.iter().map(|it| &it.network);
+        networks.any(|it| it.spec.ingress && context.store.network(it.id).is_some())
     }
 
     fn shares_binding(&self, other: &Self) -> bool {
@@ -51,133 +168,100 @@ pub(crate) fn loses_changed_ports(context: &Context, node: NodeId) -> bool {
 
 /// The tasks of all services that have published a port, in either mode.
 pub(crate) fn publishers(cluster: MeshView<'_>, port: MeshPort) -> Vec<BackendCandidate> {
-    let services = cluster.context.own_endpoints();
-    let services = services.filter(|(_, it)| it.ports.contains(&port));
-    services.flat_map(|(id, _)| facts_of(cluster, id)).collect()
-}
-
-impl BackendCandidate {
-    /// Whether it is on the ingress network of the entered swarm.
-    pub(crate) fn is_on_ingress(&self, context: &Context) -> bool {
-        let mut networks = self.task.networks.iter().map(|it| &it.network);
-        networks.any(|it| it.spec.ingress && context.store.network(it.id).is_some())
-    }
+    cluster
+        .context
+        .own_endpoints()
+        .filter(|(_, endpoints)| endpoints.ports.contains(&port))
+        .flat_map(|(id, _)| candidates_of(cluster, id))
+        .collect()
 }
 
 impl Balancer {
     /// The balancer of a virtual IP: every backend that the node knows.
-    pub(crate) fn of_service(count: usize, news: &[GossipUpdate], now: SimTime) -> Self {
-        let mut states = vec![None; count];
-        for (place, &(_, index, change)) in past(news, now) {
-            apply(&mut states[index], place, change);
-        }
-        Self::of(states, |_| true)
-    }
-
-    /// The balancer of a published port.
-    pub(crate) fn of_port(
-        facts: &[BackendCandidate],
-        news: &[GossipUpdate],
+    pub(crate) fn of_service(
+        candidate_count: usize,
+        updates: &[GossipUpdate],
         now: SimTime,
-        port: MeshPort,
-        loses_changed_ports: bool,
     ) -> Self {
-        let target = |fact: &BackendCandidate| fact.target_port(port, PublishMode::Ingress);
-        let (mut states, mut is_lost) = (vec![None; facts.len()], vec![false; facts.len()]);
-        let mut bindings: Vec<Binding<'_>> = Vec::new();
-        // The services whose virtual IP is on the node's interface, and how often the port is
-        // opened, by target.
-        let mut aliases: FlatSet<ServiceId> = FlatSet::new();
-        let mut opened: FlatMap<Option<u32>, u32> = FlatMap::new();
-        for (place, &(_, index, change)) in past(news, now) {
-            let fact = &facts[index];
-            apply(&mut states[index], place, change);
-            let found = bindings
-                .iter()
-                .position(|it| it.sample.shares_binding(fact));
-            let number = found.unwrap_or_else(|| {
-                bindings.push(Binding {
-                    sample: fact,
-                    count: 0,
-                    set_up_at: None,
-                });
-                bindings.len() - 1
-            });
-            let binding = &mut bindings[number];
-            match change {
-                TableChange::Added => {
-                    binding.count += 1;
-                    if binding.set_up_at.is_none()
-                        && (aliases.insert(fact.service) || !loses_changed_ports)
-                    {
-                        binding.set_up_at = Some(place);
-                        *opened.entry(target(fact)).or_default() += 1;
-                    }
-                    is_lost[index] = binding.set_up_at.is_none();
-                }
-                TableChange::Closed => {}
-                TableChange::Removed if binding.count > 1 => binding.count -= 1,
-                // The engine also takes down what it has failed to set up, and so what the other
-                // one needs.
-                TableChange::Removed => {
-                    bindings.remove(number);
-                    aliases.remove(&fact.service);
-                    let count = opened.entry(target(fact)).or_default();
-                    *count = count.saturating_sub(1);
-                }
-            }
+        let mut listed = vec![None; candidate_count];
+        for (position, update) in received_by(updates, now) {
+            apply(&mut listed, position, update);
         }
-        let is_opened = |fact| target(fact).is_some() && opened.get(&target(fact)) > Some(&0);
-        let usable = bindings.iter().filter(|it| it.set_up_at.is_some());
-        let usable = usable.filter(|it| is_opened(it.sample));
-        let winner = usable.max_by_key(|it| it.set_up_at).map(|it| it.sample);
-        let has_lost_some = facts.iter().enumerate().any(|(index, fact)| {
-            states[index].is_some_and(|(_, is_open)| is_open)
-                && target(fact).is_some()
-                && (is_lost[index] || !is_opened(fact))
-        });
-        let is_used = |index: usize| {
-            !is_lost[index] && winner.is_some_and(|it| it.shares_binding(&facts[index]))
-        };
         Self {
-            has_lost_some,
-            ..Self::of(states, is_used)
-        }
-    }
-
-    fn of(states: Vec<Option<(usize, bool)>>, is_used: impl Fn(usize) -> bool) -> Self {
-        let states = states.into_iter().enumerate();
-        let known = states.filter_map(|(index, state)| Some((state?, index)));
-        let mut known: Vec<_> = known.filter(|&(_, index)| is_used(index)).collect();
-        known.order();
-        Self {
-            backends: known
-                .into_iter()
-                .map(|((_, is_open), index)| (index, is_open))
-                .collect(),
+            backends: oldest_first(listed.into_iter().flatten().collect()),
             has_lost_some: false,
         }
     }
 
-    /// Why a node has no backend for a new connection, if that is so. `facts` are those that it
-    /// should have.
+    /// The balancer of a published port.
+    pub(crate) fn of_port(
+        candidates: &[BackendCandidate],
+        updates: &[GossipUpdate],
+        now: SimTime,
+        port: MeshPort,
+        loses_changed_ports: bool,
+    ) -> Self {
+        let mut listed = vec![None; candidates.len()];
+        let mut is_lost = vec![false; candidates.len()];
+        let mut ingress = IngressReplay::new(port, loses_changed_ports);
+        for (position, update) in received_by(updates, now) {
+            apply(&mut listed, position, update);
+            let candidate = &candidates[update.index];
+            match update.change {
+                TableChange::Added => is_lost[update.index] = !ingress.add(candidate, position),
+                TableChange::Closed => {}
+                TableChange::Removed => ingress.remove(candidate),
+            }
+        }
+
+        let has_lost_some = listed.iter().flatten().any(|backend| {
+            let candidate = &candidates[backend.index];
+            let should_serve = backend.is_open && ingress.target_port(candidate).is_some();
+            should_serve && (is_lost[backend.index] || !ingress.is_opened(candidate))
+        });
+
+        let active = ingress.active_binding();
+        let used = listed.into_iter().flatten().filter(|backend| {
+            let candidate = &candidates[backend.index];
+            !is_lost[backend.index] && active.is_some_and(|it| it.sample.shares_binding(candidate))
+        });
+        Self {
+            backends: oldest_first(used.collect()),
+            has_lost_some,
+        }
+    }
+
+    /// The tasks of its backends, oldest first, and whether each takes new connections.
+    pub(super) fn tasks(
+        &self,
+        candidates: &[BackendCandidate],
+    ) -> impl DoubleEndedIterator<Item = (TaskId, bool)> {
+        self.backends
+            .iter()
+            .map(move |backend| (candidates[backend.index].task.id, backend.is_open))
+    }
+
+    /// Why a node has no backend for a new connection, if that is so. `candidates` are the backends
+    /// that it should have.
     pub(crate) fn vacancy<'f>(
         &self,
         context: &Context,
-        mut facts: impl Iterator<Item = &'f BackendCandidate>,
-        at: NodeId,
+        mut candidates: impl Iterator<Item = &'f BackendCandidate>,
+        node: NodeId,
         now: SimTime,
     ) -> Cause {
         // Gossip that is merely on its way is not to blame.
-        let earlier = SimTime(now.0.saturating_sub(crate::base::time::SECOND));
-        let serves =
-            |it: &BackendCandidate| [earlier, now].map(|at| it.is_open_at(at)) == [Some(true); 2];
-        let absence = context.absences.of(at).last();
+        let earlier = SimTime(now.0.saturating_sub(SECOND));
+        let serves = |candidate: &BackendCandidate| {
+            candidate.is_open_at(earlier) == Some(true) && candidate.is_open_at(now) == Some(true)
+        };
+
+        let absence = context.absences.of(node).last();
         if self.has_lost_some {
             Cause::PortChange
         } else if absence.is_some_and(|it| it.wiped_at <= now && now < it.synced_at) {
             Cause::NoEngine
-        } else if facts.any(serves) {
+        } else if candidates.any(serves) {
             Cause::Gossip
         } else {
             Cause::NoTask
@@ -185,16 +269,35 @@ impl Balancer {
     }
 }
 
-fn past(news: &[GossipUpdate], now: SimTime) -> impl Iterator<Item = (usize, &GossipUpdate)> {
-    news.iter().take_while(move |it| it.0 <= now).enumerate()
+/// The updates that have arrived by a time, with their positions.
+fn received_by(
+    updates: &[GossipUpdate],
+    now: SimTime,
+) -> impl Iterator<Item = (usize, &GossipUpdate)> {
+    updates
+        .iter()
+        .take_while(move |update| update.at <= now)
+        .enumerate()
 }
 
-/// Changes what is known of a backend: the position of the change that added it, and whether it is
-/// open.
-fn apply(state: &mut Option<(usize, bool)>, place: usize, change: TableChange) {
-    *state = match change {
-        TableChange::Added => Some((place, true)),
-        TableChange::Closed => state.map(|(place, _)| (place, false)),
+/// Applies the update at `position` to what a node lists for each candidate.
+fn apply(listed: &mut [Option<BalancedBackend>], position: usize, update: &GossipUpdate) {
+    let index = update.index;
+    listed[index] = match update.change {
+        TableChange::Added => Some(BalancedBackend {
+            added_at: position,
+            index,
+            is_open: true,
+        }),
+        TableChange::Closed => listed[index].map(|backend| BalancedBackend {
+            is_open: false,
+            ..backend
+        }),
         TableChange::Removed => None,
     };
+}
+
+fn oldest_first(mut backends: Vec<BalancedBackend>) -> Vec<BalancedBackend> {
+    backends.order_by_key(|backend| backend.added_at);
+    backends
 }

@@ -10,14 +10,15 @@ use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 use super::{
-    BackendCandidate, Balancer, DataPlane, Delays, Hops, MeshView, Side, facts_of,
-    loses_changed_ports, news_of, publishers, target_port,
+    BackendCandidate, Balancer, DataPlane, GossipDelays, Hops, MeshPort, MeshView, Side,
+    candidates_of, gossip_updates, loses_changed_ports, publishers, target_port,
 };
 use crate::base::ids::{NetworkId, NodeId, ServiceId, TaskId};
 use crate::base::time::MICROSECOND;
 use crate::node::agent::{Listening, hostname_of};
 use crate::state::model::{PortProtocol, PublishMode, Task};
 use crate::state::registry::image_of;
+use crate::state::store::Store;
 use crate::state::template::spec_on_node;
 
 /// Round-trip time of a ping within a machine; an assumption, not a measurement.
@@ -63,46 +64,47 @@ pub enum ConnectResult {
 impl DataPlane<'_> {
     /// Resolves a name or address to addresses with their owners; empty if the name is unknown.
     pub fn find(&mut self, asker: Asker, host: &str) -> Vec<(Ipv4Addr, Owner)> {
-        let own = asker
+        let local_owner = asker
             .container
             .filter(|&id| !self.cluster.is_on_host(id))
             .map_or(Owner::Node(asker.node), Owner::Task);
         if host == "localhost" {
-            return vec![(Ipv4Addr::LOCALHOST, own)];
+            return vec![(Ipv4Addr::LOCALHOST, local_owner)];
         }
         if let Ok(address) = host.parse::<Ipv4Addr>() {
             let owner = if address.is_loopback() || address.is_unspecified() {
-                own
+                local_owner
             } else {
                 owner(self.cluster, asker, address)
             };
             return vec![(address, owner)];
         }
+
         if let Some(task) = asker.container
             && let Some(addresses) = self.resolve_host(task, host)
         {
-            let addresses = addresses.into_iter();
             return addresses
+                .into_iter()
                 .map(|address| (address, owner(self.cluster, asker, address)))
                 .collect();
         }
+
         // A task without an overlay network has an address in the default bridge, which is not
         // modelled.
         let context = self.cluster.context;
         if let Some(task) = asker.container.and_then(|id| self.cluster.task(id))
             && hostname_of(&spec_on_node(context, task), context.settings.seed, task.id) == host
         {
-            return vec![(Ipv4Addr::LOCALHOST, own)];
+            return vec![(Ipv4Addr::LOCALHOST, local_owner)];
         }
+
         // Machines know each other's hostnames, and containers use their machine's resolver.
         let mut nodes = self.cluster.context.store.nodes();
-        let node = nodes.find(|node| node.hostname() == host);
-        node.map(|node| {
-            let address = node.status.addr.parse().unwrap_or(Ipv4Addr::UNSPECIFIED);
-            (address, Owner::Node(node.id))
-        })
-        .into_iter()
-        .collect()
+        let Some(node) = nodes.find(|node| node.hostname() == host) else {
+            return Vec::new();
+        };
+        let address = node.status.addr.parse().unwrap_or(Ipv4Addr::UNSPECIFIED);
+        vec![(address, Owner::Node(node.id))]
     }
 
     /// Opens a TCP connection. A retry is sent to the same backend that did not answer (`silent`),
@@ -117,46 +119,11 @@ impl DataPlane<'_> {
         self.mesh.contacts.hops = Hops::default();
         match to {
             Owner::Node(_) if self.cluster.is_isolated(asker) => ConnectResult::Unreachable,
-            Owner::Node(node) => {
-                if !can_talk(self.cluster, asker.node, node) {
-                    return ConnectResult::TimedOut;
-                }
-                if let Some((task, port)) = host_port(self.cluster, node, port) {
-                    return self.receive(task, port);
-                }
-                let (context, key) = (self.cluster.context, (port, PortProtocol::Tcp));
-                let mut facts = publishers(self.cluster, key);
-                // Only nodes are part of the routing mesh.
-                facts.retain(|fact| fact.is_on_ingress(context) && !context.hosts.is_outside(node));
-                let news = news_of(context, &facts, node, &mut Delays::default());
-                let is_faulty = loses_changed_ports(context, node);
-                let balancer = Balancer::of_port(&facts, &news, context.now, key, is_faulty);
-                let sample = balancer.backends.first().map(|it| &facts[it.0]);
-                if let Some(port) = sample.and_then(|it| it.target_port(key, PublishMode::Ingress))
-                {
-                    return self.balanced(node, (&facts, &balancer), (Side::Ingress, port), silent);
-                }
-                match self
-                    .cluster
-                    .bound_port(asker, node, port, PortProtocol::Tcp)
-                {
-                    Some((task, port)) => self.receive(task, port),
-                    None if !facts.is_empty()
-                        && context.absences.drops_packets(node, context.now) =>
-                    {
-                        ConnectResult::TimedOut
-                    }
-                    None => ConnectResult::Refused,
-                }
-            }
+            Owner::Node(node) => self.connect_to_node(asker, node, port, silent),
             Owner::Service(service, network) => {
-                let (facts, balancer) = self.balancer_inside(asker.node, service, network);
-                self.balanced(
-                    asker.node,
-                    (&facts, &balancer),
-                    (Side::Inside(network), port),
-                    silent,
-                )
+                let (candidates, balancer) = self.balancer_inside(asker.node, service, network);
+                let side = Side::Inside(network);
+                self.balance(asker.node, side, &candidates, &balancer, port, silent)
             }
             Owner::Task(task) if asker.container == Some(task) => {
                 self.mesh.contacts.own_port = Some(port);
@@ -172,12 +139,53 @@ impl DataPlane<'_> {
         }
     }
 
+    /// Connects to a port of a machine. A task in host mode comes first, then the routing mesh, then
+    /// a standalone container.
+    fn connect_to_node(
+        &mut self,
+        asker: Asker,
+        node: NodeId,
+        port: u32,
+        silent: &mut Option<TaskId>,
+    ) -> ConnectResult {
+        let cluster = self.cluster;
+        if !can_talk(cluster, asker.node, node) {
+            return ConnectResult::TimedOut;
+        }
+        if let Some((task, target)) = host_port(cluster, node, port) {
+            return self.receive(task, target);
+        }
+
+        let mesh_port = (port, PortProtocol::Tcp);
+        let (candidates, balancer) = self.ingress_balancer(node, mesh_port);
+        if let Some(backend) = balancer.backends.first()
+            && let Some(target) =
+                candidates[backend.index].target_port(mesh_port, PublishMode::Ingress)
+        {
+            return self.balance(node, Side::Ingress, &candidates, &balancer, target, silent);
+        }
+
+        if let Some((container, target)) = cluster.bound_port(asker, node, port, PortProtocol::Tcp)
+        {
+            return self.receive(container, target);
+        }
+
+        let context = cluster.context;
+        if !candidates.is_empty() && context.absences.drops_packets(node, context.now) {
+            ConnectResult::TimedOut
+        } else {
+            ConnectResult::Refused
+        }
+    }
+
+    /// Hands a connection to a container on the machine where it has arrived.
     fn receive(&mut self, task: TaskId, port: u32) -> ConnectResult {
         self.mesh.contacts.server_port = Some(port);
         self.mesh.contacts.hops.task = Some(task);
         received(self.cluster, task, port)
     }
 
+    /// Sends a connection from a node to the address of a container.
     fn reach(&mut self, from: NodeId, task: TaskId, port: u32) -> ConnectResult {
         self.mesh.contacts.server_port = Some(port);
         self.mesh.contacts.hops.task = Some(task);
@@ -185,30 +193,31 @@ impl DataPlane<'_> {
     }
 
     /// Load-balances a connection on a node.
-    fn balanced(
+    fn balance(
         &mut self,
-        at: NodeId,
-        (facts, balancer): (&[BackendCandidate], &Balancer),
-        (side, port): (Side, u32),
+        node: NodeId,
+        side: Side,
+        candidates: &[BackendCandidate],
+        balancer: &Balancer,
+        port: u32,
         silent: &mut Option<TaskId>,
     ) -> ConnectResult {
-        let backends = balancer.backends.iter().rev();
         let hops = &mut self.mesh.contacts.hops;
-        hops.balancer = Some((at, side));
-        hops.backends = backends
-            .map(|&(index, is_open)| (facts[index].task.id, is_open))
-            .collect();
-        let Some(number) = self.mesh.program(at, side, facts, balancer) else {
+        hops.balancer = Some((node, side));
+        hops.backends = balancer.tasks(candidates).rev().collect();
+
+        let Some(number) = self.mesh.program(node, side, candidates, balancer) else {
             // Without backends, the virtual IP does not exist on the node.
             return ConnectResult::Unreachable;
         };
         let table = self.mesh.table(number);
-        let kept = silent.filter(|&task| table.contains(task));
-        let Some(task) = kept.or_else(|| table.pick()) else {
+        let retried = silent.filter(|&task| table.contains(task));
+        let Some(task) = retried.or_else(|| table.pick()) else {
             return ConnectResult::Refused;
         };
+
         *silent = Some(task);
-        match self.reach(at, task, port) {
+        match self.reach(node, task, port) {
             // The node still knows the address of the container, but nothing answers there.
             ConnectResult::Unreachable => ConnectResult::TimedOut,
             answer => answer,
@@ -218,17 +227,17 @@ impl DataPlane<'_> {
     /// The round-trip time of a ping, if it is answered.
     pub fn echo(&mut self, asker: Asker, to: Owner) -> Option<u64> {
         let network = &self.cluster.context.network;
-        let far_ns = |node| network.round_trip_ns(asker.node, node);
+        let round_trip_ns = |node| network.round_trip_ns(asker.node, node);
         match to {
             Owner::Node(_) if self.cluster.is_isolated(asker) => None,
             Owner::Node(node) => {
-                can_talk(self.cluster, asker.node, node).then(|| ECHO_NS + far_ns(node))
+                can_talk(self.cluster, asker.node, node).then(|| ECHO_NS + round_trip_ns(node))
             }
             Owner::Task(task) => {
                 let node = self.cluster.task(task)?.node_id?;
-                let is_there =
+                let answers =
                     has_overlay(self.cluster, asker.node, node) && runs(self.cluster, task);
-                is_there.then(|| ECHO_NS + far_ns(node))
+                answers.then(|| ECHO_NS + round_trip_ns(node))
             }
             // The client's own node answers pings to a virtual IP, as long as it knows a backend.
             Owner::Service(service, network) => {
@@ -239,19 +248,33 @@ impl DataPlane<'_> {
         }
     }
 
+    /// The tasks that publish a port on the routing mesh, and a node's balancer for it.
+    fn ingress_balancer(&self, node: NodeId, port: MeshPort) -> (Vec<BackendCandidate>, Balancer) {
+        let context = self.cluster.context;
+        let mut candidates = publishers(self.cluster, port);
+        // Only nodes are part of the routing mesh.
+        candidates.retain(|it| it.is_on_ingress(context) && !context.hosts.is_outside(node));
+
+        let updates = gossip_updates(context, &candidates, node, &mut GossipDelays::default());
+        let is_faulty = loses_changed_ports(context, node);
+        let balancer = Balancer::of_port(&candidates, &updates, context.now, port, is_faulty);
+        (candidates, balancer)
+    }
+
     /// The tasks of a service in a network, and a node's balancer for their virtual IP.
     fn balancer_inside(
         &self,
-        at: NodeId,
+        node: NodeId,
         service: ServiceId,
         network: NetworkId,
     ) -> (Vec<BackendCandidate>, Balancer) {
         let context = self.cluster.context;
-        let facts = facts_of(self.cluster, service);
-        let facts: Vec<_> = facts.filter(|fact| fact.is_on(network)).collect();
-        let news = news_of(context, &facts, at, &mut Delays::default());
-        let balancer = Balancer::of_service(facts.len(), &news, context.now);
-        (facts, balancer)
+        let candidates: Vec<_> = candidates_of(self.cluster, service)
+            .filter(|candidate| candidate.is_on(network))
+            .collect();
+        let updates = gossip_updates(context, &candidates, node, &mut GossipDelays::default());
+        let balancer = Balancer::of_service(candidates.len(), &updates, context.now);
+        (candidates, balancer)
     }
 }
 
@@ -268,37 +291,44 @@ fn owner(cluster: MeshView<'_>, asker: Asker, address: Ipv4Addr) -> Owner {
     if let Some(owner) = cluster.local_owner(asker, address) {
         return owner;
     }
+
     let asking = asker.container.and_then(|task| cluster.task(task));
     for attachment in asking.iter().flat_map(|task| &task.networks) {
         let network = &attachment.network;
         // The ingress network only carries connections to published ports.
-        let is_there =
-            !network.spec.ingress && attachment.address.is_some_and(|own| own.contains(address));
-        if !is_there {
-            continue;
+        if !network.spec.ingress && attachment.address.is_some_and(|it| it.contains(address)) {
+            return owner_in_network(store, network.id, address);
         }
-        let service = store.services().find(|service| {
-            let vips = service.endpoint.iter().flat_map(|own| &own.virtual_ips);
-            let mut vips = vips.filter(|vip| vip.network == network.id);
-            vips.any(|vip| vip.address.is_some_and(|cidr| cidr.address == address))
-        });
-        if let Some(service) = service {
-            return Owner::Service(service.id, network.id);
-        }
-        let has_it = |task: &&Arc<Task>| {
-            let mut own = task.networks.iter();
-            own.any(|own| {
-                own.network.id == network.id
-                    && own.address.is_some_and(|cidr| cidr.address == address)
-            })
-        };
-        // Addresses are reused: the newest owner counts.
-        let task = store.tasks().filter(has_it).map(|task| task.id).max();
-        return task.map_or(Owner::Nobody, Owner::Task);
     }
+
     let text = address.to_string();
     let node = store.nodes().find(|node| node.status.addr == text);
     node.map_or(Owner::Elsewhere, |node| Owner::Node(node.id))
+}
+
+/// The service or task that has an address in an overlay network.
+fn owner_in_network(store: &Store, network: NetworkId, address: Ipv4Addr) -> Owner {
+    let service = store.services().find(|service| {
+        let mut vips = service.endpoint.iter().flat_map(|it| &it.virtual_ips);
+        vips.any(|vip| {
+            vip.network == network && vip.address.is_some_and(|cidr| cidr.address == address)
+        })
+    });
+    if let Some(service) = service {
+        return Owner::Service(service.id, network);
+    }
+
+    let owners = store.tasks().filter(|task| {
+        task.networks.iter().any(|attachment| {
+            attachment.network.id == network
+                && attachment
+                    .address
+                    .is_some_and(|cidr| cidr.address == address)
+        })
+    });
+    // Addresses are reused: the newest owner counts.
+    let newest = owners.map(|task| task.id).max();
+    newest.map_or(Owner::Nobody, Owner::Task)
 }
 
 /// The result of a connection to a task's address.
@@ -318,13 +348,15 @@ fn received(cluster: MeshView<'_>, task: TaskId, port: u32) -> ConnectResult {
     let spec = cluster.task(task).map(|task| &task.spec);
     let image = spec.and_then(|spec| image_of(&cluster.context.settings, spec));
     let container = cluster.any_container(task);
-    let reception = container.and_then(|one| one.reception(image.map(|image| &image.serving)));
+    let reception = container.and_then(|it| it.reception(image.map(|image| &image.serving)));
+
     let now = cluster.context.now;
     let has_port = spec.is_some_and(|spec| {
         Listening::of(&cluster.context.settings, spec, container).includes(port)
     });
     let listens =
         has_port && reception.is_some_and(|it| it.listens_at <= now && now < it.closes_at);
+
     if listens && container.is_some_and(|it| it.is_paused_at(now)) {
         ConnectResult::TimedOut
     } else if listens {

@@ -16,9 +16,9 @@ const DOMAINS: [&str; 10] = [
 pub(crate) struct Contacts {
     /// Whether the program belongs to the command of a container, where its notes are not shown.
     pub(crate) is_unattended: bool,
-    /// Whether it belongs to a health check.
+    /// Whether the program belongs to a health check.
     pub(crate) is_probe: bool,
-    /// Whether any was outside of the program's own container.
+    /// Whether any name or connection was outside of the program's own container.
     pub(crate) is_remote: bool,
     /// A host on the internet.
     pub(crate) internet: Option<String>,
@@ -28,7 +28,7 @@ pub(crate) struct Contacts {
     pub(crate) server: Option<TaskId>,
     /// The port of the process that the last connection has reached.
     pub(crate) server_port: Option<u32>,
-    /// Whether nothing is known about the page that it has answered with.
+    /// Whether nothing is known about the page that the server has answered with.
     pub(crate) is_page_unknown: bool,
     /// How far the last connection has come.
     pub(crate) hops: Hops,
@@ -42,34 +42,40 @@ impl Mesh {
 
 impl DataPlane<'_> {
     /// Notes that a host was looked up, with what was found.
-    pub(crate) fn note_host(&mut self, asker: Asker, host: &str, found: Option<(Ipv4Addr, Owner)>) {
-        let is_public = match found {
+    pub(crate) fn note_host(
+        &mut self,
+        asker: Asker,
+        host: &str,
+        resolved: Option<(Ipv4Addr, Owner)>,
+    ) {
+        let is_public = match resolved {
             Some((address, owner)) => {
                 owner == Owner::Elsewhere && !address.is_private() && !address.is_documentation()
             }
-            None => host
-                .trim_end_matches('.')
-                .rsplit_once('.')
-                .is_some_and(|(name, domain)| {
-                    let is_network = self
-                        .cluster
-                        .context
-                        .store
-                        .networks()
-                        .any(|it| it.name() == domain);
-                    (domain.len() == 2 && domain.bytes().all(|it| it.is_ascii_alphabetic())
-                        || DOMAINS.contains(&domain))
-                        && name != "tasks"
-                        && !is_network
-                }),
+            None => self.is_public_name(host),
         };
-        let contacts = &mut self.mesh.contacts;
-        contacts.is_remote |= found.is_none_or(|(address, owner)| {
-            Some(owner) != asker.container.map(Owner::Task) || !address.is_loopback()
+        let is_own_loopback = resolved.is_some_and(|(address, owner)| {
+            Some(owner) == asker.container.map(Owner::Task) && address.is_loopback()
         });
+
+        let contacts = &mut self.mesh.contacts;
+        contacts.is_remote |= !is_own_loopback;
         if is_public && !self.cluster.is_isolated(asker) {
             contacts.internet = Some(host.to_owned());
             self.mesh.last_internet_host = Some(host.to_owned());
         }
+    }
+
+    /// Whether a name looks like one on the internet, and not like `tasks.SERVICE` or
+    /// `NAME.NETWORK`.
+    fn is_public_name(&self, host: &str) -> bool {
+        let Some((name, domain)) = host.trim_end_matches('.').rsplit_once('.') else {
+            return false;
+        };
+
+        let store = &self.cluster.context.store;
+        let is_network = store.networks().any(|it| it.name() == domain);
+        let is_country = domain.len() == 2 && domain.bytes().all(|it| it.is_ascii_alphabetic());
+        (is_country || DOMAINS.contains(&domain)) && name != "tasks" && !is_network
     }
 }

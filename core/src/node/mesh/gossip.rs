@@ -17,10 +17,11 @@ use crate::base::rng::Stream;
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::node::agent::Reception;
 use crate::state::context::Context;
-use crate::state::endpoints::{EndpointRow, RowPorts};
+use crate::state::endpoints::{EndpointRow, EndpointTimes, RowPorts};
 use crate::state::model::{Task, TaskState};
 use crate::state::network::Partition;
 use crate::state::registry::image_of;
+use crate::state::store::Store;
 
 /// Interval at which nodes pass on gossip.
 const GOSSIP_PERIOD_NS: u64 = 200 * MILLISECOND;
@@ -28,7 +29,7 @@ const GOSSIP_PERIOD_NS: u64 = 200 * MILLISECOND;
 const GOSSIP_REACH: usize = 4;
 /// Time until the probes of a silent engine have failed.
 const PROBE_NS: u64 = 1_500 * MILLISECOND;
-/// How long it is then suspected, in a swarm of up to ten nodes.
+/// How long a silent engine is suspected after that, in a swarm of up to ten nodes.
 const SUSPICION_NS: u64 = 4 * SECOND;
 /// An isolated engine needs this much longer, since it has to probe every peer itself.
 const ISOLATION_NS: u64 = 2 * SECOND;
@@ -43,8 +44,14 @@ pub(crate) enum TableChange {
     Removed,
 }
 
-/// When a node learns of a change, and the index of the candidate that has changed.
-pub(crate) type GossipUpdate = (SimTime, usize, TableChange);
+/// A change that a node learns of. Updates are ordered by time.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct GossipUpdate {
+    pub(crate) at: SimTime,
+    /// The index of the candidate that has changed.
+    pub(super) index: usize,
+    pub(super) change: TableChange,
+}
 
 /// A task as a potential backend.
 #[derive(Clone, Debug)]
@@ -67,17 +74,12 @@ pub(crate) struct BackendCandidate {
 
 impl PartialEq for BackendCandidate {
     fn eq(&self, other: &Self) -> bool {
-        let key = |it: &Self| {
-            (
-                it.task.id,
-                it.is_up,
-                it.is_paused,
-                it.serves_at,
-                it.leaves_at,
-                it.reception,
-            )
-        };
-        key(self) == key(other)
+        self.task.id == other.task.id
+            && self.is_up == other.is_up
+            && self.is_paused == other.is_paused
+            && self.serves_at == other.serves_at
+            && self.leaves_at == other.leaves_at
+            && self.reception == other.reception
     }
 }
 
@@ -86,21 +88,17 @@ impl BackendCandidate {
     fn of(cluster: MeshView<'_>, service: ServiceId, row: &EndpointRow) -> Option<Self> {
         let image = image_of(&cluster.context.settings, &row.task.spec);
         let container = cluster.agents.get(row.node)?.container(row.task.id);
-        let live = container.and_then(|it| {
-            let reception = it.reception(image.map(|image| &image.serving))?;
-            Some((it.serves_from(), it.leaves_at, reception))
-        });
-        let past = row.past.map(|past| {
-            let reception = Reception {
-                starts_at: past.started_at,
-                listens_at: past.started_at,
-                closes_at: past.ends_at,
-                cuts_at: past.ends_at,
-                ends_at: past.ends_at,
-            };
-            (past.serves_at, past.leaves_at, reception)
-        });
-        let (serves_at, leaves_at, reception) = live.or(past)?;
+
+        let (serves_at, leaves_at, reception) = if let Some(container) = container
+            && let Some(reception) = container.reception(image.map(|image| &image.serving))
+        {
+            (container.serves_from(), container.leaves_at, reception)
+        } else {
+            // The endpoint keeps the times of a container that was removed.
+            let past = row.past?;
+            (past.serves_at, past.leaves_at, past_reception(&past))
+        };
+
         Some(Self {
             task: Arc::clone(&row.task),
             ports: Arc::clone(&row.ports),
@@ -120,13 +118,24 @@ impl BackendCandidate {
 
     /// Whether it takes new connections; none if it is no backend.
     pub(crate) fn is_open_at(&self, at: SimTime) -> Option<bool> {
-        (self.serves_at? <= at && at < self.reception.ends_at)
-            .then(|| self.leaves_at.is_none_or(|leaves_at| at < leaves_at))
+        let is_backend = self.serves_at? <= at && at < self.reception.ends_at;
+        is_backend.then(|| self.leaves_at.is_none_or(|leaves_at| at < leaves_at))
+    }
+}
+
+/// The reception of a removed container, which counts as listening for its whole life.
+fn past_reception(times: &EndpointTimes) -> Reception {
+    Reception {
+        starts_at: times.started_at,
+        listens_at: times.started_at,
+        closes_at: times.ends_at,
+        cuts_at: times.ends_at,
+        ends_at: times.ends_at,
     }
 }
 
 /// The tasks of a service whose processes have been started, in order of creation.
-pub(crate) fn facts_of(
+pub(crate) fn candidates_of(
     cluster: MeshView<'_>,
     service: ServiceId,
 ) -> impl Iterator<Item = BackendCandidate> {
@@ -137,62 +146,74 @@ pub(crate) fn facts_of(
 
 /// The gossip delay of each task's changes to one node, computed on demand.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Delays(FlatMap<TaskId, u64>);
+pub(crate) struct GossipDelays(FlatMap<TaskId, u64>);
+
+impl GossipDelays {
+    /// The time until a node learns of a change of a candidate.
+    fn delay_ns(&mut self, context: &Context, node: NodeId, candidate: &BackendCandidate) -> u64 {
+        if candidate.node == node {
+            return 0;
+        }
+        let task = candidate.task.id;
+        *self
+            .0
+            .entry(task)
+            .or_insert_with(|| gossip_ns(context, node, task))
+    }
+}
 
 /// A period in which a node learns nothing about the endpoints of another, or about its own.
 #[derive(Clone, Copy)]
-struct Deafness {
+struct GossipGap {
     from: SimTime,
-    /// From when it no longer lists them.
+    /// From when the node no longer lists those endpoints.
     drops_at: SimTime,
     until: SimTime,
 }
 
-/// The periods in which the engine on `at` learns nothing of `owner`. Its own absences come first:
+impl GossipGap {
+    /// The gap that a silent peer leaves, which is declared dead after `dead_after_ns`.
+    fn of_silent_peer(from: SimTime, back_at: SimTime, dead_after_ns: u64) -> Self {
+        let drops_at = from + dead_after_ns;
+        let reconnect_ns = if drops_at < back_at { RECONNECT_NS } else { 0 };
+        Self {
+            from,
+            drops_at,
+            until: back_at + reconnect_ns,
+        }
+    }
+}
+
+/// The periods in which the engine on `node` learns nothing of `owner`. Its own absences come first:
 /// an engine that does not run drops no peers.
-fn deafness(context: &Context, at: NodeId, owner: NodeId) -> Vec<Deafness> {
-    let own = context.absences.of(at).iter().map(|it| Deafness {
-        from: it.from,
-        drops_at: it.wiped_at,
-        until: if at == owner {
-            it.back_at
+fn gossip_gaps(context: &Context, node: NodeId, owner: NodeId) -> Vec<GossipGap> {
+    let local_gaps = context.absences.of(node).iter().map(|absence| GossipGap {
+        from: absence.from,
+        drops_at: absence.wiped_at,
+        until: if node == owner {
+            absence.back_at
         } else {
-            it.synced_at
+            absence.synced_at
         },
     });
-    if at == owner {
-        return own.collect();
+    if node == owner {
+        return local_gaps.collect();
     }
+
     let silence_ns = silence_ns(context.store.node_count());
-    let silence = |from: SimTime, until: SimTime, after_ns: u64| Deafness {
-        from,
-        drops_at: from + after_ns,
-        until: until
-            + if from + after_ns < until {
-                RECONNECT_NS
-            } else {
-                0
-            },
-    };
-    let absences = context.absences.of(owner).iter();
-    let absences = absences.map(|it| {
-        silence(
-            it.from,
-            it.back_at,
-            if it.is_announced { 0 } else { silence_ns },
-        )
-    });
-    let cuts = context.network.gossip_cuts(at, owner);
-    let cuts = cuts.map(|(from, until, is_isolated)| {
-        silence(
-            from,
-            until,
-            silence_ns + if is_isolated { ISOLATION_NS } else { 0 },
-        )
-    });
-    let mut others: Vec<Deafness> = absences.chain(cuts).collect();
-    others.order_by_key(|it| it.from);
-    own.chain(others).collect()
+    let mut peer_gaps = Vec::new();
+    for absence in context.absences.of(owner) {
+        let dead_after_ns = if absence.is_announced { 0 } else { silence_ns };
+        let gap = GossipGap::of_silent_peer(absence.from, absence.back_at, dead_after_ns);
+        peer_gaps.push(gap);
+    }
+    for (from, until, is_isolated) in context.network.gossip_cuts(node, owner) {
+        let dead_after_ns = silence_ns + if is_isolated { ISOLATION_NS } else { 0 };
+        peer_gaps.push(GossipGap::of_silent_peer(from, until, dead_after_ns));
+    }
+    peer_gaps.order_by_key(|gap| gap.from);
+
+    local_gaps.chain(peer_gaps).collect()
 }
 
 /// A time without end so far, in which the other engines hear nothing from a node.
@@ -219,106 +240,141 @@ impl GossipSilence {
 /// gossip declared its node failed, and that is still running now that the node is back.
 pub(crate) fn rejoined_services(context: &Context) -> FlatSet<ServiceId> {
     let silence_ns = silence_ns(context.store.node_count());
-    let freezes = context.absences.ended_freezes();
-    let freezes = freezes.map(|(node, from, until)| (Partition::of_node(node), from, until));
-    let cuts = context.network.ended_gossip_cuts();
-    let cuts = cuts.map(|(cut, from, until)| (cut.clone(), from, until));
+    let freezes = context
+        .absences
+        .ended_freezes()
+        .map(|(node, from, until)| (Partition::of_node(node), from, until));
+    let cuts = context
+        .network
+        .ended_gossip_cuts()
+        .map(|(cut, from, until)| (cut.clone(), from, until));
+
     let mut services = FlatSet::new();
     for (cut, from, until) in cuts.chain(freezes) {
         if until.since(from) <= silence_ns {
             continue;
         }
-        // Each member of a network comes with the side of the cut that it was on.
-        let members = || {
-            let tasks = context.store.tasks();
-            let running = tasks.filter(|it| it.status.state == TaskState::Running);
-            let sided = running.filter_map(|it| Some((it, cut.side_of(it.node_id?)?)));
-            sided.flat_map(|(task, side)| {
-                let networks = task.networks.iter();
-                let named = networks.filter(|it| it.address.is_some() && !it.network.spec.ingress);
-                named.map(move |it| (task, it.network.id, side))
-            })
-        };
-        let sides: FlatSet<(NetworkId, bool)> = members()
-            .map(|(_, network, side)| (network, side))
+
+        // A task was dropped if its network has a member on the other side of the cut.
+        let sides: FlatSet<(NetworkId, bool)> = overlay_members(&context.store, &cut)
+            .map(|member| (member.network, member.side))
             .collect();
-        let dropped = members().filter(|&(task, network, side)| {
-            task.status.timestamp <= until && sides.contains(&(network, !side))
+        let dropped = overlay_members(&context.store, &cut).filter(|member| {
+            member.task.status.timestamp <= until && sides.contains(&(member.network, !member.side))
         });
-        services.extend(dropped.filter_map(|(task, ..)| task.service_id));
+        services.extend(dropped.filter_map(|member| member.task.service_id));
     }
     services
+}
+
+/// A running task in an overlay network other than ingress.
+struct OverlayMember<'s> {
+    task: &'s Task,
+    network: NetworkId,
+    /// Which of the two sides of a cut its node was on.
+    side: bool,
+}
+
+fn overlay_members<'s>(
+    store: &'s Store,
+    cut: &Partition,
+) -> impl Iterator<Item = OverlayMember<'s>> {
+    store
+        .tasks()
+        .filter(|task| task.status.state == TaskState::Running)
+        .filter_map(move |task| Some((task, cut.side_of(task.node_id?)?)))
+        .flat_map(|(task, side)| {
+            task.networks
+                .iter()
+                .filter(|attachment| {
+                    attachment.address.is_some() && !attachment.network.spec.ingress
+                })
+                .map(move |attachment| OverlayMember {
+                    task,
+                    network: attachment.network.id,
+                    side,
+                })
+        })
 }
 
 /// The time after which a silent engine is declared dead. The suspicion grows with log10 of the
 /// number of nodes.
 fn silence_ns(node_count: usize) -> u64 {
+    // In integers: log2(n^8) is log2(n) in eighths, and log10(n) = 0.301 * log2(n). The limit keeps
+    // n^8 within 128 bits.
     let eighths_of_log_2 = (node_count.clamp(1, 65_535) as u128).pow(8).ilog2();
     PROBE_NS + SUSPICION_NS.max(SUSPICION_NS * u64::from(eighths_of_log_2) * 301 / 8_000)
 }
 
-/// The last moment up to `at` at which news has arrived; none if the endpoints have been dropped.
-fn last_heard(periods: &[Deafness], mut at: SimTime) -> Option<SimTime> {
-    while let Some(period) = periods.iter().find(|it| it.from <= at && at < it.until) {
-        if period.drops_at <= at {
+/// The last moment up to `at` at which gossip has arrived; none if the endpoints have been dropped.
+fn last_heard(gaps: &[GossipGap], mut at: SimTime) -> Option<SimTime> {
+    while let Some(gap) = gaps.iter().find(|it| it.from <= at && at < it.until) {
+        if gap.drops_at <= at {
             return None;
         }
-        at = SimTime(period.from.0.checked_sub(1)?);
+        at = SimTime(gap.from.0.checked_sub(1)?);
     }
     Some(at)
 }
 
 /// The changes to some backends as a node learns of them, in order of time. It includes those still
 /// to come, if nothing else happens.
-pub(crate) fn news_of(
+pub(crate) fn gossip_updates(
     context: &Context,
-    facts: &[BackendCandidate],
-    at: NodeId,
-    delays: &mut Delays,
+    candidates: &[BackendCandidate],
+    node: NodeId,
+    delays: &mut GossipDelays,
 ) -> Vec<GossipUpdate> {
-    let (mut news, mut moments) = (Vec::new(), Vec::new());
-    for (index, fact) in facts.iter().enumerate() {
-        let Some(serves_at) = fact.serves_at else {
+    let mut updates = Vec::new();
+    let mut moments = Vec::new();
+    for (index, candidate) in candidates.iter().enumerate() {
+        let Some(serves_at) = candidate.serves_at else {
             continue;
         };
-        let task = fact.task.id;
-        let delay_ns = if fact.node == at {
-            0
-        } else {
-            *(delays.0.entry(task)).or_insert_with(|| gossip_ns(context, at, task))
-        };
-        let periods = deafness(context, at, fact.node);
-        let own = [
+        let delay_ns = delays.delay_ns(context, node, candidate);
+        let gaps = gossip_gaps(context, node, candidate.node);
+
+        // The node's view can only change when gossip about the task arrives, or with a gap.
+        let changes_at = [
             Some(serves_at),
-            fact.leaves_at,
-            Some(fact.reception.ends_at),
+            candidate.leaves_at,
+            Some(candidate.reception.ends_at),
         ];
         moments.clear();
-        moments.extend(own.into_iter().flatten().map(|it| it + delay_ns));
-        moments.extend(periods.iter().flat_map(|it| [it.drops_at, it.until]));
-        moments.retain(|it| (serves_at..SimTime::MAX).contains(it));
+        moments.extend(changes_at.into_iter().flatten().map(|at| at + delay_ns));
+        moments.extend(gaps.iter().flat_map(|gap| [gap.drops_at, gap.until]));
+        moments.retain(|at| (serves_at..SimTime::MAX).contains(at));
         moments.order();
-        let mut known = None;
-        for &moment in &moments {
-            let heard = last_heard(&periods, moment).and_then(|it| it.0.checked_sub(delay_ns));
-            let seen = heard.and_then(|it| fact.is_open_at(SimTime(it)));
-            let changes = [
-                (known.is_none() && seen.is_some(), TableChange::Added),
-                (known != seen && seen == Some(false), TableChange::Closed),
-                (known.is_some() && seen.is_none(), TableChange::Removed),
-            ];
-            let changes = changes.into_iter().filter(|it| it.0);
-            news.extend(changes.map(|(_, change)| (moment, index, change)));
-            known = seen;
+
+        let mut before = None;
+        for &at in &moments {
+            let sent_ns = last_heard(&gaps, at).and_then(|heard| heard.0.checked_sub(delay_ns));
+            let after = sent_ns.and_then(|ns| candidate.is_open_at(SimTime(ns)));
+            for &change in table_changes(before, after) {
+                updates.push(GossipUpdate { at, index, change });
+            }
+            before = after;
         }
     }
-    news.order();
-    news
+
+    updates.order();
+    updates
+}
+
+/// The changes between two results of [`BackendCandidate::is_open_at`].
+fn table_changes(before: Option<bool>, after: Option<bool>) -> &'static [TableChange] {
+    match (before, after) {
+        (None, Some(true)) => &[TableChange::Added],
+        (None, Some(false)) => &[TableChange::Added, TableChange::Closed],
+        (Some(true), Some(false)) => &[TableChange::Closed],
+        (Some(_), None) => &[TableChange::Removed],
+        _ => &[],
+    }
 }
 
 /// The random gossip delay: up to one interval per hop.
-fn gossip_ns(context: &Context, at: NodeId, task: TaskId) -> u64 {
-    let purpose = format!("gossip of task {} to node {}", task.0, at.0);
+fn gossip_ns(context: &Context, node: NodeId, task: TaskId) -> u64 {
+    let purpose = format!("gossip of task {} to node {}", task.0, node.0);
     let mut stream = Stream::new(context.settings.seed, &purpose);
     (0..hop_count(context))
         .map(|_| stream.below(GOSSIP_PERIOD_NS))
@@ -335,7 +391,7 @@ fn hop_count(context: &Context) -> u64 {
     let others = context.store.node_count().saturating_sub(1);
     others
         .checked_ilog(GOSSIP_REACH)
-        .map_or(0, |it| u64::from(it) + 1)
+        .map_or(0, |log| u64::from(log) + 1)
 }
 
 #[cfg(test)]

@@ -20,10 +20,10 @@ pub(crate) use balancer::{Balancer, loses_changed_ports, publishers};
 pub use connect::{Asker, ConnectResult, Owner};
 pub(crate) use contacts::Contacts;
 pub(crate) use gossip::{
-    BackendCandidate, Delays, GossipSilence, GossipUpdate, facts_of, gossip_max_ns, news_of,
-    rejoined_services,
+    BackendCandidate, GossipDelays, GossipSilence, GossipUpdate, candidates_of, gossip_max_ns,
+    gossip_updates, rejoined_services,
 };
-pub(crate) use names::{NamedService, find_service, networks_of};
+pub(crate) use names::{find_service, networks_of};
 pub use table::BackendTable;
 pub(crate) use trail::{Hops, RequestTrail, TrailEnd};
 
@@ -34,12 +34,18 @@ use crate::base::ids::{NetworkId, NodeId, ServiceId, TaskId};
 use crate::node::agent::{Agents, Container};
 use crate::shell::Files;
 use crate::state::context::Context;
-use crate::state::model::{PortConfig, PortProtocol, PublishMode, Service};
+use crate::state::model::{PortConfig, PortProtocol, PublishMode, Service, Task};
 use crate::state::store::Store;
 
-/// A node, a service, where it is balanced, and on the routing mesh the binding of its published
-/// ports.
-type TableKey = (NodeId, ServiceId, Side, Option<TaskId>);
+/// Identifies a backend table.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct TableKey {
+    node: NodeId,
+    service: ServiceId,
+    side: Side,
+    /// On the routing mesh, the binding of the service's published ports.
+    binding: Option<TaskId>,
+}
 
 /// The backend tables of all nodes.
 #[derive(Clone, Debug, Default)]
@@ -52,7 +58,7 @@ pub struct Mesh {
     /// Container files that were changed.
     files: BTreeMap<TaskId, Files>,
     /// The number of names that were resolved.
-    questions: u64,
+    query_count: u64,
     pub(crate) contacts: Contacts,
     /// The host on the internet that a program has last asked for.
     pub(crate) last_internet_host: Option<String>,
@@ -73,9 +79,9 @@ impl<'s> MeshView<'s> {
         self.container_of(self.context.store.task(task)?)
     }
 
-    /// The same for a task that was read from the store.
+    /// Like [`Self::container`], for a task that was read from the store.
     #[inline]
-    pub(crate) fn container_of(self, task: &crate::state::model::Task) -> Option<&'s Container> {
+    pub(crate) fn container_of(self, task: &Task) -> Option<&'s Container> {
         self.agents.get(task.node_id?)?.container(task.id)
     }
 }
@@ -102,20 +108,27 @@ impl Mesh {
         &mut self,
         node: NodeId,
         side: Side,
-        facts: &[BackendCandidate],
+        candidates: &[BackendCandidate],
         balancer: &Balancer,
     ) -> Option<u32> {
-        let sample = &facts[balancer.backends.first()?.0];
-        let binding = (side == Side::Ingress).then_some(sample.ports.binding);
+        let sample = &candidates[balancer.backends.first()?.index];
+        let key = TableKey {
+            node,
+            service: sample.service,
+            side,
+            binding: (side == Side::Ingress).then_some(sample.ports.binding),
+        };
+
         let next = u32::try_from(self.tables.len()).unwrap_or(u32::MAX);
-        let key = (node, sample.service, side, binding);
         let number = *self.numbers.entry(key).or_insert(next);
         if number == next {
             self.tables.push(BackendTable::default());
         }
-        let backends = balancer.backends.iter();
-        let backends = backends.map(|&(index, is_open)| (facts[index].task.id, is_open));
-        self.revision += u64::from(self.table(number).replace(backends));
+
+        let has_changed = self.table(number).replace(balancer.tasks(candidates));
+        if has_changed {
+            self.revision += 1;
+        }
         Some(number)
     }
 
@@ -149,30 +162,29 @@ impl Mesh {
 pub(crate) type MeshPort = (u32, PortProtocol);
 
 /// The target port of a published port.
-pub(crate) fn target_port(
-    ports: &[PortConfig],
-    (published, protocol): MeshPort,
-    mode: PublishMode,
-) -> Option<u32> {
-    let mut ports = ports.iter();
-    let found = ports.find(|own| {
-        own.publish_mode == mode && own.protocol == protocol && own.published_port == published
-    });
-    found.map(|own| own.target_port)
+pub(crate) fn target_port(ports: &[PortConfig], port: MeshPort, mode: PublishMode) -> Option<u32> {
+    let (published, protocol) = port;
+    let config = ports.iter().find(|config| {
+        config.publish_mode == mode
+            && config.protocol == protocol
+            && config.published_port == published
+    })?;
+    Some(config.target_port)
 }
 
 /// The target port of a port that a service publishes.
 pub(crate) fn published_by(service: &Service, port: MeshPort, mode: PublishMode) -> Option<u32> {
     let ports = &service.endpoint.as_ref()?.ports;
-    // A long list comes from ranges, which are in order.
-    let (before, after) = ports.split_at(ports.partition_point(|it| it.published_port < port.0));
+    let (number, _) = port;
+    // A long list comes from ranges, which are in order, so the port is likely to begin `after`.
+    let (before, after) = ports.split_at(ports.partition_point(|it| it.published_port < number));
     target_port(after, port, mode).or_else(|| target_port(before, port, mode))
 }
 
 /// The service that publishes an ingress port, and the target port.
 pub(crate) fn published(store: &Store, port: MeshPort) -> Option<(ServiceId, u32)> {
-    let mut services = store.services_by_port(port.0);
-    services.find_map(|service| {
+    let (number, _) = port;
+    store.services_by_port(number).find_map(|service| {
         let target = published_by(service, port, PublishMode::Ingress)?;
         Some((service.id, target))
     })

@@ -12,7 +12,9 @@
 
 use std::net::Ipv4Addr;
 
-use super::{Balancer, DataPlane, Delays, MeshView, facts_of, news_of};
+use super::{
+    BackendCandidate, Balancer, DataPlane, GossipDelays, MeshView, candidates_of, gossip_updates,
+};
 use crate::base::collections::FlatSet;
 use crate::base::ids::{NetworkId, NodeId, ServiceId, TaskId};
 use crate::node::agent::{container_id, hostname_of};
@@ -25,41 +27,24 @@ impl DataPlane<'_> {
     /// Resolves a name as a task sees it; none if it is unknown.
     pub fn resolve(&mut self, asker: TaskId, name: &str) -> Option<Vec<Ipv4Addr>> {
         let task = self.cluster.task(asker)?;
-        let at = task.node_id?;
-        let networks: Vec<(NetworkId, String)> = task
-            .networks
-            .iter()
-            .map(|attachment| &attachment.network)
-            .filter(|network| has_names(network))
-            .map(|network| (network.id, network.name().to_owned()))
-            .collect();
+        let node = task.node_id?;
         let name = name.trim_end_matches('.');
-        // First the whole name on every network, then `NAME.NETWORK`.
-        let whole = networks.iter().map(|(id, _)| (name, *id));
-        let mut dots: Vec<usize> = name.match_indices('.').map(|(at, _)| at).collect();
-        dots.reverse();
-        let parts = dots.into_iter().flat_map(|dot| {
-            let behind = &name[dot + 1..];
-            let on = networks.iter().filter(move |(_, own)| own == behind);
-            on.map(move |(id, _)| (&name[..dot], *id))
-        });
-        let mut found = whole
-            .chain(parts)
-            .find_map(|(name, network)| look_up(self.cluster, at, network, &name.to_lowercase()))
+        let mut addresses = look_up_for_task(self.cluster, node, task, name)
             .or_else(|| self.cluster.look_up_standalone(asker, name))?;
-        self.mesh.questions += 1;
-        let turn = usize::try_from(self.mesh.questions - 1).unwrap_or(0) % found.len();
-        found.rotate_left(turn);
-        Some(found)
+
+        let turn = usize::try_from(self.mesh.query_count).unwrap_or(0) % addresses.len();
+        self.mesh.query_count += 1;
+        addresses.rotate_left(turn);
+        Some(addresses)
     }
 }
 
 /// The networks in which a task reaches others.
 pub(crate) fn networks_of(task: &Task) -> Vec<NetworkId> {
-    let networks = task.networks.iter().map(|it| &it.network);
-    networks
-        .filter(|it| has_names(it))
-        .map(|it| it.id)
+    task.networks
+        .iter()
+        .filter(|attachment| has_names(&attachment.network))
+        .map(|attachment| attachment.network.id)
         .collect()
 }
 
@@ -67,67 +52,114 @@ fn has_names(network: &Network) -> bool {
     !network.spec.ingress && !network.is_node_local()
 }
 
+/// The addresses of a name in the first network of a task that has it. The whole name is tried on
+/// every network before it is read as `NAME.NETWORK`.
+fn look_up_for_task(
+    cluster: MeshView<'_>,
+    node: NodeId,
+    task: &Task,
+    name: &str,
+) -> Option<Vec<Ipv4Addr>> {
+    let networks: Vec<_> = task
+        .networks
+        .iter()
+        .map(|attachment| &attachment.network)
+        .filter(|network| has_names(network))
+        .collect();
+
+    let whole = networks.iter().map(|network| (name, network.id));
+    let qualified = name.rmatch_indices('.').flat_map(|(dot, _)| {
+        networks
+            .iter()
+            .filter(move |network| network.name() == &name[dot + 1..])
+            .map(move |network| (&name[..dot], network.id))
+    });
+    whole
+        .chain(qualified)
+        .find_map(|(name, network)| look_up(cluster, node, network, &name.to_lowercase()))
+}
+
 /// The addresses of a lower-case name in a network, as far as a node knows.
 fn look_up(
     cluster: MeshView<'_>,
-    at: NodeId,
+    node: NodeId,
     network: NetworkId,
     name: &str,
 ) -> Option<Vec<Ipv4Addr>> {
-    let mut found = FlatSet::new();
+    let mut addresses = FlatSet::new();
     for service in cluster.context.store.services() {
-        look_up_in(cluster, at, network, name, service, &mut found);
+        look_up_in_service(cluster, node, network, name, service, &mut addresses);
     }
-    (!found.is_empty()).then(|| found.into_iter().collect())
+    (!addresses.is_empty()).then(|| addresses.into_iter().collect())
 }
 
-fn look_up_in(
+/// Adds the addresses of a service and of its tasks that a lower-case name stands for.
+fn look_up_in_service(
     cluster: MeshView<'_>,
-    at: NodeId,
+    node: NodeId,
     network: NetworkId,
     name: &str,
     service: &Service,
-    found: &mut FlatSet<Ipv4Addr>,
+    addresses: &mut FlatSet<Ipv4Addr>,
 ) {
     let context = cluster.context;
-    let in_network = |task: &Task| {
-        let mut attachments = task.networks.iter();
-        attachments
-            .find_map(|attachment| (attachment.network.id == network).then(|| attachment.clone()))
-    };
-    let facts = facts_of(cluster, service.id);
-    let facts: Vec<_> = facts.filter(|fact| fact.is_on(network)).collect();
-    let news = news_of(context, &facts, at, &mut Delays::default());
-    let vips = service.endpoint.iter().flat_map(|own| &own.virtual_ips);
-    let vip = vips
+    let candidates: Vec<_> = candidates_of(cluster, service.id)
+        .filter(|candidate| candidate.is_on(network))
+        .collect();
+    let updates = gossip_updates(context, &candidates, node, &mut GossipDelays::default());
+    let balancer = Balancer::of_service(candidates.len(), &updates, context.now);
+
+    let vip = service
+        .endpoint
+        .iter()
+        .flat_map(|endpoint| &endpoint.virtual_ips)
         .filter(|vip| vip.network == network)
         .find_map(|vip| vip.address);
     let service_name = service.name().to_lowercase();
-    for (index, is_open) in Balancer::of_service(facts.len(), &news, context.now).backends {
-        let (task, node) = (&*facts[index].task, facts[index].node);
-        let Some(attachment) = in_network(task) else {
+
+    for backend in balancer.backends {
+        let candidate = &candidates[backend.index];
+        let attachments = &candidate.task.networks;
+        let Some(attachment) = attachments.iter().find(|it| it.network.id == network) else {
             continue;
         };
-        let own = attachment.address.filter(|_| is_open);
-        let stands_for_all = |name: &str| {
+        let task_address = if backend.is_open {
+            attachment.address
+        } else {
+            None
+        };
+        let names_service = |name: &str| {
             let mut aliases = attachment.aliases.iter();
             name == service_name || aliases.any(|alias| alias.to_lowercase() == name)
         };
-        if stands_for_all(name) {
-            found.extend(vip.or(own).map(|cidr| cidr.address));
+
+        if names_service(name)
+            && let Some(cidr) = vip.or(task_address)
+        {
+            addresses.insert(cidr.address);
         }
-        let is_task = || {
-            let hostname =
-                hostname_of(&spec_on_node(context, task), context.settings.seed, task.id);
-            let id = container_id(context.settings.seed, task.id);
-            let named = (service.name(), Some(service.id));
-            let container = container_name(&context.ids, node, task.id, named, task.slot);
-            name == hostname.to_lowercase() || name == &id[..12] || name == container.to_lowercase()
-        };
-        if name.strip_prefix("tasks.").is_some_and(stands_for_all) || is_task() {
-            found.extend(own.map(|cidr| cidr.address));
+
+        let names_task = name.strip_prefix("tasks.").is_some_and(names_service)
+            || names_container(context, service, candidate, name);
+        if names_task && let Some(cidr) = task_address {
+            addresses.insert(cidr.address);
         }
     }
+}
+
+/// Whether a lower-case name is the hostname, the short ID or the name of a task's container.
+fn names_container(
+    context: &Context,
+    service: &Service,
+    candidate: &BackendCandidate,
+    name: &str,
+) -> bool {
+    let task = &*candidate.task;
+    let hostname = hostname_of(&spec_on_node(context, task), context.settings.seed, task.id);
+    let id = container_id(context.settings.seed, task.id);
+    let owner = (service.name(), Some(service.id));
+    let container = container_name(&context.ids, candidate.node, task.id, owner, task.slot);
+    name == hostname.to_lowercase() || name == &id[..12] || name == container.to_lowercase()
 }
 
 /// The service that a name stands for.
@@ -148,34 +180,45 @@ pub(crate) fn find_service(
     networks: Option<&[NetworkId]>,
 ) -> Option<NamedService> {
     let name = name.trim_end_matches('.');
-    let bare = name.strip_prefix("tasks.");
-    let is_it = |own: &str, network: &Network| {
-        let name = bare.unwrap_or(name);
-        let short = name
-            .strip_suffix(network.name())
-            .and_then(|it| it.strip_suffix('.'));
-        own.eq_ignore_ascii_case(name) || short.is_some_and(|it| own.eq_ignore_ascii_case(it))
-    };
-    let mut services = context.own_endpoints().rev();
-    services.find_map(|(service, endpoints)| {
-        let has_name = |it: &&NetworkAttachment| {
-            let mut names = it.aliases.iter().chain([&endpoints.name]);
-            has_names(&it.network)
-                && networks.is_none_or(|own| own.contains(&it.network.id))
-                && names.any(|own| is_it(own, &it.network))
-        };
+    let asks_for_tasks = name.starts_with("tasks.");
+    let name = name.strip_prefix("tasks.").unwrap_or(name);
+
+    for (service, endpoints) in context.own_endpoints().rev() {
         // Tasks differ only across an update, so the newest and the oldest stand for all.
         let mut rows = endpoints.rows.values();
-        let rows = [rows.next_back(), rows.next()].into_iter().flatten();
-        rows.into_iter().find_map(|row| {
-            let network = row.task.networks.iter().find(has_name)?.network.id;
+        for row in [rows.next_back(), rows.next()].into_iter().flatten() {
+            let attachment = row.task.networks.iter().find(|attachment| {
+                has_names(&attachment.network)
+                    && networks.is_none_or(|ids| ids.contains(&attachment.network.id))
+                    && is_known_as(attachment, &endpoints.name, name)
+            });
+            let Some(network) = attachment.map(|it| it.network.id) else {
+                continue;
+            };
+            if context.store.network(network).is_none() {
+                continue;
+            }
+
             let mut vips = row.task.endpoint.iter().flat_map(|it| &it.virtual_ips);
             let has_vip = vips.any(|vip| vip.network == network);
-            context.store.network(network).map(|_| NamedService {
+            return Some(NamedService {
                 service,
                 network,
-                is_rotating: bare.is_some() || !has_vip,
-            })
-        })
-    })
+                is_rotating: asks_for_tasks || !has_vip,
+            });
+        }
+    }
+    None
+}
+
+/// Whether `name`, with or without `.NETWORK`, is the name of a service or its alias in a network.
+fn is_known_as(attachment: &NetworkAttachment, service_name: &str, name: &str) -> bool {
+    let unqualified = name
+        .strip_suffix(attachment.network.name())
+        .and_then(|front| front.strip_suffix('.'));
+    let matches = |alias: &str| {
+        alias.eq_ignore_ascii_case(name)
+            || unqualified.is_some_and(|it| alias.eq_ignore_ascii_case(it))
+    };
+    attachment.aliases.iter().any(|alias| matches(alias)) || matches(service_name)
 }

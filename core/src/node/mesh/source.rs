@@ -20,17 +20,19 @@ impl DataPlane<'_> {
     pub fn source(
         &self,
         asker: Asker,
-        (address, owner): (Ipv4Addr, Owner),
+        destination: (Ipv4Addr, Owner),
         port: u32,
         server: TaskId,
     ) -> Option<Ipv4Addr> {
+        let (address, owner) = destination;
         let store = &self.cluster.context.store;
         let server = self.cluster.task(server);
         let service = server.and_then(|task| task.service_id);
         let is_balanced =
             published(store, (port, PortProtocol::Tcp)).is_some_and(|(id, _)| Some(id) == service);
+
         match owner {
-            Owner::Node(node) if is_balanced => self.balancer(node, |it| it.spec.ingress),
+            Owner::Node(node) if is_balanced => self.balancer_address(node, |it| it.spec.ingress),
             // From the machine's loopback and from its containers, `docker-proxy` relays the
             // connection.
             Owner::Node(node)
@@ -45,44 +47,49 @@ impl DataPlane<'_> {
                 })
             }
             Owner::Node(_) => store.node(asker.node)?.status.addr.parse().ok(),
-            Owner::Service(_, network) => self.balancer(asker.node, |it| it.id == network),
+            Owner::Service(_, network) => self.balancer_address(asker.node, |it| it.id == network),
             Owner::Task(_) if address.is_loopback() => Some(Ipv4Addr::LOCALHOST),
-            Owner::Task(task) => {
-                let endpoints = &self.cluster.context.hosts.endpoints;
-                let Some(client) = asker.container else {
-                    // A machine reaches its containers as the gateway of their bridge.
-                    let mut own = endpoints.iter().filter(|it| it.container == task);
-                    return own
-                        .find(|it| it.address.is_some_and(|own| own.address == address))?
-                        .gateway
-                        .parse()
-                        .ok();
-                };
-                let local = endpoints
-                    .iter()
-                    .filter(|it| it.container == client)
-                    .map(|it| it.address);
-                let overlay = self
-                    .cluster
-                    .task(client)?
-                    .networks
-                    .iter()
-                    .map(|it| it.address);
-                Some(
-                    overlay
-                        .chain(local)
-                        .flatten()
-                        .find(|own| own.contains(address))?
-                        .address,
-                )
-            }
+            Owner::Task(task) => match asker.container {
+                Some(client) => self.address_towards(client, address),
+                // A machine reaches its containers as the gateway of their bridge.
+                None => self.gateway_of(task, address),
+            },
             Owner::Nobody | Owner::Elsewhere => None,
         }
     }
 
+    /// The address of a container in the subnet of a destination.
+    fn address_towards(&self, container: TaskId, destination: Ipv4Addr) -> Option<Ipv4Addr> {
+        let endpoints = &self.cluster.context.hosts.endpoints;
+        let local = endpoints
+            .iter()
+            .filter(|endpoint| endpoint.container == container)
+            .filter_map(|endpoint| endpoint.address);
+        let task = self.cluster.task(container)?;
+        let overlay = task.networks.iter().filter_map(|it| it.address);
+
+        let cidr = overlay.chain(local).find(|it| it.contains(destination))?;
+        Some(cidr.address)
+    }
+
+    /// The gateway of the network in which a container has an address.
+    fn gateway_of(&self, container: TaskId, address: Ipv4Addr) -> Option<Ipv4Addr> {
+        let endpoints = &self.cluster.context.hosts.endpoints;
+        let endpoint = endpoints.iter().find(|endpoint| {
+            endpoint.container == container
+                && endpoint.address.is_some_and(|cidr| cidr.address == address)
+        })?;
+        endpoint.gateway.parse().ok()
+    }
+
     /// The address of a node's load balancer on a network.
-    fn balancer(&self, node: NodeId, is_it: impl Fn(&Network) -> bool) -> Option<Ipv4Addr> {
+    fn balancer_address(
+        &self,
+        node: NodeId,
+        is_network: impl Fn(&Network) -> bool,
+    ) -> Option<Ipv4Addr> {
         let mut attachments = self.cluster.context.store.node(node)?.attachments.iter();
-        Some(attachments.find(|it| is_it(&it.network))?.address?.address)
+        let attachment = attachments.find(|it| is_network(&it.network))?;
+        Some(attachment.address?.address)
     }
 }

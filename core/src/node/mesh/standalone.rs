@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use super::{Asker, DataPlane, MeshView, Owner};
 use crate::base::ids::{NodeId, TaskId};
-use crate::node::agent::{Container, hostname_of};
+use crate::node::agent::{Container, Listening, hostname_of};
 use crate::state::engine::{LocalEndpoint, is_predefined_network};
 use crate::state::model::{PortProtocol, Task};
 use crate::state::template::spec_on_node;
@@ -37,11 +37,12 @@ impl<'s> MeshView<'s> {
         let local = context
             .hosts
             .endpoints_of(id)
-            .map(|own| own.network_id.clone());
+            .map(|endpoint| endpoint.network_id.clone());
         let overlays = self.task(id).into_iter().flat_map(|task| &task.networks);
         let networks: Vec<String> = local
-            .chain(overlays.map(|own| context.ids.text(own.network.id)))
+            .chain(overlays.map(|it| context.ids.text(it.network.id)))
             .collect();
+
         context
             .hosts
             .endpoints
@@ -51,13 +52,11 @@ impl<'s> MeshView<'s> {
 
     /// The names that the `--link` flags of a container give to a neighbour.
     fn links(self, id: TaskId, to: &'s LocalEndpoint) -> impl Iterator<Item = &'s str> {
-        let own = self
-            .agents
-            .standalones
-            .get(id)
-            .and_then(|it| it.settings.networks.get(&to.network));
-        own.into_iter()
-            .flat_map(|own| &own.links)
+        let container = self.agents.standalones.get(id);
+        let endpoint = container.and_then(|it| it.settings.networks.get(&to.network));
+        endpoint
+            .into_iter()
+            .flat_map(|endpoint| &endpoint.links)
             .filter_map(|link| {
                 let (name, alias) = link.split_once(':').unwrap_or((link, link));
                 (name == to.name).then_some(alias)
@@ -70,100 +69,107 @@ impl<'s> MeshView<'s> {
             return Vec::new();
         };
         let spec = spec_on_node(self.context, task);
-        let extra = spec
-            .container
-            .runtime
-            .hosts
-            .iter()
-            .filter_map(|line| line.split_once(' '));
-        let resolve = |address: &str| address.replace("host-gateway", &HOST_GATEWAY.to_string());
-        let mut entries: Vec<(String, String)> = extra
-            .map(|(address, names)| (resolve(address), names.to_owned()))
-            .collect();
-        let bridge = self
-            .agents
-            .standalones
-            .get(id)
-            .and_then(|it| it.settings.networks.get("bridge"));
-        let linked = bridge
-            .filter(|it| !it.links.is_empty())
-            .into_iter()
-            .flat_map(|_| self.neighbours(id));
-        for other in linked.filter(|other| other.network == "bridge") {
-            let entry = |alias| {
-                Some((
-                    other.address?.address.to_string(),
-                    format!("{alias} {}", other.name),
-                ))
-            };
-            entries.extend(self.links(id, other).filter_map(entry));
+        let mut entries = Vec::new();
+
+        let extra_hosts = &spec.container.runtime.hosts;
+        for (address, names) in extra_hosts.iter().filter_map(|line| line.split_once(' ')) {
+            let address = address.replace("host-gateway", &HOST_GATEWAY.to_string());
+            entries.push((address, names.to_owned()));
         }
-        let bridges = self
+
+        self.add_link_entries(id, &mut entries);
+
+        let hostname = hostname_of(&spec, self.context.settings.seed, id);
+        let in_bridges = self
             .context
             .hosts
             .endpoints_of(id)
-            .filter(|it| !it.gateway.is_empty());
-        let own = bridges
-            .map(|it| it.address)
-            .chain(task.networks.iter().map(|it| it.address));
-        let hostname = hostname_of(&spec, self.context.settings.seed, id);
-        entries.extend(
-            own.flatten()
-                .map(|it| (it.address.to_string(), hostname.clone())),
-        );
+            .filter(|endpoint| is_in_bridge(endpoint))
+            .filter_map(|endpoint| endpoint.address);
+        let in_overlays = task.networks.iter().filter_map(|it| it.address);
+        for cidr in in_bridges.chain(in_overlays) {
+            entries.push((cidr.address.to_string(), hostname.clone()));
+        }
         entries
+    }
+
+    /// Adds the lines of `/etc/hosts` for the `--link` flags of a container in the default bridge.
+    fn add_link_entries(self, id: TaskId, entries: &mut Vec<(String, String)>) {
+        let container = self.agents.standalones.get(id);
+        let bridge = container.and_then(|it| it.settings.networks.get("bridge"));
+        if bridge.is_none_or(|it| it.links.is_empty()) {
+            return;
+        }
+
+        for other in self.neighbours(id).filter(|it| it.network == "bridge") {
+            let Some(cidr) = other.address else {
+                continue;
+            };
+            for alias in self.links(id, other) {
+                entries.push((cidr.address.to_string(), format!("{alias} {}", other.name)));
+            }
+        }
     }
 
     /// The addresses of the standalone containers that a container knows by a name.
     pub(super) fn look_up_standalone(self, id: TaskId, name: &str) -> Option<Vec<Ipv4Addr>> {
-        let mut named = self.neighbours(id).filter(|other| {
-            let bare = name
-                .strip_suffix(&format!(".{}", other.network))
-                .unwrap_or(name);
-            let container = self.agents.standalones.get(other.container);
-            let names =
-                container.map(|it| it.dns_names(self.context.settings.seed, &other.network));
-            let is_it =
-                |own: &str| own.eq_ignore_ascii_case(name) || own.eq_ignore_ascii_case(bare);
-            !is_predefined_network(&other.network)
-                && (names.iter().flatten().any(|own| is_it(own))
-                    || self.links(id, other).any(is_it))
-        });
+        let mut named = self
+            .neighbours(id)
+            .filter(|&other| self.knows_by_name(id, other, name));
+
         // The first network that knows the name answers.
         let first = named.next()?;
-        let all = [first]
-            .into_iter()
-            .chain(named.filter(|it| it.network_id == first.network_id));
-        all.map(|it| Some(it.address?.address)).collect()
+        std::iter::once(first)
+            .chain(named.filter(|other| other.network_id == first.network_id))
+            .map(|endpoint| Some(endpoint.address?.address))
+            .collect()
+    }
+
+    /// Whether the DNS server of a container resolves a name to a neighbour.
+    fn knows_by_name(self, id: TaskId, other: &'s LocalEndpoint, name: &str) -> bool {
+        if is_predefined_network(&other.network) {
+            return false;
+        }
+
+        let unqualified = name
+            .strip_suffix(&format!(".{}", other.network))
+            .unwrap_or(name);
+        let matches = |alias: &str| {
+            alias.eq_ignore_ascii_case(name) || alias.eq_ignore_ascii_case(unqualified)
+        };
+
+        let container = self.agents.standalones.get(other.container);
+        let names = container.map(|it| it.dns_names(self.context.settings.seed, &other.network));
+        names.iter().flatten().any(|alias| matches(alias)) || self.links(id, other).any(matches)
     }
 
     /// The owner of an address, if standalone containers or bridge networks decide it.
     pub(super) fn local_owner(self, asker: Asker, address: Ipv4Addr) -> Option<Owner> {
-        let (hosts, machine) = (
-            &self.context.hosts,
-            &self.context.machine(asker.node).hostname,
-        );
-        let near: Vec<&LocalEndpoint> = match asker.container.filter(|&id| !self.is_on_host(id)) {
-            Some(id) => self.neighbours(id).collect(),
-            None => hosts
+        let hosts = &self.context.hosts;
+        let machine = &self.context.machine(asker.node).hostname;
+        let reachable: Vec<&LocalEndpoint> = match asker.container {
+            Some(id) if !self.is_on_host(id) => self.neighbours(id).collect(),
+            _ => hosts
                 .endpoints
                 .iter()
-                .filter(|it| it.host == *machine && !it.gateway.is_empty())
+                .filter(|endpoint| endpoint.host == *machine && is_in_bridge(endpoint))
                 .collect(),
         };
-        if let Some(it) = near
+
+        let owner = reachable
             .iter()
-            .find(|it| it.address.is_some_and(|own| own.address == address))
-        {
-            return Some(Owner::Task(it.container));
+            .find(|endpoint| endpoint.address.is_some_and(|cidr| cidr.address == address));
+        if let Some(endpoint) = owner {
+            return Some(Owner::Task(endpoint.container));
         }
-        if address == HOST_GATEWAY || near.iter().any(|it| it.gateway.parse() == Ok(address)) {
+        if address == HOST_GATEWAY || reachable.iter().any(|it| it.gateway.parse() == Ok(address)) {
             return Some(Owner::Node(asker.node));
         }
-        let mut bridges = near.iter().filter(|it| !it.gateway.is_empty());
-        bridges
-            .any(|it| it.address.is_some_and(|own| own.contains(address)))
-            .then_some(Owner::Nobody)
+
+        let is_in_subnet = reachable.iter().any(|endpoint| {
+            is_in_bridge(endpoint) && endpoint.address.is_some_and(|cidr| cidr.contains(address))
+        });
+        is_in_subnet.then_some(Owner::Nobody)
     }
 
     /// Whether a standalone container shares the network of its machine.
@@ -171,7 +177,7 @@ impl<'s> MeshView<'s> {
         self.context
             .hosts
             .endpoints_of(id)
-            .any(|it| it.network == "host")
+            .any(|endpoint| endpoint.network == "host")
     }
 
     /// Whether a client is a standalone container without a route to any machine.
@@ -182,7 +188,7 @@ impl<'s> MeshView<'s> {
                     .context
                     .hosts
                     .endpoints_of(id)
-                    .all(|it| it.is_internal || it.network == "none")
+                    .all(|endpoint| endpoint.is_internal || endpoint.network == "none")
         })
     }
 
@@ -197,63 +203,72 @@ impl<'s> MeshView<'s> {
         let is_local = asker.node == node && asker.container.is_none_or(|id| self.is_on_host(id));
         let outside = self.context.hosts.outside_name(node);
         let host = outside.unwrap_or(&self.context.machine(node).hostname);
-        let found = self.context.ports.held(host).find(|(_, it)| {
-            (it.port.published_port, it.port.protocol) == (port, protocol)
-                && (is_local || it.address.is_none_or(|address| !address.is_loopback()))
+
+        // A port that is bound to a loopback address is only open to the machine itself.
+        let published = self.context.ports.held(host).find(|(_, bound)| {
+            bound.port.published_port == port
+                && bound.port.protocol == protocol
+                && (is_local || bound.address.is_none_or(|address| !address.is_loopback()))
         });
-        found.map(|(id, it)| (id, it.port.target_port)).or_else(|| {
-            let mut tasks = self
-                .agents
-                .standalones
-                .iter()
-                .filter(|it| it.host == *host)
-                .map(|it| &it.task);
-            let listens = |task: &Task| {
-                crate::node::agent::Listening::of(
-                    &self.context.settings,
-                    &task.spec,
-                    self.any_container(task.id),
-                )
-            };
-            let found = tasks.find(|task| {
-                self.is_on_host(task.id) && listens(task) == crate::node::agent::Listening::On(port)
-            });
-            found.map(|task| (task.id, port))
-        })
+        if let Some((id, bound)) = published {
+            return Some((id, bound.port.target_port));
+        }
+
+        let listener = self.agents.standalones.iter().find(|container| {
+            container.host == *host && self.listens_on_host(&container.task, port)
+        })?;
+        Some((listener.task.id, port))
+    }
+
+    /// Whether a container shares the network of its machine, and is known to listen on a port.
+    fn listens_on_host(self, task: &Task, port: u32) -> bool {
+        if !self.is_on_host(task.id) {
+            return false;
+        }
+        let container = self.any_container(task.id);
+        Listening::of(&self.context.settings, &task.spec, container) == Listening::On(port)
     }
 }
 
 impl DataPlane<'_> {
     /// Resolves a name as the programs of a container do: by `/etc/hosts`, then by DNS.
     pub fn resolve_host(&mut self, asker: TaskId, name: &str) -> Option<Vec<Ipv4Addr>> {
-        let matching = |(address, names): (&str, &str)| {
-            let mut names = names
-                .split_whitespace()
-                .take_while(|it| !it.starts_with('#'));
-            address
-                .parse()
-                .ok()
-                .filter(|_| names.any(|own| own.eq_ignore_ascii_case(name)))
-        };
-        let listed = match self
+        let changed_file = self
             .mesh
             .files(asker)
-            .and_then(|files| files.read("/etc/hosts"))
-        {
+            .and_then(|files| files.read("/etc/hosts"));
+        let listed = match changed_file {
             Some(text) => text
                 .lines()
                 .filter_map(|line| line.split_once([' ', '\t']))
-                .find_map(matching),
-            // The ingress address comes first and cannot be connected to.
+                .find_map(|(address, names)| listed_address(address, names, name)),
+            // Backwards, because the ingress address comes first and cannot be connected to.
             None => self
                 .cluster
                 .host_entries(asker)
                 .iter()
                 .rev()
-                .find_map(|it| matching((&it.0, &it.1))),
+                .find_map(|(address, names)| listed_address(address, names, name)),
         };
-        listed
-            .map(|address| vec![address])
-            .or_else(|| self.resolve(asker, name))
+
+        match listed {
+            Some(address) => Some(vec![address]),
+            None => self.resolve(asker, name),
+        }
     }
+}
+
+/// Only the endpoints of bridge networks have a gateway.
+fn is_in_bridge(endpoint: &LocalEndpoint) -> bool {
+    !endpoint.gateway.is_empty()
+}
+
+/// The address in a line of `/etc/hosts`, if `wanted` is among the names of the line.
+fn listed_address(address: &str, names: &str, wanted: &str) -> Option<Ipv4Addr> {
+    let address = address.parse().ok()?;
+    let is_listed = names
+        .split_whitespace()
+        .take_while(|word| !word.starts_with('#'))
+        .any(|name| name.eq_ignore_ascii_case(wanted));
+    is_listed.then_some(address)
 }

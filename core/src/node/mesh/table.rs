@@ -46,7 +46,9 @@ impl BackendTable {
     /// Stops sending new connections to a backend.
     pub fn close(&mut self, task: TaskId) {
         for backend in &mut self.backends {
-            backend.is_open &= backend.task != task;
+            if backend.task == task {
+                backend.is_open = false;
+            }
         }
     }
 
@@ -71,14 +73,21 @@ impl BackendTable {
     ) -> bool {
         let entry = |(task, is_open)| TableEntry { task, is_open };
         let before = std::mem::replace(&mut self.backends, backends.rev().map(entry).collect());
-        let used = before
+
+        // The round goes on after the last backend that had its turn and is still there.
+        let place = before
             .iter()
-            .take(self.last.map_or(0, |last| last as usize + 1));
-        let place = used
+            .take(self.next_place())
             .rev()
             .find_map(|old| self.tasks().position(|task| task == old.task));
         self.last = place.and_then(|place| u32::try_from(place).ok());
+
         before != self.backends
+    }
+
+    /// The position after the last used backend.
+    fn next_place(&self) -> usize {
+        self.last.map_or(0, |last| last as usize + 1)
     }
 
     /// Whether a task is a backend.
@@ -94,12 +103,12 @@ impl BackendTable {
 
     /// Picks the backend for the next connection and returns its position.
     pub fn pick_place(&mut self) -> Option<usize> {
-        let from = self.last.map_or(0, |last| last as usize + 1);
+        let from = self.next_place();
         let count = self.backends.len();
         let mut places = (from..count).chain(0..from.min(count));
-        let found = places.find(|&place| self.backends[place].is_open)?;
-        self.last = u32::try_from(found).ok();
-        Some(found)
+        let picked = places.find(|&place| self.backends[place].is_open)?;
+        self.last = u32::try_from(picked).ok();
+        Some(picked)
     }
 
     /// Picks the backend for the next connection.

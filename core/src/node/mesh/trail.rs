@@ -7,11 +7,11 @@ use crate::base::time::SimTime;
 /// How far an attempt to connect has come.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Hops {
-    /// The node that has balanced it, and for which kind of address.
+    /// The node that has balanced the connection, and for which kind of address.
     pub(crate) balancer: Option<(NodeId, Side)>,
     /// The table of that node, newest first, and whether each backend takes new connections.
     pub(crate) backends: Vec<(TaskId, bool)>,
-    /// The container that it was sent to.
+    /// The container that the connection was sent to.
     pub(crate) task: Option<TaskId>,
 }
 

@@ -11,7 +11,7 @@ use crate::base::collections::FlatMap;
 use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::SimTime;
 use crate::node::agent::Listening;
-use crate::node::mesh::{MeshView, facts_of};
+use crate::node::mesh::{MeshView, candidates_of};
 use crate::state::request_stats::Cause;
 
 /// When a server was last probed, and from when on it is left out.
@@ -41,9 +41,9 @@ impl ServerHealth {
             else {
                 continue;
             };
-            let facts: Vec<_> = services
+            let candidates: Vec<_> = services
                 .iter()
-                .flat_map(|it| facts_of(cluster, *it))
+                .flat_map(|it| candidates_of(cluster, *it))
                 .collect();
             let mut passing = Vec::new();
             for &task in tasks {
@@ -53,13 +53,13 @@ impl ServerHealth {
                 let due_at = probed_at + u64::from(waits) * check.interval_ns;
                 if due_at <= now {
                     probed_at = due_at + now.since(due_at) / check.interval_ns * check.interval_ns;
-                    let fact = facts.iter().find(|it| it.task.id == task);
-                    let is_silent = fact.is_some_and(|it| {
+                    let candidate = candidates.iter().find(|it| it.task.id == task);
+                    let is_silent = candidate.is_some_and(|it| {
                         !it.is_up
                             || !context.network.connects(from, it.node)
                             || context.network.blocks_data(from, it.node)
                     });
-                    let accepts = fact.is_some_and(|it| {
+                    let accepts = candidate.is_some_and(|it| {
                         (it.reception.listens_at..it.reception.closes_at).contains(&probed_at)
                             && Listening::of(&context.settings, &it.task.spec, None).includes(port)
                     });

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use super::route::{Handling, Matcher, ProxyRoute, RouteTable, Upstream, UpstreamCall};
 use crate::base::collections::StableSort as _;
 use crate::base::time::SECOND;
-use crate::node::mesh::{MeshView, facts_of, find_service, networks_of};
+use crate::node::mesh::{MeshView, candidates_of, find_service, networks_of};
 use crate::node::proxy_config::{DEFAULT_ROOT, Directive, NginxConfig, duration_ns};
 use crate::state::message::{Message, proxy as message};
 use crate::state::model::Task;
@@ -384,8 +384,8 @@ impl Reader<'_> {
             return by_name();
         }
         let resolved = found.and_then(|found| {
-            let facts = facts_of(self.cluster, found.service).filter(|it| it.is_on(found.network));
-            let open = facts.filter(|it| it.is_open_at(context.now) == Some(true));
+            let candidates = candidates_of(self.cluster, found.service).filter(|it| it.is_on(found.network));
+            let open = candidates.filter(|it| it.is_open_at(context.now) == Some(true));
             let tasks: Vec<_> = open.map(|it| it.task.id).collect();
             let name = context
                 .endpoints

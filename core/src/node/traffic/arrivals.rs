@@ -53,7 +53,7 @@ pub(super) struct ArrivalTimes {
     until_ns: u64,
     rate: u64,
     /// The remainder of the last division, so that rounding errors do not add up.
-    left: u64,
+    remainder: u64,
     /// The random stream for Poisson arrivals.
     stream: Option<Stream>,
 }
@@ -66,7 +66,7 @@ impl ArrivalTimes {
             next_ns: client.from.0,
             until_ns: client.until.0,
             rate: client.rate.0.max(1),
-            left: 0,
+            remainder: 0,
             stream,
         };
         if arrivals.stream.is_some() {
@@ -84,8 +84,8 @@ impl ArrivalTimes {
     pub(super) fn advance(&mut self) {
         let distance_ns = match &mut self.stream {
             None => {
-                let sum = SCALE + self.left;
-                self.left = sum % self.rate;
+                let sum = SCALE + self.remainder;
+                self.remainder = sum % self.rate;
                 sum / self.rate
             }
             Some(stream) => {
@@ -102,20 +102,24 @@ impl ArrivalTimes {
 }
 
 /// Multiplies a number by a fixed-point fraction with this many bits.
-pub(super) fn scaled(a: u64, b: u64, bits: u32) -> u64 {
-    u64::try_from((u128::from(a) * u128::from(b)) >> bits).unwrap_or(u64::MAX)
+pub(super) fn scaled(number: u64, fraction: u64, bits: u32) -> u64 {
+    u64::try_from((u128::from(number) * u128::from(fraction)) >> bits).unwrap_or(u64::MAX)
 }
 
 /// An exponentially distributed number with mean 1, in fixed point, from 64 random bits.
 pub(super) fn exponential(bits: u64) -> u64 {
+    // The bits are a fraction u between 0 and 1, and the result is -ln(u). u must not be 0.
     let bits = bits | 1;
     let zeros = bits.leading_zeros();
     let number = bits << zeros;
+
     // The bits after the leading one: a table index, and the rest for interpolation.
     let place = usize::try_from((number << 1) >> (64 - TABLE_BITS)).unwrap_or(0);
-    let way = (number << (1 + TABLE_BITS)) >> (64 - FRACTION_BITS);
-    let (low, high) = (LOG_2[place], LOG_2[place + 1]);
-    let log = low + scaled(high - low, way, FRACTION_BITS);
+    let weight = (number << (1 + TABLE_BITS)) >> (64 - FRACTION_BITS);
+    let low = LOG_2[place];
+    let high = LOG_2[place + 1];
+    let log = low + scaled(high - low, weight, FRACTION_BITS);
+
     let minus_log_2 = (u64::from(zeros + 1) << FRACTION_BITS) - log;
     scaled(minus_log_2, LN_2, FRACTION_BITS)
 }

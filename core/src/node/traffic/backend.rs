@@ -8,7 +8,7 @@ use crate::node::proxy::Handling;
 use crate::state::model::Task;
 use std::sync::Arc;
 
-use super::entry_point::Ways;
+use super::entry_point::ReturnPaths;
 use super::service_time::ServiceTime;
 use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::SimTime;
@@ -29,8 +29,10 @@ pub(super) struct Backend {
     pub(super) task: TaskId,
     /// The task as its node received it.
     pub(super) stored: Arc<Task>,
-    /// How it answers each client, and the revision of the proxies for which that holds.
-    pub(super) handlings: (u64, FlatMap<u32, Arc<Handling>>),
+    /// How it answers each client.
+    pub(super) handlings: FlatMap<u32, Arc<Handling>>,
+    /// The revision of the proxies for which `handlings` holds.
+    pub(super) handlings_revision: u64,
     /// The display name of the task.
     pub(super) name: Arc<str>,
     pub(super) node: NodeId,
@@ -44,7 +46,7 @@ pub(super) struct Backend {
     /// From when its node can answer other nodes.
     pub(super) knows_peers_ns: u64,
     listening: Listening,
-    service: ServiceTime,
+    service_time: ServiceTime,
     capacity: u32,
     /// Open requests, in the order in which they will be done.
     pub(super) requests: VecDeque<ActiveRequest>,
@@ -69,7 +71,7 @@ pub(super) struct ActiveRequest {
     pub(super) network_ns: u64,
     pub(super) client: u32,
     pub(super) entry_point: u32,
-    pub(super) attempt: u32,
+    pub(super) retries: u32,
     /// Its answer is not counted here: the client no longer waits for it, or it takes another way.
     pub(super) is_abandoned: bool,
     /// Whether the entry point has balanced its connection.
@@ -78,54 +80,61 @@ pub(super) struct ActiveRequest {
 
 /// The reaction of a process to a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Taken {
-    /// It accepts the request and will be done at this time.
+pub(super) enum Admission {
+    /// The process accepts the request and will be done at this time.
     DoneAt(u64),
-    /// It refuses the connection.
+    /// The process refuses the connection.
     Refused,
     /// There is no answer.
     Silent,
 }
 
 impl Backend {
-    pub(super) fn of(cluster: MeshView<'_>, fact: &BackendCandidate, clients: usize) -> Self {
-        let (task, context) = (&fact.task, cluster.context);
+    pub(super) fn of(
+        cluster: MeshView<'_>,
+        candidate: &BackendCandidate,
+        client_count: usize,
+    ) -> Self {
+        let task = &candidate.task;
+        let context = cluster.context;
         let image = image_of(&context.settings, &task.spec);
         let serving = image.map(|image| &image.serving);
-        let node = cluster.context.store.node(fact.node);
+        let node = context.store.node(candidate.node);
         let hostname = node.map_or("", |node| node.hostname());
+
         Self {
             task: task.id,
             stored: Arc::clone(task),
-            handlings: Default::default(),
+            handlings: FlatMap::new(),
+            handlings_revision: 0,
             name: context.store.task_name(task).into(),
-            node: fact.node,
-            reception: fact.reception,
-            is_up: fact.is_up,
-            is_paused: fact.is_paused,
+            node: candidate.node,
+            reception: candidate.reception,
+            is_up: candidate.is_up,
+            is_paused: candidate.is_paused,
             has_vanished: false,
             knows_peers_ns: 0,
             listening: Listening::of(&context.settings, &task.spec, cluster.container_of(task)),
-            service: ServiceTime::of(context.settings.seed, task.id, serving, hostname),
+            service_time: ServiceTime::of(context.settings.seed, task.id, serving, hostname),
             capacity: serving
                 .and_then(|serving| serving.capacity)
                 .map_or(CAPACITY_MAX, |capacity| capacity.clamp(1, CAPACITY_MAX)),
             requests: VecDeque::new(),
             is_cut: false,
-            answered: vec![0; clients],
+            answered: vec![0; client_count],
         }
     }
 
     /// Whether its process is running.
     pub(super) fn runs_at(&self, now_ns: u64) -> bool {
-        let (now, reception) = (SimTime(now_ns), &self.reception);
-        reception.starts_at <= now && now < reception.ends_at
+        let now = SimTime(now_ns);
+        self.reception.starts_at <= now && now < self.reception.ends_at
     }
 
     /// Whether its process accepts connections.
     pub(super) fn listens_at(&self, now_ns: u64) -> bool {
-        let (now, reception) = (SimTime(now_ns), &self.reception);
-        reception.listens_at <= now && now < reception.closes_at
+        let now = SimTime(now_ns);
+        self.reception.listens_at <= now && now < self.reception.closes_at
     }
 
     /// Whether it keeps a connection that it accepted earlier.
@@ -161,54 +170,58 @@ impl Backend {
 
     /// Handles a connection attempt.
     #[inline]
-    pub(super) fn knock(&mut self, now_ns: u64) -> Taken {
+    pub(super) fn admit(&mut self, now_ns: u64) -> Admission {
         if self.listens_at(now_ns) {
             self.queue(now_ns)
         } else if SimTime(now_ns) < self.reception.ends_at {
-            Taken::Refused
+            Admission::Refused
         } else {
-            Taken::Silent
+            Admission::Silent
         }
     }
 
     /// When a request that arrives now will be done.
     #[inline]
-    pub(super) fn queue(&mut self, now_ns: u64) -> Taken {
-        let (count, capacity) = (self.requests.len(), self.capacity as usize);
-        let begins_ns = match count.checked_sub(capacity) {
-            _ if self.is_paused => return Taken::Silent,
+    pub(super) fn queue(&mut self, now_ns: u64) -> Admission {
+        if self.is_paused {
+            return Admission::Silent;
+        }
+
+        // At capacity, the request waits for the one that is `capacity` places ahead of it.
+        let begins_ns = match self.requests.len().checked_sub(self.capacity as usize) {
             None => now_ns,
-            Some(place) if place >= BACKLOG => return Taken::Silent,
+            Some(place) if place >= BACKLOG => return Admission::Silent,
             Some(place) => {
-                let before = self.requests.get(place);
-                before.map_or(now_ns, |before| before.done_ns.max(now_ns))
+                let ahead = self.requests.get(place);
+                ahead.map_or(now_ns, |ahead| ahead.done_ns.max(now_ns))
             }
         };
-        Taken::DoneAt(begins_ns.saturating_add(self.service.draw_ns()))
+        Admission::DoneAt(begins_ns.saturating_add(self.service_time.draw_ns()))
     }
 
     /// Adds a request at its position in the queue.
     #[inline]
     pub(super) fn accept(&mut self, request: ActiveRequest) {
-        let is_last = |last: &ActiveRequest| last.done_ns <= request.done_ns;
-        if self.requests.back().is_none_or(is_last) {
+        let is_done_earlier = |other: &ActiveRequest| other.done_ns <= request.done_ns;
+        if self.requests.back().is_none_or(is_done_earlier) {
             return self.requests.push_back(request);
         }
-        let place = self.requests.partition_point(is_last);
+        let place = self.requests.partition_point(is_done_earlier);
         self.requests.insert(place, request);
     }
 
     /// The open requests whose answers can no longer reach the client, because a node on the way
     /// has failed or is partitioned.
-    pub(super) fn lost<'b>(&'b mut self, ways: &Ways<'_>) -> Vec<&'b mut ActiveRequest> {
-        let (node, is_up) = (self.node, self.is_up);
-        let requests = self.requests.iter_mut();
-        requests
+    pub(super) fn lost<'b>(&'b mut self, paths: &ReturnPaths<'_>) -> Vec<&'b mut ActiveRequest> {
+        let node = self.node;
+        let is_up = self.is_up;
+        self.requests
+            .iter_mut()
             .filter(|request| !request.is_abandoned)
             .filter(|request| {
                 !is_up
-                    || !ways.is_whole(request.entry_point, node)
-                    || ways.entry_points[request.entry_point as usize].wipes(request)
+                    || !paths.is_intact(request.entry_point, node)
+                    || paths.entry_points[request.entry_point as usize].wipes(request)
             })
             .collect()
     }

@@ -28,22 +28,23 @@ pub(super) struct Client {
     pub(super) node: Option<NodeId>,
     /// The tasks that it connects to in turn, if its proxy has a list of them, and the next turn.
     pub(super) addresses: Vec<TaskId>,
-    pub(super) next_address: usize,
+    next_address: usize,
     pub(super) arrivals: ArrivalTimes,
     /// The nodes that it sends requests to, in turn.
     pub(super) entry_points: Vec<u32>,
-    /// Whether each of them failed the last health check.
+    /// Whether each entry point failed the last health check.
     passed_over: Vec<bool>,
-    /// The places of those that did not.
+    /// The places in `entry_points` of those that passed it.
     usable: Vec<usize>,
     /// How long the next health check would have the same results.
     pub(super) last_check: Option<SteadyCheck>,
-    next_door: u32,
+    /// The place in `entry_points` of the one whose turn is next.
+    next_place: u32,
     /// The time of the next health check.
     pub(super) check_at_ns: u64,
-    /// Its persistent connections.
+    /// The slots for its persistent connections.
     pub(super) connections: Vec<Option<Connection>>,
-    pub(super) next_connection: u32,
+    next_slot: u32,
     /// The cached result of a name lookup, and when it expires.
     pub(super) remembered: Option<(u64, BackendPath)>,
     /// Until when it needs no DNS server, because it has cached the name.
@@ -55,7 +56,7 @@ pub(super) struct Client {
     pub(super) latencies: Histogram,
     /// Requests sent to each entry point in the current interval.
     pub(super) entered: Vec<u64>,
-    /// The same for entry points that it no longer uses.
+    /// Requests sent in the current interval to entry points that it no longer uses.
     entered_before: BTreeMap<NodeId, u64>,
     /// Causes of failures in the current interval.
     causes: BTreeMap<Cause, u64>,
@@ -89,14 +90,22 @@ pub(super) struct Connection {
     pub(super) entry_point: u32,
     /// The index of the entry point in the client's list.
     pub(super) place: usize,
-    pub(super) way: BackendPath,
+    pub(super) path: BackendPath,
     /// When it carries its last packet.
     pub(super) used_ns: u64,
 }
 
 impl Client {
     pub(super) fn of(setup: &ClientSetup, destination: u32, seed: u64) -> Self {
-        let every = setup.check_every.map(|every| every.0.max(1));
+        // Health checks run at multiples of their interval, the first one by the client's start.
+        let check_at_ns = match setup.check_every {
+            Some(every) => {
+                let every_ns = every.0.max(1);
+                setup.from.0 / every_ns * every_ns
+            }
+            None => u64::MAX,
+        };
+
         Self {
             arrivals: ArrivalTimes::of(setup, seed),
             setup: Arc::new(setup.clone()),
@@ -112,10 +121,10 @@ impl Client {
             passed_over: Vec::new(),
             usable: Vec::new(),
             last_check: None,
-            next_door: 0,
-            check_at_ns: every.map_or(u64::MAX, |every| setup.from.0 / every * every),
+            next_place: 0,
+            check_at_ns,
             connections: vec![None; setup.keep_alive as usize],
-            next_connection: 0,
+            next_slot: 0,
             remembered: None,
             resolved_until_ns: 0,
             up_from_ns: u64::MAX,
@@ -133,7 +142,7 @@ impl Client {
     }
 
     /// Replaces the entry points.
-    pub(super) fn take_entry_points(
+    pub(super) fn set_entry_points(
         &mut self,
         entry_points: Vec<u32>,
         node_of: impl Fn(u32) -> NodeId,
@@ -141,9 +150,11 @@ impl Client {
         if entry_points == self.entry_points {
             return;
         }
+
         for (&entry_point, count) in self.entry_points.iter().zip(&self.entered) {
             *self.entered_before.entry(node_of(entry_point)).or_default() += count;
         }
+
         self.entered = vec![0; entry_points.len()];
         self.passed_over = vec![false; entry_points.len()];
         self.usable = (0..entry_points.len()).collect();
@@ -155,34 +166,55 @@ impl Client {
     pub(super) fn check(&mut self, mut answers: impl FnMut(u32) -> bool) {
         self.usable.clear();
         for (place, &entry_point) in self.entry_points.iter().enumerate() {
-            self.passed_over[place] = !answers(entry_point);
-            self.usable
-                .extend((!self.passed_over[place]).then_some(place));
+            let passes = answers(entry_point);
+            self.passed_over[place] = !passes;
+            if passes {
+                self.usable.push(place);
+            }
         }
     }
 
-    /// Picks the entry point for the next connection; none if all failed their health check.
+    /// Picks the entry point for the next connection, and returns its place in `entry_points`. None
+    /// if all failed their health check.
     #[inline]
-    pub(super) fn next_door(&mut self) -> Option<usize> {
+    pub(super) fn pick_entry_point(&mut self) -> Option<usize> {
         let count = self.entry_points.len();
-        let first = self.next_door as usize;
-        let first = if first < count { first } else { 0 };
-        let found = if *self.passed_over.get(first)? {
+        let next = self.next_place as usize;
+        let first = if next < count { next } else { 0 };
+        let picked = if *self.passed_over.get(first)? {
             let later = self.usable.partition_point(|&place| place < first);
             self.usable.get(later).or(self.usable.first()).copied()
         } else {
             Some(first)
         };
-        // Without any, it has gone round once.
-        let last = found.unwrap_or_else(|| (first + count - 1) % count);
-        self.next_door = u32::try_from(last + 1).unwrap_or(0);
-        found
+
+        // If no entry point is usable, the search has gone round once.
+        let last = picked.unwrap_or_else(|| (first + count - 1) % count);
+        self.next_place = u32::try_from(last + 1).unwrap_or(0);
+        picked
+    }
+
+    /// Picks the slot in `connections` for the next request; none if it keeps no connections.
+    #[inline]
+    pub(super) fn pick_slot(&mut self) -> Option<usize> {
+        if self.connections.is_empty() {
+            return None;
+        }
+        let slot = self.next_slot as usize;
+        self.next_slot = u32::try_from((slot + 1) % self.connections.len()).unwrap_or(0);
+        Some(slot)
+    }
+
+    /// Picks the task for the next connection from the list of its proxy.
+    pub(super) fn pick_address(&mut self) -> Option<TaskId> {
+        self.next_address = (self.next_address + 1) % self.addresses.len().max(1);
+        self.addresses.get(self.next_address).copied()
     }
 
     /// Counts a request sent over a persistent connection.
-    pub(super) fn reenter(&mut self, kept: Connection) {
-        if self.entry_points.get(kept.place) == Some(&kept.entry_point) {
-            self.entered[kept.place] += 1;
+    pub(super) fn count_reuse(&mut self, connection: Connection) {
+        if self.entry_points.get(connection.place) == Some(&connection.entry_point) {
+            self.entered[connection.place] += 1;
         }
     }
 
@@ -203,12 +235,12 @@ impl Client {
         &mut self,
         outcome: RequestResult,
         entry_point: Option<u32>,
-        tell: impl FnOnce() -> LoggedRequest,
+        log_entry: impl FnOnce() -> LoggedRequest,
     ) {
         self.counts.count(outcome);
         if self.log_left > 0 {
             self.log_left -= 1;
-            self.ended.push((entry_point, tell()));
+            self.ended.push((entry_point, log_entry()));
         }
     }
 
@@ -218,23 +250,23 @@ impl Client {
         &mut self,
         task: TaskId,
         entry_point: Option<u32>,
-        (sent_ns, answered_ns): (u64, u64),
+        times: RequestTimes,
         retries: u32,
     ) {
         self.end(RequestResult::Ok, entry_point, || LoggedRequest {
-            sent_ns: SimTime(sent_ns),
-            ended_ns: SimTime(answered_ns),
+            sent_ns: times.sent_at,
+            ended_ns: times.ended_at,
             outcome: RequestResult::Ok,
             node: None,
             task: Some(task),
             retries,
         });
-        self.latencies.add(answered_ns - sent_ns);
+        self.latencies.add(times.ended_at.0 - times.sent_at.0);
     }
 
     pub(super) fn note_failure_time(&mut self, sent_at: SimTime, ended_at: SimTime) {
         let last = RequestTimes { sent_at, ended_at };
-        let first = self.failure_times.map_or(last, |known| known.first);
+        let first = self.failure_times.map_or(last, |times| times.first);
         self.failure_times = Some(FailureTimes { first, last });
     }
 
@@ -244,14 +276,14 @@ impl Client {
         outcome: RequestResult,
         cause: Cause,
         entry_point: Option<u32>,
-        tell: impl FnOnce() -> LoggedRequest,
+        log_entry: impl FnOnce() -> LoggedRequest,
     ) {
         *self.causes.entry(cause).or_default() += 1;
-        self.end(outcome, entry_point, tell);
+        self.end(outcome, entry_point, log_entry);
     }
 
     /// Whether there is anything to report for the current interval.
-    pub(super) fn has_news(&self) -> bool {
+    pub(super) fn has_results(&self) -> bool {
         self.counts != Counts::default()
     }
 
@@ -276,12 +308,15 @@ impl Client {
             }
             *count = 0;
         }
-        let ended = std::mem::take(&mut self.ended).into_iter();
-        let requests = ended.map(|(entry_point, ended)| LoggedRequest {
-            node: entry_point.map(&node_of),
-            ..ended
-        });
-        let requests = requests.collect();
+
+        let requests = std::mem::take(&mut self.ended)
+            .into_iter()
+            .map(|(entry_point, request)| LoggedRequest {
+                node: entry_point.map(&node_of),
+                ..request
+            })
+            .collect();
+
         Interval {
             client: number,
             from_ns: from,

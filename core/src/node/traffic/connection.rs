@@ -1,217 +1,309 @@
 //! Opening a connection: from the client through an entry point to a backend.
 
-use super::attempt::Shot;
-use super::backend::{ActiveRequest, Taken};
-use super::client::Connection;
+use super::attempt::RequestAttempt;
+use super::backend::{ActiveRequest, Admission};
+use super::client::{Client, Connection};
 use super::destination::Address;
-use super::entry_point::{Around, BackendPath, Leads};
-use super::{Plant, Traffic, TrafficTarget, settle};
+use super::entry_point::{BackendPath, EntryPoint, Forwarding, RoutingContext};
+use super::{SwarmAccess, Traffic, TrafficTarget, count_answers};
 use crate::base::time::{SECOND, SimTime};
 use crate::state::request_stats::{Cause, RequestResult};
 
 /// How long ARP looks for a container that is gone.
 const SEARCH_NS: u64 = 3 * SECOND;
 
+/// The times of a request that a process has accepted.
+#[derive(Clone, Copy)]
+pub(super) struct AcceptedTimes {
+    pub(super) accepted_ns: u64,
+    /// When the process will be done.
+    pub(super) done_ns: u64,
+    /// Network latency that the client sees in addition.
+    pub(super) network_ns: u64,
+}
+
 impl Traffic {
     /// Makes an attempt to send a request.
-    pub(super) fn attempt(&mut self, mut shot: Shot, now_ns: u64, plant: &mut Plant<'_>) {
-        let mut slot = None;
-        let mut entrance = 0;
-        let client = &mut self.clients[shot.client as usize];
-        let is_udp = client.setup.is_udp();
-        if !client.connections.is_empty() && shot.knocks == 0 {
-            let place = client.next_connection as usize;
-            client.next_connection =
-                u32::try_from((place + 1) % client.connections.len()).unwrap_or(0);
-            slot = Some(place);
-            if let Some(kept) = client.connections[place] {
-                if is_udp {
-                    entrance = kept.place;
-                    self.reuse_socket(&mut shot, kept, place, now_ns);
-                } else if self.reuse(&shot, kept, place, now_ns, plant) {
-                    return;
-                }
-            }
-        }
-        let client = &mut self.clients[shot.client as usize];
-        let number = match shot.entry_point {
-            Some(number) => number,
-            None => {
-                let Some(place) = client.next_door() else {
-                    return self.fail(&shot.because(Cause::NoNode), RequestResult::Refused, now_ns);
-                };
-                client.entered[place] += 1;
-                entrance = place;
-                client.entry_points[place]
-            }
+    pub(super) fn send(
+        &mut self,
+        mut attempt: RequestAttempt,
+        now_ns: u64,
+        swarm: &mut SwarmAccess<'_>,
+    ) {
+        let client = &mut self.clients[attempt.client as usize];
+        // A repeated SYN belongs to a connection that is already being opened.
+        let slot = if attempt.retransmissions == 0 {
+            client.pick_slot()
+        } else {
+            None
         };
-        shot.entry_point = Some(number);
-        if !self.entry_points[number as usize].is_reached {
-            return self.knock_later(shot.because(Cause::Unreachable), now_ns);
-        }
-        match self.lead(&shot, number, now_ns, plant) {
-            Leads::Refused(cause) => {
-                self.fail(&shot.because(cause), RequestResult::Refused, now_ns);
-            }
-            Leads::Nameless(cause) => {
-                self.fail(&shot.because(cause), RequestResult::Unresolved, now_ns);
-            }
-            Leads::Silent(cause) => self.knock_later(shot.because(cause), now_ns),
-            Leads::To(way) => {
-                shot.backend = Some(way.backend);
-                let Some(far_ns) = way.far_ns else {
-                    let cause = self.obstacle(number, way.backend, &plant.cluster.context.network);
-                    return self.knock_later(shot.because(cause), now_ns);
-                };
-                let backend = &self.backends[way.backend as usize];
-                if now_ns < backend.knows_peers_ns && backend.node != self.node_of(number) {
-                    return self.knock_later(shot.because(Cause::NoEngine), now_ns);
-                }
-                settle(
-                    &mut self.backends[way.backend as usize],
-                    &mut self.clients,
-                    now_ns,
-                );
-                let backend = &mut self.backends[way.backend as usize];
-                match backend.knock(now_ns) {
-                    Taken::DoneAt(_) if !backend.has_port(way.port) => {
-                        self.fail(&shot.because(Cause::NoPort), RequestResult::Refused, now_ns);
-                    }
-                    Taken::Refused => {
-                        let cause = backend.refusal(now_ns);
-                        self.fail(&shot.because(cause), RequestResult::Refused, now_ns);
-                    }
-                    Taken::Silent => {
-                        let cause = backend.silence(now_ns);
-                        // A neighbour finds out that no container has the address; a load balancer
-                        // does not tell.
-                        let is_given_up = shot.parent.is_some()
-                            && !way.is_balanced
-                            && now_ns >= shot.began_ns + SEARCH_NS;
-                        if cause == Cause::Gone && is_given_up {
-                            let destination = self.clients[shot.client as usize].destination;
-                            let cause = self.destinations[destination as usize].absence(now_ns);
-                            return self.fail(&shot.because(cause), RequestResult::Refused, now_ns);
-                        }
-                        self.knock_later(shot.because(cause), now_ns);
-                    }
-                    Taken::DoneAt(done_ns) => {
-                        if let Some(slot) = slot {
-                            let kept = Connection {
-                                entry_point: number,
-                                place: entrance,
-                                way,
-                                used_ns: done_ns,
-                            };
-                            self.keep(shot.client, slot, kept, now_ns);
-                        }
-                        let network_ns = far_ns.saturating_mul(if is_udp { 2 } else { 4 });
-                        self.accept(&shot, way, (now_ns, done_ns), network_ns, plant);
-                    }
-                }
+
+        // The place of the entry point in the client's list, for a connection that is kept.
+        let mut place = 0;
+        if let Some(slot) = slot
+            && let Some(connection) = client.connections[slot]
+        {
+            if client.setup.is_udp() {
+                place = connection.place;
+                self.reuse_socket(&mut attempt, connection, slot, now_ns);
+            } else if self.reuse(&attempt, connection, slot, now_ns, swarm) {
+                return;
             }
         }
+
+        let client = &mut self.clients[attempt.client as usize];
+        let entry_point = if let Some(chosen) = attempt.entry_point {
+            chosen
+        } else if let Some(picked) = client.pick_entry_point() {
+            place = picked;
+            client.entered[place] += 1;
+            client.entry_points[place]
+        } else {
+            return self.refuse(&attempt, Cause::NoNode, now_ns);
+        };
+        attempt.entry_point = Some(entry_point);
+
+        let Some(path) = self.enter(&attempt, entry_point, now_ns, swarm) else {
+            return;
+        };
+        attempt.backend = Some(path.backend);
+        let Some(times) = self.connect(&attempt, entry_point, path, now_ns, swarm) else {
+            return;
+        };
+
+        if let Some(slot) = slot {
+            let connection = Connection {
+                entry_point,
+                place,
+                path,
+                used_ns: times.done_ns,
+            };
+            self.keep(attempt.client, slot, connection, now_ns);
+        }
+        self.accept(&attempt, path, times, swarm);
+    }
+
+    /// Sends a new connection to an entry point, and returns where that forwards it to. None if the
+    /// attempt has failed, or waits for an answer.
+    #[inline]
+    fn enter(
+        &mut self,
+        attempt: &RequestAttempt,
+        entry_point: u32,
+        now_ns: u64,
+        swarm: &mut SwarmAccess<'_>,
+    ) -> Option<BackendPath> {
+        if !self.entry_points[entry_point as usize].is_reached {
+            self.resend_syn_later(attempt.because(Cause::Unreachable), now_ns);
+            return None;
+        }
+
+        match self.forward(attempt, entry_point, now_ns, swarm) {
+            Forwarding::To(path) => return Some(path),
+            Forwarding::Refused(cause) => self.refuse(attempt, cause, now_ns),
+            Forwarding::Unresolved(cause) => {
+                self.fail(&attempt.because(cause), RequestResult::Unresolved, now_ns);
+            }
+            Forwarding::Silent(cause) => self.resend_syn_later(attempt.because(cause), now_ns),
+        }
+        None
+    }
+
+    /// Sends a new connection on from its entry point to a backend. None if the attempt has failed,
+    /// or waits for an answer.
+    #[inline]
+    fn connect(
+        &mut self,
+        attempt: &RequestAttempt,
+        entry_point: u32,
+        path: BackendPath,
+        now_ns: u64,
+        swarm: &SwarmAccess<'_>,
+    ) -> Option<AcceptedTimes> {
+        let Some(latency_ns) = path.latency_ns else {
+            let cause = self.obstacle(entry_point, path.backend, &swarm.cluster.context.network);
+            self.resend_syn_later(attempt.because(cause), now_ns);
+            return None;
+        };
+
+        // A node that has lost its tables cannot answer other nodes until it knows its peers again.
+        let backend = &self.backends[path.backend as usize];
+        if now_ns < backend.knows_peers_ns && backend.node != self.node_of(entry_point) {
+            self.resend_syn_later(attempt.because(Cause::NoEngine), now_ns);
+            return None;
+        }
+
+        let backend = &mut self.backends[path.backend as usize];
+        count_answers(backend, &mut self.clients, now_ns);
+        match backend.admit(now_ns) {
+            Admission::DoneAt(done_ns) if backend.has_port(path.port) => {
+                // The request takes a round trip, and so does the handshake of TCP.
+                let is_udp = self.clients[attempt.client as usize].setup.is_udp();
+                let one_way_count = if is_udp { 2 } else { 4 };
+                return Some(AcceptedTimes {
+                    accepted_ns: now_ns,
+                    done_ns,
+                    network_ns: latency_ns.saturating_mul(one_way_count),
+                });
+            }
+            Admission::DoneAt(_) => self.refuse(attempt, Cause::NoPort, now_ns),
+            Admission::Refused => {
+                let cause = backend.refusal(now_ns);
+                self.refuse(attempt, cause, now_ns);
+            }
+            Admission::Silent => self.on_silent_backend(attempt, path, now_ns),
+        }
+        None
+    }
+
+    fn on_silent_backend(&mut self, attempt: &RequestAttempt, path: BackendPath, now_ns: u64) {
+        let cause = self.backends[path.backend as usize].silence(now_ns);
+
+        // A task in the same network finds out that no container has the address; a load balancer
+        // does not tell.
+        let has_searched =
+            attempt.parent.is_some() && !path.is_balanced && now_ns >= attempt.began_ns + SEARCH_NS;
+        if cause == Cause::Gone && has_searched {
+            let destination = self.clients[attempt.client as usize].destination;
+            let cause = self.destinations[destination as usize].absence(now_ns);
+            self.refuse(attempt, cause, now_ns);
+        } else {
+            self.resend_syn_later(attempt.because(cause), now_ns);
+        }
+    }
+
+    pub(super) fn refuse(&mut self, attempt: &RequestAttempt, cause: Cause, now_ns: u64) {
+        self.fail(&attempt.because(cause), RequestResult::Refused, now_ns);
     }
 
     /// Picks the backend for a connection at an entry point.
     #[inline]
-    fn lead(&mut self, shot: &Shot, number: u32, now_ns: u64, plant: &mut Plant<'_>) -> Leads {
+    fn forward(
+        &mut self,
+        attempt: &RequestAttempt,
+        number: u32,
+        now_ns: u64,
+        swarm: &mut SwarmAccess<'_>,
+    ) -> Forwarding {
         let entry_point = &mut self.entry_points[number as usize];
-        let mut around = Around {
-            mesh: &mut *plant.mesh,
-            context: plant.cluster.context,
+        let mut routing = RoutingContext {
+            mesh: &mut *swarm.mesh,
+            context: swarm.cluster.context,
             destinations: &self.destinations,
             backends: &self.backends,
-            numbers: &self.numbers,
+            backend_numbers: &self.backend_numbers,
         };
-        entry_point.keep_up(now_ns, &mut around);
-        let client = &mut self.clients[shot.client as usize];
-        if let Some((until_ns, way)) = client.remembered
+        entry_point.update_table(now_ns, &mut routing);
+
+        let client = &mut self.clients[attempt.client as usize];
+        if let Some((until_ns, path)) = client.remembered
             && now_ns < until_ns
         {
-            return Leads::To(entry_point.direct_way(way.backend, &around));
+            return Forwarding::To(entry_point.direct_path(path.backend, &routing));
         }
+
         let destination = &self.destinations[client.destination as usize];
         let is_rotating = destination.is_rotating;
         // A client that resolved a task's address keeps it; a load balancer picks another backend
         // when one is removed.
-        if let Some(backend) = shot.backend {
+        if let Some(backend) = attempt.backend {
             if is_rotating {
-                return Leads::To(entry_point.direct_way(backend, &around));
-            } else if let Some(way) = entry_point.way_to(backend) {
-                return Leads::To(way);
+                return Forwarding::To(entry_point.direct_path(backend, &routing));
+            } else if let Some(path) = entry_point.path_to(backend) {
+                return Forwarding::To(path);
             }
         }
-        let remembers = match (&destination.address, &client.setup.target) {
-            (Address::Name { .. }, TrafficTarget::Name { remembers, .. }) => *remembers,
+
+        match (&destination.address, &client.setup.target) {
+            (Address::Name { .. }, TrafficTarget::Name { remembers, .. }) => {
+                let cache_ns = remembers.0;
+                forward_by_name(client, entry_point, attempt, cache_ns, now_ns, &mut routing)
+            }
             (Address::Service { .. }, _) if is_rotating => {
-                client.next_address = (client.next_address + 1) % client.addresses.len().max(1);
-                let task = client.addresses.get(client.next_address);
-                return match task.and_then(|task| self.numbers.get(task)) {
-                    Some(&backend) => Leads::To(entry_point.direct_way(backend, &around)),
-                    None => Leads::Refused(destination.absence(now_ns)),
-                };
+                let task = client.pick_address();
+                match task.and_then(|task| self.backend_numbers.get(&task)) {
+                    Some(&backend) => Forwarding::To(entry_point.direct_path(backend, &routing)),
+                    None => Forwarding::Refused(destination.absence(now_ns)),
+                }
             }
-            _ => return entry_point.open(now_ns, &mut around),
-        };
-        let until_ns = now_ns.saturating_add(remembers.0);
-        if shot.knocks == 0 && now_ns >= client.resolved_until_ns {
-            // The DNS server of a container is part of its engine.
-            if around
-                .context
-                .absences
-                .is_away(entry_point.node, SimTime(now_ns))
-            {
-                return Leads::Nameless(Cause::NoEngine);
-            }
-            client.resolved_until_ns = until_ns;
+            _ => entry_point.open(now_ns, &mut routing),
         }
-        let leads = entry_point.open(now_ns, &mut around);
-        if let (Leads::To(way), true) = (leads, is_rotating) {
-            client.remembered = Some((until_ns, way));
-        }
-        leads
     }
 
     /// Queues a request at a backend.
     #[inline]
     pub(super) fn accept(
         &mut self,
-        shot: &Shot,
-        way: BackendPath,
-        (now_ns, done_ns): (u64, u64),
-        network_ns: u64,
-        plant: &Plant<'_>,
+        attempt: &RequestAttempt,
+        path: BackendPath,
+        times: AcceptedTimes,
+        swarm: &SwarmAccess<'_>,
     ) {
         let mut request = ActiveRequest {
-            done_ns,
-            first_ns: shot.first_ns,
-            began_ns: shot.began_ns,
-            accepted_ns: now_ns,
-            network_ns,
-            client: shot.client,
-            entry_point: shot.entry_point.unwrap_or(0),
-            attempt: shot.attempt,
+            done_ns: times.done_ns,
+            first_ns: attempt.first_ns,
+            began_ns: attempt.began_ns,
+            accepted_ns: times.accepted_ns,
+            network_ns: times.network_ns,
+            client: attempt.client,
+            entry_point: attempt.entry_point.unwrap_or(0),
+            retries: attempt.retries,
             is_abandoned: false,
-            is_balanced: way.is_balanced,
+            is_balanced: path.is_balanced,
         };
-        let may_relay = shot.parent.is_some() || !plant.proxies.is_empty();
-        if may_relay && self.relay(shot, way, (now_ns, done_ns), network_ns, plant) {
+
+        // A relay sends the answer, but the request still occupies the process.
+        let may_relay = attempt.parent.is_some() || !swarm.proxies.is_empty();
+        if may_relay && self.relay(attempt, path, times, swarm) {
             request.is_abandoned = true;
-            return self.backends[way.backend as usize].accept(request);
+            return self.backends[path.backend as usize].accept(request);
         }
-        let loss = if done_ns.saturating_add(network_ns) > self.deadline_ns(shot) {
+
+        // Why the client will not get the answer, if that is already certain.
+        let loss = if times.done_ns.saturating_add(times.network_ns) > self.deadline_ns(attempt) {
             Some(Cause::Busy)
-        } else if self.forgets(shot.client, way, done_ns - shot.began_ns) {
+        } else if self.forgets(attempt.client, path, times.done_ns - attempt.began_ns) {
             Some(Cause::Idle)
         } else {
             let entry_point = &self.entry_points[request.entry_point as usize];
             entry_point.wipes(&request).then_some(Cause::NoEngine)
         };
+
         request.is_abandoned = loss.is_some();
-        self.backends[way.backend as usize].accept(request);
+        self.backends[path.backend as usize].accept(request);
         if let Some(cause) = loss {
-            self.expire_later(shot.because(cause));
+            self.expire_later(attempt.because(cause));
         }
     }
+}
+
+/// Picks the backend for a client that resolves a name, and caches the result for `cache_ns`.
+#[inline]
+fn forward_by_name(
+    client: &mut Client,
+    entry_point: &mut EntryPoint,
+    attempt: &RequestAttempt,
+    cache_ns: u64,
+    now_ns: u64,
+    routing: &mut RoutingContext<'_>,
+) -> Forwarding {
+    let until_ns = now_ns.saturating_add(cache_ns);
+    let needs_dns = attempt.retransmissions == 0 && now_ns >= client.resolved_until_ns;
+    if needs_dns {
+        // The DNS server of a container is part of its engine.
+        let absences = &routing.context.absences;
+        if absences.is_away(entry_point.node, SimTime(now_ns)) {
+            return Forwarding::Unresolved(Cause::NoEngine);
+        }
+        client.resolved_until_ns = until_ns;
+    }
+
+    // Without a virtual IP, the cached address ties the client to one task.
+    let forwarding = entry_point.open(now_ns, routing);
+    if routing.destinations[client.destination as usize].is_rotating
+        && let Forwarding::To(path) = forwarding
+    {
+        client.remembered = Some((until_ns, path));
+    }
+    forwarding
 }

@@ -3,7 +3,7 @@
 use super::setup::TrafficTarget;
 use crate::base::ids::{NetworkId, ServiceId};
 use crate::base::time::SimTime;
-use crate::node::mesh::{self, BackendCandidate, MeshPort, MeshView, NamedService};
+use crate::node::mesh::{self, BackendCandidate, MeshPort, MeshView};
 use crate::state::endpoints::ServiceEndpoints;
 use crate::state::model::{PortProtocol, PublishMode, TaskState};
 use crate::state::request_stats::Cause;
@@ -27,7 +27,7 @@ pub(super) enum Address {
         services: Vec<ServiceId>,
         /// None if the proxy is not on their network.
         network: Option<NetworkId>,
-        /// Whether they are those of tasks, and not the virtual IP.
+        /// Whether the addresses are those of tasks, and not the virtual IP.
         is_direct: bool,
     },
 }
@@ -58,7 +58,7 @@ pub(super) struct Destination {
     /// Whether the service runs, but only in other networks.
     pub(super) is_off_network: bool,
     /// The tasks that nodes balance its connections to.
-    pub(super) facts: Vec<BackendCandidate>,
+    pub(super) candidates: Vec<BackendCandidate>,
     /// Tasks that publish the port in host mode.
     pub(super) hosts: Vec<BackendCandidate>,
     /// Whether its clients have stopped.
@@ -76,7 +76,7 @@ impl Destination {
             network: NetworkId(0),
             is_rotating: false,
             is_off_network: false,
-            facts: Vec::new(),
+            candidates: Vec::new(),
             hosts: Vec::new(),
             is_resting: false,
             epoch: 0,
@@ -93,20 +93,17 @@ impl Destination {
 
     /// Whether a task that publishes the port in host mode accepts connections.
     pub(super) fn has_listening_host(&self, now: SimTime) -> bool {
-        self.hosts
-            .iter()
-            .any(|it| it.is_up && (it.reception.listens_at..it.reception.closes_at).contains(&now))
+        self.hosts.iter().any(|host| {
+            host.is_up && (host.reception.listens_at..host.reception.closes_at).contains(&now)
+        })
     }
 
     /// Why a task that a proxy still lists is gone.
     pub(super) fn absence(&self, now_ns: u64) -> Cause {
+        let is_open = |task: &BackendCandidate| task.is_open_at(SimTime(now_ns)) == Some(true);
         if self.is_off_network {
             Cause::NoNetwork
-        } else if self
-            .facts
-            .iter()
-            .any(|it| it.is_open_at(SimTime(now_ns)) == Some(true))
-        {
+        } else if self.candidates.iter().any(is_open) {
             Cause::Gone
         } else {
             Cause::NoTask
@@ -114,69 +111,127 @@ impl Destination {
     }
 
     /// Updates it from the cluster.
-    pub(super) fn look(
+    pub(super) fn update(
         &mut self,
         cluster: MeshView<'_>,
         publishing: &Publishing<'_>,
         has_gossip_changed: bool,
     ) {
-        let context = cluster.context;
-        let (mut facts, mut hosts, mut is_rotating) = (Vec::new(), Vec::new(), false);
-        let was_off_network = self.is_off_network;
-        match &self.address {
-            &Address::Port(port) => {
-                let port = (port, self.protocol);
-                let services = publishing.iter().filter(|(_, it)| it.ports.contains(&port));
-                facts.extend(services.flat_map(|(id, _)| mesh::facts_of(cluster, *id)));
-                let on_hosts = facts
-                    .iter()
-                    .filter(|it| it.target_port(port, PublishMode::Host).is_some());
-                hosts = on_hosts.cloned().collect();
-                facts.retain(|fact| fact.is_on_ingress(context));
-            }
-            Address::Name { name, networks } => {
-                let found = mesh::find_service(context, name, networks.as_deref());
-                if let Some(networks) = networks {
-                    let named = found.or_else(|| mesh::find_service(context, name, None));
-                    let service = named.map(|it| it.service);
-                    let service = service.or_else(|| Some(context.store.service_by_name(name)?.id));
-                    self.is_off_network =
-                        service.is_some_and(|id| runs_elsewhere(&context.store, id, networks));
-                }
-                if let Some(NamedService {
-                    service,
-                    network,
-                    is_rotating: rotates,
-                }) = found
-                {
-                    (self.network, is_rotating) = (network, rotates);
-                    facts.extend(mesh::facts_of(cluster, service));
-                    facts.retain(|fact| networks.is_none() || fact.is_on(network));
-                }
-            }
+        let resolved = match &self.address {
+            Address::Port(port) => resolve_port(cluster, publishing, (*port, self.protocol)),
+            Address::Name { name, networks } => resolve_name(cluster, name, networks.as_deref()),
             Address::Service {
                 services,
                 network,
                 is_direct,
-            } => {
-                let is_off =
-                    |id: &ServiceId| runs_elsewhere(&context.store, *id, network.as_slice());
-                self.is_off_network = services.iter().all(is_off);
-                if let Some(network) = *network {
-                    (self.network, is_rotating) = (network, *is_direct);
-                    let all = services.iter().flat_map(|id| mesh::facts_of(cluster, *id));
-                    facts.extend(all.filter(|fact| fact.is_on(network)));
-                }
-            }
+            } => resolve_services(cluster, services, *network, *is_direct),
+        };
+        if let Some(network) = resolved.network {
+            self.network = network;
         }
-        if has_gossip_changed
-            || was_off_network != self.is_off_network
-            || (is_rotating, &facts, &hosts) != (self.is_rotating, &self.facts, &self.hosts)
-        {
+
+        let has_changed = has_gossip_changed
+            || resolved.is_off_network != self.is_off_network
+            || resolved.is_rotating != self.is_rotating
+            || resolved.candidates != self.candidates
+            || resolved.hosts != self.hosts;
+        if has_changed {
             self.epoch += 1;
-            (self.is_rotating, self.facts, self.hosts) = (is_rotating, facts, hosts);
+            self.is_off_network = resolved.is_off_network;
+            self.is_rotating = resolved.is_rotating;
+            self.candidates = resolved.candidates;
+            self.hosts = resolved.hosts;
         }
     }
+}
+
+/// What is behind an [`Address`] now. The fields are those of [`Destination`].
+#[derive(Default)]
+struct ResolvedAddress {
+    network: Option<NetworkId>,
+    is_rotating: bool,
+    is_off_network: bool,
+    candidates: Vec<BackendCandidate>,
+    hosts: Vec<BackendCandidate>,
+}
+
+fn resolve_port(
+    cluster: MeshView<'_>,
+    publishing: &Publishing<'_>,
+    port: MeshPort,
+) -> ResolvedAddress {
+    let mut candidates: Vec<_> = publishing
+        .iter()
+        .filter(|(_, endpoints)| endpoints.ports.contains(&port))
+        .flat_map(|(id, _)| mesh::candidates_of(cluster, *id))
+        .collect();
+    let hosts = candidates
+        .iter()
+        .filter(|candidate| candidate.target_port(port, PublishMode::Host).is_some())
+        .cloned()
+        .collect();
+    candidates.retain(|candidate| candidate.is_on_ingress(cluster.context));
+
+    ResolvedAddress {
+        candidates,
+        hosts,
+        ..ResolvedAddress::default()
+    }
+}
+
+fn resolve_name(
+    cluster: MeshView<'_>,
+    name: &str,
+    networks: Option<&[NetworkId]>,
+) -> ResolvedAddress {
+    let context = cluster.context;
+    let named = mesh::find_service(context, name, networks);
+    let mut resolved = ResolvedAddress::default();
+
+    // A name that the client's networks lack may belong to a service in other networks.
+    if let Some(networks) = networks {
+        let service = match named.or_else(|| mesh::find_service(context, name, None)) {
+            Some(named) => Some(named.service),
+            None => context.store.service_by_name(name).map(|it| it.id),
+        };
+        resolved.is_off_network =
+            service.is_some_and(|id| runs_elsewhere(&context.store, id, networks));
+    }
+
+    if let Some(named) = named {
+        resolved.network = Some(named.network);
+        resolved.is_rotating = named.is_rotating;
+        resolved.candidates = mesh::candidates_of(cluster, named.service)
+            .filter(|candidate| networks.is_none() || candidate.is_on(named.network))
+            .collect();
+    }
+    resolved
+}
+
+fn resolve_services(
+    cluster: MeshView<'_>,
+    services: &[ServiceId],
+    network: Option<NetworkId>,
+    is_direct: bool,
+) -> ResolvedAddress {
+    let store = &cluster.context.store;
+    let mut resolved = ResolvedAddress {
+        network,
+        is_off_network: services
+            .iter()
+            .all(|&id| runs_elsewhere(store, id, network.as_slice())),
+        ..ResolvedAddress::default()
+    };
+
+    if let Some(network) = network {
+        resolved.is_rotating = is_direct;
+        resolved.candidates = services
+            .iter()
+            .flat_map(|&id| mesh::candidates_of(cluster, id))
+            .filter(|candidate| candidate.is_on(network))
+            .collect();
+    }
+    resolved
 }
 
 /// Whether a service has running tasks, and none of them in these networks.
@@ -184,7 +239,7 @@ fn runs_elsewhere(store: &Store, service: ServiceId, networks: &[NetworkId]) -> 
     let running = || {
         store
             .tasks_of_service(service)
-            .filter(|it| it.status.state == TaskState::Running && it.is_wanted())
+            .filter(|task| task.status.state == TaskState::Running && task.is_wanted())
     };
     let mut attachments = running().flat_map(|task| &task.networks);
     running().next().is_some() && !attachments.any(|it| networks.contains(&it.network.id))

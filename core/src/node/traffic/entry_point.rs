@@ -2,10 +2,12 @@
 
 use super::backend::{ActiveRequest, Backend};
 use super::destination::{Address, Destination};
-use crate::base::collections::{BTreeMap, FlatMap, FlatSet};
+use crate::base::collections::{BTreeMap, FlatSet};
 use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::SimTime;
-use crate::node::mesh::{self, Balancer, Delays, GossipUpdate, Mesh, MeshView, Side};
+use crate::node::mesh::{
+    self, BackendCandidate, Balancer, GossipDelays, GossipUpdate, Mesh, MeshView, Side,
+};
 use crate::state::context::Context;
 use crate::state::model::PublishMode;
 use crate::state::network::HostNetwork;
@@ -20,28 +22,35 @@ pub(super) struct EntryPoint {
     /// Whether the client can reach it.
     pub(super) is_reached: bool,
     /// The latency from the client.
-    far_ns: u64,
+    latency_ns: u64,
     /// The index of its backend table, if it has one.
     table: Option<u32>,
     /// The version of the destination for which it was last updated.
     epoch: Option<u64>,
-    news: Vec<GossipUpdate>,
+    /// What the node learns about the candidates of the destination, and when.
+    updates: Vec<GossipUpdate>,
     /// When the backend table has to be updated next.
-    next_news_ns: u64,
+    next_update_ns: u64,
     /// The backends in table order, with their latency.
-    places: Vec<BackendPath>,
-    /// The backends that publish the port on this node in host mode, each with the port of its
-    /// process.
-    hosts: Vec<(u32, Option<u32>)>,
+    paths: Vec<BackendPath>,
+    hosts: Vec<HostBackend>,
     /// Every backend that the node lists, also in a table that takes no new connections.
     listed: FlatSet<u32>,
     /// What becomes of a connection if there is no backend for it.
-    vacancy: Leads,
+    vacancy: Forwarding,
     /// When the node has last lost its tables with their connections, or is about to.
-    pub(super) wiped_ns: u64,
-    delays: Delays,
+    wiped_ns: u64,
+    delays: GossipDelays,
     /// How often the name has been resolved.
     pub(super) queries: u64,
+}
+
+/// A backend that publishes the port in host mode on the node of an entry point.
+#[derive(Clone, Copy, Debug)]
+struct HostBackend {
+    backend: u32,
+    /// The port of its process.
+    port: Option<u32>,
 }
 
 /// What all entry points of a node have in common.
@@ -74,7 +83,7 @@ impl NodeReach {
 pub(super) struct BackendPath {
     pub(super) backend: u32,
     /// The latency from the client; none if messages do not arrive.
-    pub(super) far_ns: Option<u64>,
+    pub(super) latency_ns: Option<u64>,
     /// Whether the connection depends on the table of the entry point.
     pub(super) is_balanced: bool,
     /// The port of the process, if it is known.
@@ -83,13 +92,13 @@ pub(super) struct BackendPath {
 
 /// The result of opening a connection at an entry point.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Leads {
-    /// It is forwarded to a backend.
+pub(super) enum Forwarding {
+    /// The node forwards it to a backend.
     To(BackendPath),
     /// The node refuses it.
     Refused(Cause),
     /// The name cannot be resolved.
-    Nameless(Cause),
+    Unresolved(Cause),
     /// Its packets are dropped.
     Silent(Cause),
 }
@@ -100,32 +109,32 @@ impl EntryPoint {
             node,
             destination,
             is_reached: false,
-            far_ns: 0,
+            latency_ns: 0,
             table: None,
             epoch: None,
-            news: Vec::new(),
-            next_news_ns: 0,
-            places: Vec::new(),
+            updates: Vec::new(),
+            next_update_ns: 0,
+            paths: Vec::new(),
             hosts: Vec::new(),
             listed: FlatSet::new(),
-            vacancy: Leads::Refused(Cause::NoTask),
+            vacancy: Forwarding::Refused(Cause::NoTask),
             wiped_ns: u64::MAX,
-            delays: Delays::default(),
+            delays: GossipDelays::default(),
             queries: 0,
         }
     }
 
     /// Updates whether the client can reach it.
-    pub(super) fn look(&mut self, node: NodeReach, is_outside: bool) {
+    pub(super) fn set_reach(&mut self, node: NodeReach, is_outside: bool) {
         self.is_reached = node.is_up && (!is_outside || node.connects_outside);
         self.wiped_ns = node.wiped_ns;
-        self.far_ns = if is_outside { node.outside_ns } else { 0 };
+        self.latency_ns = if is_outside { node.outside_ns } else { 0 };
     }
 
     /// Until when its backend table stays as it is, if nothing happens.
     pub(super) fn steady_until_ns(&self) -> u64 {
         if self.is_reached {
-            self.next_news_ns
+            self.next_update_ns
         } else {
             u64::MAX
         }
@@ -133,196 +142,247 @@ impl EntryPoint {
 
     /// Brings the backend table up to date.
     #[inline]
-    pub(super) fn keep_up(&mut self, now_ns: u64, around: &mut Around<'_>) {
-        let epoch = around.destinations[self.destination as usize].epoch;
-        if now_ns >= self.next_news_ns || self.epoch != Some(epoch) {
-            self.refresh(SimTime(now_ns), around);
+    pub(super) fn update_table(&mut self, now_ns: u64, routing: &mut RoutingContext<'_>) {
+        let epoch = routing.destinations[self.destination as usize].epoch;
+        if now_ns >= self.next_update_ns || self.epoch != Some(epoch) {
+            self.refresh(SimTime(now_ns), routing);
         }
     }
 
     #[inline(never)]
-    fn refresh(&mut self, now: SimTime, around: &mut Around<'_>) {
-        let (destination, context) = (
-            &around.destinations[self.destination as usize],
-            around.context,
-        );
-        let facts = &destination.facts[..];
+    fn refresh(&mut self, now: SimTime, routing: &mut RoutingContext<'_>) {
+        let context = routing.context;
+        let destination = &routing.destinations[self.destination as usize];
+        let candidates = &destination.candidates[..];
         if self.epoch != Some(destination.epoch) {
             self.epoch = Some(destination.epoch);
-            self.news = mesh::news_of(context, facts, self.node, &mut self.delays);
-            let own = destination.hosts.iter().filter(|it| it.node == self.node);
-            let own = own.filter_map(|fact| {
-                let port = fact.target_port(destination.published()?, PublishMode::Host);
-                Some((*around.numbers.get(&fact.task.id)?, port))
-            });
-            self.hosts = own.collect();
+            self.updates = mesh::gossip_updates(context, candidates, self.node, &mut self.delays);
+            self.hosts = self.local_hosts(destination, routing);
         }
-        let absence = context.absences.of(self.node).last();
-        let moments = absence
-            .into_iter()
-            .flat_map(|it| [it.wiped_at, it.synced_at]);
-        let moments = moments.chain(self.news.iter().map(|it| it.0));
-        self.next_news_ns = moments
-            .filter(|at| *at > now)
-            .min()
-            .map_or(u64::MAX, |at| at.0);
-        if facts.is_empty() && matches!(destination.address, Address::Port(_)) {
-            // A port in host mode has an entry point on every node, and no table on any.
-            let cause = Balancer::default().vacancy(context, facts.iter(), self.node, now);
-            (self.table, self.vacancy) = (None, Leads::Refused(cause));
+        self.next_update_ns = self.next_change(context, now).0;
+
+        // A port in host mode has an entry point on every node, and no table on any.
+        if candidates.is_empty() && matches!(destination.address, Address::Port(_)) {
+            let cause = Balancer::default().vacancy(context, candidates.iter(), self.node, now);
+            self.vacancy = Forwarding::Refused(cause);
+            self.table = None;
             self.listed.clear();
-            return self.places.clear();
+            self.paths.clear();
+            return;
         }
 
-        let number = |index: usize| around.numbers.get(&facts[index].task.id).copied();
-        let known = Balancer::of_service(facts.len(), &self.news, now);
-        self.listed = known
+        let service_balancer = Balancer::of_service(candidates.len(), &self.updates, now);
+        self.listed = service_balancer
             .backends
             .iter()
-            .filter_map(|it| number(it.0))
+            .filter_map(|backend| routing.backend_number(&candidates[backend.index]))
             .collect();
-        let published = destination.published();
-        let (side, balancer) = match published {
+
+        let (side, balancer) = match destination.published() {
             Some(port) => {
                 let is_faulty = mesh::loses_changed_ports(context, self.node);
-                (
-                    Side::Ingress,
-                    Balancer::of_port(facts, &self.news, now, port, is_faulty),
-                )
+                let balancer = Balancer::of_port(candidates, &self.updates, now, port, is_faulty);
+                (Side::Ingress, balancer)
             }
-            None => (Side::Inside(destination.network), known),
+            None => (Side::Inside(destination.network), service_balancer),
         };
-        let target = |index: usize| match published {
-            Some(port) => facts[index].target_port(port, PublishMode::Ingress),
-            None => destination.port,
-        };
-        self.table = around.mesh.program(self.node, side, facts, &balancer);
-        let ways = balancer.backends.iter().rev().filter_map(|&(index, _)| {
+        self.table = routing.mesh.program(self.node, side, candidates, &balancer);
+        self.paths = self.table_paths(destination, &balancer, routing);
+        self.vacancy = self.table_vacancy(destination, &balancer, context, now);
+    }
+
+    fn local_hosts(
+        &self,
+        destination: &Destination,
+        routing: &RoutingContext<'_>,
+    ) -> Vec<HostBackend> {
+        destination
+            .hosts
+            .iter()
+            .filter(|host| host.node == self.node)
+            .filter_map(|host| {
+                Some(HostBackend {
+                    backend: routing.backend_number(host)?,
+                    port: host.target_port(destination.published()?, PublishMode::Host),
+                })
+            })
+            .collect()
+    }
+
+    /// When the node next gets a gossip update, loses its tables, or has them back.
+    fn next_change(&self, context: &Context, now: SimTime) -> SimTime {
+        let absence = context.absences.of(self.node).last();
+        absence
+            .into_iter()
+            .flat_map(|absence| [absence.wiped_at, absence.synced_at])
+            .chain(self.updates.iter().map(|update| update.at))
+            .filter(|at| *at > now)
+            .min()
+            .unwrap_or(SimTime::MAX)
+    }
+
+    /// The paths to the backends of a balancer in the order of its table, which is newest first.
+    fn table_paths(
+        &self,
+        destination: &Destination,
+        balancer: &Balancer,
+        routing: &RoutingContext<'_>,
+    ) -> Vec<BackendPath> {
+        let published = destination.published();
+        let paths = balancer.backends.iter().rev().filter_map(|backend| {
+            let candidate = &destination.candidates[backend.index];
+            let port = match published {
+                Some(port) => candidate.target_port(port, PublishMode::Ingress),
+                None => destination.port,
+            };
             Some(BackendPath {
-                port: target(index),
-                ..self.direct_way(number(index)?, around)
+                port,
+                is_balanced: !destination.is_rotating,
+                ..self.direct_path(routing.backend_number(candidate)?, routing)
             })
         });
-        self.places = ways.collect();
-        for way in &mut self.places {
-            way.is_balanced = !destination.is_rotating;
-        }
+        paths.collect()
+    }
 
-        let wanted =
-            (0..facts.len()).filter(|&index| published.is_none() || target(index).is_some());
-        let cause = balancer.vacancy(context, wanted.map(|index| &facts[index]), self.node, now);
+    /// What becomes of a connection for which a balancer has no backend.
+    fn table_vacancy(
+        &self,
+        destination: &Destination,
+        balancer: &Balancer,
+        context: &Context,
+        now: SimTime,
+    ) -> Forwarding {
+        let published = destination.published();
+        let expected = destination.candidates.iter().filter(|candidate| {
+            published.is_none_or(|port| candidate.target_port(port, PublishMode::Ingress).is_some())
+        });
         let cause = if destination.is_off_network {
             Cause::NoNetwork
         } else {
-            cause
+            balancer.vacancy(context, expected, self.node, now)
         };
-        let has_address = !balancer.backends.is_empty() && !destination.is_rotating;
-        self.vacancy = match destination.address {
+
+        let has_candidates = !destination.candidates.is_empty();
+        let has_virtual_ip = !balancer.backends.is_empty() && !destination.is_rotating;
+        match destination.address {
             Address::Port(_)
-                if context.absences.drops_packets(self.node, now) && !facts.is_empty() =>
+                if has_candidates && context.absences.drops_packets(self.node, now) =>
             {
-                Leads::Silent(cause)
+                Forwarding::Silent(cause)
             }
-            Address::Name { .. } if !has_address => Leads::Nameless(cause),
+            Address::Name { .. } if !has_virtual_ip => Forwarding::Unresolved(cause),
             // Packets for a foreign network leave through the gateway.
-            Address::Service { network: None, .. } => Leads::Silent(Cause::NoNetwork),
-            _ => Leads::Refused(cause),
-        };
+            Address::Service { network: None, .. } => Forwarding::Silent(Cause::NoNetwork),
+            _ => Forwarding::Refused(cause),
+        }
     }
 
     /// Picks the backend for a new connection. The backend table must be up to date.
     #[inline]
-    pub(super) fn open(&mut self, now_ns: u64, around: &mut Around<'_>) -> Leads {
-        let destination = &around.destinations[self.destination as usize];
-        if let Some((backend, port)) = self.host(now_ns, around.backends) {
-            return Leads::To(BackendPath {
-                port,
-                ..self.direct_way(backend, around)
+    pub(super) fn open(&mut self, now_ns: u64, routing: &mut RoutingContext<'_>) -> Forwarding {
+        let destination = &routing.destinations[self.destination as usize];
+        if let Some(host) = self.running_host(now_ns, routing.backends) {
+            return Forwarding::To(BackendPath {
+                port: host.port,
+                ..self.direct_path(host.backend, routing)
             });
         }
         let Some(number) = self.table else {
             return self.vacancy_at(now_ns, destination);
         };
-        let table = around.mesh.table(number);
-        let way = if destination.is_rotating {
-            // A name resolves to task addresses in changing order, and the client takes the first.
-            let ways = self
-                .places
-                .iter()
-                .map(|way| (around.backends[way.backend as usize].task, way));
-            let ways: FlatMap<TaskId, &BackendPath> = ways.collect();
-            let open: FlatSet<TaskId> = table.open().collect();
-            let turn = self.queries.checked_rem(open.len() as u64);
-            self.queries += u64::from(turn.is_some());
-            let task = turn.and_then(|turn| open.iter().nth(usize::try_from(turn).ok()?));
-            task.and_then(|task| ways.get(task).copied())
+
+        let table = routing.mesh.table(number);
+        let path = if destination.is_rotating {
+            self.resolve_to_task(&table.open().collect(), routing.backends)
         } else {
-            table.pick_place().and_then(|place| self.places.get(place))
+            table.pick_place().and_then(|place| self.paths.get(place))
         };
-        way.map_or_else(
-            || self.vacancy_at(now_ns, destination),
-            |way| Leads::To(*way),
-        )
+        match path {
+            Some(&path) => Forwarding::To(path),
+            None => self.vacancy_at(now_ns, destination),
+        }
+    }
+
+    /// Picks one of the open tasks as DNS does: a name resolves to their addresses in changing
+    /// order, and the client takes the first.
+    fn resolve_to_task(
+        &mut self,
+        open: &FlatSet<TaskId>,
+        backends: &[Backend],
+    ) -> Option<&BackendPath> {
+        let turn = self.queries.checked_rem(open.len() as u64)?;
+        self.queries += 1;
+
+        let task = *open.iter().nth(usize::try_from(turn).ok()?)?;
+        self.paths
+            .iter()
+            .find(|path| backends[path.backend as usize].task == task)
     }
 
     /// Returns what becomes of a connection for which the node has no backend. Its table does not
     /// know the tasks that publish the port in host mode on other nodes, so only the destination
     /// can tell whether the service has none.
-    fn vacancy_at(&self, now_ns: u64, destination: &Destination) -> Leads {
+    fn vacancy_at(&self, now_ns: u64, destination: &Destination) -> Forwarding {
         match self.vacancy {
-            Leads::Refused(Cause::NoTask) if destination.has_listening_host(SimTime(now_ns)) => {
-                Leads::Refused(Cause::NoHostPort)
+            Forwarding::Refused(Cause::NoTask)
+                if destination.has_listening_host(SimTime(now_ns)) =>
+            {
+                Forwarding::Refused(Cause::NoHostPort)
             }
             other => other,
         }
     }
 
     /// Whether an external health check succeeds.
-    pub(super) fn answers(&mut self, now_ns: u64, around: &mut Around<'_>) -> bool {
+    pub(super) fn answers(&mut self, now_ns: u64, routing: &mut RoutingContext<'_>) -> bool {
         if !self.is_reached {
             return false;
         }
-        self.keep_up(now_ns, around);
-        if let Some((backend, _)) = self.host(now_ns, around.backends) {
-            return around.backends[backend as usize].listens_at(now_ns);
+
+        self.update_table(now_ns, routing);
+        if let Some(host) = self.running_host(now_ns, routing.backends) {
+            return routing.backends[host.backend as usize].listens_at(now_ns);
         }
-        let is_there = |task| {
-            let backend = around
-                .numbers
-                .get(&task)
-                .map(|&it| &around.backends[it as usize]);
-            backend.is_some_and(|it| {
-                it.runs_at(now_ns) && way_ns(&around.context.network, self.node, it.node).is_some()
-            })
+
+        let Some(table) = self.table else {
+            return false;
         };
-        self.table
-            .is_some_and(|number| around.mesh.table(number).open().any(is_there))
+        let network = &routing.context.network;
+        routing
+            .mesh
+            .table(table)
+            .open()
+            .filter_map(|task| routing.backend_numbers.get(&task))
+            .map(|&number| &routing.backends[number as usize])
+            .any(|backend| {
+                backend.runs_at(now_ns)
+                    && latency_between_ns(network, self.node, backend.node).is_some()
+            })
     }
 
-    /// The running one of [`Self::hosts`].
     #[inline]
-    fn host(&self, now_ns: u64, backends: &[Backend]) -> Option<(u32, Option<u32>)> {
+    fn running_host(&self, now_ns: u64, backends: &[Backend]) -> Option<HostBackend> {
         let mut hosts = self.hosts.iter().copied();
-        hosts.find(|&(backend, _)| backends[backend as usize].runs_at(now_ns))
+        hosts.find(|host| backends[host.backend as usize].runs_at(now_ns))
     }
 
-    /// The way to the address of a backend.
-    pub(super) fn direct_way(&self, backend: u32, around: &Around<'_>) -> BackendPath {
-        let node = around.backends[backend as usize].node;
-        let far_ns = way_ns(&around.context.network, self.node, node);
+    /// The path to the address of a backend.
+    pub(super) fn direct_path(&self, backend: u32, routing: &RoutingContext<'_>) -> BackendPath {
+        let node = routing.backends[backend as usize].node;
+        let latency_ns = latency_between_ns(&routing.context.network, self.node, node);
         BackendPath {
             backend,
-            far_ns: far_ns.map(|far_ns| self.far_ns.saturating_add(far_ns)),
+            latency_ns: latency_ns.map(|latency_ns| self.latency_ns.saturating_add(latency_ns)),
             is_balanced: false,
-            port: around.destinations[self.destination as usize].port,
+            port: routing.destinations[self.destination as usize].port,
         }
     }
 
-    /// The way to a backend that was chosen earlier, if the table still has it.
-    pub(super) fn way_to(&self, backend: u32) -> Option<BackendPath> {
-        self.places
+    /// The path to a backend that was chosen earlier, if the table still has it.
+    pub(super) fn path_to(&self, backend: u32) -> Option<BackendPath> {
+        self.paths
             .iter()
-            .find(|way| way.backend == backend)
+            .find(|path| path.backend == backend)
             .copied()
     }
 
@@ -332,39 +392,52 @@ impl EntryPoint {
         request.is_balanced && (request.accepted_ns..request.done_ns).contains(&self.wiped_ns)
     }
 
+    /// Whether the node has lost its tables with their connections in a period, limits included.
+    #[inline]
+    pub(super) fn was_wiped(&self, from_ns: u64, until_ns: u64) -> bool {
+        (from_ns..=until_ns).contains(&self.wiped_ns)
+    }
+
     /// Whether the node has lost a connection that it balanced and that was last used at a time.
     /// The table must be up to date.
     #[inline]
     pub(super) fn has_dropped(&self, backend: u32, used_ns: u64, now_ns: u64) -> bool {
-        (used_ns..=now_ns).contains(&self.wiped_ns) || !self.listed.contains(&backend)
+        self.was_wiped(used_ns, now_ns) || !self.listed.contains(&backend)
     }
 }
 
 /// The latency between two nodes; none if messages do not arrive.
-fn way_ns(network: &HostNetwork, from: NodeId, to: NodeId) -> Option<u64> {
+fn latency_between_ns(network: &HostNetwork, from: NodeId, to: NodeId) -> Option<u64> {
     let connects = from == to || (network.connects(from, to) && !network.blocks_data(from, to));
     connects.then(|| network.latency_ns(from, to))
 }
 
 /// What entry points need from the rest of the traffic model.
-pub(super) struct Around<'a> {
+pub(super) struct RoutingContext<'a> {
     pub(super) mesh: &'a mut Mesh,
     pub(super) context: &'a Context,
     pub(super) destinations: &'a [Destination],
     pub(super) backends: &'a [Backend],
-    pub(super) numbers: &'a BTreeMap<TaskId, u32>,
+    pub(super) backend_numbers: &'a BTreeMap<TaskId, u32>,
+}
+
+impl RoutingContext<'_> {
+    /// The index of a candidate in `backends`.
+    fn backend_number(&self, candidate: &BackendCandidate) -> Option<u32> {
+        self.backend_numbers.get(&candidate.task.id).copied()
+    }
 }
 
 /// Determines whether answers still reach the clients.
-pub(super) struct Ways<'a> {
+pub(super) struct ReturnPaths<'a> {
     pub(super) entry_points: &'a [EntryPoint],
     pub(super) network: &'a HostNetwork,
 }
 
-impl Ways<'_> {
+impl ReturnPaths<'_> {
     /// Whether an answer from a node reaches the client through an entry point.
-    pub(super) fn is_whole(&self, entry_point: u32, node: NodeId) -> bool {
+    pub(super) fn is_intact(&self, entry_point: u32, node: NodeId) -> bool {
         let entry_point = &self.entry_points[entry_point as usize];
-        entry_point.is_reached && way_ns(self.network, entry_point.node, node).is_some()
+        entry_point.is_reached && latency_between_ns(self.network, entry_point.node, node).is_some()
     }
 }

@@ -1,8 +1,8 @@
 //! What becomes of open requests when their process exits or their way is cut.
 
-use super::attempt::{Deed, Shot};
-use super::entry_point::Ways;
-use super::{Traffic, settle};
+use super::attempt::{PendingAnswer, RequestAttempt, ScheduledAction};
+use super::entry_point::ReturnPaths;
+use super::{Traffic, count_answers};
 use crate::base::time::{MILLISECOND, SimTime};
 use crate::node::agent::Agents;
 use crate::node::mesh::MeshView;
@@ -16,77 +16,100 @@ const LOOK_AGAIN_NS: u64 = 100 * MILLISECOND;
 impl Traffic {
     /// When the next process drops its requests.
     pub(super) fn next_cut_ns(&self) -> u64 {
-        let live = self.live.iter().map(|&it| &self.backends[it as usize]);
-        let cuts = live.filter(|backend| !backend.is_cut);
-        let cuts = cuts.map(|backend| backend.reception.cuts_at.0);
-        cuts.min().unwrap_or(u64::MAX).max(self.now_ns)
+        self.live
+            .iter()
+            .map(|&number| &self.backends[number as usize])
+            .filter(|backend| !backend.is_cut)
+            .map(|backend| backend.reception.cuts_at.0)
+            .min()
+            .unwrap_or(u64::MAX)
+            .max(self.now_ns)
     }
 
     /// Handles the processes whose exit is due. Those that finish their requests first go on; the
     /// requests of the others fail.
     pub(super) fn end_processes(&mut self, context: &mut Context, agents: &mut Agents) {
-        let now_ns = self.now_ns;
-        let is_due = |traffic: &Self, number: u32| {
-            let backend = &traffic.backends[number as usize];
-            !backend.is_cut && backend.reception.cuts_at.0 <= now_ns
-        };
-        let mut goes_on = false;
-        for &number in self.live.iter().filter(|&&it| is_due(self, it)) {
-            let backend = &self.backends[number as usize];
-            let done_ns = backend.requests.back().map(|it| it.done_ns);
-            // It is not known how long its calls will take, so it looks again after a while.
-            let has_calls = self.relays.values().any(|it| it.way.backend == number);
-            let done_ns = done_ns.max(has_calls.then_some(now_ns + LOOK_AGAIN_NS));
-            if let Some(done_ns) = done_ns.filter(|ns| *ns > now_ns) {
-                let times = (SimTime(now_ns), SimTime(done_ns));
-                goes_on |= agents.get_mut_for(backend.node, backend.task).note_request(
-                    context,
-                    backend.task,
-                    times,
-                );
+        let mut is_any_delayed = false;
+        for &number in &self.live {
+            if self.is_exit_due(number)
+                && let Some(done_ns) = self.busy_until_ns(number)
+            {
+                let backend = &self.backends[number as usize];
+                let agent = agents.get_mut_for(backend.node, backend.task);
+                let times = (SimTime(self.now_ns), SimTime(done_ns));
+                is_any_delayed |= agent.note_request(context, backend.task, times);
             }
         }
-        if goes_on {
-            self.look(MeshView { context, agents });
+        if is_any_delayed {
+            self.update(MeshView { context, agents });
         }
+
         for index in 0..self.live.len() {
-            if is_due(self, self.live[index]) {
-                self.drop_requests(self.live[index], &context.network);
+            let number = self.live[index];
+            if self.is_exit_due(number) {
+                self.drop_requests(number, &context.network);
             }
         }
+    }
+
+    fn is_exit_due(&self, number: u32) -> bool {
+        let backend = &self.backends[number as usize];
+        !backend.is_cut && backend.reception.cuts_at.0 <= self.now_ns
+    }
+
+    /// Until when a backend works on requests, as far as that is known. None if it is idle.
+    fn busy_until_ns(&self, number: u32) -> Option<u64> {
+        let last_request = self.backends[number as usize].requests.back();
+        let mut done_ns = last_request.map_or(0, |request| request.done_ns);
+
+        // It is not known how long its calls will take, so it looks again after a while.
+        if self.relays.values().any(|it| it.path.backend == number) {
+            done_ns = done_ns.max(self.now_ns + LOOK_AGAIN_NS);
+        }
+        (done_ns > self.now_ns).then_some(done_ns)
     }
 
     /// Fails the requests of a process that has exited.
     fn drop_requests(&mut self, number: u32, network: &HostNetwork) {
         let backend = &mut self.backends[number as usize];
-        settle(backend, &mut self.clients, self.now_ns);
+        count_answers(backend, &mut self.clients, self.now_ns);
         backend.is_cut = true;
+
         for request in std::mem::take(&mut backend.requests) {
             if !request.is_abandoned {
-                self.lose_process(Shot::of(&request, number), network);
+                self.lose_process(RequestAttempt::of(&request, number), network);
             }
         }
-        let relays = self
+
+        let relay_ids: Vec<u64> = self
             .relays
             .iter()
-            .filter(|(_, it)| it.way.backend == number);
-        for id in relays.map(|(&id, _)| id).collect::<Vec<_>>() {
+            .filter(|(_, relay)| relay.path.backend == number)
+            .map(|(&id, _)| id)
+            .collect();
+        for id in relay_ids {
             if let Some(relay) = self.take_relay(id) {
-                self.lose_process(relay.shot, network);
+                self.lose_process(relay.attempt, network);
             }
         }
     }
 
     /// Fails a request whose process has exited.
-    pub(super) fn lose_process(&mut self, shot: Shot, network: &HostNetwork) {
-        let way = shot.entry_point.zip(shot.backend);
-        if !way.is_some_and(|(from, to)| self.is_whole(from, to, network)) {
-            self.expire_later(shot.because(Cause::Unreachable));
-        } else if self.clients[shot.client as usize].setup.is_udp() {
-            self.expire_later(shot.because(Cause::Ended));
+    pub(super) fn lose_process(&mut self, attempt: RequestAttempt, network: &HostNetwork) {
+        let reaches_client = match (attempt.entry_point, attempt.backend) {
+            (Some(entry_point), Some(backend)) => {
+                self.is_path_intact(entry_point, backend, network)
+            }
+            _ => false,
+        };
+
+        if !reaches_client {
+            self.expire_later(attempt.because(Cause::Unreachable));
+        } else if self.clients[attempt.client as usize].setup.is_udp() {
+            self.expire_later(attempt.because(Cause::Ended));
         } else {
             self.fail(
-                &shot.because(Cause::Ended),
+                &attempt.because(Cause::Ended),
                 RequestResult::Reset,
                 self.now_ns,
             );
@@ -98,27 +121,29 @@ impl Traffic {
         let mut lost = Vec::new();
         for &number in &self.live {
             let backend = &mut self.backends[number as usize];
-            let ways = Ways {
+            let paths = ReturnPaths {
                 entry_points: &self.entry_points,
                 network,
             };
-            for request in backend.lost(&ways) {
+            for request in backend.lost(&paths) {
                 request.is_abandoned = true;
                 lost.push((*request, number));
             }
         }
+
         for (request, backend) in lost {
-            let cause = if self.is_whole(request.entry_point, backend, network) {
+            // On an intact path, the entry point has lost the connection with its tables.
+            let cause = if self.is_path_intact(request.entry_point, backend, network) {
                 Cause::NoEngine
             } else {
                 self.obstacle(request.entry_point, backend, network)
             };
-            let deed = Deed::Answer {
+            let action = ScheduledAction::Answer(PendingAnswer {
                 used_ns: request.accepted_ns,
                 is_balanced: request.is_balanced,
-            };
-            let shot = Shot::of(&request, backend).because(cause);
-            self.promise(request.done_ns.max(self.now_ns), deed, shot);
+            });
+            let attempt = RequestAttempt::of(&request, backend).because(cause);
+            self.schedule(request.done_ns.max(self.now_ns), action, attempt);
         }
     }
 }

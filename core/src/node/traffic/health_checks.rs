@@ -4,10 +4,11 @@
 //! or at moments that are known in advance, so most checks keep the results of the last one.
 
 use super::Traffic;
-use super::entry_point::Around;
+use super::destination::Destination;
+use super::entry_point::RoutingContext;
 use crate::node::mesh::{Mesh, MeshView};
 
-/// What the results of a health check rest on, apart from time.
+/// The revisions of everything that the results of a health check depend on, apart from time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct CheckBasis {
     destination: u64,
@@ -28,42 +29,61 @@ impl Traffic {
     /// Runs the health checks that are due.
     pub(super) fn run_health_checks(&mut self, cluster: MeshView<'_>, mesh: &mut Mesh) {
         let now_ns = self.now_ns;
-        let mut around = Around {
+        let mut routing = RoutingContext {
             mesh,
             context: cluster.context,
             destinations: &self.destinations,
             backends: &self.backends,
-            numbers: &self.numbers,
+            backend_numbers: &self.backend_numbers,
         };
+
         for client in &mut self.clients {
             if client.check_at_ns > now_ns {
                 continue;
             }
             client.plan_check();
+
             let destination = &self.destinations[client.destination as usize];
             let basis = CheckBasis {
                 destination: destination.epoch,
                 reach: self.reach_revision,
                 network: cluster.context.network.changes(),
-                tables: around.mesh.revision(),
+                tables: routing.mesh.revision(),
             };
-            if (client.last_check).is_some_and(|it| it.basis == basis && now_ns < it.until_ns) {
+            if let Some(last) = client.last_check
+                && last.basis == basis
+                && now_ns < last.until_ns
+            {
                 continue;
             }
-            let tasks = destination.facts.iter().chain(&destination.hosts);
-            let changes = tasks.flat_map(|task| {
-                let it = task.reception;
-                [it.starts_at, it.listens_at, it.closes_at, it.ends_at]
-            });
-            let changes = changes.map(|at| at.0).filter(|ns| *ns > now_ns);
-            let mut until_ns = changes.min().unwrap_or(u64::MAX);
+
+            let mut until_ns = next_process_change_ns(destination, now_ns);
             client.check(|number| {
                 let entry_point = &mut self.entry_points[number as usize];
-                let answers = entry_point.answers(now_ns, &mut around);
+                let answers = entry_point.answers(now_ns, &mut routing);
                 until_ns = until_ns.min(entry_point.steady_until_ns());
                 answers
             });
             client.last_check = Some(SteadyCheck { basis, until_ns });
         }
     }
+}
+
+/// When a process behind a destination next starts, listens, closes its port or exits.
+fn next_process_change_ns(destination: &Destination, now_ns: u64) -> u64 {
+    let tasks = destination.candidates.iter().chain(&destination.hosts);
+    tasks
+        .map(|task| task.reception)
+        .flat_map(|times| {
+            [
+                times.starts_at,
+                times.listens_at,
+                times.closes_at,
+                times.ends_at,
+            ]
+        })
+        .map(|at| at.0)
+        .filter(|at_ns| *at_ns > now_ns)
+        .min()
+        .unwrap_or(u64::MAX)
 }

@@ -23,12 +23,12 @@ mod destination;
 mod entry_point;
 mod exits;
 mod health_checks;
-mod look;
 mod next_sender;
 mod persistent;
 mod relay;
 mod service_time;
 mod setup;
+mod update;
 
 pub use setup::{Arrivals, ClientSetup, TrafficTarget};
 
@@ -43,37 +43,42 @@ use crate::node::proxy::Proxies;
 use crate::state::context::{Context, RecordKind};
 use crate::state::model::PortProtocol;
 use crate::state::request_stats::{Counts, INTERVAL_NS, RequestResult, Sums};
-use attempt::{Deed, Shot};
+use attempt::{RequestAttempt, ScheduleKey, ScheduledAction};
 use backend::Backend;
-use client::Client;
+use client::{Client, RequestTimes};
 use destination::{Address, Destination};
-use entry_point::{Around, EntryPoint, NodeReach};
+use entry_point::{EntryPoint, NodeReach, RoutingContext};
 use next_sender::NextSender;
 
 /// All clients and their backends.
 #[derive(Clone, Debug, Default)]
 pub struct Traffic {
-    /// Those that send by themselves, then the hidden ones that make the calls of tasks.
+    /// The clients that send by themselves, then the hidden ones that make the calls of tasks.
     clients: Vec<Client>,
+    /// The number of clients that send by themselves.
     sender_count: usize,
+    /// The number of senders that [`Self::rest`] has stopped.
     resting_count: usize,
     /// The requests that depend on calls, and the calls themselves, by a number of their own.
     relays: BTreeMap<u64, relay::Relay>,
     destinations: Vec<Destination>,
     entry_points: Vec<EntryPoint>,
-    door_numbers: CopyOnWrite<BTreeMap<(NodeId, u32), u32>>,
-    /// The nodes of the swarm at the last look.
+    /// The index in `entry_points` for a node and the index of a destination.
+    entry_point_numbers: CopyOnWrite<BTreeMap<(NodeId, u32), u32>>,
+    /// The nodes of the swarm at the last update.
     nodes: Vec<NodeId>,
     /// What the entry points of each node were last told, and how often any of that has changed.
     reach: FlatMap<NodeId, NodeReach>,
     reach_revision: u64,
     backends: Vec<Backend>,
-    numbers: BTreeMap<TaskId, u32>,
+    /// The index of each task in `backends`.
+    backend_numbers: BTreeMap<TaskId, u32>,
     /// The backends that can still have open requests.
     live: Vec<u32>,
     /// Scheduled retries and timeouts, by time, then by insertion.
-    later: BTreeMap<(u64, u64), (Deed, Shot)>,
-    promised: u64,
+    scheduled: BTreeMap<ScheduleKey, (ScheduledAction, RequestAttempt)>,
+    /// The number of actions that have ever been scheduled.
+    scheduled_count: u64,
     /// All requests before this time have been processed.
     now_ns: u64,
     /// The start of the current interval.
@@ -82,14 +87,14 @@ pub struct Traffic {
     is_stale: bool,
     network_changes: Option<u64>,
     node_count: usize,
-    /// The ID that the next new node would have got at the last look.
+    /// The ID that the next new node would have got at the last update.
     next_node: Option<NodeId>,
     /// Nodes that have gone over to another swarm. Requests do not get through them.
     strangers: Vec<NodeId>,
 }
 
 /// What requests need from the swarm.
-struct Plant<'a> {
+struct SwarmAccess<'a> {
     mesh: &'a mut Mesh,
     proxies: &'a Proxies,
     cluster: MeshView<'a>,
@@ -103,12 +108,14 @@ impl Traffic {
             sender_count: setups.len(),
             ..Self::default()
         };
+
         // A rehearsal has a client for each published port, and there can be thousands.
-        let mut of_ports = FlatMap::new();
+        let mut port_destinations = FlatMap::new();
         for setup in setups {
-            let (address, protocol) = (Address::of(&setup.target), setup.protocol);
+            let address = Address::of(&setup.target);
+            let protocol = setup.protocol;
             let number = match address {
-                Address::Port(port) => *of_ports
+                Address::Port(port) => *port_destinations
                     .entry((port, protocol as u32))
                     .or_insert_with(|| traffic.add_destination(address, protocol, None)),
                 _ => traffic.destination(address, protocol, None),
@@ -123,7 +130,7 @@ impl Traffic {
     pub(crate) fn replace(&mut self, setups: &[ClientSetup], seed: u64, now: SimTime) {
         *self = Self {
             now_ns: now.0,
-            interval_ns: now.0 / INTERVAL_NS * INTERVAL_NS,
+            interval_ns: interval_start_ns(now.0),
             strangers: std::mem::take(&mut self.strangers),
             ..Self::new(setups, seed)
         };
@@ -141,7 +148,8 @@ impl Traffic {
     pub(crate) fn rest(&mut self, clients: &FlatSet<usize>) {
         for &index in clients {
             let client = &mut self.clients[index];
-            (client.arrivals.next_ns, client.check_at_ns) = (u64::MAX, u64::MAX);
+            client.arrivals.next_ns = u64::MAX;
+            client.check_at_ns = u64::MAX;
             self.destinations[client.destination as usize].is_resting = true;
         }
         self.resting_count = clients.len();
@@ -153,9 +161,11 @@ impl Traffic {
 
     /// The index of a destination, which is added if it is new.
     fn destination(&mut self, address: Address, protocol: PortProtocol, port: Option<u32>) -> u32 {
-        let mut known = self.destinations.iter();
-        let place =
-            known.position(|it| (&it.address, it.protocol, it.port) == (&address, protocol, port));
+        let place = self.destinations.iter().position(|destination| {
+            destination.address == address
+                && destination.protocol == protocol
+                && destination.port == port
+        });
         match place {
             Some(place) => u32::try_from(place).unwrap_or(0),
             None => self.add_destination(address, protocol, port),
@@ -168,7 +178,8 @@ impl Traffic {
         protocol: PortProtocol,
         port: Option<u32>,
     ) -> u32 {
-        (self.destinations).push(Destination::new(address, protocol, port));
+        self.destinations
+            .push(Destination::new(address, protocol, port));
         u32::try_from(self.destinations.len() - 1).unwrap_or(0)
     }
 
@@ -177,16 +188,16 @@ impl Traffic {
     fn entry_point<'a>(
         &'a mut self,
         number: u32,
-        plant: &'a mut Plant<'_>,
-    ) -> (&'a mut EntryPoint, Around<'a>) {
-        let around = Around {
-            mesh: plant.mesh,
-            context: plant.cluster.context,
+        swarm: &'a mut SwarmAccess<'_>,
+    ) -> (&'a mut EntryPoint, RoutingContext<'a>) {
+        let routing = RoutingContext {
+            mesh: swarm.mesh,
+            context: swarm.cluster.context,
             destinations: &self.destinations,
             backends: &self.backends,
-            numbers: &self.numbers,
+            backend_numbers: &self.backend_numbers,
         };
-        (&mut self.entry_points[number as usize], around)
+        (&mut self.entry_points[number as usize], routing)
     }
 
     /// Notes that the cluster may have changed.
@@ -210,15 +221,15 @@ impl Traffic {
         if !self.has_clients() {
             return None;
         }
-        let after = |ns: u64| SimTime((ns / INTERVAL_NS + 1).saturating_mul(INTERVAL_NS));
-        let end = after(self.now_ns);
+
+        let end = interval_end(self.now_ns);
         let arrivals = self.clients.iter().filter_map(|it| it.arrivals.next());
         // This is asked several times for each event, and mostly the first client decides it.
         let is_soon = |at_ns| (self.now_ns..end.0).contains(&at_ns);
         if arrivals.clone().any(is_soon) || self.is_busy() {
             return Some(end);
         }
-        arrivals.min().map(after)
+        arrivals.min().map(interval_end)
     }
 
     /// When the last client stops.
@@ -229,7 +240,7 @@ impl Traffic {
 
     /// The clients with their total statistics, in scenario order.
     pub fn sums(&self) -> impl Iterator<Item = (&str, Sums)> {
-        let clients = self.clients[..self.sender_count].iter().zip(0..);
+        let clients = self.senders().iter().zip(0..);
         clients.map(|(client, number)| (client.setup.name.as_str(), self.sums_at(number)))
     }
 
@@ -241,12 +252,15 @@ impl Traffic {
 
     /// Returns when requests of the first client with a name have failed, if any have.
     pub(crate) fn failure_times(&self, name: &str) -> Option<client::FailureTimes> {
-        let mut senders = self.clients[..self.sender_count].iter();
-        senders
-            .find(|client| client.setup.name == name)?
-            .failure_times
+        let client = self.senders().iter().find(|it| it.setup.name == name)?;
+        client.failure_times
     }
 
+    fn senders(&self) -> &[Client] {
+        &self.clients[..self.sender_count]
+    }
+
+    /// The total statistics of a client, including the current interval.
     fn sums_at(&self, number: u32) -> Sums {
         let mut client = self.clients[number as usize].clone();
         let mut interval = client.close(number, SimTime(self.interval_ns), |it| self.node_of(it));
@@ -257,7 +271,7 @@ impl Traffic {
 
     /// The clients with only the counts of [`Self::sums`].
     pub(crate) fn counts(&self) -> impl Iterator<Item = (&ClientSetup, Counts)> {
-        self.clients[..self.sender_count].iter().map(|client| {
+        self.senders().iter().map(|client| {
             let mut counts = client.sums.counts;
             counts.add(&client.counts);
             (&*client.setup, counts)
@@ -266,14 +280,12 @@ impl Traffic {
 
     /// The declarations of the clients, in scenario order.
     pub(crate) fn setups(&self) -> impl Iterator<Item = &ClientSetup> {
-        self.clients[..self.sender_count]
-            .iter()
-            .map(|client| &*client.setup)
+        self.senders().iter().map(|client| &*client.setup)
     }
 
     /// The display name of a task that has been a backend; empty for others.
     pub fn task_name(&self, task: TaskId) -> &str {
-        let number = self.numbers.get(&task);
+        let number = self.backend_numbers.get(&task);
         number.map_or("", |&number| &self.backends[number as usize].name)
     }
 
@@ -283,13 +295,15 @@ impl Traffic {
 
     /// Whether a request is in progress or statistics have to be recorded.
     fn is_busy(&self) -> bool {
-        let waits = |backend: &Backend| backend.requests.iter().any(|it| !it.is_abandoned);
-        let mut live = self.live.iter();
-        self.later.values().any(|(_, shot)| !self.is_orphan(shot))
-            || self.clients[..self.sender_count]
-                .iter()
-                .any(Client::has_news)
-            || live.any(|&backend| waits(&self.backends[backend as usize]))
+        let has_open_request = |&number: &u32| {
+            let requests = &self.backends[number as usize].requests;
+            requests.iter().any(|request| !request.is_abandoned)
+        };
+        self.scheduled
+            .values()
+            .any(|(_, attempt)| !self.is_orphan(attempt))
+            || self.senders().iter().any(Client::has_results)
+            || self.live.iter().any(has_open_request)
     }
 
     /// Processes all requests before a moment.
@@ -304,104 +318,145 @@ impl Traffic {
         if !self.has_clients() || to_ns <= self.now_ns {
             return;
         }
+
         if std::mem::take(&mut self.is_stale) {
-            self.look(MeshView { context, agents });
+            self.update(MeshView { context, agents });
             self.end_processes(context, agents);
         }
+
         if !self.is_busy() {
             // The remaining calls have no caller waiting.
-            self.later.clear();
+            self.scheduled.clear();
             self.relays.clear();
-            let arrivals = self.clients.iter().filter_map(|it| it.arrivals.next());
-            let checks = self.clients.iter().map(|client| client.check_at_ns);
-            if arrivals.chain(checks).all(|at| at >= to_ns) {
+            if self.is_silent_before(to_ns) {
                 self.now_ns = to_ns;
-                self.interval_ns = to_ns / INTERVAL_NS * INTERVAL_NS;
+                self.interval_ns = interval_start_ns(to_ns);
                 return;
             }
-            self.interval_ns = self
-                .interval_ns
-                .max(self.now_ns / INTERVAL_NS * INTERVAL_NS);
+            self.interval_ns = self.interval_ns.max(interval_start_ns(self.now_ns));
         }
+
+        self.advance(context, agents, mesh, proxies, to_ns);
+        self.count_all_answers();
+    }
+
+    /// Whether no client sends a request or runs a health check before a time.
+    fn is_silent_before(&self, limit_ns: u64) -> bool {
+        let arrivals = self.clients.iter().filter_map(|it| it.arrivals.next());
+        let checks = self.clients.iter().map(|client| client.check_at_ns);
+        arrivals.chain(checks).all(|at_ns| at_ns >= limit_ns)
+    }
+
+    /// Sends the requests before a time, and stops on the way wherever something else is due: the
+    /// end of an interval, a health check, the exit of a process, or the refresh of a proxy.
+    fn advance(
+        &mut self,
+        context: &mut Context,
+        agents: &mut Agents,
+        mesh: &mut Mesh,
+        proxies: &mut Proxies,
+        to_ns: u64,
+    ) {
         loop {
-            let interval_end_ns = (self.interval_ns / INTERVAL_NS + 1) * INTERVAL_NS;
+            proxies.refresh(context, agents, SimTime(self.now_ns));
+
+            let interval_end_ns = interval_start_ns(self.interval_ns) + INTERVAL_NS;
             let checks = self.clients.iter().map(|client| client.check_at_ns);
             let check_ns = checks.min().unwrap_or(u64::MAX).max(self.now_ns);
-            proxies.refresh(context, agents, SimTime(self.now_ns));
-            let mark_ns = interval_end_ns
+            let stop_ns = interval_end_ns
                 .min(check_ns)
                 .min(self.next_cut_ns())
                 .min(proxies.due_at().0);
-            let limit_ns = mark_ns.min(to_ns);
-            let mut plant = Plant {
+
+            let limit_ns = stop_ns.min(to_ns);
+            let mut swarm = SwarmAccess {
                 mesh: &mut *mesh,
                 proxies,
                 cluster: MeshView { context, agents },
             };
-            if let Some(at_ns) = self.send_until(limit_ns, &mut plant) {
-                self.now_ns = at_ns;
+            if let Some(interrupted_ns) = self.send_until(limit_ns, &mut swarm) {
+                self.now_ns = interrupted_ns;
                 continue;
             }
             self.now_ns = limit_ns;
-            if mark_ns > to_ns {
-                break;
+            if stop_ns > to_ns {
+                return;
             }
+
             self.end_processes(context, agents);
-            if check_ns <= mark_ns {
+            if check_ns <= stop_ns {
                 self.run_health_checks(MeshView { context, agents }, mesh);
             }
-            if interval_end_ns == mark_ns {
+            if interval_end_ns == stop_ns {
                 self.close(context);
             }
         }
-        self.settle_all();
     }
 
     /// Processes everything before a limit, without changes in between. Returns the time if it
     /// stops earlier, because a call has found backends whose exits the limit does not know.
-    fn send_until(&mut self, limit_ns: u64, plant: &mut Plant<'_>) -> Option<u64> {
-        let mut senders = NextSender::among(&self.clients[..self.sender_count]);
+    fn send_until(&mut self, limit_ns: u64, swarm: &mut SwarmAccess<'_>) -> Option<u64> {
+        let mut senders = NextSender::among(self.senders());
         loop {
-            let sender = senders.before(limit_ns);
-            let earliest_ns = sender.map_or(limit_ns, |(at_ns, _)| at_ns);
-            let is_due =
-                |((at_ns, _), _): (&(u64, u64), _)| *at_ns <= earliest_ns && *at_ns < limit_ns;
-            if self.later.first_key_value().is_some_and(is_due)
-                && let Some(((at_ns, _), (deed, shot))) = self.later.pop_first()
-            {
+            let request = senders.before(limit_ns);
+            let request_ns = request.map_or(limit_ns, |it| it.at_ns);
+
+            // A scheduled action comes before a new request at the same time.
+            let is_action_due = self
+                .scheduled
+                .first_key_value()
+                .is_some_and(|(key, _)| key.at_ns <= request_ns && key.at_ns < limit_ns);
+            if is_action_due && let Some((key, (action, attempt))) = self.scheduled.pop_first() {
                 let backend_count = self.backends.len();
-                match deed {
-                    Deed::Work(id) => self.work(id, at_ns, plant),
-                    Deed::GiveUp(id) => self.give_up(id, at_ns),
-                    _ if self.is_orphan(&shot) => {}
-                    Deed::Send | Deed::Knock => self.attempt(shot, at_ns, plant),
-                    Deed::Resend(kept) => drop(self.send_on(shot, kept, at_ns, plant)),
-                    Deed::Answer { .. } => self.answer(shot, deed, at_ns, plant),
-                    Deed::Expire => self.fail(&shot, RequestResult::TimedOut, at_ns),
-                }
+                self.perform(action, attempt, key.at_ns, swarm);
                 if self.backends.len() > backend_count {
-                    return Some(at_ns);
+                    return Some(key.at_ns);
                 }
                 continue;
             }
-            let (_, number) = sender?;
+
+            // Without an action or a request, the limit is reached.
+            let number = request?.client;
             let client = &mut self.clients[number as usize];
             client.arrivals.advance();
             senders.update(client, number);
-            if earliest_ns < client.up_from_ns {
-                continue;
+            if request_ns >= client.up_from_ns {
+                client.counts.sent += 1;
+                self.send(RequestAttempt::new(number, request_ns), request_ns, swarm);
             }
-            client.counts.sent += 1;
-            self.attempt(Shot::new(number, earliest_ns), earliest_ns, plant);
+        }
+    }
+
+    fn perform(
+        &mut self,
+        action: ScheduledAction,
+        attempt: RequestAttempt,
+        now_ns: u64,
+        swarm: &mut SwarmAccess<'_>,
+    ) {
+        match action {
+            ScheduledAction::Work(id) => self.work(id, now_ns, swarm),
+            ScheduledAction::GiveUp(id) => self.give_up(id, now_ns),
+            _ if self.is_orphan(&attempt) => {}
+            ScheduledAction::Retry | ScheduledAction::ResendSyn => {
+                self.send(attempt, now_ns, swarm)
+            }
+            ScheduledAction::Resend(connection) => {
+                self.send_on(attempt, connection, now_ns, swarm);
+            }
+            ScheduledAction::Answer(answer) => self.answer(attempt, answer, now_ns, swarm),
+            ScheduledAction::Expire => self.fail(&attempt, RequestResult::TimedOut, now_ns),
         }
     }
 
     /// Records the statistics since the last call.
     pub(crate) fn close(&mut self, context: &mut Context) {
-        self.settle_all();
-        let (entry_points, is_recorded) = (&self.entry_points, !context.trace.is_off());
+        self.count_all_answers();
+
+        let entry_points = &self.entry_points;
+        let is_recorded = !context.trace.is_off();
         for (client, number) in self.clients[..self.sender_count].iter_mut().zip(0..) {
-            if !client.has_news() {
+            if !client.has_results() {
                 continue;
             }
             if !is_recorded {
@@ -409,6 +464,7 @@ impl Traffic {
                 context.trace.count_unrecorded();
                 continue;
             }
+
             let node_of = |entry_point: u32| entry_points[entry_point as usize].node;
             let mut interval = client.close(number, SimTime(self.interval_ns), node_of);
             interval.tasks = answered(&self.backends, number);
@@ -416,11 +472,13 @@ impl Traffic {
             let record = RecordKind::Traffic(Arc::new(interval));
             context.trace.record(SimTime(self.now_ns), record);
         }
+
         if is_recorded {
             for backend in &mut self.backends {
                 backend.answered.fill(0);
             }
         }
+
         self.interval_ns = self.now_ns;
         let backends = &self.backends;
         self.live.retain(|&number| {
@@ -429,9 +487,9 @@ impl Traffic {
         });
     }
 
-    fn settle_all(&mut self) {
+    fn count_all_answers(&mut self) {
         for &number in &self.live {
-            settle(
+            count_answers(
                 &mut self.backends[number as usize],
                 &mut self.clients,
                 self.now_ns,
@@ -440,11 +498,27 @@ impl Traffic {
     }
 }
 
+/// The start of the interval of statistics that contains a time.
+const fn interval_start_ns(at_ns: u64) -> u64 {
+    at_ns / INTERVAL_NS * INTERVAL_NS
+}
+
+/// The end of the interval of statistics that contains a time.
+const fn interval_end(at_ns: u64) -> SimTime {
+    SimTime(interval_start_ns(at_ns).saturating_add(INTERVAL_NS))
+}
+
 /// The number of a client's requests that each task answered in the current interval.
 fn answered(backends: &[Backend], client: u32) -> Vec<(TaskId, NodeId, u64)> {
     let mut tasks: Vec<(TaskId, NodeId, u64)> = backends
         .iter()
-        .map(|it| (it.task, it.node, it.answered[client as usize]))
+        .map(|backend| {
+            (
+                backend.task,
+                backend.node,
+                backend.answered[client as usize],
+            )
+        })
         .filter(|(.., count)| *count > 0)
         .collect();
     tasks.order();
@@ -453,19 +527,21 @@ fn answered(backends: &[Backend], client: u32) -> Vec<(TaskId, NodeId, u64)> {
 
 /// Counts the requests that a backend has answered by now.
 #[inline]
-fn settle(backend: &mut Backend, clients: &mut [Client], now_ns: u64) {
+fn count_answers(backend: &mut Backend, clients: &mut [Client], now_ns: u64) {
     while let Some(request) = backend.requests.front()
         && request.done_ns <= now_ns
     {
         if !request.is_abandoned {
             let client = &mut clients[request.client as usize];
-            let answered_ns = request.done_ns.saturating_add(request.network_ns);
-            let times = (request.first_ns, answered_ns);
+            let times = RequestTimes {
+                sent_at: SimTime(request.first_ns),
+                ended_at: SimTime(request.done_ns) + request.network_ns,
+            };
             client.succeed(
                 backend.task,
                 Some(request.entry_point),
                 times,
-                request.attempt,
+                request.retries,
             );
             backend.answered[request.client as usize] += 1;
         }

@@ -6,13 +6,15 @@
 
 use std::sync::Arc;
 
-use super::attempt::{Deed, Shot};
+use super::attempt::{PendingAnswer, RequestAttempt, ScheduleKey, ScheduledAction};
 use super::client::Client;
+use super::connection::AcceptedTimes;
 use super::destination::Address;
 use super::entry_point::BackendPath;
 use super::setup::{ClientSetup, TrafficTarget};
-use super::{Plant, Traffic};
+use super::{SwarmAccess, Traffic};
 use crate::base::collections::FlatMap;
+use crate::base::ids::{NetworkId, NodeId, ServiceId, TaskId};
 use crate::base::units::Duration;
 use crate::node::mesh::networks_of;
 use crate::node::proxy::{
@@ -24,21 +26,25 @@ use crate::state::request_stats::{Cause, RequestResult, UpstreamFault};
 /// A request that causes more calls than this is taken for a cycle: declarations can multiply them
 /// without bound.
 const CALL_COUNT_MAX: u32 = 10_000;
+const BAD_GATEWAY: u16 = 502;
+const GATEWAY_TIMEOUT: u16 = 504;
+/// The status of a fault that the client gets no answer about.
+const NO_STATUS: u16 = 0;
 
 /// A request that waits for its task, or for the calls of that task.
 #[derive(Clone, Debug)]
 pub(super) struct Relay {
-    pub(super) shot: Shot,
-    pub(super) way: BackendPath,
+    pub(super) attempt: RequestAttempt,
+    pub(super) path: BackendPath,
     handling: Arc<Handling>,
     accepted_ns: u64,
     network_ns: u64,
     /// The index of its next call.
-    next: usize,
+    next_call: usize,
     /// The number of calls that it has caused, if it is the first of its chain.
     call_count: u32,
-    /// The key of its timeout among the scheduled deeds.
-    timeout: (u64, u64),
+    /// The key of its timeout among the scheduled actions.
+    timeout: ScheduleKey,
     /// What its current call waits for, if something is wrong.
     obstacle: Option<UpstreamFault>,
 }
@@ -47,42 +53,51 @@ impl Traffic {
     /// Takes over a request that a backend has accepted, if it is part of a chain.
     pub(super) fn relay(
         &mut self,
-        shot: &Shot,
-        way: BackendPath,
-        (now_ns, done_ns): (u64, u64),
-        network_ns: u64,
-        plant: &Plant<'_>,
+        attempt: &RequestAttempt,
+        path: BackendPath,
+        times: AcceptedTimes,
+        swarm: &SwarmAccess<'_>,
     ) -> bool {
-        let (backend, client) = (
-            &mut self.backends[way.backend as usize],
-            &self.clients[shot.client as usize],
-        );
-        if backend.handlings.0 != plant.proxies.revision() {
-            backend.handlings = (plant.proxies.revision(), FlatMap::new());
+        let backend = &mut self.backends[path.backend as usize];
+        let client = &self.clients[attempt.client as usize];
+        if backend.handlings_revision != swarm.proxies.revision() {
+            backend.handlings_revision = swarm.proxies.revision();
+            backend.handlings = FlatMap::new();
         }
-        let handling = backend.handlings.1.entry(shot.client).or_insert_with(|| {
-            plant
+        let handling = backend.handlings.entry(attempt.client).or_insert_with(|| {
+            swarm
                 .proxies
-                .handling(plant.cluster, &backend.stored, &client.request, way.port)
+                .handling(swarm.cluster, &backend.stored, &client.request, path.port)
         });
-        let is_own = matches!(
+
+        let answers_itself = matches!(
             **handling,
             Handling::Own | Handling::Unknown | Handling::Fixed(..)
         );
-        if shot.parent.is_none() && (is_own || client.setup.is_udp()) {
+        if attempt.parent.is_none() && (answers_itself || client.setup.is_udp()) {
             return false;
         }
-        let (handling, id) = (Arc::clone(handling), self.promised);
-        self.promise(done_ns, Deed::Work(id), *shot);
-        let timeout = (self.deadline_ns(shot).max(now_ns), self.promised);
-        self.promise(timeout.0, Deed::GiveUp(id), *shot);
+        let handling = Arc::clone(handling);
+
+        // The count of scheduled actions never repeats, so it also serves as the ID of the relay.
+        let id = self.scheduled_count;
+        self.schedule(times.done_ns, ScheduledAction::Work(id), *attempt);
+        let timeout = ScheduleKey {
+            at_ns: self.deadline_ns(attempt).max(times.accepted_ns),
+            sequence: self.scheduled_count,
+        };
+        self.schedule(timeout.at_ns, ScheduledAction::GiveUp(id), *attempt);
+
         let relay = Relay {
-            shot: Shot { knocks: 0, ..*shot },
-            way,
+            attempt: RequestAttempt {
+                retransmissions: 0,
+                ..*attempt
+            },
+            path,
             handling,
-            accepted_ns: now_ns,
-            network_ns,
-            next: 0,
+            accepted_ns: times.accepted_ns,
+            network_ns: times.network_ns,
+            next_call: 0,
             call_count: 0,
             timeout,
             obstacle: None,
@@ -93,107 +108,123 @@ impl Traffic {
 
     /// Whether a call is no longer awaited.
     #[inline]
-    pub(super) fn is_orphan(&self, shot: &Shot) -> bool {
-        shot.parent.is_some_and(|id| !self.relays.contains_key(&id))
+    pub(super) fn is_orphan(&self, attempt: &RequestAttempt) -> bool {
+        attempt
+            .parent
+            .is_some_and(|id| !self.relays.contains_key(&id))
     }
 
     pub(super) fn take_relay(&mut self, id: u64) -> Option<Relay> {
         let relay = self.relays.remove(&id)?;
-        self.later.remove(&relay.timeout);
+        self.scheduled.remove(&relay.timeout);
         Some(relay)
     }
 
     /// The relays of a chain, from this one back to the first.
     fn chain(&self, id: Option<u64>) -> impl Iterator<Item = (u64, &Relay)> {
         let get = |id: Option<u64>| Some((id?, self.relays.get(&id?)?));
-        std::iter::successors(get(id), move |(_, relay)| get(relay.shot.parent))
+        std::iter::successors(get(id), move |(_, relay)| get(relay.attempt.parent))
     }
 
     /// Lets a task go on with a request: it makes the next call, or answers.
-    pub(super) fn work(&mut self, id: u64, now_ns: u64, plant: &mut Plant<'_>) {
+    pub(super) fn work(&mut self, id: u64, now_ns: u64, swarm: &mut SwarmAccess<'_>) {
         let Some(relay) = self.relays.get_mut(&id) else {
             return;
         };
-        let (handling, next, shot) = (Arc::clone(&relay.handling), relay.next, relay.shot);
-        (relay.next, relay.obstacle) = (next + 1, None);
-        let backend = relay.way.backend;
-        match (&*handling, handling.calls().get(next)) {
-            _ if self.is_orphan(&shot) => drop(self.take_relay(id)),
-            (Handling::Fails(fault), _) => self.answer_with(id, fault.clone(), now_ns, plant),
+        let attempt = relay.attempt;
+        let backend = relay.path.backend;
+        let handling = Arc::clone(&relay.handling);
+        let next_call = handling.calls().get(relay.next_call);
+        relay.next_call += 1;
+        relay.obstacle = None;
+
+        if self.is_orphan(&attempt) {
+            self.take_relay(id);
+            return;
+        }
+
+        match (&*handling, next_call) {
+            (Handling::Fails(fault), _) => self.answer_with(id, fault.clone(), now_ns, swarm),
             (Handling::Closed, _) => {
                 self.take_relay(id);
-                self.fail(&shot.because(Cause::NoPort), RequestResult::Refused, now_ns);
-            }
-            (_, Some(_)) if self.is_cycle(id) => {
-                let service = self.backends[backend as usize].stored.service_id;
-                let context = plant.cluster.context;
-                let name = service.and_then(|id| context.endpoints.name(&context.store, id));
-                let fault = UpstreamFault {
-                    status: LOOP_STATUS,
-                    service: name.unwrap_or_default().into(),
-                    cause: Cause::Cycle,
-                };
-                self.answer_with(id, fault, now_ns, plant);
+                self.refuse(&attempt, Cause::NoPort, now_ns);
             }
             (_, Some(call)) => {
-                let request = call.target(&self.clients[shot.client as usize].request);
-                let client = self.caller(backend, call, &request, plant);
-                self.attempt(
-                    Shot {
-                        parent: Some(id),
-                        ..Shot::new(client, now_ns)
-                    },
-                    now_ns,
-                    plant,
-                );
-            }
-            (_, None) => {
-                let Some(relay) = self.take_relay(id) else {
-                    return;
-                };
-                let (entry_point, network) = (
-                    shot.entry_point.unwrap_or(0),
-                    &plant.cluster.context.network,
-                );
-                let wiped_ns = self.entry_points[entry_point as usize].wiped_ns;
-                let is_wiped =
-                    relay.way.is_balanced && (relay.accepted_ns..=now_ns).contains(&wiped_ns);
-                if self.is_whole(entry_point, backend, network) && !is_wiped {
-                    return self.succeed(&shot, backend, now_ns.saturating_add(relay.network_ns));
+                if self.is_cycle(id) || self.count_call(id) > CALL_COUNT_MAX {
+                    let fault = self.cycle_fault(backend, swarm);
+                    return self.answer_with(id, fault, now_ns, swarm);
                 }
-                let deed = Deed::Answer {
-                    used_ns: relay.accepted_ns,
-                    is_balanced: relay.way.is_balanced,
+
+                let request = call.target(&self.clients[attempt.client as usize].request);
+                let client = self.caller(backend, call, &request, swarm);
+                let call_attempt = RequestAttempt {
+                    parent: Some(id),
+                    ..RequestAttempt::new(client, now_ns)
                 };
-                let cause = self.obstacle(entry_point, backend, network);
-                self.resend_later(shot.because(cause), deed, now_ns);
+                self.send(call_attempt, now_ns, swarm);
             }
+            (_, None) => self.finish_relay(id, now_ns, swarm),
         }
     }
 
-    /// Counts a call, and tells whether the same request has come to the same service before.
-    fn is_cycle(&mut self, id: u64) -> bool {
-        let key = |relay: &Relay| {
-            let service = self.backends[relay.way.backend as usize].stored.service_id;
+    /// Answers a request whose calls have all succeeded.
+    fn finish_relay(&mut self, id: u64, now_ns: u64, swarm: &SwarmAccess<'_>) {
+        let Some(relay) = self.take_relay(id) else {
+            return;
+        };
+        let Relay { attempt, path, .. } = relay;
+        let entry_point = attempt.entry_point.unwrap_or(0);
+        let network = &swarm.cluster.context.network;
+
+        let is_wiped = path.is_balanced
+            && self.entry_points[entry_point as usize].was_wiped(relay.accepted_ns, now_ns);
+        if self.is_path_intact(entry_point, path.backend, network) && !is_wiped {
+            let answered_ns = now_ns.saturating_add(relay.network_ns);
+            return self.succeed(&attempt, path.backend, answered_ns);
+        }
+
+        let action = ScheduledAction::Answer(PendingAnswer {
+            used_ns: relay.accepted_ns,
+            is_balanced: path.is_balanced,
+        });
+        let cause = self.obstacle(entry_point, path.backend, network);
+        self.resend_later(attempt.because(cause), action, now_ns);
+    }
+
+    /// Whether the same request has come to the same service before, or the chain is too long.
+    fn is_cycle(&self, id: u64) -> bool {
+        let visit_of = |relay: &Relay| {
+            let backend = &self.backends[relay.path.backend as usize];
             // Declared calls do not depend on what was asked for.
             let is_routed = matches!(*relay.handling, Handling::Forwards(_));
-            (
-                service,
-                is_routed.then(|| &self.clients[relay.shot.client as usize].request),
-            )
+            let request = is_routed.then(|| &self.clients[relay.attempt.client as usize].request);
+            (backend.stored.service_id, request)
         };
-        let own = self.relays.get(&id).map(key);
+
+        let current = self.relays.get(&id).map(visit_of);
         let mut earlier = self.chain(Some(id)).enumerate().skip(1);
-        let repeats =
-            earlier.any(|(hops, (_, relay))| hops >= HOP_COUNT_MAX || Some(key(relay)) == own);
-        drop(earlier);
-        let first = self.chain(Some(id)).last().map(|(id, _)| id);
-        let first = first.and_then(|id| self.relays.get_mut(&id));
-        repeats
-            || first.is_some_and(|relay| {
-                relay.call_count += 1;
-                relay.call_count > CALL_COUNT_MAX
-            })
+        earlier.any(|(hops, (_, relay))| hops >= HOP_COUNT_MAX || Some(visit_of(relay)) == current)
+    }
+
+    /// Counts a call for the first request of a chain, and returns how many that has caused.
+    fn count_call(&mut self, id: u64) -> u32 {
+        let first_id = self.chain(Some(id)).last().map(|(id, _)| id);
+        let Some(first) = first_id.and_then(|id| self.relays.get_mut(&id)) else {
+            return 0;
+        };
+        first.call_count += 1;
+        first.call_count
+    }
+
+    fn cycle_fault(&self, backend: u32, swarm: &SwarmAccess<'_>) -> UpstreamFault {
+        let service = self.backends[backend as usize].stored.service_id;
+        let context = swarm.cluster.context;
+        let name = service.and_then(|id| context.endpoints.name(&context.store, id));
+        UpstreamFault {
+            status: LOOP_STATUS,
+            service: name.unwrap_or_default().into(),
+            cause: Cause::Cycle,
+        }
     }
 
     /// The hidden client with which a backend makes a call.
@@ -202,78 +233,50 @@ impl Traffic {
         backend: u32,
         call: &UpstreamCall,
         request: &HttpTarget,
-        plant: &Plant<'_>,
+        swarm: &SwarmAccess<'_>,
     ) -> u32 {
-        let (task, node) = (
-            &self.backends[backend as usize].stored,
-            self.backends[backend as usize].node,
-        );
-        let networks = networks_of(task);
-        let learnt = |services: &[_], network, is_direct| Address::Service {
-            services: services.to_vec(),
-            network: networks.iter().copied().find(|it| it == network),
-            is_direct,
-        };
-        let (address, tasks) = match &call.upstream {
-            Upstream::Name(name) => (
-                Address::Name {
-                    name: name.clone(),
-                    networks: Some(networks.clone()),
-                },
-                &[][..],
-            ),
-            Upstream::VirtualIp(service, network) => (learnt(&[*service], network, false), &[][..]),
-            Upstream::Tasks(services, network, tasks) => {
-                (learnt(services, network, true), &tasks[..])
-            }
-        };
+        let backend = &self.backends[backend as usize];
+        let node = backend.node;
+        let address = upstream_address(&call.upstream, &networks_of(&backend.stored));
         let destination = self.destination(address, PortProtocol::Tcp, call.port);
-        let is_it = |it: &Client| {
-            (it.node, it.destination, &it.request) == (Some(node), destination, request)
-                && (it.setup.timeout.0, it.setup.retries) == (call.timeout_ns, call.retries)
-        };
-        let place = self.clients.iter().position(is_it).unwrap_or_else(|| {
-            let target = TrafficTarget::Name {
-                service: call.service.to_string(),
-                on: String::new(),
-                remembers: Duration(0),
-            };
-            let setup = ClientSetup {
-                timeout: Duration(call.timeout_ns),
-                retries: call.retries,
-                ..ClientSetup::new(call.service.to_string(), target)
-            };
-            let mut client = Client::of(&setup, destination, 0);
-            (client.node, client.request) = (Some(node), request.clone());
-            self.clients.push(client);
-            self.look_for_client(destination, plant.cluster);
+
+        let existing = self.clients.iter().position(|client| {
+            client.node == Some(node)
+                && client.destination == destination
+                && client.request == *request
+                && client.setup.timeout.0 == call.timeout_ns
+                && client.setup.retries == call.retries
+        });
+        let place = existing.unwrap_or_else(|| {
+            self.clients
+                .push(hidden_client(node, destination, call, request));
+            self.update_for_client(destination, swarm.cluster);
             self.clients.len() - 1
         });
+
+        let tasks: &[TaskId] = match &call.upstream {
+            Upstream::Tasks(_, _, tasks) => tasks,
+            Upstream::Name(_) | Upstream::VirtualIp(..) => &[],
+        };
         tasks.clone_into(&mut self.clients[place].addresses);
         u32::try_from(place).unwrap_or(0)
     }
 
     /// The fault for which a call is to blame.
-    fn fault_of(&self, shot: &Shot, status: u16) -> UpstreamFault {
+    fn fault_of(&self, attempt: &RequestAttempt, status: u16) -> UpstreamFault {
+        let setup = &self.clients[attempt.client as usize].setup;
         UpstreamFault {
             status,
-            service: self.clients[shot.client as usize]
-                .setup
-                .name
-                .as_str()
-                .into(),
-            cause: shot.cause,
+            service: setup.name.as_str().into(),
+            cause: attempt.cause,
         }
     }
 
     /// Tells the requests that depend on a call why it has to wait.
-    pub(super) fn note_obstacle(&mut self, shot: &Shot) {
-        let fault = self.fault_of(shot, 0);
-        for id in self
-            .chain(shot.parent)
-            .map(|(id, _)| id)
-            .collect::<Vec<_>>()
-        {
+    pub(super) fn note_obstacle(&mut self, attempt: &RequestAttempt) {
+        let fault = self.fault_of(attempt, NO_STATUS);
+        let waiting: Vec<u64> = self.chain(attempt.parent).map(|(id, _)| id).collect();
+        for id in waiting {
             if let Some(relay) = self.relays.get_mut(&id) {
                 relay.obstacle = Some(fault.clone());
             }
@@ -285,19 +288,21 @@ impl Traffic {
         let Some(relay) = self.relays.remove(&id) else {
             return;
         };
+
         // A call that merely takes long is to blame, too.
-        let call = relay
-            .next
+        let current_call = relay
+            .next_call
             .checked_sub(1)
-            .and_then(|it| relay.handling.calls().get(it));
-        let slow = call.map(|call| UpstreamFault {
-            status: 0,
+            .and_then(|index| relay.handling.calls().get(index));
+        let slow = current_call.map(|call| UpstreamFault {
+            status: NO_STATUS,
             service: Arc::clone(&call.service),
             cause: Cause::Busy,
         });
-        let shot = relay.shot.because(Cause::Busy);
-        self.fail_for(
-            &shot,
+
+        let attempt = relay.attempt.because(Cause::Busy);
+        self.fail_with_fault(
+            &attempt,
             RequestResult::TimedOut,
             relay.obstacle.or(slow),
             now_ns,
@@ -308,49 +313,98 @@ impl Traffic {
     /// on, if any.
     pub(super) fn fail_parent(
         &mut self,
-        shot: &Shot,
+        attempt: &RequestAttempt,
         outcome: RequestResult,
         fault: Option<UpstreamFault>,
         now_ns: u64,
     ) {
-        let Some(relay) = shot.parent.and_then(|id| self.relays.get_mut(&id)) else {
+        let Some(id) = attempt.parent else {
             return;
         };
+        let Some(relay) = self.relays.get(&id) else {
+            return;
+        };
+
+        // A proxy passes on the status of an error. Any task passes on that of a cycle.
         let is_passed_on = matches!(*relay.handling, Handling::Forwards(_));
         let status = match (outcome, &fault) {
             (RequestResult::Error, Some(fault)) if is_passed_on || fault.status == LOOP_STATUS => {
                 fault.status
             }
-            (RequestResult::TimedOut, _) => 504,
-            _ => 502,
+            (RequestResult::TimedOut, _) => GATEWAY_TIMEOUT,
+            _ => BAD_GATEWAY,
         };
+
+        // The called service is to blame, unless the fault names another one.
         let fault = match fault {
             Some(fault) if !fault.service.is_empty() => UpstreamFault { status, ..fault },
-            Some(fault) => self.fault_of(&shot.because(fault.cause), status),
-            None => self.fault_of(shot, status),
+            Some(fault) => self.fault_of(&attempt.because(fault.cause), status),
+            None => self.fault_of(attempt, status),
         };
-        if let Some((id, relay)) = shot
-            .parent
-            .and_then(|id| Some((id, self.relays.get_mut(&id)?)))
-        {
+
+        if let Some(relay) = self.relays.get_mut(&id) {
             relay.handling = Arc::new(Handling::Fails(fault));
-            self.promise(now_ns, Deed::Work(id), Shot::new(shot.client, now_ns));
+            self.schedule(
+                now_ns,
+                ScheduledAction::Work(id),
+                RequestAttempt::new(attempt.client, now_ns),
+            );
         }
     }
 
     /// Answers a request with an error.
-    fn answer_with(&mut self, id: u64, fault: UpstreamFault, now_ns: u64, plant: &Plant<'_>) {
-        let Some(Relay { shot, way, .. }) = self.take_relay(id) else {
+    fn answer_with(&mut self, id: u64, fault: UpstreamFault, now_ns: u64, swarm: &SwarmAccess<'_>) {
+        let Some(Relay { attempt, path, .. }) = self.take_relay(id) else {
             return;
         };
-        let (entry_point, network) = (
-            shot.entry_point.unwrap_or(0),
-            &plant.cluster.context.network,
-        );
-        if self.is_whole(entry_point, way.backend, network) {
-            self.fail_for(&shot, RequestResult::Error, Some(fault), now_ns);
+        let entry_point = attempt.entry_point.unwrap_or(0);
+        let network = &swarm.cluster.context.network;
+
+        if self.is_path_intact(entry_point, path.backend, network) {
+            self.fail_with_fault(&attempt, RequestResult::Error, Some(fault), now_ns);
         } else {
-            self.expire_later(shot.because(self.obstacle(entry_point, way.backend, network)));
+            self.expire_later(attempt.because(self.obstacle(entry_point, path.backend, network)));
         }
     }
+}
+
+/// What a task in some networks connects to for a call.
+fn upstream_address(upstream: &Upstream, networks: &[NetworkId]) -> Address {
+    let learnt = |services: &[ServiceId], network: NetworkId| Address::Service {
+        services: services.to_vec(),
+        network: networks.contains(&network).then_some(network),
+        is_direct: matches!(upstream, Upstream::Tasks(..)),
+    };
+    match upstream {
+        Upstream::Name(name) => Address::Name {
+            name: name.clone(),
+            networks: Some(networks.to_vec()),
+        },
+        Upstream::VirtualIp(service, network) => learnt(&[*service], *network),
+        Upstream::Tasks(services, network, _) => learnt(services, *network),
+    }
+}
+
+/// A client that sends nothing by itself, and makes a call for the tasks of a node.
+fn hidden_client(
+    node: NodeId,
+    destination: u32,
+    call: &UpstreamCall,
+    request: &HttpTarget,
+) -> Client {
+    let target = TrafficTarget::Name {
+        service: call.service.to_string(),
+        on: String::new(),
+        remembers: Duration(0),
+    };
+    let setup = ClientSetup {
+        timeout: Duration(call.timeout_ns),
+        retries: call.retries,
+        ..ClientSetup::new(call.service.to_string(), target)
+    };
+
+    let mut client = Client::of(&setup, destination, 0);
+    client.node = Some(node);
+    client.request = request.clone();
+    client
 }

@@ -24,15 +24,16 @@ pub(super) struct ServiceTime {
 
 impl ServiceTime {
     pub(super) fn of(seed: u64, task: TaskId, serving: Option<&Serving>, hostname: &str) -> Self {
-        let usual_ns = serving.and_then(|serving| serving.service_time);
-        let usual_ns = usual_ns.unwrap_or(SERVICE_TIME).0;
-        let own = serving.and_then(|serving| serving.service_time_at(hostname));
-        let median_ns = own.unwrap_or(SERVICE_TIME).0;
+        let usual = serving.and_then(|serving| serving.service_time);
+        let usual_ns = usual.unwrap_or(SERVICE_TIME).0;
+        let on_node = serving.and_then(|serving| serving.service_time_at(hostname));
+        let median_ns = on_node.unwrap_or(SERVICE_TIME).0;
+
         let p99 = serving.and_then(|serving| serving.service_time_p99);
         let tail = p99.map(|p99| {
             // On a slower node, all times are longer by the same factor.
-            let beyond_ns = u128::from(p99.0.saturating_sub(usual_ns));
-            let beyond_ns = beyond_ns * u128::from(median_ns) / u128::from(usual_ns.max(1));
+            let usual_beyond_ns = u128::from(p99.0.saturating_sub(usual_ns));
+            let beyond_ns = usual_beyond_ns * u128::from(median_ns) / u128::from(usual_ns.max(1));
             let mean_ns = (beyond_ns << FRACTION_BITS) / u128::from(LN_50);
             let stream = Stream::new(seed, &format!("service times of task {}", task.0));
             (u64::try_from(mean_ns).unwrap_or(u64::MAX), stream)
@@ -46,6 +47,7 @@ impl ServiceTime {
         let Some((mean_ns, stream)) = &mut self.tail else {
             return self.median_ns;
         };
+
         let draw = stream.next_u64();
         let half_ns = self.median_ns / 2;
         // The first bit picks the half, the others the time within it.
