@@ -48,57 +48,41 @@ impl DryRun {
         }
     }
 
-    /// As [`files_of`]. The client is left as the line leaves it.
+    /// Returns the files that a line reads, like [`files_of`]. The client is left as the line
+    /// leaves it.
     pub(crate) fn line(&mut self, line: &Line, client: &mut HostShells) -> Vec<String> {
         self.watched_line(line, client, &mut |_, _| {})
     }
 
-    /// The same. `see` gets each call of a program, and the client as that program finds it.
+    /// Like [`Self::line`]. `observe` gets each call of a program, and the client as that program
+    /// finds it.
     pub(crate) fn watched_line(
         &mut self,
         line: &Line,
         client: &mut HostShells,
-        see: &mut dyn FnMut(&Call, &HostShells),
+        observe: &mut dyn FnMut(&Call, &HostShells),
     ) -> Vec<String> {
         let Ok(script) = line.script() else {
             return Vec::new();
         };
         let mut files = client.files().clone();
         let mut process = Process::new(Arc::clone(script), client.shell().clone()).noting_files();
+
         let mut names = Vec::new();
         for _ in 0..Self::STEPS_MAX {
             let step = process.next_within(&mut files, 0, &mut self.meter);
-            for (directory, name) in process.take_sought().into_iter().take(SOUGHT_FILES_MAX) {
-                if !name.ends_with('/') || !files.is_directory(&absolute(&directory, &name)) {
-                    names.extend(self.on_disk(&directory, &name));
-                }
-            }
+            names.extend(self.sought_by_shell(&mut process, &files));
+
             match step {
                 ProcessStep::Run(call) => {
-                    let (mut caller, host) = (client.clone(), client.hostname());
-                    caller.stand_in(host, &call.shell);
+                    let mut caller = client.clone();
+                    caller.stand_in(client.hostname(), &call.shell);
                     caller.set_files(files.clone());
-                    see(&call, &caller);
-                    let read = match AttendedCommand::of(&call) {
-                        Some(AttendedCommand::Compose(Ok(command))) => compose::files_for(&command),
-                        _ if let [name, sources @ .., _] = &call.words[..]
-                            && name == "scp" =>
-                        {
-                            // The word after `-i` is a key, which has to stay on the disk.
-                            let files = sources.iter().zip(&call.words).filter(|(it, before)| {
-                                !it.contains(':')
-                                    && !it.starts_with('-')
-                                    && (!before.starts_with('-') || *before == "-r")
-                            });
-                            files.map(|it| it.0.clone()).collect()
-                        }
-                        _ => ParsedCall::of(call).files(&caller),
-                    };
-                    for name in read {
-                        if name != "-" {
-                            names.extend(self.on_disk(caller.directory(), &name));
-                        }
+                    observe(&call, &caller);
+                    for name in read_by_call(call, &caller).iter().filter(|it| *it != "-") {
+                        names.extend(self.on_disk(caller.directory(), name));
                     }
+                    // The program is taken to succeed without output.
                     process.resume(&mut files, "", "", 0);
                 }
                 ProcessStep::Sleep(_) => {}
@@ -109,25 +93,49 @@ impl DryRun {
                 }
             }
         }
+
         client.set_files(files);
+        names
+    }
+
+    /// The names on the disk for what the shell itself has looked for in its last step.
+    fn sought_by_shell(&mut self, process: &mut Process, files: &Files) -> Vec<String> {
+        let mut names = Vec::new();
+        for (directory, name) in process.take_sought().into_iter().take(SOUGHT_FILES_MAX) {
+            let is_present_folder =
+                name.ends_with('/') && files.is_directory(&absolute(&directory, &name));
+            if !is_present_folder {
+                names.extend(self.on_disk(&directory, &name));
+            }
+        }
         names
     }
 
     /// The names on the disk for a name in a directory of a machine. None in the machine's own
     /// directories.
     fn on_disk(&mut self, directory: &str, name: &str) -> Vec<String> {
-        let name = match below(directory, WORKING_DIRECTORY) {
-            // The state of a real engine must not get into a session.
-            _ if below(&absolute(directory, name), "/var/lib/docker/swarm").is_some() => None,
-            _ if name.starts_with('/') => Some(name.to_owned()),
-            Some(rest) => Some(joined(rest.trim_start_matches('/'), name)),
-            None => self.outer_folder(directory).map(|it| joined(&it, name)),
+        // The state of a real engine must not get into a session.
+        if below(&absolute(directory, name), "/var/lib/docker/swarm").is_some() {
+            return Vec::new();
+        }
+
+        let name = if name.starts_with('/') {
+            name.to_owned()
+        } else if let Some(subfolder) = below(directory, WORKING_DIRECTORY) {
+            joined(subfolder.trim_start_matches('/'), name)
+        } else if let Some(folder) = self.outer_folder(directory) {
+            joined(&folder, name)
+        } else {
+            return Vec::new();
         };
+
         // `~` is the directory in which shells begin, so `~/shop` is also `shop` there.
-        let at_home = name.as_deref().and_then(|it| below(it, WORKING_DIRECTORY));
-        let at_home = at_home.map(|rest| joined(".", rest.trim_start_matches('/')));
-        let at_home = at_home.filter(|it| !it.is_empty() && !it.starts_with(".."));
-        let names: Vec<String> = name.into_iter().chain(at_home).collect();
+        let at_home = below(&name, WORKING_DIRECTORY)
+            .map(|path| joined(".", path.trim_start_matches('/')))
+            .filter(|path| !path.is_empty() && !path.starts_with(".."));
+        let mut names = vec![name];
+        names.extend(at_home);
+
         for name in names.iter().filter(|name| name.ends_with('/')) {
             if !self.folders.contains(name) {
                 self.folders.push(name.clone());
@@ -138,15 +146,46 @@ impl DryRun {
 
     /// The folder on the disk for a directory that is not below the first one.
     fn outer_folder(&self, directory: &str) -> Option<String> {
-        let mut folders = self.folders.iter().rev();
-        let entered = folders.find_map(|folder| {
-            let rest = below(directory, &absolute(WORKING_DIRECTORY, folder))?;
-            Some(format!("{folder}{rest}"))
-        });
+        for folder in self.folders.iter().rev() {
+            if let Some(subfolder) = below(directory, &absolute(WORKING_DIRECTORY, folder)) {
+                return Some(format!("{folder}{subfolder}"));
+            }
+        }
+
         let top = directory.split('/').nth(1).unwrap_or_default();
-        let is_own = !top.is_empty() && Files::default().is_directory(&format!("/{top}"));
-        entered.or_else(|| (!is_own).then(|| format!("..{directory}")))
+        let belongs_to_machine =
+            !top.is_empty() && Files::default().is_directory(&format!("/{top}"));
+        (!belongs_to_machine).then(|| format!("..{directory}"))
     }
+}
+
+/// The files that a program reads, as its arguments name them.
+fn read_by_call(call: Call, client: &HostShells) -> Vec<String> {
+    if let Some(AttendedCommand::Compose(Ok(command))) = AttendedCommand::of(&call) {
+        return compose::files_for(&command);
+    }
+    if let [program, arguments @ .., _target] = call.words.as_slice()
+        && program == "scp"
+    {
+        return local_scp_sources(arguments);
+    }
+    ParsedCall::of(call).files(client)
+}
+
+/// The local files among the arguments of `scp` before its target.
+fn local_scp_sources(arguments: &[String]) -> Vec<String> {
+    let mut sources = Vec::new();
+    // The word after an option is its value. That of `-i` is a key, which has to stay on the disk.
+    let mut is_option_value = false;
+    for word in arguments {
+        let is_option = word.starts_with('-');
+        let is_remote = word.contains(':');
+        if !is_option && !is_option_value && !is_remote {
+            sources.push(word.clone());
+        }
+        is_option_value = is_option && word != "-r";
+    }
+    sources
 }
 
 /// A name in a folder, without `.` and with `..` only at the start (Go's `filepath.Join`).
@@ -157,11 +196,14 @@ fn joined(folder: &str, name: &str) -> String {
     if folder.starts_with('/') {
         return absolute(folder, name);
     }
+
     let mut parts: Vec<&str> = Vec::new();
     for part in folder.split('/').chain(name.split('/')) {
         match part {
             "" | "." => {}
-            ".." if parts.last().is_some_and(|last| *last != "..") => drop(parts.pop()),
+            ".." if parts.last().is_some_and(|last| *last != "..") => {
+                parts.pop();
+            }
             part => parts.push(part),
         }
     }
@@ -173,30 +215,33 @@ fn joined(folder: &str, name: &str) -> String {
 
 /// The files that a docker command reads.
 pub(super) fn of_command(command: &DockerCommand, client: &HostShells) -> Vec<String> {
-    let files = match command {
-        DockerCommand::Stack(StackCommand::Deploy(deploy)) => deploy.files.clone(),
-        DockerCommand::Stack(StackCommand::Config(print)) => print.files.clone(),
-        DockerCommand::Service(ServiceCommand::Create(create)) => return create.env_files.clone(),
+    match command {
+        DockerCommand::Stack(StackCommand::Deploy(deploy)) => of_stack(&deploy.files, client),
+        DockerCommand::Stack(StackCommand::Config(config)) => of_stack(&config.files, client),
+        DockerCommand::Service(ServiceCommand::Create(create)) => create.env_files.clone(),
         DockerCommand::Container(
             ContainerCommand::Create(create) | ContainerCommand::Run(create),
-        ) => {
-            return create.env_files.clone();
-        }
+        ) => create.env_files.clone(),
         DockerCommand::Config(DataCommand::Create(data))
-        | DockerCommand::Secret(DataCommand::Create(data)) => {
-            return data.file.iter().cloned().collect();
-        }
-        DockerCommand::Container(ContainerCommand::Exec(exec)) => return exec.env_files.clone(),
+        | DockerCommand::Secret(DataCommand::Create(data)) => data.file.iter().cloned().collect(),
+        DockerCommand::Container(ContainerCommand::Exec(exec)) => exec.env_files.clone(),
         DockerCommand::Container(ContainerCommand::Cp(copy)) if !copy.source.contains(':') => {
-            return vec![copy.source.clone()];
+            vec![copy.source.clone()]
         }
-        _ => return Vec::new(),
+        _ => Vec::new(),
+    }
+}
+
+/// Stack files and the files that they refer to, which are relative to the first stack file.
+fn of_stack(stack_files: &[String], client: &HostShells) -> Vec<String> {
+    let folder = match stack_files.first().and_then(|file| file.rsplit_once('/')) {
+        Some((folder, _)) => format!("{folder}/."),
+        None => ".".to_owned(),
     };
-    let first = files.first().map_or("", String::as_str);
-    let folder = format!("{}.", &first[..first.rfind('/').map_or(0, |at| at + 1)]);
-    let further = compose::referred_files(client, &files).into_values();
-    let further: Vec<String> = further.map(|name| joined(&folder, &name)).collect();
-    files.into_iter().chain(further).collect()
+    let referred = compose::referred_files(client, stack_files)
+        .into_values()
+        .map(|name| joined(&folder, &name));
+    stack_files.iter().cloned().chain(referred).collect()
 }
 
 #[cfg(test)]

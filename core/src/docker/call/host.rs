@@ -55,7 +55,7 @@ impl EngineHandle {
         }
     }
 
-    /// What it knows about its swarm without a manager.
+    /// What the engine knows about its swarm without a manager.
     fn swarm(&self, context: &Context) -> Option<SwarmInfo> {
         (self.node != NO_NODE).then(|| SwarmInfo {
             state: self.state,
@@ -85,10 +85,11 @@ pub fn run_at_engine(swarm: &mut Swarm, engine: &EngineHandle, call: &ParsedCall
         }
         (_, Some(request)) if swarm.kernel.store.node(engine.node).is_none() => {
             let state = engine.swarm(&swarm.kernel);
-            let known = server::ask_outside(request, &engine.description, state);
-            call.answer_or_refuse(
-                known.map_or_else(|| server::ask(swarm, engine.node, request), Ok),
-            )
+            let answer = match server::ask_outside(request, &engine.description, state) {
+                Some(response) => Ok(response),
+                None => server::ask(swarm, engine.node, request),
+            };
+            call.answer_or_refuse(answer)
         }
         _ => call.run(swarm, engine.node),
     }

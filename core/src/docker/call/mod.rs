@@ -31,9 +31,9 @@ pub enum ParsedCall {
     Docker(Arc<DockerCommand>, Arc<shell::Call>),
     /// A request to the Engine API.
     Request(Arc<Request>),
-    /// Such a request, and whether the headers of the response are printed.
+    /// A request to the Engine API, and whether the headers of the response are printed.
     Curl(Arc<Request>, bool),
-    /// `curl` with such a request.
+    /// `curl` with a request to the Engine API.
     SocketCurl(Arc<SocketCurl>),
     /// An error that docker or curl report before they send anything.
     Refused(Arc<CommandOutput>),
@@ -67,7 +67,7 @@ impl ParsedCall {
         }
     }
 
-    /// What it needs from the managers.
+    /// What the call needs from the managers.
     pub fn needs(&self) -> Needs {
         match self {
             Self::Docker(command, _) => needs::of_command(command),
@@ -77,7 +77,7 @@ impl ParsedCall {
         }
     }
 
-    /// The files that it reads on the client's side.
+    /// The files that the call reads on the client's side.
     pub fn files(&self, client: &HostShells) -> Vec<String> {
         match self {
             Self::Docker(command, _) => files::of_command(command, client),
@@ -85,7 +85,7 @@ impl ParsedCall {
         }
     }
 
-    /// The files among them that the machine with this hostname does not have.
+    /// The files that the call reads and that the machine with this hostname does not have.
     pub fn missing_files(&self, client: &HostShells, hostname: &str) -> Vec<String> {
         let mut client = client.clone();
         if let Self::Docker(_, program) = self {
@@ -121,16 +121,14 @@ impl ParsedCall {
         }
     }
 
-    /// Runs it at a node.
+    /// Runs the call at a node.
     pub fn run(&self, swarm: &mut Swarm, at: NodeId) -> Execution {
-        if let Some(machine) = swarm
-            .kernel
-            .store
-            .node(at)
-            .and_then(|node| node.description.clone())
+        if let Some(node) = swarm.kernel.store.node(at)
+            && let Some(machine) = &node.description
         {
-            swarm.kernel.hosts.current = machine;
+            swarm.kernel.hosts.current = Arc::clone(machine);
         }
+
         match self {
             Self::Docker(command, program) => {
                 if let Some(node) = swarm.kernel.store.node(at) {
@@ -149,16 +147,16 @@ impl ParsedCall {
 
     /// The result if the managers cannot answer.
     pub fn unavailable(&self, swarm: &Swarm, at: NodeId, error: ControlError) -> Execution {
+        if let Some(request) = self.request()
+            && RequestTarget::read(&request.target).path() == ["info"]
+        {
+            let info = engine::leaderless_api_info(swarm, at, &error);
+            return self.answer(Response::json(200, &info));
+        }
+
         match self {
             Self::Docker(command, _) if let DockerCommand::Info(format) = &**command => {
                 engine::leaderless_info(swarm, at, format, &error).into()
-            }
-            _ if self
-                .request()
-                .is_some_and(|it| RequestTarget::read(&it.target).path() == ["info"]) =>
-            {
-                let info = engine::leaderless_api_info(swarm, at, &error);
-                self.answer(Response::json(200, &info))
             }
             Self::Docker(command, _) => needs::unavailable_to(command, error).into(),
             Self::Request(_) | Self::Curl(..) | Self::SocketCurl(_) => {

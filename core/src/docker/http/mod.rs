@@ -72,12 +72,12 @@ impl Request {
         }
     }
 
-    /// Whether it is read-only.
+    /// Whether the request is read-only.
     pub fn is_read_only(&self) -> bool {
         matches!(self.method.as_str(), "GET" | "HEAD")
     }
 
-    /// The `curl` command that sends it, for scenario files.
+    /// The `curl` command that sends the request, for scenario files.
     pub fn to_line(&self) -> String {
         let mut line = format!("curl -si --unix-socket {SOCKET}");
         match self.method.as_str() {
@@ -87,23 +87,28 @@ impl Request {
                 let _ = write!(line, " -X {}", quoted(method));
             }
         }
+
         if !self.body.is_empty() {
-            let data = if self.body.starts_with('@') {
+            // To `-d`, a leading `@` means a file.
+            let data_flag = if self.body.starts_with('@') {
                 "--data-raw"
             } else {
                 "-d"
             };
             let _ = write!(
                 line,
-                " -H 'Content-Type: {}' {data} {}",
+                " -H 'Content-Type: {}' {data_flag} {}",
                 self.content_type,
                 quoted(&self.body)
             );
         }
+
         if let Some(login) = self.login {
-            let value = to_base64(if login { ANY_LOGIN } else { "{}" }.as_bytes());
+            let auth_config = if login { ANY_LOGIN } else { "{}" };
+            let value = to_base64(auth_config.as_bytes());
             let _ = write!(line, " -H 'X-Registry-Auth: {value}'");
         }
+
         let address = format!("http://localhost{}", self.target);
         let _ = write!(line, " {}", quoted(&address));
         line
@@ -149,6 +154,7 @@ impl Response {
             503 => "Service Unavailable",
             _ => "Internal Server Error",
         };
+
         let mut text = format!(
             "HTTP/1.1 {} {reason}\r\nContent-Type: {}\r\n",
             self.status, self.content_type

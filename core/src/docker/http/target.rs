@@ -19,9 +19,9 @@ impl RequestTarget {
         let decoded = |part| percent_decode_str(part).decode_utf8_lossy().into_owned();
         let mut path: Vec<String> = parts.map(decoded).collect();
         let is_version = |part: &String| part.starts_with('v') && part.contains('.');
-        let version = path.first().is_some_and(is_version);
+        let has_version = path.first().is_some_and(is_version);
         Self {
-            version: version.then(|| path.remove(0)),
+            version: has_version.then(|| path.remove(0)),
             path,
             query: form_urlencoded::parse(query.as_bytes())
                 .into_owned()
@@ -36,9 +36,8 @@ impl RequestTarget {
 
     /// The value of a query parameter; empty if it is missing.
     pub fn value(&self, name: &str) -> &str {
-        let mut query = self.query.iter();
-        let found = query.find(|(key, _)| key == name);
-        found.map_or("", |(_, value)| value)
+        let parameter = self.query.iter().find(|(key, _)| key == name);
+        parameter.map_or("", |(_, value)| value)
     }
 
     /// Whether a query parameter is true.
