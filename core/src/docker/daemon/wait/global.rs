@@ -5,7 +5,8 @@
 //! has an up-to-date task.
 
 use super::{
-    BAR_COUNT_MAX, is_known, is_node_up, lowest, runs, service_key, service_row, up_to_date_tasks,
+    BAR_COUNT_MAX, has_known_states, is_node_up, one_task_per, runs, service_key, service_row,
+    up_to_date_tasks,
 };
 use crate::docker::cli::print::{ProgressMessage, Screen, short_id};
 use crate::state::context::Context;
@@ -28,10 +29,10 @@ impl GlobalProgress {
         screen: &mut Screen,
         rolling_back: bool,
     ) -> bool {
-        let tasks = up_to_date_tasks(context, service)
-            .filter(|task| is_known(task.status.state) && is_known(task.desired_state));
-        let chosen = lowest(tasks, |task| task.node_id, service_key);
-        let wanted = chosen.len() as u64;
+        let tasks = up_to_date_tasks(context, service).filter(|task| has_known_states(task));
+        let by_node = one_task_per(tasks, |task| task.node_id, service_key);
+        let wanted = by_node.len() as u64;
+
         if !self.has_begun {
             if wanted == 0 {
                 screen.show(ProgressMessage::waiting_for_tasks());
@@ -40,16 +41,20 @@ impl GlobalProgress {
             self.has_begun = true;
             screen.show(ProgressMessage::overall(0, wanted, rolling_back));
         }
-        self.is_done &= chosen
+
+        self.is_done &= by_node
             .values()
             .all(|task| task.status.state == TaskState::Running);
         let mut running = 0;
-        for (node, task) in &chosen {
+        for (node, task) in &by_node {
             // Tasks without a node, or on a node that is down, do not count as running.
-            let Some(node) = node.filter(|_| is_node_up(context, task)) else {
-                continue;
+            let node = match *node {
+                Some(node) if is_node_up(context, task) => node,
+                _ => continue,
             };
-            running += u64::from(runs(task));
+            if runs(task) {
+                running += 1;
+            }
             if self.is_done || wanted > BAR_COUNT_MAX {
                 continue;
             }
@@ -58,6 +63,7 @@ impl GlobalProgress {
                 screen.show(message);
             }
         }
+
         if !self.is_done {
             screen.show(ProgressMessage::overall(running, wanted, rolling_back));
             self.is_done = running == wanted;

@@ -72,7 +72,8 @@ impl Removal {
 
     fn begin(&mut self, swarm: &mut Swarm) {
         let stacks = std::slice::from_ref(&self.stack);
-        let printed = match stack::rm(&mut swarm.kernel, self.at, stacks, false) {
+        let detach = false;
+        let printed = match stack::rm(&mut swarm.kernel, self.at, stacks, detach) {
             Execution::Then(printed, next) => {
                 swarm.settle();
                 let (printed, waits) = go_on(&mut swarm.kernel, self.at, printed, &next);

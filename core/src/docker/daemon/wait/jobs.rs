@@ -4,7 +4,7 @@
 //! replicated job, only tasks of the iteration that was seen first count. A job is not monitored
 //! after it is complete.
 
-use super::{BAR_COUNT_MAX, is_known, lowest, up_to_date_tasks};
+use super::{BAR_COUNT_MAX, has_known_states, one_task_per, show_empty_rows, up_to_date_tasks};
 use crate::base::collections::{BTreeSet, CollectTree as _};
 use crate::base::ids::NodeId;
 use crate::docker::cli::print::{ProgressMessage, Screen};
@@ -28,8 +28,8 @@ fn row(label: &str, task: &Task) -> ProgressMessage {
     }
 }
 
-fn done_count(chosen: impl Iterator<Item = TaskState>) -> u64 {
-    chosen.filter(|&state| state == TaskState::Complete).count() as u64
+fn done_count(states: impl Iterator<Item = TaskState>) -> u64 {
+    states.filter(|&state| state == TaskState::Complete).count() as u64
 }
 
 impl JobProgress {
@@ -40,80 +40,85 @@ impl JobProgress {
         service: &Service,
         screen: &mut Screen,
     ) -> bool {
-        let current = service.job_status.map(|status| status.iteration);
+        let current = service
+            .job_status
+            .map(|status| status.iteration)
+            .unwrap_or_default();
         let is_first = self.iteration.is_none();
-        let iteration = *self
-            .iteration
-            .get_or_insert_with(|| current.unwrap_or_default());
+        let first_seen = *self.iteration.get_or_insert(current);
         let up_to_date: Vec<&Task> = up_to_date_tasks(context, service).collect();
         let of_iteration = |iteration: JobIteration| {
             let tasks = up_to_date.iter().copied();
             tasks.filter(move |task| task.job_iteration == Some(iteration))
         };
-        match service.spec.mode {
-            ServiceMode::ReplicatedJob {
-                max_concurrent,
-                total_completions,
-            } => {
-                let (at_once, wanted) = (max_concurrent, total_completions);
-                if is_first {
-                    begin_replicated(screen, at_once, wanted);
-                }
-                show_replicated(of_iteration(iteration), screen, at_once, wanted)
+
+        if let ServiceMode::ReplicatedJob {
+            max_concurrent,
+            total_completions,
+        } = service.spec.mode
+        {
+            if is_first {
+                begin_replicated(screen, max_concurrent, total_completions);
             }
-            _ => {
-                if self.nodes.is_none() {
-                    let is_up = |state| state != NodeState::Down;
-                    let mut nodes = context.store.nodes();
-                    if up_to_date.is_empty() && nodes.any(|node| is_up(node.status.state)) {
-                        screen.show(ProgressMessage::waiting_for_job());
-                        return false;
-                    }
-                }
-                let tasks = of_iteration(current.unwrap_or_default());
-                let nodes = self.nodes.get_or_insert_with(|| {
-                    let tasks = of_iteration(current.unwrap_or_default());
-                    tasks.filter_map(|task| task.node_id).collect_tree()
-                });
-                show_global(context, tasks, nodes, screen)
-            }
+            let tasks = of_iteration(first_seen);
+            return show_replicated(tasks, screen, max_concurrent, total_completions);
         }
+
+        // The first tasks of a global job tell the client on which nodes it runs.
+        if self.nodes.is_none() && up_to_date.is_empty() && is_any_node_up(context) {
+            screen.show(ProgressMessage::waiting_for_job());
+            return false;
+        }
+        let nodes = self.nodes.get_or_insert_with(|| {
+            of_iteration(current)
+                .filter_map(|task| task.node_id)
+                .collect_tree()
+        });
+        show_global(context, of_iteration(current), nodes, screen)
     }
 }
 
+fn is_any_node_up(context: &Context) -> bool {
+    context
+        .store
+        .nodes()
+        .any(|node| node.status.state != NodeState::Down)
+}
+
 /// Shows all rows once, so that they keep their order.
-fn begin_replicated(screen: &mut Screen, at_once: u64, wanted: u64) {
+fn begin_replicated(screen: &mut Screen, max_concurrent: u64, wanted: u64) {
     screen.show(ProgressMessage::job(0, wanted));
-    screen.show(ProgressMessage::job_active(0, at_once.min(wanted), at_once));
-    if wanted <= BAR_COUNT_MAX {
-        for number in 1..=wanted {
-            screen.show(ProgressMessage::empty_row(&format!("{number}/{wanted}")));
-        }
-    }
+    screen.show(ProgressMessage::job_active(
+        0,
+        max_concurrent.min(wanted),
+        max_concurrent,
+    ));
+    show_empty_rows(screen, wanted);
 }
 
 /// Shows a replicated job. Returns whether it has all its completions.
 fn show_replicated<'t>(
     tasks: impl Iterator<Item = &'t Task>,
     screen: &mut Screen,
-    at_once: u64,
+    max_concurrent: u64,
     wanted: u64,
 ) -> bool {
-    let known = tasks.filter(|task| is_known(task.status.state) && is_known(task.desired_state));
-    let chosen = lowest(known, |task| task.slot, |task| task.status.state);
+    let tasks = tasks.filter(|task| has_known_states(task));
+    let by_slot = one_task_per(tasks, |task| task.slot, |task| task.status.state);
     if wanted <= BAR_COUNT_MAX {
-        for (slot, task) in &chosen {
+        for (slot, task) in &by_slot {
             screen.show(row(&format!("{}/{wanted}", slot + 1), task));
         }
     }
-    let active = chosen
+
+    let active = by_slot
         .values()
         .filter(|task| task.status.state < TaskState::Complete)
         .count() as u64;
-    let done = done_count(chosen.values().map(|task| task.status.state));
+    let done = done_count(by_slot.values().map(|task| task.status.state));
     screen.show(ProgressMessage::job(done, wanted));
-    let desired = wanted.saturating_sub(done).min(at_once);
-    screen.show(ProgressMessage::job_active(active, desired, at_once));
+    let desired = wanted.saturating_sub(done).min(max_concurrent);
+    screen.show(ProgressMessage::job_active(active, desired, max_concurrent));
     done == wanted
 }
 
@@ -125,12 +130,13 @@ fn show_global<'t>(
     screen: &mut Screen,
 ) -> bool {
     let tasks = tasks.filter(|task| task.node_id.is_some_and(|node| nodes.contains(&node)));
-    let chosen = lowest(tasks, |task| task.node_id, |task| task.status.state);
+    let by_node = one_task_per(tasks, |task| task.node_id, |task| task.status.state);
     let wanted = nodes.len() as u64;
-    let done = done_count(chosen.values().map(|task| task.status.state));
+    let done = done_count(by_node.values().map(|task| task.status.state));
+
     screen.show(ProgressMessage::job(done, wanted));
     if wanted <= BAR_COUNT_MAX {
-        for (node, task) in &chosen {
+        for (node, task) in &by_node {
             let label = node.map_or_else(String::new, |node| context.ids.text(node));
             screen.show(row(&label, task));
         }

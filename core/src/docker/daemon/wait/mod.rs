@@ -109,7 +109,7 @@ impl Wait {
         Self(WaitKind::Convergence(Box::new(convergence)))
     }
 
-    /// The same, with errors that start with the service, for commands that wait for several.
+    /// Starts the errors of this wait with its service, for commands that wait for several.
     #[must_use]
     pub fn naming_its_service(mut self) -> Self {
         if let WaitKind::Convergence(wait) = &mut self.0 {
@@ -192,7 +192,7 @@ impl Wait {
         Self::pause(until, CommandOutput::default())
     }
 
-    /// The same for the next round of a `watch`, which keeps no run going.
+    /// Sleeps until the next round of a `watch`, which keeps no run going.
     pub fn next_round(until: SimTime) -> Self {
         Self(WaitKind::Pause(Box::new(Delay {
             until: Some(until),
@@ -202,7 +202,7 @@ impl Wait {
         })))
     }
 
-    /// Whether it is that.
+    /// Whether this is the pause between two rounds of a `watch`.
     pub(crate) fn is_next_round(&self) -> bool {
         matches!(&self.0, WaitKind::Pause(pause) if pause.in_background)
     }
@@ -264,7 +264,7 @@ impl Wait {
         }
     }
 
-    /// The same at a given time, with the seconds that the client counts down.
+    /// The progress at a given time, with the seconds that the client counts down.
     pub fn text_at(&self, columns: u16, now: SimTime) -> String {
         match &self.0 {
             WaitKind::Convergence(wait) => wait.at(now).text(columns),
@@ -333,7 +333,7 @@ impl Wait {
         matches!(self.0, WaitKind::Ping(_))
     }
 
-    /// Polls.
+    /// Looks at the swarm, and says whether the wait is over or when to look again.
     pub fn poll(&mut self, swarm: &mut Swarm) -> WaitStep {
         match &mut self.0 {
             WaitKind::Fetch(program) => program.poll(swarm),
@@ -400,7 +400,7 @@ impl Convergence {
     }
 
     fn poll(&mut self, context: &Context) -> WaitStep {
-        match self.look(context) {
+        match self.poll_service(context) {
             WaitStep::Failed(error) if self.names_service => {
                 WaitStep::Failed(format!("{}: {error}", self.reference))
             }
@@ -408,7 +408,9 @@ impl Convergence {
         }
     }
 
-    fn look(&mut self, context: &Context) -> WaitStep {
+    /// One round of the client's loop. It ends once the service has stayed converged for the whole
+    /// monitoring period.
+    fn poll_service(&mut self, context: &Context) -> WaitStep {
         let Some(service) = context.store.service(self.service) else {
             return WaitStep::Failed(format!(
                 "Error response from daemon: service {} not found",
@@ -424,8 +426,8 @@ impl Convergence {
         {
             return end;
         }
-        let was_converged = self.converged_at;
-        if let Some(converged_at) = was_converged
+
+        if let Some(converged_at) = self.converged_at
             && context.now.since(converged_at) >= monitor_ns
         {
             self.screen
@@ -435,19 +437,23 @@ impl Convergence {
             }
             return WaitStep::Done;
         }
-        if !self.show_progress(context, service) {
-            self.converged_at = None;
+
+        let is_converged = self.show_progress(context, service);
+        if !is_converged {
+            let was_converged = self.converged_at.take().is_some();
             self.watched_until = None;
-            if was_converged.is_some() {
+            if was_converged {
                 self.screen.show(ProgressMessage::detected_failure());
             }
             return WaitStep::Again(None);
         }
+
         // A job that is done stays done.
         if service.spec.mode.is_job() {
             self.screen.show(ProgressMessage::job_complete());
             return WaitStep::Done;
         }
+
         let converged_at = *self.converged_at.get_or_insert(context.now);
         let over_at = converged_at + monitor_ns;
         self.watched_until = Some(over_at);
@@ -502,6 +508,7 @@ impl Convergence {
                     ServiceProgress::Job(JobProgress::default())
                 }
             });
+
         match progress {
             ServiceProgress::Replicated(progress) => {
                 progress.update(context, service, screen, self.is_rolling_back)
@@ -526,13 +533,23 @@ fn up_to_date_tasks<'k>(
         .filter(|task| !is_task_dirty(&context.store, &context.ids, service, task))
 }
 
-/// Whether the client knows the state.
-fn is_known(state: TaskState) -> bool {
-    !matches!(state, TaskState::Remove | TaskState::Orphaned)
+/// Whether the client knows the state and the desired state of a task.
+fn has_known_states(task: &Task) -> bool {
+    let is_known = |state| !matches!(state, TaskState::Remove | TaskState::Orphaned);
+    is_known(task.status.state) && is_known(task.desired_state)
+}
+
+/// Shows the numbered rows of all tasks once, so that they keep their order.
+fn show_empty_rows(screen: &mut Screen, wanted: u64) {
+    if wanted <= BAR_COUNT_MAX {
+        for number in 1..=wanted {
+            screen.show(ProgressMessage::empty_row(&format!("{number}/{wanted}")));
+        }
+    }
 }
 
 /// One task for each slot or node: the one with the lowest key.
-fn lowest<'t, P: Ord, K: Ord>(
+fn one_task_per<'t, P: Ord, K: Ord>(
     tasks: impl Iterator<Item = &'t Task>,
     place: impl Fn(&Task) -> P,
     key: impl Fn(&Task) -> K,
@@ -554,8 +571,9 @@ fn service_key(task: &Task) -> (TaskState, TaskState) {
 
 /// Whether the client counts the node of a task as up. A task without a node passes.
 fn is_node_up(context: &Context, task: &Task) -> bool {
-    let node = task.node_id.map(|node| context.store.node(node));
-    node.is_none_or(|node| node.is_some_and(|node| node.status.state != NodeState::Down))
+    let Some(id) = task.node_id else { return true };
+    let node = context.store.node(id);
+    node.is_some_and(|node| node.status.state != NodeState::Down)
 }
 
 /// Whether a task counts as running.

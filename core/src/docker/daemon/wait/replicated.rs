@@ -4,7 +4,8 @@
 //! numbers new slots in the random order of a Go map; here they are sorted.
 
 use super::{
-    BAR_COUNT_MAX, is_known, is_node_up, lowest, runs, service_key, service_row, up_to_date_tasks,
+    BAR_COUNT_MAX, has_known_states, is_node_up, one_task_per, runs, service_key, service_row,
+    show_empty_rows, up_to_date_tasks,
 };
 use crate::docker::cli::print::{ProgressMessage, Screen};
 use crate::state::context::Context;
@@ -36,25 +37,17 @@ impl ReplicatedProgress {
         if !self.has_begun {
             self.has_begun = true;
             screen.show(ProgressMessage::overall(0, wanted, rolling_back));
-            if wanted <= BAR_COUNT_MAX {
-                for number in 1..=wanted {
-                    screen.show(ProgressMessage::empty_row(&format!("{number}/{wanted}")));
-                }
-            }
+            show_empty_rows(screen, wanted);
         }
-        let tasks = up_to_date_tasks(context, service).filter(|task| {
-            is_known(task.status.state) && is_known(task.desired_state) && is_node_up(context, task)
-        });
-        let chosen = lowest(tasks, |task| task.slot, service_key);
-        self.is_done &= chosen
+
+        let tasks = up_to_date_tasks(context, service)
+            .filter(|task| has_known_states(task) && is_node_up(context, task));
+        let by_slot = one_task_per(tasks, |task| task.slot, service_key);
+        self.is_done &= by_slot
             .values()
             .all(|task| task.status.state == TaskState::Running);
-        for (slot, task) in &chosen {
-            let known = self.slots.iter().position(|known| known == slot);
-            let row = known.unwrap_or_else(|| {
-                self.slots.push(*slot);
-                self.slots.len() - 1
-            }) as u64;
+        for (slot, task) in &by_slot {
+            let row = self.row_of(*slot) as u64;
             if self.is_done || wanted > BAR_COUNT_MAX || row >= wanted {
                 continue;
             }
@@ -63,11 +56,21 @@ impl ReplicatedProgress {
                 screen.show(message);
             }
         }
-        let running = chosen.values().filter(|task| runs(task)).count() as u64;
+
+        let running = by_slot.values().filter(|task| runs(task)).count() as u64;
         if !self.is_done {
             screen.show(ProgressMessage::overall(running, wanted, rolling_back));
             self.is_done = running == wanted;
         }
         running == wanted
+    }
+
+    /// The index of a slot's row. A new slot gets the next one.
+    fn row_of(&mut self, slot: u64) -> usize {
+        if let Some(row) = self.slots.iter().position(|&other| other == slot) {
+            return row;
+        }
+        self.slots.push(slot);
+        self.slots.len() - 1
     }
 }

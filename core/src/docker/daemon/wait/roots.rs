@@ -53,21 +53,21 @@ impl RootRotation {
         let roots = context.store.cluster().root_ca;
         let digest = ca::root_digest(seed, roots.root);
         let total = context.store.node_count() as u64;
-        let count = |test: &dyn Fn(u32, u32) -> bool| {
-            let nodes = context.store.nodes();
-            let nodes = nodes.filter(|node| {
-                let certificate = node.certificate;
-                test(certificate.issuer, certificate.trusts)
-            });
-            nodes.count() as u64
-        };
-        let signed = count(&|issuer, _| issuer == roots.signing().number);
+
+        // Nodes first get certificates from the new root. Only then do they count as trusting it.
+        let certificates = || context.store.nodes().map(|node| node.certificate);
+        let signed = certificates()
+            .filter(|certificate| certificate.issuer == roots.signing().number)
+            .count() as u64;
         let is_over = signed == total && roots.rotation.is_none();
         let trusting = if is_over {
-            count(&|_, trusts| trusts == roots.root.number)
+            certificates()
+                .filter(|certificate| certificate.trusts == roots.root.number)
+                .count() as u64
         } else {
             0
         };
+
         self.screen
             .show(ProgressMessage::root_digest(&ca::digest_hex(digest)));
         self.screen
@@ -75,6 +75,7 @@ impl RootRotation {
         self.screen
             .show(ProgressMessage::trusted_roots(trusting, total));
         self.root = ca::root_certificate(seed, roots.root);
+
         if is_over && trusting == total {
             self.is_done = true;
             self.is_printed = true;
