@@ -23,6 +23,7 @@ pub(super) fn cp(
     if source == "-" || target == "-" {
         return CommandOutput::not_simulated("docker cp with a tar stream is not simulated");
     }
+
     let copied = match (in_container(source), in_container(target)) {
         (None, Some((name, path))) => copy_into(swarm, at, source, name, path),
         (Some((name, path)), None) => copy_from(swarm, at, name, path, target),
@@ -53,18 +54,21 @@ fn copy_into(
     path: &str,
 ) -> Result<(), CommandOutput> {
     container::find(swarm, at, name)?;
+
     let client = &swarm.kernel.client;
-    let full = client.path(source);
-    let tree = client.files().tree(&full);
+    let source_path = client.path(source);
+    let tree = client.files().tree(&source_path);
     if tree.is_empty() {
-        return Err(
-            CommandOutput::refused(format!("lstat {full}: no such file or directory")).as_mistake(),
-        );
+        return Err(CommandOutput::refused(format!(
+            "lstat {source_path}: no such file or directory"
+        ))
+        .as_mistake());
     }
+
     write_tree(swarm, at, name, [source, path], tree)
 }
 
-/// Writes a tree into a container.
+/// Writes a tree that was read from `source` to a path in a container.
 pub(crate) fn write_tree(
     swarm: &mut Swarm,
     at: NodeId,
@@ -74,7 +78,7 @@ pub(crate) fn write_tree(
 ) -> Result<(), CommandOutput> {
     let task = container::find(swarm, at, name)?.task;
     let mut files = container_files(swarm, task);
-    unpack(tree, [source, path], absolute("/", path), &mut files)?;
+    unpack(tree, source, path, absolute("/", path), &mut files)?;
     set_container_files(swarm, task, &files).map_err(|why| why.after(FROM_DAEMON).into())
 }
 
@@ -85,8 +89,8 @@ pub(crate) fn read_tree(
     name: &str,
     path: &str,
 ) -> Result<FileTree, Refusal> {
-    let tree =
-        container_files(swarm, container::find(swarm, at, name)?.task).tree(&absolute("/", path));
+    let task = container::find(swarm, at, name)?.task;
+    let tree = container_files(swarm, task).tree(&absolute("/", path));
     if tree.is_empty() {
         return Err(Refusal::not_found(format!(
             "Could not find the file {path} in container {name}"
@@ -103,9 +107,10 @@ fn copy_from(
     target: &str,
 ) -> Result<(), CommandOutput> {
     let tree = read_tree(swarm, at, name, path)?;
+
     let client = &mut swarm.kernel.client;
     let mut files = client.files().clone();
-    unpack(tree, [path, target], client.path(target), &mut files)?;
+    unpack(tree, path, target, client.path(target), &mut files)?;
     check_writes(client.files(), &files).map_err(CommandOutput::not_simulated)?;
     client.set_files(files);
     Ok(())
@@ -113,42 +118,51 @@ fn copy_from(
 
 /// Writes a tree to `root`, or into it if that is a directory. `source` and `target` are as typed.
 fn unpack(
-    tree: Vec<(String, Arc<str>)>,
-    [source, target]: [&str; 2],
+    tree: FileTree,
+    source: &str,
+    target: &str,
     mut root: String,
     files: &mut Files,
 ) -> Result<(), CommandOutput> {
     let is_file = tree.iter().all(|(path, _)| path.is_empty());
-    // The name of `DIRECTORY/.` is a dot, so only its contents are copied.
-    let name = source
-        .trim_end_matches('/')
-        .rsplit('/')
-        .next()
-        .filter(|name| *name != "..");
-    if files.read(&root).is_some() && (!is_file || target.ends_with('/')) {
-        return Err(CommandOutput::refused(if is_file {
-            "not a directory"
-        } else {
-            "cannot copy directory"
-        }));
-    } else if files.is_directory(&root) || is_file && target.ends_with('/') {
+    let must_be_directory = target.ends_with('/');
+    let root_is_file = files.read(&root).is_some();
+    if root_is_file && !is_file {
+        return Err(CommandOutput::refused("cannot copy directory"));
+    }
+    if root_is_file && must_be_directory {
+        return Err(CommandOutput::refused("not a directory"));
+    }
+
+    if files.is_directory(&root) || (is_file && must_be_directory) {
+        // The name of `DIRECTORY/.` is a dot, so only its contents are copied.
+        let name = source
+            .trim_end_matches('/')
+            .rsplit('/')
+            .next()
+            .filter(|name| *name != "..");
         root = absolute(&root, name.unwrap_or_default());
     }
-    for (path, content) in tree {
-        let path = format!("{}{path}", root.trim_end_matches('/'));
-        let (there, new) = match path.strip_suffix('/') {
-            Some("") => continue,
-            Some(directory) if files.read(directory).is_some() => ("non-directory", "directory"),
-            None if files.is_directory(&path) => ("directory", "non-directory"),
-            _ => {
-                files.write(path, content);
-                continue;
-            }
-        };
-        let path = path.trim_end_matches('/');
-        return Err(CommandOutput::refused_by_daemon(format!(
-            "cannot overwrite {there} {path:?} with {new} {root:?}"
-        )));
+
+    for (relative_path, content) in tree {
+        let path = format!("{}{relative_path}", root.trim_end_matches('/'));
+        if path != "/" {
+            check_overwrite(files, &path, &root)?;
+            files.write(path, content);
+        }
     }
     Ok(())
+}
+
+/// Refuses to replace a file with a directory, whose path ends with a slash, or the reverse.
+fn check_overwrite(files: &Files, path: &str, root: &str) -> Result<(), CommandOutput> {
+    let (old_kind, new_kind) = match path.strip_suffix('/') {
+        Some(directory) if files.read(directory).is_some() => ("non-directory", "directory"),
+        None if files.is_directory(path) => ("directory", "non-directory"),
+        _ => return Ok(()),
+    };
+    let path = path.trim_end_matches('/');
+    Err(CommandOutput::refused_by_daemon(format!(
+        "cannot overwrite {old_kind} {path:?} with {new_kind} {root:?}"
+    )))
 }

@@ -5,7 +5,7 @@
 use std::sync::Arc;
 
 use super::inspect::{finish, look_up};
-use super::{find, join};
+use super::{filter, find, join};
 use crate::docker::cli::CommandOutput;
 use crate::docker::cli::data_object::{DataCommand, DataCreate};
 use crate::docker::cli::print::{self, DataPretty, DataRow, InspectFormat};
@@ -13,7 +13,7 @@ use crate::docker::cli::values::ListFilter;
 use crate::manager::control::{self, DataObject, Refusal};
 use crate::state::api::{self, to_base64};
 use crate::state::context::Context;
-use crate::state::model::{Annotations, ServiceSpec};
+use crate::state::model::{Annotations, Config, Secret, ServiceSpec};
 
 /// Runs a command of `docker config` or `docker secret`.
 pub(super) fn run<T: DataObject>(context: &mut Context, command: &DataCommand) -> CommandOutput {
@@ -58,25 +58,11 @@ fn create_one<T: DataObject>(context: &mut Context, create: &DataCreate) -> Comm
             "a secret that a driver provides is not simulated yet",
         );
     }
-    let input = context.client.input();
-    let data = match create.file.as_deref() {
-        None | Some("") => return CommandOutput::refused(format!("{} file is required", T::WORD)),
-        Some("-") => match input.filter(|input| !input.is_empty()) {
-            Some(input) => input,
-            // A simulated terminal has no input.
-            None => return CommandOutput::refused("error reading from STDIN: data is empty"),
-        },
-        Some(file) => match context.client.read(file) {
-            Ok(content) if content.is_empty() => {
-                return CommandOutput::refused(format!("error reading from {file}: data is empty"));
-            }
-            Ok(content) => Arc::clone(content),
-            Err(why) => {
-                return CommandOutput::refused(format!("error reading from {file}: {why}"))
-                    .as_mistake();
-            }
-        },
+    let data = match read_data::<T>(context, create.file.as_deref()) {
+        Ok(data) => data,
+        Err(refusal) => return refusal,
     };
+
     let annotations = Annotations {
         name: create.name.clone(),
         labels: create.labels.clone(),
@@ -92,18 +78,47 @@ fn create_one<T: DataObject>(context: &mut Context, create: &DataCreate) -> Comm
     }
 }
 
+/// Reads the data of a new object from a file of the client, or for `-` from standard input.
+fn read_data<T: DataObject>(
+    context: &Context,
+    file: Option<&str>,
+) -> Result<Arc<str>, CommandOutput> {
+    match file {
+        None | Some("") => Err(CommandOutput::refused(format!(
+            "{} file is required",
+            T::WORD
+        ))),
+        Some("-") => match context.client.input() {
+            Some(input) if !input.is_empty() => Ok(input),
+            // A simulated terminal has no input.
+            _ => Err(CommandOutput::refused(
+                "error reading from STDIN: data is empty",
+            )),
+        },
+        Some(file) => match context.client.read(file) {
+            Ok(content) if content.is_empty() => Err(CommandOutput::refused(format!(
+                "error reading from {file}: data is empty"
+            ))),
+            Ok(content) => Ok(Arc::clone(content)),
+            Err(why) => Err(
+                CommandOutput::refused(format!("error reading from {file}: {why}")).as_mistake(),
+            ),
+        },
+    }
+}
+
 fn inspect<T: DataObject>(
     context: &Context,
     names: &[String],
     format: &InspectFormat,
 ) -> CommandOutput {
-    let (found, refusal) = look_up(names, |name| find::data_object::<T>(context, name));
+    let (objects, refusal) = look_up(names, |name| find::data_object::<T>(context, name));
     let printed = if *format == InspectFormat::Pretty {
-        let objects: Vec<_> = found.iter().map(|one| pretty(context, &**one)).collect();
-        Ok(print::data_pretty(&objects))
+        let shown: Vec<_> = objects.iter().map(|it| pretty(context, &**it)).collect();
+        Ok(print::data_pretty(&shown))
     } else {
-        let objects: Vec<_> = found.iter().map(|one| api_data(context, &**one)).collect();
-        print::inspect(&objects, format)
+        let shown: Vec<_> = objects.iter().map(|it| api_data(context, &**it)).collect();
+        print::inspect(&shown, format)
     };
     finish(printed, refusal)
 }
@@ -156,25 +171,15 @@ pub(in crate::docker) fn listed<T: DataObject>(
     context: &Context,
     filters: &[ListFilter],
 ) -> Result<Vec<Arc<T>>, Refusal> {
-    let known = ["id", "name", "names", "label"];
-    if let Some(unknown) = filters.iter().find(|f| !known.contains(&f.key.as_str())) {
-        let message = format!("invalid filter '{}'", unknown.key);
-        return Err(Refusal::invalid(message));
-    }
+    filter::check_keys(filters, &["id", "name", "names", "label"])?;
+
     let passes = |object: &T| {
-        let is = |key: &str| filters.iter().any(|filter| filter.key == key);
-        let any = |key: &str, holds: &dyn Fn(&str) -> bool| {
-            !is(key) || filters.iter().any(|f| f.key == key && holds(&f.value))
-        };
-        let annotations = object.annotations();
-        any("id", &|value| {
-            context.ids.text(object.id()).starts_with(value)
-        }) && any("name", &|value| annotations.name.starts_with(value))
-            && any("names", &|value| annotations.name == value)
-            && filters
-                .iter()
-                .filter(|filter| filter.key == "label")
-                .all(|filter| find::has_label(&annotations.labels, &filter.value))
+        let Annotations { name, labels } = object.annotations();
+        let id = || context.ids.text(object.id());
+        filter::allows(filters, "id", |prefix| id().starts_with(prefix))
+            && filter::allows(filters, "name", |prefix| name.starts_with(prefix))
+            && filter::allows(filters, "names", |full_name| name == full_name)
+            && filter::allows_labels(filters, "label", Some(labels))
     };
     Ok(T::all(&context.store)
         .filter(|object| passes(object))
@@ -185,37 +190,38 @@ pub(in crate::docker) fn listed<T: DataObject>(
 /// Resolves the secrets and configs that a service spec references by name only (docker/cli
 /// `cli/command/service/parse.go`).
 pub(crate) fn look_up_references(context: &Context, spec: &mut ServiceSpec) -> Result<(), Refusal> {
-    reference::<crate::state::model::Secret>(context, spec)?;
-    reference::<crate::state::model::Config>(context, spec)
+    resolve_references::<Secret>(context, spec)?;
+    resolve_references::<Config>(context, spec)
 }
 
-fn reference<T: DataObject>(context: &Context, spec: &mut ServiceSpec) -> Result<(), Refusal> {
+fn resolve_references<T: DataObject>(
+    context: &Context,
+    spec: &mut ServiceSpec,
+) -> Result<(), Refusal> {
     let references = T::references(&spec.task);
     if references.iter().all(|reference| reference.id.is_some()) {
         return Ok(());
     }
+
     let word = T::WORD;
-    let new: Vec<_> = references.iter().filter(|own| own.id.is_none()).collect();
-    for (index, reference) in new.iter().enumerate() {
-        if new[..index]
-            .iter()
-            .any(|other| other.target == reference.target)
-        {
+    let unresolved: Vec<_> = references.iter().filter(|it| it.id.is_none()).collect();
+    for (index, reference) in unresolved.iter().enumerate() {
+        let earlier = &unresolved[..index];
+        if earlier.iter().any(|other| other.target == reference.target) {
             let name = &reference.source;
             return Err(Refusal::by_client(format!(
                 "duplicate {word} target for {name} not allowed"
             )));
         }
     }
+
     let task = Arc::make_mut(&mut spec.task);
     for reference in T::references_mut(&mut task.container.runtime) {
         if reference.id.is_some() {
             continue;
         }
-        let mut objects = T::all(&context.store);
-        let found = objects.find(|object| object.annotations().name == reference.source);
-        let Some(object) = found else {
-            let name = &reference.source;
+        let name = &reference.source;
+        let Some(object) = T::all(&context.store).find(|it| it.annotations().name == *name) else {
             return Err(Refusal::by_client(format!("{word} not found: {name}")));
         };
         reference.id = Some(object.id().into());

@@ -4,9 +4,9 @@
 
 use std::fmt::Write as _;
 
-use super::container::{self, lifecycle, ps};
-use super::find::has_label;
-use super::{image, network, volume};
+use super::container::lifecycle::{self, ContainerRemoval};
+use super::container::{self, ps};
+use super::{filter, image, network, volume};
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
 use crate::docker::cli::CommandOutput;
@@ -20,34 +20,38 @@ use crate::state::model::Labels;
 use crate::swarm::Swarm;
 
 pub(super) fn run(swarm: &mut Swarm, at: NodeId, command: &DiskCommand) -> CommandOutput {
-    let done = match command {
+    let printed = match command {
         DiskCommand::Prune(command) => prune(swarm, at, command),
         DiskCommand::Usage(format) => print::list(&rows(&usage(swarm, at)), format, false),
     };
-    done.map_or_else(|error| error, CommandOutput::printed)
+    printed.map_or_else(|error| error, CommandOutput::printed)
 }
 
 /// What takes up space on the disk of an engine.
 pub(in crate::docker) fn usage(swarm: &Swarm, at: NodeId) -> api::DiskUsage {
     let host = &swarm.kernel.machine(at).hostname;
-    let containers = swarm.containers(at).map(|of| api::ContainerUsage {
-        container: ps::api_summary(swarm, at, &of),
-        size_rw: written_bytes(swarm, of.task),
+    let containers = swarm.containers(at).map(|view| api::ContainerUsage {
+        container: ps::api_summary(swarm, at, &view),
+        size_rw: written_bytes(swarm, view.task),
     });
-    let volumes = swarm.kernel.volumes.get(host).into_iter().flatten();
-    let volumes = volumes.map(|(name, it)| api::VolumeUsage {
-        volume: api::Volume::of_node(name, it),
+
+    let local_volumes = swarm.kernel.volumes.get(host).into_iter().flatten();
+    let volumes = local_volumes.map(|(name, local_volume)| api::VolumeUsage {
+        volume: api::Volume::of_node(name, local_volume),
         usage_data: api::UsageData {
             ref_count: volume::users(swarm, at, name).len(),
             size: volume_bytes(swarm, host, name),
         },
     });
+
     let mut images = image::listed(&swarm.kernel, host, &[]).unwrap_or_default();
     for summary in &mut images {
-        let users = image::find(&swarm.kernel, host, &summary.id)
+        let user_count = image::find(&swarm.kernel, host, &summary.id)
             .map_or(0, |it| image::users(swarm, at, &it).len());
-        (summary.containers, summary.shared_size) = (i64::try_from(users).unwrap_or(i64::MAX), 0);
+        summary.containers = i64::try_from(user_count).unwrap_or(i64::MAX);
+        summary.shared_size = 0;
     }
+
     api::DiskUsage {
         layers_size: images.iter().map(|it| it.size).fold(0, u64::saturating_add),
         images,
@@ -57,140 +61,140 @@ pub(in crate::docker) fn usage(swarm: &Swarm, at: NodeId) -> api::DiskUsage {
     }
 }
 
+/// The rows of `docker system df`, with the size of each object and whether it is in use.
 fn rows(usage: &api::DiskUsage) -> [DiskRow; 4] {
-    let containers = usage.containers.iter().map(|it| {
-        (
-            it.size_rw,
-            !matches!(it.container.state, "created" | "exited"),
-        )
+    let images = usage.images.iter().map(|it| (it.size, it.containers > 0));
+    let containers = usage.containers.iter().map(|entry| {
+        let is_active = !matches!(entry.container.state, "created" | "exited");
+        (entry.size_rw, is_active)
     });
     let volumes = usage
         .volumes
         .iter()
-        .map(|it| (it.usage_data.size, it.usage_data.ref_count > 0));
+        .map(|volume| (volume.usage_data.size, volume.usage_data.ref_count > 0));
+
+    let row = |kind, objects| DiskRow { kind, objects };
     [
-        (
-            "Images",
-            usage
-                .images
-                .iter()
-                .map(|it| (it.size, it.containers > 0))
-                .collect(),
-        ),
-        ("Containers", containers.collect()),
-        ("Local Volumes", volumes.collect()),
-        ("Build Cache", Vec::new()),
+        row("Images", images.collect()),
+        row("Containers", containers.collect()),
+        row("Local Volumes", volumes.collect()),
+        row("Build Cache", Vec::new()),
     ]
-    .map(|(kind, objects)| DiskRow { kind, objects })
 }
 
 /// What the client asks before it prunes.
 fn question(command: &Prune) -> String {
     let unused = "not used by at least one container";
-    let what = match (command.kind, command.all) {
-        (PruneKind::Containers, _) => " all stopped containers.".to_owned(),
-        (PruneKind::Networks, _) => format!(" all custom networks {unused}."),
-        (PruneKind::Volumes, true) => format!(" all local volumes {unused}."),
-        (PruneKind::Volumes, false) => format!(" anonymous local volumes {unused}."),
-        (PruneKind::System { volumes }, all) => format!(
-            ":\n  - all stopped containers\n  - all networks {unused}\n{}  - {} build cache\n",
+    let what = match command.kind {
+        PruneKind::Containers => " all stopped containers.".to_owned(),
+        PruneKind::Networks => format!(" all custom networks {unused}."),
+        PruneKind::Volumes if command.all => format!(" all local volumes {unused}."),
+        PruneKind::Volumes => format!(" anonymous local volumes {unused}."),
+        PruneKind::System { volumes } => {
+            let mut list = format!(":\n  - all stopped containers\n  - all networks {unused}\n");
             if volumes {
-                format!("  - all anonymous volumes {unused}\n")
+                let _ = writeln!(list, "  - all anonymous volumes {unused}");
+            }
+            if command.all {
+                list += "  - all images without at least one container associated to them\n";
+                list += "  - all build cache\n";
             } else {
-                String::new()
-            },
-            if all {
-                "all images without at least one container associated to them\n  - all"
-            } else {
-                "all dangling images\n  - unused"
-            },
-        ),
+                list += "  - all dangling images\n";
+                list += "  - unused build cache\n";
+            }
+            list
+        }
     };
     format!("WARNING! This will remove{what}\nAre you sure you want to continue? [y/N] ")
 }
 
+/// Asks before a prune and reads the answer from standard input. Returns the question.
+fn confirm(swarm: &Swarm, command: &Prune) -> Result<String, CommandOutput> {
+    let question = question(command);
+    // Only piped input can answer `y`: a simulated terminal has no input.
+    let answer = swarm.kernel.client.input();
+    if answer.is_some_and(|it| it.trim().eq_ignore_ascii_case("y")) {
+        return Ok(question);
+    }
+
+    let hint = "the simulated client cannot wait for an answer: add --force".to_owned();
+    Err(CommandOutput {
+        stdout: question + "\n",
+        ..CommandOutput::refused("prune has been cancelled").with_hint(Some(hint))
+    })
+}
+
+/// `docker system prune`, and `prune` for containers, networks and volumes. Returns the output.
 fn prune(swarm: &mut Swarm, at: NodeId, command: &Prune) -> Result<String, CommandOutput> {
-    let mut text = String::new();
-    if !command.force {
-        text = question(command);
-        // Only piped input can answer `y`: a simulated terminal has no input.
-        if !swarm
-            .kernel
-            .client
-            .input()
-            .is_some_and(|it| it.trim().eq_ignore_ascii_case("y"))
-        {
-            let hint = "the simulated client cannot wait for an answer: add --force".to_owned();
-            return Err(CommandOutput {
-                stdout: text + "\n",
-                ..CommandOutput::refused("prune has been cancelled").with_hint(Some(hint))
-            });
-        }
-    }
-    let (kind, filters, mut bytes) = (command.kind, &command.filters, 0);
-    let mut report = |heading: &str, pruned: Pruned| {
-        bytes += pruned.space_reclaimed.unwrap_or(0);
-        let names = pruned
-            .containers_deleted
-            .or(pruned.networks_deleted)
-            .or(pruned.volumes_deleted);
-        if let Some(names) = names.filter(|names| !names.is_empty()) {
-            let _ = writeln!(text, "Deleted {heading}:\n{}\n", names.join("\n"));
-        }
+    let mut text = if command.force {
+        String::new()
+    } else {
+        confirm(swarm, command)?
     };
-    if matches!(kind, PruneKind::Containers | PruneKind::System { .. }) {
-        report("Containers", prune_containers(swarm, at, filters)?);
+
+    let kind = command.kind;
+    let filters = &command.filters;
+    let is_system = matches!(kind, PruneKind::System { .. });
+    let mut reclaimed_bytes = 0;
+    if is_system || kind == PruneKind::Containers {
+        let pruned = prune_containers(swarm, at, filters)?;
+        write_deleted(&mut text, "Containers", pruned.containers_deleted);
+        reclaimed_bytes += pruned.space_reclaimed.unwrap_or(0);
     }
-    if matches!(kind, PruneKind::Networks | PruneKind::System { .. }) {
-        report("Networks", prune_networks(swarm, at, filters)?);
+    if is_system || kind == PruneKind::Networks {
+        let pruned = prune_networks(swarm, at, filters)?;
+        write_deleted(&mut text, "Networks", pruned.networks_deleted);
     }
-    if matches!(
-        kind,
-        PruneKind::Volumes | PruneKind::System { volumes: true }
-    ) {
-        report(
-            "Volumes",
-            prune_volumes(
-                swarm,
-                at,
-                filters,
-                command.all && kind == PruneKind::Volumes,
-            )?,
-        );
+    if let PruneKind::Volumes | PruneKind::System { volumes: true } = kind {
+        // For the whole system, `--all` is about images.
+        let includes_named = command.all && !is_system;
+        let pruned = prune_volumes(swarm, at, filters, includes_named)?;
+        write_deleted(&mut text, "Volumes", pruned.volumes_deleted);
+        reclaimed_bytes += pruned.space_reclaimed.unwrap_or(0);
     }
-    if matches!(kind, PruneKind::System { .. }) {
+    if is_system {
         let pruned = image::prune(swarm, at, command.all, filters)?;
         text += &image::prune_text(&pruned);
-        bytes = pruned.space_reclaimed.saturating_add(bytes);
+        reclaimed_bytes = pruned.space_reclaimed.saturating_add(reclaimed_bytes);
     }
+
     if kind != PruneKind::Networks {
-        let _ = writeln!(text, "Total reclaimed space: {}", print::disk_size(bytes));
+        let size = print::disk_size(reclaimed_bytes);
+        let _ = writeln!(text, "Total reclaimed space: {size}");
     }
     Ok(text)
 }
 
-/// Turns filters into a test of an object's labels and creation time. `other` is the key that is
-/// allowed beside those for labels.
+/// Lists the deleted objects under a heading, if there are any.
+fn write_deleted(text: &mut String, heading: &str, names: Option<Vec<String>>) {
+    if let Some(names) = names
+        && !names.is_empty()
+    {
+        let _ = writeln!(text, "Deleted {heading}:\n{}\n", names.join("\n"));
+    }
+}
+
+/// Turns filters into a test of an object's labels and creation time. `extra_key` is allowed beside
+/// the keys for labels.
 fn selection<'f>(
     filters: &'f [ListFilter],
-    other: &str,
+    extra_key: &str,
     now: SimTime,
 ) -> Result<impl Fn(&Labels, SimTime) -> bool + use<'f>, Refusal> {
     let mut until = SimTime::MAX;
     for ListFilter { key, value } in filters {
-        if !["label", "label!", other].contains(&key.as_str()) {
+        if !["label", "label!", extra_key].contains(&key.as_str()) {
             return Err(Refusal::invalid(format!("invalid filter '{key}'")));
         }
         if key == "until" {
             until = parse_moment(value, now).map_err(Refusal::invalid)?;
         }
     }
+
     Ok(move |labels: &Labels, created_at| {
-        let of = |key: &'static str| filters.iter().filter(move |it| it.key == key);
-        let has_all = |key| of(key).all(|it| has_label(labels, &it.value));
-        created_at <= until
-            && has_all("label")
-            && (of("label!").next().is_none() || !has_all("label!"))
+        let is_excluded = filter::has_key(filters, "label!")
+            && filter::allows_labels(filters, "label!", Some(labels));
+        created_at <= until && filter::allows_labels(filters, "label", Some(labels)) && !is_excluded
     })
 }
 
@@ -201,19 +205,32 @@ pub(in crate::docker) fn prune_containers(
     filters: &[ListFilter],
 ) -> Result<Pruned, Refusal> {
     let is_selected = selection(filters, "until", swarm.kernel.now)?;
-    let selected = swarm.containers(at).filter(|of| {
-        is_selected(
-            &container::labels_of(swarm, at, of),
-            of.container.created_at,
-        )
-    });
-    let mut deleted: Vec<_> = selected
-        .map(|of| (container::id_of(swarm, &of), written_bytes(swarm, of.task)))
+    let selected: Vec<_> = swarm
+        .containers(at)
+        .filter(|view| {
+            let labels = container::labels_of(swarm, at, view);
+            is_selected(&labels, view.container.created_at)
+        })
+        .map(|view| {
+            (
+                container::id_of(swarm, &view),
+                written_bytes(swarm, view.task),
+            )
+        })
         .collect();
-    deleted.retain(|(id, _)| lifecycle::remove(swarm, at, id, false, false).is_ok());
+
+    let mut deleted = Vec::new();
+    let mut reclaimed_bytes = 0;
+    for (id, size_bytes) in selected {
+        // The engine refuses to remove a running container.
+        if lifecycle::remove(swarm, at, &id, ContainerRemoval::default()).is_ok() {
+            deleted.push(id);
+            reclaimed_bytes += size_bytes;
+        }
+    }
     Ok(Pruned {
-        space_reclaimed: Some(deleted.iter().map(|(_, bytes)| bytes).sum()),
-        containers_deleted: Some(deleted.into_iter().map(|(id, _)| id).collect()),
+        space_reclaimed: Some(reclaimed_bytes),
+        containers_deleted: Some(deleted),
         ..Pruned::default()
     })
 }
@@ -226,49 +243,57 @@ pub(in crate::docker) fn prune_networks(
 ) -> Result<Pruned, Refusal> {
     let is_selected = selection(filters, "until", swarm.kernel.now)?;
     let can_write = swarm.writes_at_once() && swarm.reaches_leader(at);
-    let mut deleted = network::listed(&swarm.kernel, at, &[])?;
-    deleted.retain(|it| {
-        (it.scope == "local" || can_write && !it.ingress)
-            && is_selected(&it.labels.clone().unwrap_or_default(), it.created)
-            && network::remove(&mut swarm.kernel, at, &it.id).is_ok()
-    });
+
+    let mut deleted = Vec::new();
+    for candidate in network::listed(&swarm.kernel, at, &[])? {
+        let is_prunable = candidate.scope == "local" || (can_write && !candidate.ingress);
+        if !is_prunable || !is_selected(&candidate.labels.unwrap_or_default(), candidate.created) {
+            continue;
+        }
+        // The engine refuses to remove a network that is in use.
+        if network::remove(&mut swarm.kernel, at, &candidate.id).is_ok() {
+            deleted.push(candidate.name);
+        }
+    }
     Ok(Pruned {
-        networks_deleted: Some(deleted.into_iter().map(|it| it.name).collect()),
+        networks_deleted: Some(deleted),
         ..Pruned::default()
     })
 }
 
-/// Removes the anonymous local volumes that no container uses; with `all`, also named ones.
+/// Removes the anonymous local volumes that no container uses; with `includes_named`, also named ones.
 pub(in crate::docker) fn prune_volumes(
     swarm: &mut Swarm,
     at: NodeId,
     filters: &[ListFilter],
-    all: bool,
+    includes_named: bool,
 ) -> Result<Pruned, Refusal> {
     let is_selected = selection(filters, "all", swarm.kernel.now)?;
-    let all = all
-        || filters
-            .iter()
-            .any(|it| it.key == "all" && matches!(&*it.value, "1" | "true"));
+    let includes_named = includes_named || filter::values(filters, "all").any(filter::is_true);
+
     let host = &swarm.kernel.machine(at).hostname;
-    let selected = swarm
-        .kernel
-        .volumes
-        .get(host)
-        .into_iter()
-        .flatten()
-        .filter(|(_, it)| {
-            (all || it.labels.contains_key(volume::ANONYMOUS))
-                && it.options.is_empty()
-                && is_selected(&it.labels, it.created_at)
-        });
-    let mut deleted: Vec<_> = selected
+    let local_volumes = swarm.kernel.volumes.get(host).into_iter().flatten();
+    let selected: Vec<_> = local_volumes
+        .filter(|(_, candidate)| {
+            (includes_named || candidate.labels.contains_key(volume::ANONYMOUS))
+                && candidate.options.is_empty()
+                && is_selected(&candidate.labels, candidate.created_at)
+        })
         .map(|(name, _)| (name.clone(), volume_bytes(swarm, host, name)))
         .collect();
-    deleted.retain(|(name, _)| volume::remove(swarm, at, name, false).is_ok());
+
+    let mut deleted = Vec::new();
+    let mut reclaimed_bytes = 0;
+    for (name, size_bytes) in selected {
+        // The engine refuses to remove a volume that is in use.
+        if volume::remove(swarm, at, &name, false).is_ok() {
+            deleted.push(name);
+            reclaimed_bytes += size_bytes;
+        }
+    }
     Ok(Pruned {
-        space_reclaimed: Some(deleted.iter().map(|(_, bytes)| bytes).sum()),
-        volumes_deleted: Some(deleted.into_iter().map(|(name, _)| name).collect()),
+        space_reclaimed: Some(reclaimed_bytes),
+        volumes_deleted: Some(deleted),
         ..Pruned::default()
     })
 }

@@ -10,6 +10,7 @@ use serde::Serialize;
 use super::inspect::{manager_address, tls};
 use crate::base::collections::CollectTree as _;
 use crate::base::ids::{NodeId, engine_id};
+use crate::base::time::SimTime;
 use crate::docker::cli::print::{
     self, EngineInfo, LocalState, ServerVersion, SwarmInfo, SwarmManagerInfo,
 };
@@ -21,10 +22,13 @@ use crate::state::engine::bugs::EngineVersion;
 use crate::state::model::{Node, NodeDescription, NodeRole};
 use crate::swarm::Swarm;
 
+/// Nano-CPUs, the unit of resources, in one CPU.
+pub(super) const NANO_PER_CPU: i64 = 1_000_000_000;
+
 /// `docker info`
 pub(super) fn info(swarm: &Swarm, at: NodeId, format: &EngineFormat) -> CommandOutput {
     if *format == EngineFormat::Text {
-        return print::info_with_plugins(&engine(swarm, at), Some(swarm.kernel.machine(at)));
+        return print::info_with_plugins(&engine_info(swarm, at), Some(swarm.kernel.machine(at)));
     }
     formatted(&api_info(swarm, at), format, "system.dockerInfo")
 }
@@ -44,7 +48,8 @@ pub(in crate::docker) fn leaderless_info(
             "system.dockerInfo",
         );
     }
-    let mut engine = engine(swarm, at);
+
+    let mut engine = engine_info(swarm, at);
     if let Some(swarm) = &mut engine.swarm {
         swarm.error = error.to_string();
         swarm.manager = Some(SwarmManagerInfo::default());
@@ -52,7 +57,7 @@ pub(in crate::docker) fn leaderless_info(
     print::info_with_plugins(&engine, Some(swarm.kernel.machine(at)))
 }
 
-/// The response to `GET /info` of such a manager.
+/// The response to `GET /info` at a manager that gets no answer from a leader.
 pub(in crate::docker) fn leaderless_api_info(
     swarm: &Swarm,
     at: NodeId,
@@ -60,7 +65,8 @@ pub(in crate::docker) fn leaderless_api_info(
 ) -> api::Info {
     let mut info = api_info(swarm, at);
     info.swarm.error = error.to_string();
-    (info.swarm.nodes, info.swarm.managers) = (Some(0), Some(0));
+    info.swarm.nodes = Some(0);
+    info.swarm.managers = Some(0);
     info
 }
 
@@ -83,17 +89,15 @@ fn remote_managers(swarm: &Swarm, at: NodeId) -> Vec<&Node> {
 
 /// The response to `GET /info`.
 pub(in crate::docker) fn api_info(swarm: &Swarm, at: NodeId) -> api::Info {
-    let (context, engine) = (&swarm.kernel, engine(swarm, at));
+    let context = &swarm.kernel;
+    let engine = engine_info(swarm, at);
+    let basic_info = info_of_engine(&engine);
+
     let node = context.store.node(at);
     let description = node.and_then(|node| node.description.as_deref());
-    let known = description.and_then(|description| description.engine.as_ref());
-    let plugins = |kind: &str| -> Vec<String> {
-        let plugins = known.into_iter().flat_map(|engine| &engine.plugins);
-        let wanted = plugins.filter(|plugin| plugin.kind == kind);
-        wanted.map(|plugin| plugin.name.clone()).collect()
-    };
     let resources = description.and_then(|description| description.resources.as_ref());
     let generic = resources.map(|resources| resources.generic.clone());
+
     let managers: Vec<_> = remote_managers(swarm, at)
         .into_iter()
         .map(|node| api::RemoteManager {
@@ -101,29 +105,42 @@ pub(in crate::docker) fn api_info(swarm: &Swarm, at: NodeId) -> api::Info {
             address: manager_address(node),
         })
         .collect();
-    let own = info_of_engine(&engine);
-    let cluster = own.swarm.control_available.then(|| {
+    let knows_managers = !managers.is_empty() && engine.swarm.is_some();
+    let cluster = basic_info.swarm.control_available.then(|| {
         let cluster = context.store.cluster();
         let id = context.ids.cluster(cluster.generation);
         api::Cluster::of(cluster, id, tls(context), None)
     });
+
     api::Info {
         id: engine_id(context.settings.seed, &format!("engine {}", at.0)),
         plugins: api::Plugins {
-            volume: plugins("Volume"),
-            network: plugins("Network"),
+            volume: plugin_names(description, "Volume"),
+            network: plugin_names(description, "Network"),
             authorization: None,
-            log: plugins("Log"),
+            log: plugin_names(description, "Log"),
         },
         system_time: Some(context.now),
         generic_resources: generic.filter(|generic| !generic.is_empty()),
         swarm: api::SwarmStatus {
-            remote_managers: (!managers.is_empty() && engine.swarm.is_some()).then_some(managers),
+            remote_managers: knows_managers.then_some(managers),
             cluster,
-            ..own.swarm
+            ..basic_info.swarm
         },
-        ..own
+        ..basic_info
     }
+}
+
+fn plugin_names(description: Option<&NodeDescription>, kind: &str) -> Vec<String> {
+    let Some(engine) = description.and_then(|it| it.engine.as_ref()) else {
+        return Vec::new();
+    };
+    engine
+        .plugins
+        .iter()
+        .filter(|plugin| plugin.kind == kind)
+        .map(|plugin| plugin.name.clone())
+        .collect()
 }
 
 /// The response to `GET /info` of an engine outside of the swarm.
@@ -133,7 +150,7 @@ pub(in crate::docker) fn api_info_outside(
 ) -> api::Info {
     info_of_engine(&EngineInfo {
         swarm,
-        ..described(description)
+        ..machine_info(description)
     })
 }
 
@@ -145,7 +162,7 @@ pub(in crate::docker) fn info_outside(
 ) -> CommandOutput {
     let engine = EngineInfo {
         swarm,
-        ..described(description)
+        ..machine_info(description)
     };
     if *format == EngineFormat::Text {
         return print::info_with_plugins(&engine, Some(description));
@@ -161,16 +178,15 @@ pub(super) fn version(context: &Context, at: NodeId, format: &EngineFormat) -> C
 
 /// The response to `GET /version`.
 pub(in crate::docker) fn api_version(description: Option<&NodeDescription>) -> api::Version {
-    let mut version = version_of_server(server_of(description));
+    let mut version = version_of_server(server_version(description));
     // Clients negotiate by `ApiVersion`, so that stays the version that is served.
-    let notice = api_notice(description.and_then(EngineVersion::of));
-    version
-        .components
-        .extend(notice.map(|text| api::ComponentVersion {
+    if let Some(notice) = api_notice(description.and_then(EngineVersion::of)) {
+        version.components.push(api::ComponentVersion {
             name: "swarmlab".to_owned(),
             version: env!("CARGO_PKG_VERSION").to_owned(),
-            details: [("Note".to_owned(), text)].into_iter().collect_tree(),
-        }));
+            details: [("Note".to_owned(), notice)].into_iter().collect_tree(),
+        });
+    }
     version
 }
 
@@ -184,10 +200,11 @@ pub(in crate::docker) fn api_notice(engine: Option<EngineVersion>) -> Option<Str
     ))
 }
 
-fn server_of(description: Option<&NodeDescription>) -> ServerVersion {
+fn server_version(description: Option<&NodeDescription>) -> ServerVersion {
     let mut server = ServerVersion::default();
     if let Some((os, architecture)) = description.map(NodeDescription::go_platform) {
-        (server.os, server.arch) = (os.to_owned(), architecture.to_owned());
+        os.clone_into(&mut server.os);
+        architecture.clone_into(&mut server.arch);
     }
     if let Some(engine) = description.and_then(|description| description.engine.clone())
         && !engine.engine_version.is_empty()
@@ -214,22 +231,24 @@ fn version_of_server(server: ServerVersion) -> api::Version {
         ("MinAPIVersion", &server.api_version_min),
         ("Os", &server.os),
     ];
-    let text = |(key, value): (&str, &str)| (key.to_owned(), value.to_owned());
+    let owned_entry = |(key, value): (&str, &str)| (key.to_owned(), value.to_owned());
     let engine = api::ComponentVersion {
         name: "Engine".to_owned(),
         version: server.version.clone(),
-        details: details.into_iter().map(text).collect_tree(),
+        details: details.into_iter().map(owned_entry).collect_tree(),
     };
+
     let components = server
         .components
         .iter()
         .map(|component| api::ComponentVersion {
             name: component.name.clone(),
             version: component.version.clone(),
-            details: [text(("GitCommit", &component.git_commit))]
+            details: [owned_entry(("GitCommit", &component.git_commit))]
                 .into_iter()
                 .collect_tree(),
         });
+
     api::Version {
         platform: api::Platform::default(),
         components: std::iter::once(engine).chain(components).collect(),
@@ -249,11 +268,12 @@ pub(in crate::docker) fn version_of(
     description: Option<&NodeDescription>,
     format: &EngineFormat,
 ) -> CommandOutput {
-    let server = server_of(description);
+    let server = server_version(description);
     let notice = api_notice(description.and_then(EngineVersion::of));
     if *format == EngineFormat::Text {
         return CommandOutput::printed(print::version(&server)).with_hint(notice);
     }
+
     let client = ServerVersion::default();
     let versions = api::VersionInfo {
         client: api::ClientVersion {
@@ -272,6 +292,7 @@ pub(in crate::docker) fn version_of(
     formatted(&versions, format, "system.versionInfo").with_hint(notice)
 }
 
+/// Prints an object as JSON or through a template, to which it has the Go type `type_name`.
 fn formatted(object: &impl Serialize, format: &EngineFormat, type_name: &str) -> CommandOutput {
     let json = print::json(object);
     match format {
@@ -283,7 +304,7 @@ fn formatted(object: &impl Serialize, format: &EngineFormat, type_name: &str) ->
     }
 }
 
-fn engine(swarm: &Swarm, at: NodeId) -> EngineInfo {
+fn engine_info(swarm: &Swarm, at: NodeId) -> EngineInfo {
     let context = &swarm.kernel;
     let Some(node) = context.store.node(at) else {
         return EngineInfo {
@@ -291,21 +312,23 @@ fn engine(swarm: &Swarm, at: NodeId) -> EngineInfo {
             ..EngineInfo::default()
         };
     };
+
     let description = node.description.as_deref().cloned().unwrap_or_default();
     let containers = || swarm.containers(at);
-    let running = containers().filter(|of| of.container.runs_at(context.now));
-    let running = running.count() as u64;
+    let running = containers()
+        .filter(|view| view.container.runs_at(context.now))
+        .count() as u64;
     EngineInfo {
         containers_running: running,
         containers_stopped: containers().count() as u64 - running,
         images: context.images.of(node.hostname(), context.now).images.len() as u64,
-        swarm: Some(swarm_of(swarm, node)),
-        ..described(&description)
+        swarm: Some(swarm_info(swarm, node)),
+        ..machine_info(&description)
     }
 }
 
 /// The system information in the description of a machine.
-fn described(description: &NodeDescription) -> EngineInfo {
+fn machine_info(description: &NodeDescription) -> EngineInfo {
     let platform = description.platform.clone().unwrap_or_default();
     let resources = description.resources.clone().unwrap_or_default();
     let engine = description.engine.clone().unwrap_or_default();
@@ -314,7 +337,7 @@ fn described(description: &NodeDescription) -> EngineInfo {
         name: description.hostname.clone(),
         os: platform.os,
         architecture: platform.architecture,
-        cpus: u64::try_from(resources.cpu_nano / 1_000_000_000).unwrap_or(0),
+        cpus: u64::try_from(resources.cpu_nano / NANO_PER_CPU).unwrap_or(0),
         memory_bytes: u64::try_from(resources.memory_bytes).unwrap_or(0),
         labels: engine
             .labels
@@ -325,7 +348,8 @@ fn described(description: &NodeDescription) -> EngineInfo {
     }
 }
 
-fn swarm_of(swarm: &Swarm, node: &Node) -> SwarmInfo {
+/// The section `Swarm` of `docker info` at a node.
+fn swarm_info(swarm: &Swarm, node: &Node) -> SwarmInfo {
     let context = &swarm.kernel;
     if context.raft.awaited_key(node.id).is_some() {
         return SwarmInfo {
@@ -333,33 +357,51 @@ fn swarm_of(swarm: &Swarm, node: &Node) -> SwarmInfo {
             ..SwarmInfo::default()
         };
     }
-    if let Some(&until) = context.expired.get(&node.id) {
-        let (until, now) = (until, context.now);
-        let error = format!(
-            "error while loading TLS certificate in /var/lib/docker/swarm/certificates/swarm-node.crt: \
-             certificate (1 - {}) not valid after {}, and it is currently {}: x509: certificate has \
-             expired or is not yet valid: current time {} is after {}",
-            context.ids.text(node.id),
-            until.to_rfc1123(),
-            now.to_rfc1123(),
-            now.to_rfc3339_seconds(),
-            until.to_rfc3339_seconds(),
-        );
+    if let Some(&expired_at) = context.expired.get(&node.id) {
         return SwarmInfo {
             state: LocalState::Error,
-            error,
+            error: expired_certificate_error(context, node.id, expired_at),
             node_address: node.status.addr.clone(),
             ..SwarmInfo::default()
         };
     }
+
+    let manager_addresses: Vec<String> = remote_managers(swarm, node.id)
+        .into_iter()
+        .map(manager_address)
+        .collect();
+    let manager = manager_info(context, manager_addresses.len());
+    SwarmInfo {
+        state: LocalState::Active,
+        node_id: context.ids.text(node.id),
+        error: String::new(),
+        manager: super::is_manager(context, node.id).then_some(manager),
+        node_address: node.status.addr.clone(),
+        manager_addresses,
+    }
+}
+
+fn expired_certificate_error(context: &Context, node: NodeId, expired_at: SimTime) -> String {
+    format!(
+        "error while loading TLS certificate in /var/lib/docker/swarm/certificates/swarm-node.crt: \
+         certificate (1 - {}) not valid after {}, and it is currently {}: x509: certificate has \
+         expired or is not yet valid: current time {} is after {}",
+        context.ids.text(node),
+        expired_at.to_rfc1123(),
+        context.now.to_rfc1123(),
+        context.now.to_rfc3339_seconds(),
+        expired_at.to_rfc3339_seconds(),
+    )
+}
+
+/// The size and the settings of the swarm, which only managers show.
+fn manager_info(context: &Context, manager_count: usize) -> SwarmManagerInfo {
     let cluster = context.store.cluster();
     let spec = &cluster.spec;
     let duration_ns = |duration_ns: i64| u64::try_from(duration_ns).unwrap_or(0);
-    let managers = remote_managers(swarm, node.id).into_iter();
-    let manager_addresses: Vec<String> = managers.map(manager_address).collect();
-    let manager = SwarmManagerInfo {
+    SwarmManagerInfo {
         cluster_id: context.ids.cluster(cluster.generation),
-        managers: manager_addresses.len() as u64,
+        managers: manager_count as u64,
         nodes: context.store.node_count() as u64,
         founding: cluster.founding.clone(),
         task_history_limit: spec.orchestration.task_history_retention_limit,
@@ -372,30 +414,18 @@ fn swarm_of(swarm: &Swarm, node: &Node) -> SwarmInfo {
         force_rotate: spec.ca_config.force_rotate,
         autolock: spec.encryption_config.auto_lock_managers,
         root_rotation: cluster.root_ca.rotation.is_some(),
-    };
-    SwarmInfo {
-        state: LocalState::Active,
-        node_id: context.ids.text(node.id),
-        error: String::new(),
-        manager: super::is_manager(context, node.id).then_some(manager),
-        node_address: node.status.addr.clone(),
-        manager_addresses,
     }
 }
 
 /// Converts the information about an engine to the response of `GET /info`.
 fn info_of_engine(engine: &EngineInfo) -> api::Info {
-    let swarm = engine.swarm.clone();
-    let manager = swarm.as_ref().and_then(|swarm| swarm.manager.as_ref());
-    let state = swarm
-        .as_ref()
-        .map_or("inactive", |swarm| swarm.state.as_str());
-    let (nodes, managers) = (
-        manager.map(|manager| manager.nodes),
-        manager.map(|manager| manager.managers),
-    );
-    let has_manager = manager.is_some();
-    let swarm = swarm.unwrap_or_default();
+    let state = match &engine.swarm {
+        Some(swarm) => swarm.state.as_str(),
+        None => "inactive",
+    };
+    let swarm = engine.swarm.clone().unwrap_or_default();
+    let manager = swarm.manager.as_ref();
+
     api::Info {
         containers: engine.containers_running + engine.containers_stopped,
         containers_running: engine.containers_running,
@@ -414,10 +444,10 @@ fn info_of_engine(engine: &EngineInfo) -> api::Info {
             node_id: swarm.node_id,
             node_addr: swarm.node_address,
             local_node_state: state,
-            control_available: has_manager,
+            control_available: manager.is_some(),
             error: swarm.error,
-            nodes,
-            managers,
+            nodes: manager.map(|manager| manager.nodes),
+            managers: manager.map(|manager| manager.managers),
             ..api::SwarmStatus::default()
         },
         ..api::Info::default()

@@ -34,57 +34,66 @@ pub(super) struct EventWatch {
     node: NodeId,
     command: Events,
     /// Events before this time have been printed.
-    told_before: SimTime,
+    printed_before: SimTime,
     until: Option<SimTime>,
+    /// The output since the last call of `take_fresh`.
     fresh: String,
 }
 
 /// `docker events`
-pub(super) fn events(swarm: &Swarm, at: NodeId, command: &Events) -> Execution {
+pub(super) fn events(
+    swarm: &Swarm,
+    at: NodeId,
+    command: &Events,
+) -> Result<Execution, CommandOutput> {
     let now = swarm.kernel.now;
-    let moment = |text: &str| match text {
-        "" => Ok(None),
-        text => parse_moment(text, now)
-            .map(Some)
-            .map_err(CommandOutput::refused),
-    };
-    let (since, until) =
-        match moment(&command.since).and_then(|it| Ok((it, moment(&command.until)?))) {
-            Ok(bounds) => bounds,
-            Err(refusal) => return refusal.into(),
-        };
+    let since = parse_bound(&command.since, now)?;
+    let until = parse_bound(&command.until, now)?;
     if let (Some(since), Some(until)) = (since, until)
         && until < since
     {
-        return CommandOutput::refused_by_daemon(format!(
+        return Err(CommandOutput::refused_by_daemon(format!(
             "`since` time ({}) cannot be after `until` time ({})",
             since.to_unix(),
             until.to_unix()
-        ))
-        .into();
+        )));
     }
+
+    // Without either bound, only new events are shown.
     let mut past = Vec::new();
     if since.is_some() || until.is_some() {
+        // `--until` includes its own moment, and `end` does not.
         let end = until.map_or(now, |until| now.min(until + 1));
-        past = between(swarm, at, since.unwrap_or_default(), end);
+        past = events_between(swarm, at, since.unwrap_or_default(), end);
         past.drain(..past.len().saturating_sub(REMEMBERED_COUNT));
     }
-    let printed = CommandOutput::printed(text(&past, command));
+    let printed = CommandOutput::printed(render(&past, command));
     if until.is_some_and(|until| until < now) {
-        return printed.into();
+        return Ok(printed.into());
     }
+
     let watch = EventWatch {
         node: at,
         command: command.clone(),
-        told_before: now,
+        printed_before: now,
         until,
         fresh: String::new(),
     };
-    Execution::Waits(printed, vec![Wait::events(watch)])
+    Ok(Execution::Waits(printed, vec![Wait::events(watch)]))
+}
+
+/// Parses `--since` or `--until`, which are empty if they were not given.
+fn parse_bound(text: &str, now: SimTime) -> Result<Option<SimTime>, CommandOutput> {
+    if text.is_empty() {
+        return Ok(None);
+    }
+    parse_moment(text, now)
+        .map(Some)
+        .map_err(CommandOutput::refused)
 }
 
 /// The events between two moments, as the Engine API sends them.
-pub(in crate::docker) fn told(
+pub(in crate::docker) fn api_events(
     swarm: &Swarm,
     at: NodeId,
     command: &Events,
@@ -94,8 +103,8 @@ pub(in crate::docker) fn told(
         "" => Ok(now),
         moment => parse_moment(moment, now).map_err(Refusal::invalid),
     };
-    let events = between(swarm, at, moment(&command.since)?, moment(&command.until)?);
-    Ok(text(&events, command))
+    let events = events_between(swarm, at, moment(&command.since)?, moment(&command.until)?);
+    Ok(render(&events, command))
 }
 
 impl EventWatch {
@@ -107,76 +116,86 @@ impl EventWatch {
     pub(super) fn poll(&mut self, swarm: &Swarm) -> WaitStep {
         let now = swarm.kernel.now;
         let end = self.until.map_or(now, |until| now.min(until));
-        let new = between(swarm, self.node, self.told_before, end);
-        self.fresh.push_str(&text(&new, &self.command));
-        self.told_before = end;
+        let events = events_between(swarm, self.node, self.printed_before, end);
+        self.fresh.push_str(&render(&events, &self.command));
+        self.printed_before = end;
+
         match self.until {
             Some(until) if until <= now => WaitStep::Done,
             // With `--until`, the command ends by itself, so a run waits for it.
-            Some(until) => WaitStep::At(Some(
-                next_of_containers(swarm, self.node)
-                    .unwrap_or(until)
-                    .min(until),
-            )),
-            None => WaitStep::Background(next_of_containers(swarm, self.node)),
+            Some(until) => {
+                let next_at = after_next_container_event(swarm, self.node).unwrap_or(until);
+                WaitStep::At(Some(next_at.min(until)))
+            }
+            None => WaitStep::Background(after_next_container_event(swarm, self.node)),
         }
     }
 }
 
-fn text(events: &[EngineEvent], command: &Events) -> String {
-    let wanted = events.iter().filter(|event| command.include(event));
-    wanted
+/// Prints the events that pass the filters of a command.
+fn render(events: &[EngineEvent], command: &Events) -> String {
+    events
+        .iter()
+        .filter(|event| command.include(event))
         .map(|event| event_line(event, &command.format))
         .collect()
 }
 
 /// The time right after the next event that is due for a container of the node.
-fn next_of_containers(swarm: &Swarm, at: NodeId) -> Option<SimTime> {
+fn after_next_container_event(swarm: &Swarm, at: NodeId) -> Option<SimTime> {
     let now = swarm.kernel.now;
-    let moments = swarm.containers(at).flat_map(|of| of.past(SimTime::MAX));
-    let removed = swarm
-        .standalones()
-        .removed()
-        .map(|(at, _)| (at, ContainerEvent::Removed));
-    let moments = moments.chain(removed);
-    let next = moments.map(|(at, _)| at).filter(|at| *at >= now).min();
-    next.map(|at| at + 1)
+    let event_times = swarm
+        .containers(at)
+        .flat_map(|view| view.past(SimTime::MAX))
+        .map(|(time, _)| time);
+    let removal_times = swarm.standalones().removed().map(|(time, _)| time);
+    let next_at = event_times
+        .chain(removal_times)
+        .filter(|time| *time >= now)
+        .min()?;
+    Some(next_at + 1)
 }
 
 /// The events of an engine at or after `from` and before `end`, in order of time.
-fn between(swarm: &Swarm, at: NodeId, from: SimTime, end: SimTime) -> Vec<EngineEvent> {
+fn events_between(swarm: &Swarm, at: NodeId, from: SimTime, end: SimTime) -> Vec<EngineEvent> {
     let context = &swarm.kernel;
     let is_within = |moment: SimTime| from <= moment && moment < end;
+
     let mut events = Vec::new();
     let node = context.store.node(at);
     if node.is_some_and(|node| node.role == NodeRole::Manager) {
-        let changes = context.recent.iter().filter(|(at, _)| is_within(*at));
-        events.extend(changes.filter_map(|(at, change)| of_change(context, at, change)));
+        let changes = context.recent.iter().filter(|(time, _)| is_within(*time));
+        events.extend(changes.filter_map(|(time, change)| swarm_event(context, time, change)));
     }
-    let present = swarm.containers(at).map(|of| (None, of));
-    let removed = swarm.removed_containers(at).map(|(at, of)| (Some(at), of));
-    for (removed_at, of) in present.chain(removed) {
-        let mut past = of.past(removed_at.unwrap_or(end));
-        past.extend(removed_at.map(|at| (at, ContainerEvent::Removed)));
-        past.retain(|(at, _)| is_within(*at));
+
+    let present = swarm.containers(at).map(|view| (None, view));
+    let removed = swarm
+        .removed_containers(at)
+        .map(|(time, view)| (Some(time), view));
+    for (removed_at, view) in present.chain(removed) {
+        let mut past = view.past(removed_at.unwrap_or(end));
+        past.extend(removed_at.map(|time| (time, ContainerEvent::Removed)));
+        past.retain(|(time, _)| is_within(*time));
         if past.is_empty() {
             continue;
         }
-        let mut attributes = labels_of(swarm, at, &of);
-        attributes.insert("name".to_owned(), name_of(swarm, at, &of));
-        attributes.insert("image".to_owned(), of.spec.container.image.clone());
-        let id = id_of(swarm, &of);
-        events.extend(
-            past.into_iter()
-                .map(|it| of_container(it, &id, &attributes)),
-        );
+
+        let mut attributes = labels_of(swarm, at, &view);
+        attributes.insert("name".to_owned(), name_of(swarm, at, &view));
+        attributes.insert("image".to_owned(), view.spec.container.image.clone());
+        let id = id_of(swarm, &view);
+        for (time, event) in past {
+            events.push(container_event(time, event, &id, &attributes));
+        }
     }
+
     events.order_by_key(|event| event.at);
     events
 }
 
-fn of_container(
-    (at, what): (SimTime, ContainerEvent),
+fn container_event(
+    at: SimTime,
+    event: ContainerEvent,
     id: &str,
     attributes: &Labels,
 ) -> EngineEvent {
@@ -184,7 +203,8 @@ fn of_container(
     let mut add = |key: &str, value: String| {
         attributes.insert(key.to_owned(), value);
     };
-    let action = match what {
+
+    let action = match event {
         ContainerEvent::Created => "create",
         ContainerEvent::Started => "start",
         ContainerEvent::Health(HealthState::Starting) => "health_status: starting",
@@ -207,6 +227,7 @@ fn of_container(
         ContainerEvent::Renamed => "rename",
         ContainerEvent::Updated => "update",
     };
+
     EngineEvent {
         at,
         kind: CONTAINER,
@@ -217,84 +238,66 @@ fn of_container(
 }
 
 /// The event that managers emit for a change in the store, if any.
-fn of_change(context: &Context, at: SimTime, change: &Change) -> Option<EngineEvent> {
+fn swarm_event(context: &Context, at: SimTime, change: &Change) -> Option<EngineEvent> {
     let ids = &context.ids;
-    let (kind, id, action, name, differences) = match change {
-        Change::Node(delta) => {
-            let node = delta.object();
-            let name = match node.spec.annotations.name.as_str() {
-                "" => node.hostname(),
-                name => name,
-            };
-            (
-                "node",
-                ids.text(node.id),
-                action(delta),
-                name,
-                of_node(delta),
-            )
-        }
-        Change::Service(delta) => {
-            let service = delta.object();
-            let id = ids.text(service.id);
-            (
-                "service",
-                id,
-                action(delta),
-                service.name(),
-                of_service(delta),
-            )
-        }
-        Change::Network(delta) => {
-            let network = delta.object();
-            (
-                "network",
-                ids.text(network.id),
-                action(delta),
-                network.name(),
-                Vec::new(),
-            )
-        }
-        Change::Secret(delta) => {
-            let secret = delta.object();
-            let name = secret.annotations.name.as_str();
-            (
-                "secret",
-                ids.text(secret.id),
-                action(delta),
-                name,
-                Vec::new(),
-            )
-        }
-        Change::Config(delta) => {
-            let config = delta.object();
-            let name = config.annotations.name.as_str();
-            (
-                "config",
-                ids.text(config.id),
-                action(delta),
-                name,
-                Vec::new(),
-            )
-        }
-        Change::Cluster(_) | Change::Task(_) | Change::Volume(_) => return None,
-    };
-    let mut attributes = Labels::new();
-    attributes.insert("name".to_owned(), name.to_owned());
-    for (what, old, new) in differences {
-        if old != new {
-            let old = old.map(|old| (format!("{what}.old"), old));
-            let new = new.map(|new| (format!("{what}.new"), new));
-            attributes.extend(old.into_iter().chain(new));
-        }
-    }
-    Some(EngineEvent {
+    let event = |kind, id, action: &str, name: &str, changes| EngineEvent {
         at,
         kind,
         action: action.to_owned(),
         id,
-        attributes,
+        attributes: swarm_attributes(name, changes),
+    };
+
+    Some(match change {
+        Change::Node(delta) => {
+            let node = delta.object();
+            let id = ids.text(node.id);
+            let name = match node.spec.annotations.name.as_str() {
+                "" => node.hostname(),
+                name => name,
+            };
+            event("node", id, action(delta), name, node_changes(delta))
+        }
+        Change::Service(delta) => {
+            let id = ids.text(delta.object().id);
+            let name = delta.object().name();
+            event("service", id, action(delta), name, service_changes(delta))
+        }
+        Change::Network(delta) => {
+            let id = ids.text(delta.object().id);
+            let name = delta.object().name();
+            event("network", id, action(delta), name, Vec::new())
+        }
+        Change::Secret(delta) => {
+            let id = ids.text(delta.object().id);
+            let name = &delta.object().annotations.name;
+            event("secret", id, action(delta), name, Vec::new())
+        }
+        Change::Config(delta) => {
+            let id = ids.text(delta.object().id);
+            let name = &delta.object().annotations.name;
+            event("config", id, action(delta), name, Vec::new())
+        }
+        Change::Cluster(_) | Change::Task(_) | Change::Volume(_) => return None,
     })
+}
+
+/// The name of an object, and `KEY.old` and `KEY.new` for each attribute that differs.
+fn swarm_attributes(name: &str, changes: Vec<AttributeChange>) -> Labels {
+    let mut attributes = Labels::new();
+    attributes.insert("name".to_owned(), name.to_owned());
+    for AttributeChange { key, old, new } in changes {
+        if old == new {
+            continue;
+        }
+        if let Some(old) = old {
+            attributes.insert(format!("{key}.old"), old);
+        }
+        if let Some(new) = new {
+            attributes.insert(format!("{key}.new"), new);
+        }
+    }
+    attributes
 }
 
 fn action<T>(delta: &Delta<T>) -> &'static str {
@@ -306,42 +309,53 @@ fn action<T>(delta: &Delta<T>) -> &'static str {
 }
 
 /// An attribute with its old and new value.
-type AttributeChange = (&'static str, Option<String>, Option<String>);
+struct AttributeChange {
+    key: &'static str,
+    old: Option<String>,
+    new: Option<String>,
+}
 
-fn of_node(delta: &Delta<Node>) -> Vec<AttributeChange> {
+fn node_changes(delta: &Delta<Node>) -> Vec<AttributeChange> {
     let Delta::Updated { old, new } = delta else {
         return Vec::new();
     };
-    let pair = |what, of: &dyn Fn(&Node) -> &'static str| {
-        (what, Some(of(old).to_owned()), Some(of(new).to_owned()))
+    let compare = |key, read: &dyn Fn(&Node) -> &'static str| AttributeChange {
+        key,
+        old: Some(read(old).to_owned()),
+        new: Some(read(new).to_owned()),
     };
     vec![
-        pair("availability", &|node| node.spec.availability.as_str()),
-        pair("role", &|node| node.role.as_str()),
-        pair("state", &|node| node.status.state.as_str()),
+        compare("availability", &|node| node.spec.availability.as_str()),
+        compare("role", &|node| node.role.as_str()),
+        compare("state", &|node| node.status.state.as_str()),
     ]
 }
 
-fn of_service(delta: &Delta<Service>) -> Vec<AttributeChange> {
+fn service_changes(delta: &Delta<Service>) -> Vec<AttributeChange> {
     let Delta::Updated { old, new } = delta else {
         return Vec::new();
     };
-    let image = |service: &Service| Some(service.spec.task.container.reference());
-    let replicas = |service: &Service| match service.spec.mode {
-        ServiceMode::Replicated { replicas } => Some(replicas.to_string()),
-        _ => None,
+    let compare = |key, read: &dyn Fn(&Service) -> Option<String>| AttributeChange {
+        key,
+        old: read(old),
+        new: read(new),
     };
-    let state = |service: &Service| {
-        let status = service.update_status.as_ref()?;
-        Some(status.state.as_str().to_owned())
-    };
-    let mut differences = vec![
-        ("image", image(old), image(new)),
-        ("replicas", replicas(old), replicas(new)),
+
+    let mut changes = vec![
+        compare("image", &|service| {
+            Some(service.spec.task.container.reference())
+        }),
+        compare("replicas", &|service| match service.spec.mode {
+            ServiceMode::Replicated { replicas } => Some(replicas.to_string()),
+            _ => None,
+        }),
     ];
     // The removal of an update status is not reported.
     if new.update_status.is_some() {
-        differences.push(("updatestate", state(old), state(new)));
+        changes.push(compare("updatestate", &|service| {
+            let status = service.update_status.as_ref()?;
+            Some(status.state.as_str().to_owned())
+        }));
     }
-    differences
+    changes
 }

@@ -7,7 +7,7 @@
 //!
 //! Left out: permissions.
 
-use super::{ContainerProcess, Execution, container};
+use super::{ContainerProcess, EXIT_NOT_FOUND, Execution, container};
 use crate::base::ids::{NodeId, TaskId};
 use crate::docker::cli::CommandOutput;
 use crate::docker::cli::container::ContainerExec;
@@ -28,12 +28,12 @@ pub(in crate::docker) fn find_enterable(
     at: NodeId,
     name: &str,
 ) -> Result<TaskId, Refusal> {
-    let found = container::lifecycle::find_running(swarm, at, name)?;
-    if found.container.is_paused_at(swarm.kernel.now) {
+    let view = container::lifecycle::find_running(swarm, at, name)?;
+    if view.container.is_paused_at(swarm.kernel.now) {
         let message = format!("Container {name} is paused, unpause the container before exec");
         return Err(Refusal::new(GrpcCode::AlreadyExists, message));
     }
-    Ok(found.task)
+    Ok(view.task)
 }
 
 /// `docker exec`
@@ -42,8 +42,10 @@ pub(super) fn exec(
     at: NodeId,
     command: &ContainerExec,
 ) -> Result<Execution, CommandOutput> {
-    let (mut command, client) = (command.clone(), &swarm.kernel.client);
+    let client = &swarm.kernel.client;
+    let mut command = command.clone();
     complete_environment(client, &mut command.config.env, &command.env_files)?;
+
     let mut started = start(swarm, at, &command)?;
     let config = &command.config;
     if config.attach_stdin && !command.detach {
@@ -54,16 +56,15 @@ pub(super) fn exec(
     Ok(Execution::Process(Box::new(started)))
 }
 
-/// The engine's part: a process without standard input.
+/// The engine's part of `docker exec`: starts a process without standard input.
 pub(crate) fn start(
     swarm: &Swarm,
     at: NodeId,
     command: &ContainerExec,
 ) -> Result<ContainerProcess, Refusal> {
-    let (task, config) = (
-        find_enterable(swarm, at, &command.container)?,
-        &command.config,
-    );
+    let task = find_enterable(swarm, at, &command.container)?;
+    let config = &command.config;
+
     let mut shell = container_shell(swarm, task);
     for (name, value) in config.env.iter().filter_map(|it| it.split_once('=')) {
         shell.set(name, value);
@@ -75,8 +76,9 @@ pub(crate) fn start(
     if !config.working_dir.is_empty() {
         shell.directory = config.working_dir.as_str().into();
     }
+
     let process = match start_error(swarm, task, &config.cmd, &shell.directory) {
-        Some(text) => Process::failed(text, 127, shell),
+        Some(text) => Process::failed(text, EXIT_NOT_FOUND, shell),
         None => Process::of_words(config.cmd.clone(), shell),
     };
     Ok(ContainerProcess {
@@ -91,17 +93,15 @@ pub(crate) fn start(
 
 /// What the engine prints if a program is neither in the image nor among the container's own files.
 fn start_error(swarm: &Swarm, task: TaskId, words: &[String], directory: &str) -> Option<String> {
-    let word = words.first()?;
-    let why = missing_program(&swarm.kernel.settings, &swarm.task_of(task)?.spec, word)?;
-    let (files, path, in_path) = (
-        container_files(swarm, task),
-        absolute(directory, word),
-        format!("bin/{word}"),
-    );
-    let exists = if word.contains('/') {
-        files.exists(&path)
+    let program = words.first()?;
+    let why = missing_program(&swarm.kernel.settings, &swarm.task_of(task)?.spec, program)?;
+
+    let files = container_files(swarm, task);
+    let exists = if program.contains('/') {
+        files.exists(&absolute(directory, program))
     } else {
-        files.names().any(|name| name.ends_with(&in_path))
+        let in_bin_directory = format!("bin/{program}");
+        files.names().any(|name| name.ends_with(&in_bin_directory))
     };
     (!exists).then(|| {
         format!("OCI runtime exec failed: exec failed: unable to start container process: {why}\n")

@@ -31,7 +31,7 @@ pub const MANAGER_PORT: u16 = crate::state::network::MANAGER_PORT;
 /// `docker service inspect`
 pub(super) fn services(context: &Context, command: &ServiceInspect) -> CommandOutput {
     let missing = |name: &str| CommandOutput::refused(format!("Error: no such service: {name}"));
-    let (found, refusal) = look_up(&command.services, |name| {
+    let (services, refusal) = look_up(&command.services, |name| {
         find::service(context, name).map_err(|refusal| {
             if refusal.is_not_found() {
                 missing(name)
@@ -40,11 +40,12 @@ pub(super) fn services(context: &Context, command: &ServiceInspect) -> CommandOu
             }
         })
     });
+
     let printed = if command.format == InspectFormat::Pretty {
-        let pretty: Vec<ServicePretty> = found.iter().map(|one| pretty(context, one)).collect();
+        let pretty: Vec<ServicePretty> = services.iter().map(|it| pretty(context, it)).collect();
         Ok(print::service_pretty(&pretty))
     } else {
-        let objects: Vec<api::Service> = found
+        let objects: Vec<api::Service> = services
             .iter()
             .map(|service| api::Service::of(service, &context.ids, true))
             .collect();
@@ -55,12 +56,12 @@ pub(super) fn services(context: &Context, command: &ServiceInspect) -> CommandOu
 
 /// `docker node inspect`
 pub(super) fn nodes(context: &Context, at: NodeId, command: &NodeInspect) -> CommandOutput {
-    let (found, refusal) = look_up(&command.nodes, |name| find::node(context, name, Some(at)));
+    let (nodes, refusal) = look_up(&command.nodes, |name| find::node(context, name, Some(at)));
     let printed = if command.format == InspectFormat::Pretty {
-        let pretty: Vec<NodePretty> = found.iter().map(|one| node_pretty(context, one)).collect();
+        let pretty: Vec<NodePretty> = nodes.iter().map(|it| node_pretty(context, it)).collect();
         Ok(print::node_pretty(&pretty))
     } else {
-        let objects: Vec<api::Node> = found.iter().map(|node| api_node(context, node)).collect();
+        let objects: Vec<api::Node> = nodes.iter().map(|node| api_node(context, node)).collect();
         print::inspect_as(&objects, &command.format, "swarm.Node")
     };
     finish(printed, refusal)
@@ -72,16 +73,16 @@ pub(super) fn look_up<T, E: Into<CommandOutput>>(
     names: &[String],
     find: impl Fn(&str) -> Result<Arc<T>, E>,
 ) -> (Vec<Arc<T>>, Option<CommandOutput>) {
-    let mut found = Vec::new();
+    let mut objects = Vec::new();
     let mut refusal: Option<CommandOutput> = None;
     for name in names {
         match (find(name).map_err(Into::into), &mut refusal) {
-            (Ok(object), _) => found.push(object),
+            (Ok(object), _) => objects.push(object),
             (Err(another), Some(refusal)) => refusal.stderr += &another.stderr,
             (Err(first), refusal @ None) => *refusal = Some(first),
         }
     }
-    (found, refusal)
+    (objects, refusal)
 }
 
 /// Joins the printed objects and the errors for the missing ones.
@@ -119,12 +120,15 @@ fn pretty(context: &Context, service: &Service) -> ServicePretty {
 
 /// The names of a service's networks. A network that does not exist is shown as the spec has it.
 fn network_names(context: &Context, service: &Service) -> Vec<String> {
-    let wishes = service.spec.task.networks.iter();
-    wishes
-        .map(|wish| match find::network(context, &wish.target) {
-            Ok(network) => network.name().to_owned(),
-            Err(_) => wish.target.clone(),
-        })
+    let attachments = &service.spec.task.networks;
+    attachments
+        .iter()
+        .map(
+            |attachment| match find::network(context, &attachment.target) {
+                Ok(network) => network.name().to_owned(),
+                Err(_) => attachment.target.clone(),
+            },
+        )
         .collect()
 }
 
@@ -155,7 +159,8 @@ pub(in crate::docker) fn api_node(context: &Context, node: &Node) -> api::Node {
 
 /// The root certificate of the swarm, with its issuer.
 pub(in crate::docker) fn tls(context: &Context) -> TlsInfo {
-    let (seed, root) = (context.settings.seed, context.store.cluster().root_ca.root);
+    let seed = context.settings.seed;
+    let root = context.store.cluster().root_ca.root;
     let issuer = ca::issuer(seed, root);
     TlsInfo {
         trust_root: ca::root_certificate(seed, root),

@@ -8,10 +8,12 @@
 //!
 //! Left out: log drivers, the output of removed containers.
 
+use std::sync::Arc;
+
 use super::wait::Wait;
 use super::{Execution, find};
 use crate::base::budget::TEXT_BYTES_MAX;
-use crate::base::collections::{FlatMap, StableSort as _};
+use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::time::SimTime;
 use crate::docker::cli::CommandOutput;
@@ -24,7 +26,6 @@ use crate::node::agent::{ContainerOf, LogCursor, LogLine};
 use crate::state::context::{Context, Settings};
 use crate::state::model::{NodeState, ServiceMode, Task};
 use crate::swarm::Swarm;
-use std::sync::Arc;
 
 /// The source of the logs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -41,7 +42,7 @@ enum Layout {
         slot_digits: usize,
     },
     /// As the engine sends lines to a client, which adds the names of the tasks.
-    Sent { timestamps: bool, details: bool },
+    Api { timestamps: bool, details: bool },
 }
 
 /// A terminal that follows the output of containers.
@@ -49,14 +50,38 @@ enum Layout {
 pub(super) struct Follow {
     target: LogTarget,
     layout: Layout,
-    /// When it began.
+    /// When the terminal began to follow.
     since: SimTime,
     cursors: FlatMap<TaskId, LogCursor>,
     /// The output since the last call of `take_fresh`.
     fresh: String,
 }
 
+/// A line that is yet to be printed. Lines are printed in the order of these fields.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct FollowedLine {
+    at: SimTime,
+    /// The position among the new lines of its task.
+    index: usize,
+    task: TaskId,
+    text: Arc<str>,
+}
+
 impl Follow {
+    /// Follows the output after the lines of this moment, which are printed already.
+    fn from_now(swarm: &Swarm, target: LogTarget, layout: Layout) -> Self {
+        let mut follow = Self {
+            target,
+            layout,
+            since: swarm.kernel.now,
+            cursors: FlatMap::new(),
+            fresh: String::new(),
+        };
+        follow.poll(swarm);
+        follow.fresh.clear();
+        follow
+    }
+
     /// Returns the output since the last call.
     pub(super) fn take_fresh(&mut self) -> String {
         std::mem::take(&mut self.fresh)
@@ -65,40 +90,48 @@ impl Follow {
     /// Prints new lines. It goes on until it is interrupted.
     pub(super) fn poll(&mut self, swarm: &Swarm) -> WaitStep {
         let now = swarm.kernel.now;
-
-        let mut lines: Vec<(SimTime, usize, TaskId, Arc<str>)> = Vec::new();
         self.cursors
             .retain(|&task, _| swarm.kernel.store.task(task).is_some());
-        let mut next: Option<SimTime> = None;
-        for (node, task) in places(&swarm.kernel, self.target) {
-            let Some(output) = ContainerOutput::of(swarm, node, task) else {
+
+        let mut lines = Vec::new();
+        let mut next_line_at: Option<SimTime> = None;
+        for (node, task) in assigned_tasks(&swarm.kernel, self.target) {
+            let Some(output) = ContainerOutput::find(swarm, node, task) else {
                 continue;
             };
             let cursor = self
                 .cursors
                 .entry(task)
                 .or_insert(LogCursor::before(self.since));
-            let new = cursor
-                .advance(output.lines(cursor.at, now), now)
+            let new_lines = cursor.advance(output.lines(cursor.at, now), now);
+            for (index, LogLine { at, text, .. }) in new_lines.into_iter().enumerate() {
+                lines.push(FollowedLine {
+                    at,
+                    index,
+                    task,
+                    text,
+                });
+            }
+            next_line_at = next_line_at
                 .into_iter()
-                .enumerate();
-            lines.extend(new.map(|(index, line)| (line.at, index, task, line.text)));
-            next = next.into_iter().chain(output.next(now)).min();
+                .chain(output.next_line_at(now))
+                .min();
         }
 
         lines.order();
         let mut sources = FlatMap::new();
-        for (at, _, task, line) in lines {
-            let text = self
+        for FollowedLine { at, task, text, .. } in lines {
+            let line = self
                 .layout
-                .line(&swarm.kernel, &mut sources, task, at, &line);
-            self.fresh.push_str(&text);
+                .line(&swarm.kernel, &mut sources, task, at, &text);
+            self.fresh.push_str(&line);
         }
-        WaitStep::Background(next)
+        WaitStep::Background(next_line_at)
     }
 }
 
 impl Layout {
+    /// Formats a line that a task has printed. `sources` caches the names of the tasks.
     fn line(
         &self,
         context: &Context,
@@ -118,7 +151,7 @@ impl Layout {
                     .or_insert_with(|| source(context, task, options.no_resolve));
                 print::service_log_line(source, at, line, options, *slot_digits)
             }
-            Self::Sent {
+            Self::Api {
                 timestamps,
                 details,
             } => {
@@ -136,112 +169,134 @@ impl Layout {
 
 /// The output of one container.
 struct ContainerOutput<'s> {
-    of: ContainerOf<'s>,
+    view: ContainerOf<'s>,
     settings: &'s Settings,
 }
 
 impl<'s> ContainerOutput<'s> {
-    fn of(swarm: &'s Swarm, node: NodeId, task: TaskId) -> Option<Self> {
-        let of = swarm
+    /// `None` if the node is down or does not have the container.
+    fn find(swarm: &'s Swarm, node: NodeId, task: TaskId) -> Option<Self> {
+        let view = swarm
             .agent(node)
             .filter(|agent| agent.is_up())?
             .container_of(task)?;
         Some(Self {
-            of,
+            view,
             settings: &swarm.kernel.settings,
         })
     }
 
     fn lines(&self, from: SimTime, until: SimTime) -> Vec<LogLine> {
-        self.of
-            .container
-            .log_between(self.settings, self.of.spec, from, until)
+        let ContainerOf {
+            container, spec, ..
+        } = self.view;
+        container.log_between(self.settings, spec, from, until)
     }
 
-    fn next(&self, now: SimTime) -> Option<SimTime> {
-        self.of.container.next_output(
-            self.of.container.known_output(self.settings, self.of.spec),
-            now,
-        )
+    fn next_line_at(&self, now: SimTime) -> Option<SimTime> {
+        let container = self.view.container;
+        let output = container.known_output(self.settings, self.view.spec);
+        container.next_output(output, now)
     }
 }
 
 /// The tasks that have the output of a target, with their nodes, in order of slot.
-fn places(context: &Context, target: LogTarget) -> Vec<(NodeId, TaskId)> {
-    let place = |task: &Task| task.node_id.map(|node| (node, task.id));
+fn assigned_tasks(context: &Context, target: LogTarget) -> Vec<(NodeId, TaskId)> {
+    let assignment = |task: &Task| task.node_id.map(|node| (node, task.id));
     match target {
         LogTarget::Service(service) => {
-            let tasks = context.store.tasks_of_service(service);
-            let mut tasks: Vec<&Task> = tasks.map(|task| &**task).collect();
+            let mut tasks: Vec<&Task> = context
+                .store
+                .tasks_of_service(service)
+                .map(|task| &**task)
+                .collect();
             tasks.order_by_key(|task| (task.slot, task.id));
-            tasks.into_iter().filter_map(place).collect()
+            tasks.into_iter().filter_map(assignment).collect()
         }
         LogTarget::Task(task) => {
             let task = context.store.task(task);
-            task.and_then(|task| place(task)).into_iter().collect()
+            task.and_then(|task| assignment(task)).into_iter().collect()
         }
     }
 }
 
+/// The names and ids that prefix the lines of a task. With `no_resolve`, ids stand for the names.
 fn source(context: &Context, task: TaskId, no_resolve: bool) -> LogSource {
     let task = context.store.task(task);
     let service_id = task.and_then(|task| task.service_id);
     let node_id = task.and_then(|task| task.node_id);
-    let ids = [
-        node_id.map_or_else(String::new, |id| context.ids.text(id)),
-        service_id.map_or_else(String::new, |id| context.ids.text(id)),
-        task.map_or_else(String::new, |task| context.ids.text(task.id)),
-    ];
+    let node_id_text = node_id.map_or_else(String::new, |id| context.ids.text(id));
+    let service_id_text = service_id.map_or_else(String::new, |id| context.ids.text(id));
+    let task_id_text = task.map_or_else(String::new, |task| context.ids.text(task.id));
+
     let service = service_id.and_then(|id| context.store.service(id));
     let node = node_id.and_then(|id| context.store.node(id));
-    let name = |known: Option<&str>, id: &String| match known {
+    let name_or_id = |name: Option<&str>, id: &String| match name {
         Some(name) if !no_resolve => name.to_owned(),
         _ => id.clone(),
     };
     LogSource {
-        service: name(service.map(|service| service.name()), &ids[1]),
+        service: name_or_id(service.map(|service| service.name()), &service_id_text),
         slot: task.map_or(0, |task| task.slot),
-        node: name(node.map(|node| node.hostname()), &ids[0]),
-        ids,
+        node: name_or_id(node.map(|node| node.hostname()), &node_id_text),
+        ids: [node_id_text, service_id_text, task_id_text],
+    }
+}
+
+/// What the client finds out about a service or task before it asks for the logs.
+struct InspectedLogTarget {
+    target: LogTarget,
+    is_tty: bool,
+    largest_slot: u64,
+}
+
+/// Finds the service with a name or id, or else the task.
+fn inspect_target(context: &Context, name: &str) -> Result<InspectedLogTarget, CommandOutput> {
+    match find::service(context, name) {
+        Ok(service) => {
+            return Ok(InspectedLogTarget {
+                target: LogTarget::Service(service.id),
+                is_tty: service.spec.task.container.runtime.tty,
+                largest_slot: match service.spec.mode {
+                    ServiceMode::Replicated { replicas } => replicas,
+                    _ => 1,
+                },
+            });
+        }
+        Err(refusal) if refusal.is_not_found() => {}
+        Err(refusal) => return Err(refusal.into()),
+    }
+
+    match find::task(context, name) {
+        Ok(task) => Ok(InspectedLogTarget {
+            target: LogTarget::Task(task.id),
+            is_tty: task.spec.container.runtime.tty,
+            largest_slot: task.slot,
+        }),
+        Err(refusal) if refusal.is_not_found() => Err(CommandOutput::refused(format!(
+            "no such task or service: {name}"
+        ))),
+        Err(refusal) => Err(refusal.into()),
     }
 }
 
 /// `docker service logs`
-pub(super) fn service_logs(swarm: &Swarm, command: &ServiceLogs) -> Execution {
+pub(super) fn service_logs(
+    swarm: &Swarm,
+    command: &ServiceLogs,
+) -> Result<Execution, CommandOutput> {
     let context = &swarm.kernel;
-    let (target, is_tty, largest_slot) = match find::service(context, &command.target) {
-        Ok(service) => {
-            let largest = match service.spec.mode {
-                ServiceMode::Replicated { replicas } => replicas,
-                _ => 1,
-            };
-            let is_tty = service.spec.task.container.runtime.tty;
-            (LogTarget::Service(service.id), is_tty, largest)
-        }
-        Err(refusal) if !refusal.is_not_found() => return refusal.into(),
-        Err(_) => match find::task(context, &command.target) {
-            Ok(task) => {
-                let is_tty = task.spec.container.runtime.tty;
-                (LogTarget::Task(task.id), is_tty, task.slot)
-            }
-            Err(refusal) if !refusal.is_not_found() => return refusal.into(),
-            Err(_) => {
-                let message = format!("no such task or service: {}", command.target);
-                return CommandOutput::refused(message).into();
-            }
-        },
-    };
+    let InspectedLogTarget {
+        target,
+        is_tty,
+        largest_slot,
+    } = inspect_target(context, &command.target)?;
     if is_tty && !command.raw {
-        return CommandOutput::refused("tty service logs only supported with --raw").into();
+        return Err(CommandOutput::refused(
+            "tty service logs only supported with --raw",
+        ));
     }
-    let from = match since("since", &command.since, context.now) {
-        Ok(from) => from.unwrap_or(SimTime::ZERO),
-        Err(refusal) => return refusal.into(),
-    };
-    let tail = match service_tail(&command.tail) {
-        Ok(tail) => tail,
-        Err(refusal) => return refusal.into(),
-    };
+
     let layout = Layout::Service {
         options: Box::new(command.clone()),
         // The width of the slot column. A task without a slot has one digit. A service with a TTY
@@ -249,19 +304,29 @@ pub(super) fn service_logs(swarm: &Swarm, command: &ServiceLogs) -> Execution {
         slot_digits: largest_slot.to_string().len(),
     };
     let mut printed = CommandOutput::default();
-    match past(swarm, target, &layout, from, context.now, tail) {
-        Ok(lines) => lines
-            .iter()
-            .for_each(|line| printed.push(line.is_error, &line.text)),
-        Err(refusal) => return refusal.into(),
+    for line in past_lines(swarm, target, &layout, command)? {
+        printed.push(line.is_error, &line.text);
     }
-    answer(swarm, target, layout, command.follow, printed, || {
-        missing(swarm, target)
-    })
+
+    if command.follow {
+        let follow = Follow::from_now(swarm, target, layout);
+        return Ok(Execution::Waits(printed, vec![Wait::logs(follow)]));
+    }
+
+    if let Some(reasons) = missing_log_reasons(swarm, target) {
+        // Both the error that the daemon sends and the message of the client end with a line feed.
+        printed.stderr = format!(
+            "error from daemon in stream: Error grabbing logs: rpc error: code = Unknown desc = \
+             warning: incomplete log stream. some logs could not be retrieved for the following \
+             reasons: {reasons}\n\n"
+        );
+        printed.exit_code = 1;
+    }
+    Ok(printed.into())
 }
 
 /// The logs of a service or task as the Engine API sends them.
-pub(in crate::docker) fn sent(
+pub(in crate::docker) fn api_lines(
     swarm: &Swarm,
     target: &str,
     options: &ServiceLogs,
@@ -271,86 +336,55 @@ pub(in crate::docker) fn sent(
         Ok(service) => LogTarget::Service(service.id),
         Err(_) => LogTarget::Task(find::task(context, target)?.id),
     };
-    let layout = Layout::Sent {
+    let layout = Layout::Api {
         timestamps: options.timestamps,
         details: options.details,
     };
-    let from = since("since", &options.since, context.now)?.unwrap_or(SimTime::ZERO);
-    let tail = service_tail(&options.tail)?;
-    past(swarm, target, &layout, from, context.now, tail)
+    past_lines(swarm, target, &layout, options)
 }
 
-/// The output so far: the last `tail` lines of every container.
-fn past(
+/// The output so far of every container, as far as `--since` and `--tail` ask for it.
+fn past_lines(
     swarm: &Swarm,
     target: LogTarget,
     layout: &Layout,
-    from: SimTime,
-    until: SimTime,
-    tail: Option<usize>,
+    options: &ServiceLogs,
 ) -> Result<Vec<LogLine>, Refusal> {
-    let (mut all, mut bytes) = (Vec::new(), 0);
+    let now = swarm.kernel.now;
+    let from = parse_time_flag("since", &options.since, now)?.unwrap_or(SimTime::ZERO);
+    let tail = parse_tail(&options.tail)?;
+
+    let mut formatted = Vec::new();
+    let mut total_bytes = 0;
     let mut sources = FlatMap::new();
-    for (node, task) in places(&swarm.kernel, target) {
-        let Some(output) = ContainerOutput::of(swarm, node, task) else {
+    for (node, task) in assigned_tasks(&swarm.kernel, target) {
+        let Some(output) = ContainerOutput::find(swarm, node, task) else {
             continue;
         };
-        let lines = output.lines(from, until);
+        let lines = output.lines(from, now);
         let skipped = tail.map_or(0, |tail| lines.len().saturating_sub(tail));
         for line in &lines[skipped..] {
             let text = layout.line(&swarm.kernel, &mut sources, task, line.at, &line.text);
-            bytes += text.len();
-            all.push(LogLine {
+            total_bytes += text.len();
+            formatted.push(LogLine {
                 text: text.into(),
                 ..*line
             });
         }
+
         // Repeated lines are not stored, so no budget has paid for them.
-        if bytes > TEXT_BYTES_MAX {
+        if total_bytes > TEXT_BYTES_MAX {
             return Err(Refusal::not_simulated(format!(
                 "the logs are over the limit of {} MiB; --tail and --since ask for less",
                 TEXT_BYTES_MAX >> 20
             )));
         }
     }
-    Ok(all)
-}
-
-fn answer(
-    swarm: &Swarm,
-    target: LogTarget,
-    layout: Layout,
-    follow: bool,
-    mut printed: CommandOutput,
-    missing: impl Fn() -> Option<String>,
-) -> Execution {
-    if follow {
-        let mut follow = Follow {
-            target,
-            layout,
-            since: swarm.kernel.now,
-            cursors: FlatMap::new(),
-            fresh: String::new(),
-        };
-        // The lines of this moment are printed already.
-        follow.poll(swarm);
-        follow.fresh.clear();
-        return Execution::Waits(printed, vec![Wait::logs(follow)]);
-    }
-    if let Some(reasons) = missing() {
-        // Both the error that the daemon sends and the message of the client end with a line feed.
-        printed.stderr = format!(
-            "error from daemon in stream: Error grabbing logs: rpc error: code = Unknown desc = \
-             warning: incomplete log stream. some logs could not be retrieved for the following \
-             reasons: {reasons}\n\n"
-        );
-        printed.exit_code = 1;
-    }
-    printed.into()
+    Ok(formatted)
 }
 
 /// The reasons why some logs are missing (SwarmKit `manager/logbroker/subscription.go`).
-fn missing(swarm: &Swarm, target: LogTarget) -> Option<String> {
+fn missing_log_reasons(swarm: &Swarm, target: LogTarget) -> Option<String> {
     let store = &swarm.kernel.store;
     let tasks: Vec<&Task> = match target {
         LogTarget::Service(service) => store
@@ -359,27 +393,31 @@ fn missing(swarm: &Swarm, target: LogTarget) -> Option<String> {
             .collect(),
         LogTarget::Task(task) => store.task(task).map(|task| &**task).into_iter().collect(),
     };
-    let nodes: crate::base::collections::FlatSet<NodeId> =
-        tasks.iter().filter_map(|task| task.node_id).collect();
-    let is_silent = |node: &NodeId| {
-        let known = store.node(*node);
-        !swarm.is_up(*node) || known.is_none_or(|node| node.status.state == NodeState::Down)
-    };
-    let silent = nodes.into_iter().filter(is_silent).map(|node| {
-        let id = swarm.kernel.ids.text(node);
-        format!("node {id} is not available")
-    });
-    let pending = tasks.iter().filter(|task| task.node_id.is_none());
-    let pending = pending.map(|task| {
+    let nodes: FlatSet<NodeId> = tasks.iter().filter_map(|task| task.node_id).collect();
+
+    let mut reasons = Vec::new();
+    for node in nodes {
+        let is_down = store
+            .node(node)
+            .is_none_or(|node| node.status.state == NodeState::Down);
+        if is_down || !swarm.is_up(node) {
+            let id = swarm.kernel.ids.text(node);
+            reasons.push(format!("node {id} is not available"));
+        }
+    }
+    for task in tasks.iter().filter(|task| task.node_id.is_none()) {
         let id = swarm.kernel.ids.text(task.id);
-        format!("task {id} has not been scheduled")
-    });
-    let reasons: Vec<String> = silent.chain(pending).collect();
+        reasons.push(format!("task {id} has not been scheduled"));
+    }
     (!reasons.is_empty()).then(|| reasons.join(", "))
 }
 
 /// Parses the time in a flag such as `--since`.
-pub(super) fn since(flag: &str, text: &str, now: SimTime) -> Result<Option<SimTime>, Refusal> {
+pub(super) fn parse_time_flag(
+    flag: &str,
+    text: &str,
+    now: SimTime,
+) -> Result<Option<SimTime>, Refusal> {
     if text.is_empty() {
         return Ok(None);
     }
@@ -388,7 +426,8 @@ pub(super) fn since(flag: &str, text: &str, now: SimTime) -> Result<Option<SimTi
         .map_err(|error| Refusal::by_client(format!("invalid value for {flag:?}: {error}")))
 }
 
-fn service_tail(text: &str) -> Result<Option<usize>, Refusal> {
+/// Parses `--tail`. `None` means all lines.
+fn parse_tail(text: &str) -> Result<Option<usize>, Refusal> {
     if matches!(text, "" | "all") {
         return Ok(None);
     }

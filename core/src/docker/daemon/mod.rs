@@ -11,6 +11,7 @@ pub(super) mod disk;
 pub(super) mod engine;
 pub(super) mod events;
 pub(crate) mod exec;
+mod filter;
 pub(crate) mod find;
 pub(crate) mod image;
 pub(super) mod inspect;
@@ -56,18 +57,21 @@ use crate::swarm::Swarm;
 /// The node id that stands for an engine outside of any swarm.
 pub const NO_NODE: NodeId = NodeId(u32::MAX);
 
+/// The exit code for a program that does not exist.
+const EXIT_NOT_FOUND: u8 = 127;
+
 /// The state of a command after it was run.
 #[derive(Clone, Debug)]
 pub enum Execution {
-    /// It has ended.
+    /// The command has ended.
     Ended(CommandOutput),
     /// An engine has answered a request. The outcome has what the program prints.
     Answered(TimedResponse, CommandOutput),
-    /// It blocks its terminal. The outcome has the output so far.
+    /// The command blocks its terminal. The outcome has the output so far.
     Waits(CommandOutput, Vec<Wait>),
-    /// It runs in a container, and ends when that process does.
+    /// The command runs in a container, and ends when that process does.
     Process(Box<ContainerProcess>),
-    /// It continues once the manager has processed its first part.
+    /// The command continues once the manager has processed its first part.
     Then(CommandOutput, Continuation),
 }
 
@@ -117,11 +121,14 @@ pub fn go_on(
             later,
         } => {
             let printed = join([printed, stack::remove_networks(context, at, stacks)]);
+
+            let mut waits = Vec::new();
             // If something could not be removed, the client does not wait.
-            let waits = !awaited.is_empty() && printed.exit_code == 0;
-            let waits = waits.then(|| Wait::gone(awaited.clone()));
-            let later = later.iter().map(|stack| Wait::removal(at, stack.clone()));
-            (printed, waits.into_iter().chain(later).collect())
+            if !awaited.is_empty() && printed.exit_code == 0 {
+                waits.push(Wait::gone(awaited.clone()));
+            }
+            waits.extend(later.iter().map(|stack| Wait::removal(at, stack.clone())));
+            (printed, waits)
         }
     }
 }
@@ -141,45 +148,25 @@ impl From<CommandOutput> for Execution {
 /// Runs a command at a node.
 pub fn run(swarm: &mut Swarm, at: NodeId, command: &DockerCommand) -> Execution {
     let context = &mut swarm.kernel;
-    if matches!(
+    let needs_manager = matches!(
         command,
         DockerCommand::Service(_)
             | DockerCommand::Node(_)
             | DockerCommand::Swarm(_)
             | DockerCommand::Config(_)
             | DockerCommand::Secret(_)
-    ) && let Some(refusal) = refuse_without_manager(context, at)
-    {
+    );
+    if needs_manager && let Some(refusal) = refuse_without_manager(context, at) {
         return needs::refused(command, refusal).into();
     }
+
     match command {
-        DockerCommand::Service(ServiceCommand::Create(create)) => service::create(context, create),
-        DockerCommand::Service(ServiceCommand::Ls(ls)) => service::ls(context, ls).into(),
-        DockerCommand::Service(ServiceCommand::Ps(ps)) => service::ps(context, at, ps).into(),
-        DockerCommand::Service(ServiceCommand::Scale(scale)) => service::scale(context, scale),
-        DockerCommand::Service(ServiceCommand::Rm(rm)) => service::rm(context, rm).into(),
-        DockerCommand::Service(ServiceCommand::Inspect(look)) => {
-            inspect::services(context, look).into()
+        DockerCommand::Service(command) => {
+            run_service_command(swarm, at, command).unwrap_or_else(Execution::from)
         }
-        DockerCommand::Service(ServiceCommand::Rollback(back)) => update::rollback(context, back),
-        DockerCommand::Service(ServiceCommand::Update(change)) => update::update(context, change),
-        DockerCommand::Node(NodeCommand::Ls(ls)) => node::ls(context, at, ls).into(),
-        DockerCommand::Node(NodeCommand::Update(update)) => node::update(context, update).into(),
-        DockerCommand::Node(NodeCommand::Inspect(look)) => inspect::nodes(context, at, look).into(),
-        DockerCommand::Node(NodeCommand::Promote(change) | NodeCommand::Demote(change)) => {
-            node::change_role(context, change).into()
-        }
-        DockerCommand::Node(NodeCommand::Rm(rm)) => node::rm(context, rm).into(),
-        DockerCommand::Node(NodeCommand::Ps(ps)) => node::ps(context, at, ps).into(),
+        DockerCommand::Node(command) => run_node_command(context, at, command).into(),
         DockerCommand::Swarm(command) => swarm::run(context, at, command),
-        DockerCommand::Network(NetworkCommand::Create(create)) => {
-            network::create(context, at, create).into()
-        }
-        DockerCommand::Network(NetworkCommand::Ls(ls)) => network::ls(context, at, ls).into(),
-        DockerCommand::Network(NetworkCommand::Inspect(look)) => {
-            network::inspect(context, at, look).into()
-        }
-        DockerCommand::Network(NetworkCommand::Rm(rm)) => network::rm(context, at, rm).into(),
+        DockerCommand::Network(command) => run_network_command(context, at, command).into(),
         DockerCommand::Config(command) => data_object::run::<Config>(context, command).into(),
         DockerCommand::Secret(command) => data_object::run::<Secret>(context, command).into(),
         DockerCommand::Image(command) => {
@@ -188,12 +175,58 @@ pub fn run(swarm: &mut Swarm, at: NodeId, command: &DockerCommand) -> Execution 
         DockerCommand::Stack(command) => stack::run(swarm, at, command),
         DockerCommand::Volume(command) => volume::run(swarm, at, command).into(),
         DockerCommand::Disk(command) => disk::run(swarm, at, command).into(),
-        DockerCommand::Events(command) => events::events(swarm, at, command),
+        DockerCommand::Events(command) => {
+            events::events(swarm, at, command).unwrap_or_else(Execution::from)
+        }
         DockerCommand::Info(format) => engine::info(swarm, at, format).into(),
         DockerCommand::Version(format) => engine::version(context, at, format).into(),
         DockerCommand::Container(command) => container::run(swarm, at, command),
-        DockerCommand::Service(ServiceCommand::Logs(logs)) => logs::service_logs(swarm, logs),
         DockerCommand::Other(invocation) => not_yet(&invocation.path.join(" ")),
+    }
+}
+
+fn run_service_command(
+    swarm: &mut Swarm,
+    at: NodeId,
+    command: &ServiceCommand,
+) -> Result<Execution, CommandOutput> {
+    let context = &mut swarm.kernel;
+    Ok(match command {
+        ServiceCommand::Create(command) => service::create(context, command)?,
+        ServiceCommand::Ls(command) => service::ls(context, command).into(),
+        ServiceCommand::Ps(command) => service::ps(context, at, command).into(),
+        ServiceCommand::Scale(command) => service::scale(context, command),
+        ServiceCommand::Rm(command) => service::rm(context, command).into(),
+        ServiceCommand::Inspect(command) => inspect::services(context, command).into(),
+        ServiceCommand::Rollback(command) => update::rollback(context, command)?,
+        ServiceCommand::Update(command) => update::update(context, command)?,
+        ServiceCommand::Logs(command) => logs::service_logs(swarm, command)?,
+    })
+}
+
+fn run_node_command(context: &mut Context, at: NodeId, command: &NodeCommand) -> CommandOutput {
+    match command {
+        NodeCommand::Ls(command) => node::ls(context, at, command),
+        NodeCommand::Update(command) => node::update(context, command),
+        NodeCommand::Inspect(command) => inspect::nodes(context, at, command),
+        NodeCommand::Promote(command) | NodeCommand::Demote(command) => {
+            node::change_role(context, command)
+        }
+        NodeCommand::Rm(command) => node::rm(context, command),
+        NodeCommand::Ps(command) => node::ps(context, at, command),
+    }
+}
+
+fn run_network_command(
+    context: &mut Context,
+    at: NodeId,
+    command: &NetworkCommand,
+) -> CommandOutput {
+    match command {
+        NetworkCommand::Create(command) => network::create(context, at, command),
+        NetworkCommand::Ls(command) => network::ls(context, at, command),
+        NetworkCommand::Inspect(command) => network::inspect(context, at, command),
+        NetworkCommand::Rm(command) => network::rm(context, at, command),
     }
 }
 
@@ -229,9 +262,13 @@ pub(super) fn refuse_without_manager(context: &Context, at: NodeId) -> Option<Re
     if context.expired.contains_key(&at) {
         return unavailable(format!("This node is not a swarm manager. {NO_SWARM}"));
     }
+
+    if context.raft.member_on(at).is_some() {
+        return None;
+    }
+
     let role = context.store.node(at).map(|node| node.role);
     let why = match role {
-        _ if context.raft.member_on(at).is_some() => return None,
         Some(NodeRole::Manager) if context.raft.is_empty() => return None,
         Some(NodeRole::Manager) => {
             "Manager is being prepared or has trouble connecting to the cluster."
@@ -246,10 +283,9 @@ pub(super) fn refuse_without_manager(context: &Context, at: NodeId) -> Option<Re
 
 /// Joins several outcomes into one.
 fn join(outcomes: impl IntoIterator<Item = CommandOutput>) -> CommandOutput {
-    outcomes
-        .into_iter()
-        .fold(CommandOutput::default(), |mut all, outcome| {
-            all.append(&outcome);
-            all
-        })
+    let mut joined = CommandOutput::default();
+    for outcome in outcomes {
+        joined.append(&outcome);
+    }
+    joined
 }

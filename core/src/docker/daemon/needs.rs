@@ -50,7 +50,7 @@ pub(in crate::docker) fn of_command(command: &DockerCommand) -> Needs {
             Needs::Answer
         }
         DockerCommand::Network(NetworkCommand::Create(create))
-            if super::network::local::is_meant(&create.spec, &create.scope) =>
+            if super::network::local::is_bridge_request(&create.spec, &create.scope) =>
         {
             Needs::Nothing
         }
@@ -88,6 +88,7 @@ pub(super) fn refused(command: &DockerCommand, refusal: Refusal) -> CommandOutpu
             names.map(|name| format!("{name}: Error response from daemon: {}", refusal.message));
         return CommandOutput::refused(errors.collect::<Vec<_>>().join("\n"));
     }
+
     let mut outcome = CommandOutput::from(refusal);
     let format = match command {
         DockerCommand::Swarm(SwarmCommand::UnlockKey(key)) if !key.rotate => {
@@ -99,6 +100,7 @@ pub(super) fn refused(command: &DockerCommand, refusal: Refusal) -> CommandOutpu
         | DockerCommand::Secret(DataCommand::Inspect { format, .. }) => format,
         _ => return outcome,
     };
+    // `inspect` still prints its empty list of objects.
     outcome.stdout += match format {
         InspectFormat::Json | InspectFormat::JsonLine => "[]\n",
         InspectFormat::Template(_) => "\n",
@@ -110,29 +112,28 @@ pub(super) fn refused(command: &DockerCommand, refusal: Refusal) -> CommandOutpu
 /// What a request needs from the managers.
 pub(in crate::docker) fn of_request(request: &Request) -> Needs {
     let target = RequestTarget::read(&request.target);
-    match (target.path().as_slice(), request.is_read_only()) {
-        // These concern the machine, not its node.
-        (
-            ["swarm", "init" | "join" | "leave" | "unlock"]
+    let path = target.path();
+    if request.is_read_only() {
+        return match path.first().copied() {
+            Some("info" | "swarm" | "nodes" | "services" | "tasks" | "secrets" | "configs") => {
+                Needs::Answer
+            }
+            // An engine answers the rest by itself, including reads of networks.
+            _ => Needs::Nothing,
+        };
+    }
+
+    let concerns_machine = matches!(
+        path.as_slice(),
+        ["swarm", "init" | "join" | "leave" | "unlock"]
             | ["networks", "prune"]
-            | ["networks", _, _],
-            false,
-        ) => Needs::Nothing,
-        (
-            [
-                "info" | "swarm" | "nodes" | "services" | "tasks" | "secrets" | "configs",
-                ..,
-            ],
-            true,
-        ) => Needs::Answer,
-        (
-            [
-                "swarm" | "nodes" | "services" | "secrets" | "configs" | "networks",
-                ..,
-            ],
-            false,
-        ) => Needs::Write,
-        // An engine answers the rest by itself, including reads of networks.
+            | ["networks", _, _]
+    );
+    if concerns_machine {
+        return Needs::Nothing;
+    }
+    match path.first().copied() {
+        Some("swarm" | "nodes" | "services" | "secrets" | "configs" | "networks") => Needs::Write,
         _ => Needs::Nothing,
     }
 }

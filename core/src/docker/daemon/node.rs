@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::list::print_list;
 use super::tasks::{TaskFilters, task_row};
-use super::{find, join};
+use super::{filter, find, join};
 use crate::base::collections::StableSort as _;
 use crate::base::ids::NodeId;
 use crate::docker::cli::CommandOutput;
@@ -13,8 +13,10 @@ use crate::docker::cli::print::{self, ManagerStatus, NodeRow};
 use crate::docker::cli::values::ListFilter;
 use crate::manager::control::{self, GrpcCode, Refusal};
 use crate::state::context::Context;
-use crate::state::model::{Labels, Node, NodeRole, NodeSpec, Version};
+use crate::state::model::{Node, NodeRole, NodeSpec, Version};
 use crate::state::raft::Reachability;
+
+const FILTER_KEYS: [&str; 6] = ["id", "name", "label", "node.label", "role", "membership"];
 
 /// The manager status of a node, as the queried manager sees it. Without Raft members, as in
 /// component tests, the manager is the leader.
@@ -47,13 +49,9 @@ pub(in crate::docker) fn listed(
     context: &Context,
     filters: &[ListFilter],
 ) -> Result<Vec<Arc<Node>>, Refusal> {
-    if let Some(unknown) = filters.iter().find(|it| !is_known_filter(&it.key)) {
-        let message = format!("invalid filter '{}'", unknown.key);
-        return Err(Refusal::invalid(message));
-    }
-    if let Some(refusal) = wrong_value(filters) {
-        return Err(refusal);
-    }
+    filter::check_keys(filters, &FILTER_KEYS)?;
+    check_filter_values(filters)?;
+
     let nodes = context.store.nodes();
     Ok(nodes
         .filter(|node| passes(context, node, filters))
@@ -79,61 +77,41 @@ fn row(context: &Context, node: &Node, at: NodeId) -> NodeRow {
     }
 }
 
-fn is_known_filter(key: &str) -> bool {
-    matches!(
-        key,
-        "id" | "name" | "label" | "node.label" | "role" | "membership"
-    )
-}
-
-/// The error for an invalid value of a filter.
-fn wrong_value(filters: &[ListFilter]) -> Option<Refusal> {
-    let is_wrong = |filter: &&ListFilter| match filter.key.as_str() {
-        _ if filter.value.is_empty() => false,
-        "role" => NodeRole::parse(&filter.value.to_ascii_lowercase()).is_none(),
-        "membership" => {
-            let word = filter.value.to_ascii_lowercase();
-            !matches!(word.as_str(), "accepted" | "pending")
+fn check_filter_values(filters: &[ListFilter]) -> Result<(), Refusal> {
+    for ListFilter { key, value } in filters {
+        let is_valid = match key.as_str() {
+            "role" => NodeRole::parse(&value.to_ascii_lowercase()).is_some(),
+            "membership" => matches!(value.to_ascii_lowercase().as_str(), "accepted" | "pending"),
+            _ => true,
+        };
+        if !is_valid && !value.is_empty() {
+            let message = format!("Invalid {key} filter: '{value}'");
+            return Err(Refusal::new(GrpcCode::Unknown, message));
         }
-        _ => false,
-    };
-    filters.iter().find(is_wrong).map(|filter| {
-        let ListFilter { key, value } = filter;
-        let message = format!("Invalid {key} filter: '{value}'");
-        Refusal::new(GrpcCode::Unknown, message)
-    })
+    }
+    Ok(())
 }
 
 /// Whether a node matches the filters. Values of one key are alternatives, except for labels;
 /// different keys must all match.
 fn passes(context: &Context, node: &Node, filters: &[ListFilter]) -> bool {
-    let keys = ["id", "name", "role", "membership"];
-    let alternatives = keys.into_iter().all(|key| {
-        // An empty role or membership is ignored.
-        let is_asked = |filter: &&ListFilter| {
-            filter.key == key && (matches!(key, "id" | "name") || !filter.value.is_empty())
-        };
-        let mut values = filters.iter().filter(is_asked).peekable();
-        values.peek().is_none()
-            || values.any(|filter| match key {
-                "id" => context.ids.text(node.id).starts_with(&filter.value),
-                "name" => node.hostname().starts_with(&filter.value),
-                "role" => node.role.as_str() == filter.value.to_ascii_lowercase(),
-                _ => filter.value.eq_ignore_ascii_case("accepted"),
-            })
-    });
+    let id = || context.ids.text(node.id);
     let engine = node.description.as_ref().and_then(|it| it.engine.as_ref());
-    let has_label = |labels: &Labels, filter: &ListFilter| {
-        let (key, value) = filter.value.split_once('=').unwrap_or((&filter.value, ""));
-        let found = labels.get(key);
-        found.is_some_and(|found| value.is_empty() || found == value)
-    };
-    let labels = filters.iter().all(|filter| match filter.key.as_str() {
-        "label" => engine.is_some_and(|engine| has_label(&engine.labels, filter)),
-        "node.label" => has_label(&node.spec.annotations.labels, filter),
-        _ => true,
-    });
-    alternatives && labels
+
+    filter::allows(filters, "id", |prefix| id().starts_with(prefix))
+        && filter::allows(filters, "name", |prefix| {
+            node.hostname().starts_with(prefix)
+        })
+        && allows_word(filters, "role", node.role.as_str())
+        && allows_word(filters, "membership", "accepted")
+        && filter::allows_labels(filters, "label", engine.map(|engine| &engine.labels))
+        && filter::allows_labels(filters, "node.label", Some(&node.spec.annotations.labels))
+}
+
+/// Whether the filters with a key allow a role or a membership. Case and empty values are ignored.
+fn allows_word(filters: &[ListFilter], key: &str, word: &str) -> bool {
+    filter::values(filters, key).all(str::is_empty)
+        || filter::values(filters, key).any(|value| value.eq_ignore_ascii_case(word))
 }
 
 /// `docker node update`
@@ -205,6 +183,7 @@ pub(super) fn ps(context: &Context, at: NodeId, command: &NodePs) -> CommandOutp
             Err(refusal) => refusals.push(refusal.into()),
         }
     }
+
     let mut rows = Vec::new();
     // The client sends one request for each node that exists. Without any, the filters are not
     // checked.
@@ -218,16 +197,15 @@ pub(super) fn ps(context: &Context, at: NodeId, command: &NodePs) -> CommandOutp
         nodes.dedup();
         for node in nodes {
             let tasks = context.store.tasks_of_node(node);
-            let listed = tasks.filter(|task| filters.pass_on_node(context, task));
+            let listed = tasks.filter(|task| filters.matches_except_node(context, task));
             rows.extend(listed.map(|task| task_row(context, task, &command.options)));
         }
     }
+
     if rows.is_empty() && !refusals.is_empty() {
         return join(refusals);
     }
-    let table = print::task_ls(rows, &command.options);
-    join(
-        std::iter::once(table.map_or_else(|refusal| refusal, CommandOutput::printed))
-            .chain(refusals),
-    )
+    let table = print::task_ls(rows, &command.options)
+        .map_or_else(|refusal| refusal, CommandOutput::printed);
+    join(std::iter::once(table).chain(refusals))
 }

@@ -1,6 +1,6 @@
 //! Runs programs that use the network, on machines and in containers.
 
-use super::{Execution, Wait};
+use super::{EXIT_NOT_FOUND, Execution, Wait};
 use crate::base::ids::{NodeId, TaskId};
 use crate::docker::cli::CommandOutput;
 use crate::docker::net_tools::fetch::{curl, nc, wget};
@@ -22,22 +22,8 @@ pub fn ask_network(
         node: at,
         container,
     };
-    let words: Vec<&str> = program.words.iter().map(String::as_str).collect();
-    let arguments = words.get(1..).unwrap_or_default();
-    let name = words.first().copied().unwrap_or_default();
-    let needs_ipv6 = |word: &&&str| {
-        let place = word
-            .trim_start_matches("http://")
-            .trim_start_matches("https://")
-            .split('/')
-            .next();
-        matches!(**word, "-6" | "--ipv6") || place.is_some_and(ipv6::is_address)
-    };
-    if matches!(
-        program.program,
-        Some(Outside::Curl | Outside::Wget | Outside::Ping)
-    ) && let Some(word) = arguments.iter().find(needs_ipv6)
-    {
+    let name = program.words.first().map_or("", String::as_str);
+    if let Some(word) = ipv6_argument(program) {
         return CommandOutput::not_simulated(ipv6::refusal(&format!("{name} {word}"))).into();
     }
     let options = &match options_of(program) {
@@ -45,6 +31,7 @@ pub fn ask_network(
         Err(refusal) => return refusal.into(),
     };
     let arguments: Vec<&str> = options.operands.iter().map(String::as_str).collect();
+
     match program.program {
         Some(Outside::Curl) => begin(curl::start(asker, options).map(Wait::fetch), swarm),
         Some(Outside::Wget) => begin(wget::start(swarm, asker, options).map(Wait::fetch), swarm),
@@ -61,21 +48,14 @@ pub fn ask_network(
             CommandOutput::not_simulated(format!("{name} is not simulated here; {why} {name} ..."))
                 .into()
         }
-        Some(program @ (Outside::Nslookup | Outside::Getent)) => {
-            let (output, host) = match program {
-                Outside::Getent => (
-                    look_up::getent(swarm, container, &arguments),
-                    arguments.last(),
-                ),
-                _ => (
-                    look_up::nslookup(swarm, container, &arguments),
-                    arguments.first(),
-                ),
-            };
-            swarm.mesh.contacts.is_remote = true;
-            if let Some(host) = host.filter(|_| output.exit_code != 0) {
-                swarm.data_plane().note_host(asker, host, None);
-            }
+        Some(Outside::Getent) => {
+            let output = look_up::getent(swarm, container, &arguments);
+            note_lookup(swarm, asker, arguments.last().copied(), &output);
+            output.into()
+        }
+        Some(Outside::Nslookup) => {
+            let output = look_up::nslookup(swarm, container, &arguments);
+            note_lookup(swarm, asker, arguments.first().copied(), &output);
             output.into()
         }
         Some(Outside::Top) => {
@@ -83,9 +63,37 @@ pub fn ask_network(
         }
         Some(Outside::Docker) | None => CommandOutput {
             stderr: not_found(name),
-            ..CommandOutput::not_simulated("").with_exit_code(127)
+            ..CommandOutput::not_simulated("").with_exit_code(EXIT_NOT_FOUND)
         }
         .into(),
+    }
+}
+
+/// The first flag or address with which `curl`, `wget` or `ping` asks for IPv6.
+fn ipv6_argument(call: &Call) -> Option<&String> {
+    if !matches!(
+        call.program,
+        Some(Outside::Curl | Outside::Wget | Outside::Ping)
+    ) {
+        return None;
+    }
+    call.words.iter().skip(1).find(|word| {
+        let host = word
+            .trim_start_matches("http://")
+            .trim_start_matches("https://")
+            .split('/')
+            .next();
+        matches!(word.as_str(), "-6" | "--ipv6") || host.is_some_and(ipv6::is_address)
+    })
+}
+
+/// Notes that a DNS lookup has used the network, and the host if it was not found.
+fn note_lookup(swarm: &mut Swarm, asker: Asker, host: Option<&str>, output: &CommandOutput) {
+    swarm.mesh.contacts.is_remote = true;
+    if output.exit_code != 0
+        && let Some(host) = host
+    {
+        swarm.data_plane().note_host(asker, host, None);
     }
 }
 

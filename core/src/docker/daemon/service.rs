@@ -8,7 +8,7 @@ use super::image::{Lookup, pin};
 use super::list::print_list;
 use super::tasks::{TaskFilters, task_row};
 use super::wait::Wait;
-use super::{Execution, find, join, network};
+use super::{Execution, filter, find, join, network};
 use crate::base::classified::Classified;
 use crate::base::collections::{BTreeMap, StableSort as _};
 use crate::base::ids::{NodeId, ServiceId};
@@ -23,28 +23,27 @@ use crate::docker::compose::env_file;
 use crate::manager::control::{self, Refusal};
 use crate::shell::HostShells;
 use crate::state::context::Context;
-use crate::state::model::{Service, ServiceMode, ServiceSpec, Task, TaskState};
+use crate::state::model::{Service, ServiceMode, ServiceSpec, TaskState};
 
 /// `docker service create`
-pub(super) fn create(context: &mut Context, command: &ServiceCreate) -> Execution {
+pub(super) fn create(
+    context: &mut Context,
+    command: &ServiceCreate,
+) -> Result<Execution, CommandOutput> {
     let mut spec = command.spec.clone();
     complete_mounts(&context.client, &mut spec);
     let env = &mut Arc::make_mut(&mut spec.task).container.env;
-    if let Err(refusal) = complete_environment(&context.client, env, &command.env_files) {
-        return refusal.into();
-    }
+    complete_environment(&context.client, env, &command.env_files)?;
+
     let mut networks = spec.task.networks.clone();
-    if let Err(refusal) = network::resolve(context, &mut networks) {
-        return refusal.into();
-    }
+    network::resolve(context, &mut networks)?;
     networks.order_by(|a, b| a.target.cmp(&b.target));
     Arc::make_mut(&mut spec.task).networks = networks;
+
     if spec.annotations.name.is_empty() {
         spec.annotations.name = invented_name(context);
     }
-    if let Err(refusal) = look_up_references(context, &mut spec) {
-        return refusal.into();
-    }
+    look_up_references(context, &mut spec)?;
     let lookup = Lookup::of_client(
         context,
         &spec,
@@ -52,19 +51,16 @@ pub(super) fn create(context: &mut Context, command: &ServiceCreate) -> Executio
         command.with_registry_auth,
     );
     let notice = pin(context, &mut spec, lookup);
-    match control::create_service_as(context, spec, command.form) {
-        Ok(id) => {
-            let text = context.ids.text(id);
-            let mut printed = CommandOutput::printed(format!("{text}\n"));
-            printed.stderr = notice;
-            if command.detach {
-                return printed.into();
-            }
-            let wait = Wait::new(id, text, command.quiet);
-            Execution::Waits(printed, vec![wait])
-        }
-        Err(error) => CommandOutput::from(error).into(),
+
+    let id = control::create_service_as(context, spec, command.form)?;
+    let id_text = context.ids.text(id);
+    let mut printed = CommandOutput::printed(format!("{id_text}\n"));
+    printed.stderr = notice;
+    if command.detach {
+        return Ok(printed.into());
     }
+    let wait = Wait::new(id, id_text, command.quiet);
+    Ok(Execution::Waits(printed, vec![wait]))
 }
 
 /// Adds the variables of env files before those of flags. A name without a value gets the value
@@ -74,7 +70,28 @@ pub(super) fn complete_environment(
     env: &mut Vec<String>,
     files: &[String],
 ) -> Result<(), CommandOutput> {
-    let mut read: Vec<(String, Option<String>)> = Vec::new();
+    let mut from_files = read_env_files(client, files)?;
+    for entry in &mut *env {
+        if let Some(value) = client.variable(entry) {
+            *entry = format!("{entry}={value}");
+        }
+        // A flag overrides the files.
+        from_files.retain(|(name, _)| entry.split('=').next() != Some(name));
+    }
+
+    let entries = from_files
+        .into_iter()
+        .map(|(name, value)| format!("{name}={}", value.unwrap_or_default()));
+    env.splice(0..0, entries);
+    Ok(())
+}
+
+/// The names and values in env files. Of a repeated name, only the last line counts.
+fn read_env_files(
+    client: &HostShells,
+    files: &[String],
+) -> Result<Vec<(String, Option<String>)>, CommandOutput> {
+    let mut variables: Vec<(String, Option<String>)> = Vec::new();
     for name in files {
         let refused = |why: String| CommandOutput::refused(why).as_mistake();
         // Line by line, because the order of the file is kept.
@@ -84,20 +101,11 @@ pub(super) fn complete_environment(
                 let why = why.trim_start_matches("poorly formatted environment: ");
                 refused(format!("invalid env file ({name}): {why}"))
             })?;
-            read.retain(|(name, _)| !variable.contains_key(name));
-            read.extend(variable);
+            variables.retain(|(name, _)| !variable.contains_key(name));
+            variables.extend(variable);
         }
     }
-    for entry in &mut *env {
-        if let Some(value) = client.variable(entry) {
-            *entry = format!("{entry}={value}");
-        }
-        read.retain(|(name, _)| entry.split('=').next() != Some(name));
-    }
-    let read = read.into_iter();
-    let read = read.map(|(name, value)| format!("{name}={}", value.unwrap_or_default()));
-    env.splice(0..0, read);
-    Ok(())
+    Ok(variables)
 }
 
 /// Makes the sources of mounts absolute that start with a dot (docker/cli `opts/mount.go`).
@@ -127,6 +135,7 @@ pub(super) fn invent_name(mut attempt: usize, is_free: &dyn Fn(&str) -> bool) ->
         "babbage", "curie", "dijkstra", "euler", "gauss", "hopper", "knuth", "lamport", "lovelace",
         "noether", "shannon", "turing",
     ];
+
     loop {
         let quality = QUALITIES[attempt % QUALITIES.len()];
         let person = PEOPLE[(attempt * 5 + attempt / QUALITIES.len()) % PEOPLE.len()];
@@ -159,40 +168,24 @@ pub(in crate::docker) fn listed<'k>(
     context: &'k Context,
     filters: &'k [ListFilter],
 ) -> Result<impl Iterator<Item = &'k Arc<Service>>, Refusal> {
-    let known = ["id", "name", "label", "mode", "runtime"];
-    let is_known = |filter: &&ListFilter| known.contains(&filter.key.as_str());
-    if let Some(unknown) = filters.iter().find(|filter| !is_known(filter)) {
-        return Err(Refusal::invalid(format!(
-            "invalid filter '{}'",
-            unknown.key
-        )));
-    }
+    filter::check_keys(filters, &["id", "name", "label", "mode", "runtime"])?;
     let services = context.store.services();
     Ok(services.filter(|service| is_listed(context, service, filters)))
 }
 
 fn is_listed(context: &Context, service: &Service, filters: &[ListFilter]) -> bool {
-    let passes = |key: &str, holds: &dyn Fn(&str) -> bool| {
-        let mut values = filters.iter().filter(|filter| filter.key == key).peekable();
-        values.peek().is_none() || values.any(|filter| holds(&filter.value))
-    };
-    let has_label =
-        |filter: &ListFilter| find::has_label(&service.spec.annotations.labels, &filter.value);
+    let id = || context.ids.text(service.id);
+    let mode = || service.spec.mode.as_str().replace(' ', "-");
+
     // Only the container runtime is simulated.
-    passes("runtime", &|value| value == "container")
-        && passes("id", &|value| {
-            context.ids.text(service.id).starts_with(value)
-        })
-        && passes("name", &|value| service.name().starts_with(value))
-        && passes("mode", &|value| {
-            service.spec.mode.as_str().replace(' ', "-") == value
-        })
-        && filters
-            .iter()
-            .filter(|filter| filter.key == "label")
-            .all(has_label)
+    filter::allows(filters, "runtime", |runtime| runtime == "container")
+        && filter::allows(filters, "id", |prefix| id().starts_with(prefix))
+        && filter::allows(filters, "name", |prefix| service.name().starts_with(prefix))
+        && filter::allows(filters, "mode", |value| mode() == value)
+        && filter::allows_labels(filters, "label", Some(&service.spec.annotations.labels))
 }
 
+/// A service as a row of `docker service ls`.
 pub(crate) fn row(context: &Context, service: &Service) -> ServiceRow {
     // Counted by observed state alone, so tasks that are being stopped and tasks on lost nodes
     // count as well. Of a job, only the tasks of the current iteration count.
@@ -201,23 +194,21 @@ pub(crate) fn row(context: &Context, service: &Service) -> ServiceRow {
         let tasks = context.store.tasks_of_service(service.id);
         tasks.filter(|task| iteration.is_none() || task.job_iteration == iteration)
     };
-    let in_state = |state| tasks().filter(|task| task.status.state == state).count() as u64;
-    let running = in_state(TaskState::Running);
+    let count_in_state = |state| tasks().filter(|task| task.status.state == state).count() as u64;
+
+    let running = count_in_state(TaskState::Running);
     let desired = match service.spec.mode {
         ServiceMode::Replicated { replicas } => replicas,
         ServiceMode::ReplicatedJob { max_concurrent, .. } => max_concurrent,
-        ServiceMode::Global => {
-            let is_desired = |task: &&Arc<Task>| task.desired_state == TaskState::Running;
-            tasks().filter(is_desired).count() as u64
-        }
-        ServiceMode::GlobalJob => {
-            let is_open = |task: &&Arc<Task>| {
-                let (state, desired) = (task.status.state, task.desired_state);
-                desired == TaskState::Complete && state != TaskState::Complete
-            };
-            tasks().filter(is_open).count() as u64
-        }
+        ServiceMode::Global => tasks()
+            .filter(|task| task.desired_state == TaskState::Running)
+            .count() as u64,
+        ServiceMode::GlobalJob => tasks()
+            .filter(|task| task.desired_state == TaskState::Complete)
+            .filter(|task| task.status.state != TaskState::Complete)
+            .count() as u64,
     };
+
     ServiceRow {
         id: context.ids.text(service.id),
         name: service.name().to_owned(),
@@ -225,7 +216,7 @@ pub(crate) fn row(context: &Context, service: &Service) -> ServiceRow {
         running,
         desired,
         completed: if service.spec.mode.is_job() {
-            in_state(TaskState::Complete)
+            count_in_state(TaskState::Complete)
         } else {
             0
         },
@@ -256,6 +247,7 @@ pub(super) fn ps(context: &Context, at: NodeId, command: &ServicePs) -> CommandO
     if missing.len() == command.services.len() {
         return join(missing);
     }
+
     let filters = match TaskFilters::read(context, at, &command.filters) {
         Ok(filters) => filters,
         Err(refusal) => return refusal.into(),
@@ -263,11 +255,12 @@ pub(super) fn ps(context: &Context, at: NodeId, command: &ServicePs) -> CommandO
     services.extend(filters.services());
     services.order();
     services.dedup();
+
     let table = print_list(context, &command.options.format, || {
         let mut rows = Vec::new();
         for service in services {
             let tasks = context.store.tasks_of_service(service);
-            let listed = tasks.filter(|task| filters.pass(context, task));
+            let listed = tasks.filter(|task| filters.matches_except_service(context, task));
             rows.extend(listed.map(|task| task_row(context, task, &command.options)));
         }
         print::task_ls(rows, &command.options)
@@ -281,35 +274,40 @@ pub(super) fn scale(context: &mut Context, command: &ServiceScale) -> Execution 
     let mut waits = Vec::new();
     let mut errors = Vec::new();
     for (name, count) in &command.services {
-        let result = count.clone().map_err(Classified::from).and_then(|count| {
-            scale_one(context, name, count)
-                .map_err(|why| why.after(name))
-                .map(|id| (id, count))
-        });
-        match result {
-            Ok((id, count)) => {
+        let count = match count {
+            Ok(count) => *count,
+            Err(why) => {
+                errors.push(Classified::from(why.clone()));
+                continue;
+            }
+        };
+        match scale_one(context, name, count) {
+            Ok(id) => {
                 let _ = writeln!(printed.stdout, "{name} scaled to {count}");
                 waits.push(Wait::new(id, name.clone(), false));
             }
-            Err(error) => errors.push(error),
+            Err(why) => errors.push(why.after(name)),
         }
     }
+
     if !errors.is_empty() {
-        let is_unsupported = errors.iter().any(|it| it.is_unsupported);
-        let lines: Vec<String> = errors.into_iter().map(|it| it.error).collect();
-        let error = lines.join("\n");
-        printed.append(
-            &Classified {
-                error,
-                is_unsupported,
-            }
-            .into(),
-        );
+        printed.append(&join_errors(errors).into());
     }
+
     if command.detach || waits.is_empty() {
         return printed.into();
     }
     Execution::Waits(printed, waits)
+}
+
+/// One error with a line for each of several.
+fn join_errors(errors: Vec<Classified>) -> Classified {
+    let is_unsupported = errors.iter().any(|it| it.is_unsupported);
+    let lines: Vec<String> = errors.into_iter().map(|it| it.error).collect();
+    Classified {
+        error: lines.join("\n"),
+        is_unsupported,
+    }
 }
 
 fn scale_one(context: &mut Context, name: &str, count: u64) -> Result<ServiceId, Classified> {

@@ -17,38 +17,30 @@ use crate::state::model::{ClusterSpec, NodeRole};
 use super::inspect::manager_address;
 use super::{Execution, Wait};
 
-/// Runs a command of the group at a manager.
+/// Runs a command of `docker swarm` at a manager.
 pub(super) fn run(context: &mut Context, at: NodeId, command: &SwarmCommand) -> Execution {
-    if let SwarmCommand::Ca(ca) = command {
-        return self::ca(context, ca);
-    }
-    answer(context, at, command).into()
-}
-
-/// Runs a command that ends at once.
-fn answer(context: &mut Context, at: NodeId, command: &SwarmCommand) -> CommandOutput {
-    match command {
+    let output = match command {
+        SwarmCommand::Ca(command) => return ca(context, command),
         SwarmCommand::JoinToken(token) => join_token(context, at, *token),
         SwarmCommand::UnlockKey(key) => unlock_key(context, *key),
         SwarmCommand::Update(update) => self::update(context, update),
         SwarmCommand::Unlock => CommandOutput::refused("Error: swarm is not locked"),
-        SwarmCommand::Ca(_)
-        | SwarmCommand::Init(_)
-        | SwarmCommand::Join(_)
-        | SwarmCommand::Leave(_) => {
+        SwarmCommand::Init(_) | SwarmCommand::Join(_) | SwarmCommand::Leave(_) => {
             CommandOutput::not_simulated("this line is not simulated here: it needs a machine")
         }
-    }
+    };
+    output.into()
 }
 
 /// Sends the settings with a change back to the manager, as the client does.
-fn send(
+fn update_cluster(
     context: &mut Context,
     rotation: Rotation,
     change: impl FnOnce(&mut ClusterSpec),
 ) -> Result<(), CommandOutput> {
     let cluster = context.store.cluster();
-    let (seen, mut spec) = (cluster.meta.version, cluster.spec.clone());
+    let seen = cluster.meta.version;
+    let mut spec = cluster.spec.clone();
     change(&mut spec);
     Ok(control::update_cluster(context, seen, spec, rotation)?)
 }
@@ -60,12 +52,13 @@ fn update(context: &mut Context, command: &SwarmUpdate) -> CommandOutput {
         spec.encryption_config.auto_lock_managers
     };
     let was_locked = is_locked(context);
-    let sent = send(context, Rotation::default(), |spec| {
+    let updated = update_cluster(context, Rotation::default(), |spec| {
         command.settings.apply(spec);
     });
-    if let Err(refusal) = sent {
+    if let Err(refusal) = updated {
         return refusal;
     }
+
     let mut printed = "Swarm updated.\n".to_owned();
     if is_locked(context) && !was_locked {
         printed += &print::unlock_command(&unlock_key_text(context));
@@ -83,13 +76,14 @@ fn join_token(context: &mut Context, at: NodeId, command: SwarmJoinToken) -> Com
             manager_token: role == NodeRole::Manager,
             ..Rotation::default()
         };
-        if let Err(refusal) = send(context, rotation, |_| ()) {
+        if let Err(refusal) = update_cluster(context, rotation, |_| ()) {
             return refusal;
         }
         if !command.quiet {
             printed = format!("Successfully rotated {role} join token.\n\n");
         }
     }
+
     let token = ca::join_token(context.settings.seed, context.store.cluster(), role);
     if command.quiet {
         return CommandOutput::printed(format!("{token}\n"));
@@ -112,13 +106,14 @@ fn unlock_key(context: &mut Context, command: SwarmUnlockKey) -> CommandOutput {
             manager_unlock_key: true,
             ..Rotation::default()
         };
-        if let Err(refusal) = send(context, rotation, |_| ()) {
+        if let Err(refusal) = update_cluster(context, rotation, |_| ()) {
             return refusal;
         }
         if !command.quiet {
             "Successfully rotated manager unlock key.\n".clone_into(&mut printed);
         }
     }
+
     let key = unlock_key_text(context);
     if key.is_empty() {
         return CommandOutput::refused("no unlock key is set");
@@ -148,11 +143,12 @@ fn ca(context: &mut Context, command: &SwarmCa) -> Execution {
         let text = ca::root_certificate(context.settings.seed, root);
         return CommandOutput::printed(text).into();
     }
-    let sent = send(context, Rotation::default(), |spec| {
+
+    let updated = update_cluster(context, Rotation::default(), |spec| {
         command.settings.apply(spec);
         spec.ca_config.force_rotate += 1;
     });
-    match sent {
+    match updated {
         Err(refusal) => refusal.into(),
         Ok(()) if command.detach => CommandOutput::default().into(),
         Ok(()) => Execution::Waits(CommandOutput::default(), vec![Wait::roots(command.quiet)]),

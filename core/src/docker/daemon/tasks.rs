@@ -3,7 +3,7 @@
 //! Upstream: docker/cli `cli/command/task`, moby `daemon/cluster/filters.go`, SwarmKit
 //! `manager/controlapi/task.go`.
 
-use super::find;
+use super::{filter, find};
 use crate::base::ids::{NodeId, ServiceId};
 use crate::docker::cli::print::{TaskListOptions, TaskRow};
 use crate::docker::cli::values::ListFilter;
@@ -13,13 +13,24 @@ use crate::state::context::Context;
 use crate::state::model::{Task, TaskState};
 use crate::state::naming;
 
+const FILTER_KEYS: [&str; 8] = [
+    "id",
+    "name",
+    "label",
+    "service",
+    "node",
+    "desired-state",
+    "_up-to-date",
+    "runtime",
+];
+
 /// Filters on tasks. Values of one key are alternatives, except for labels; different keys must all
 /// match.
 pub(in crate::docker) struct TaskFilters<'f> {
     filters: &'f [ListFilter],
     nodes: Vec<NodeId>,
     services: Vec<ServiceId>,
-    states: Vec<TaskState>,
+    desired_states: Vec<TaskState>,
 }
 
 impl<'f> TaskFilters<'f> {
@@ -29,48 +40,28 @@ impl<'f> TaskFilters<'f> {
         at: NodeId,
         filters: &'f [ListFilter],
     ) -> Result<Self, Refusal> {
-        let known = [
-            "id",
-            "name",
-            "label",
-            "service",
-            "node",
-            "desired-state",
-            "_up-to-date",
-            "runtime",
-        ];
-        let unknown = filters.iter().find(|it| !known.contains(&it.key.as_str()));
-        if let Some(unknown) = unknown {
-            let message = format!("invalid filter '{}'", unknown.key);
-            return Err(Refusal::invalid(message));
-        }
-        let mut read = Self {
-            filters,
-            nodes: Vec::new(),
-            services: Vec::new(),
-            states: Vec::new(),
-        };
+        filter::check_keys(filters, &FILTER_KEYS)?;
+
+        let mut nodes = Vec::new();
+        let mut services = Vec::new();
         for ListFilter { key, value } in filters {
             match key.as_str() {
-                "node" => read.nodes.push(find::node(context, value, Some(at))?.id),
-                "service" => read.services.push(find::service(context, value)?.id),
+                "node" => nodes.push(find::node(context, value, Some(at))?.id),
+                "service" => services.push(find::service(context, value)?.id),
                 _ => {}
             }
         }
-        for ListFilter { key, value } in filters {
-            if key == "desired-state" && !value.is_empty() {
-                let word = value.to_ascii_lowercase();
-                let state = TaskState::ALL
-                    .iter()
-                    .find(|it| it.as_str() == word)
-                    .copied();
-                read.states.push(state.ok_or_else(|| {
-                    let message = format!("Invalid desired-state filter: '{value}'");
-                    Refusal::new(GrpcCode::Unknown, message)
-                })?);
-            }
-        }
-        Ok(read)
+
+        let desired_states = filter::values(filters, "desired-state")
+            .filter(|value| !value.is_empty())
+            .map(parse_desired_state)
+            .collect::<Result<_, _>>()?;
+        Ok(Self {
+            filters,
+            nodes,
+            services,
+            desired_states,
+        })
     }
 
     /// The services in the filters.
@@ -84,46 +75,53 @@ impl<'f> TaskFilters<'f> {
     }
 
     /// Whether a task matches the filters other than `node` and `service`.
-    fn passes(&self, context: &Context, task: &Task) -> bool {
-        let any = |key: &str, holds: &dyn Fn(&str) -> bool| {
-            let mut values = self.filters.iter().filter(|it| it.key == key).peekable();
-            values.peek().is_none() || values.any(|filter| holds(&filter.value))
-        };
+    fn matches_attributes(&self, context: &Context, task: &Task) -> bool {
+        if !self.desired_states.is_empty() && !self.desired_states.contains(&task.desired_state) {
+            return false;
+        }
+
+        let filters = self.filters;
         let service = task.service_id.and_then(|id| context.store.service(id));
-        let has_label = |filter: &ListFilter| {
-            let (key, value) = filter.value.split_once('=').unwrap_or((&filter.value, ""));
-            let labels = service.map(|service| &service.spec.annotations.labels);
-            let found = labels.and_then(|labels| labels.get(key));
-            found.is_some_and(|found| value.is_empty() || found == value)
-        };
-        let mut labels = self.filters.iter().filter(|it| it.key == "label");
-        (self.states.is_empty() || self.states.contains(&task.desired_state))
-            && any("id", &|value| context.ids.text(task.id).starts_with(value))
-            && any("name", &|value| {
-                naming::task_name(context, task).starts_with(value)
+        let labels = service.map(|service| &service.spec.annotations.labels);
+        filter::allows(filters, "runtime", |runtime| runtime == "container")
+            && filter::allows(filters, "id", |prefix| {
+                context.ids.text(task.id).starts_with(prefix)
             })
-            && any("runtime", &|value| value == "container")
-            && any("_up-to-date", &|value| {
-                let is_dirty = |service| is_task_dirty(&context.store, &context.ids, service, task);
-                matches!(value, "1" | "true") != service.is_some_and(|service| is_dirty(service))
+            && filter::allows(filters, "name", |prefix| {
+                naming::task_name(context, task).starts_with(prefix)
             })
-            && labels.all(has_label)
+            && filter::allows(filters, "_up-to-date", |value| {
+                let is_up_to_date =
+                    service.is_none_or(|it| !is_task_dirty(&context.store, &context.ids, it, task));
+                filter::is_true(value) == is_up_to_date
+            })
+            && filter::allows_labels(filters, "label", labels)
     }
 
-    /// Whether a task of a listed service matches the other filters.
-    pub(in crate::docker) fn pass(&self, context: &Context, task: &Task) -> bool {
-        let is_there = || task.node_id.is_some_and(|node| self.nodes.contains(&node));
-        (self.nodes.is_empty() || is_there()) && self.passes(context, task)
+    /// Whether a task matches all filters but `service`, for a caller that lists tasks by service.
+    pub(in crate::docker) fn matches_except_service(&self, context: &Context, task: &Task) -> bool {
+        let node_matches =
+            self.nodes.is_empty() || task.node_id.is_some_and(|id| self.nodes.contains(&id));
+        node_matches && self.matches_attributes(context, task)
     }
 
-    /// Whether a task on a listed node matches the other filters.
-    pub(in crate::docker) fn pass_on_node(&self, context: &Context, task: &Task) -> bool {
-        let is_of = || {
-            task.service_id
-                .is_some_and(|id| self.services.contains(&id))
-        };
-        (self.services.is_empty() || is_of()) && self.passes(context, task)
+    /// Whether a task matches all filters but `node`, for a caller that lists tasks by node.
+    pub(in crate::docker) fn matches_except_node(&self, context: &Context, task: &Task) -> bool {
+        let service_matches = self.services.is_empty()
+            || task
+                .service_id
+                .is_some_and(|id| self.services.contains(&id));
+        service_matches && self.matches_attributes(context, task)
     }
+}
+
+fn parse_desired_state(value: &str) -> Result<TaskState, Refusal> {
+    let word = value.to_ascii_lowercase();
+    let state = TaskState::ALL.iter().find(|state| state.as_str() == word);
+    state.copied().ok_or_else(|| {
+        let message = format!("Invalid desired-state filter: '{value}'");
+        Refusal::new(GrpcCode::Unknown, message)
+    })
 }
 
 /// A task as a row of a table.
@@ -134,21 +132,24 @@ pub(super) fn task_row(context: &Context, task: &Task, options: &TaskListOptions
         (_, Some(id)) => context.ids.text(id),
         (_, None) => String::new(),
     };
-    let place = match (task.slot, task.node_id) {
+    // A task of a global service has no slot, and is named after its node.
+    let slot_or_node = match (task.slot, task.node_id) {
         (0, node) => node.map(|node| context.ids.text(node)).unwrap_or_default(),
         (slot, _) => slot.to_string(),
     };
-    let node = match task.node_id.map(|id| (id, context.store.node(id))) {
-        Some((_, Some(node))) if !options.no_resolve => context.hostname(node).to_owned(),
-        Some((id, _)) => context.ids.text(id),
-        None => String::new(),
+    let node = task.node_id.and_then(|id| context.store.node(id));
+    let node_name = match (node, task.node_id) {
+        (Some(node), _) if !options.no_resolve => context.hostname(node).to_owned(),
+        (_, Some(id)) => context.ids.text(id),
+        (_, None) => String::new(),
     };
+
     TaskRow {
         id: context.ids.text(task.id),
-        name: format!("{service_name}.{place}"),
+        name: format!("{service_name}.{slot_or_node}"),
         created_at: task.meta.created_at,
         image: task.spec.container.reference(),
-        node,
+        node: node_name,
         desired_state: task.desired_state,
         state: task.status.state,
         age_ns: context.now.since(task.status.timestamp),

@@ -15,73 +15,61 @@ use crate::state::context::{Context, SpecChange};
 use crate::state::model::ServiceSpec;
 
 /// `docker service update`
-pub(super) fn update(context: &mut Context, command: &ServiceUpdate) -> Execution {
-    let service = match find::service(context, &command.service) {
-        Ok(service) => service,
-        Err(refusal) => return refusal.into(),
-    };
+pub(super) fn update(
+    context: &mut Context,
+    command: &ServiceUpdate,
+) -> Result<Execution, CommandOutput> {
+    let service = find::service(context, &command.service)?;
+
     // Flags are checked even if `--rollback` ignores them.
     let id_of = |name: &str| Ok(context.ids.text(find::network(context, name)?.id));
-    let command = &match command.clone().with_networks(id_of) {
-        Ok(command) => command,
-        Err(refusal) => return refusal.into(),
-    };
-    let mut spec = match command.apply(&service.spec) {
-        Ok(spec) => spec,
-        Err(refusal) => return refusal.into(),
-    };
+    let command = command.clone().with_networks(id_of)?;
+    let mut spec = command.apply(&service.spec)?;
     complete_mounts(&context.client, &mut spec);
     let env = &mut Arc::make_mut(&mut spec.task).container.env;
-    if let Err(refusal) = complete_environment(&context.client, env, &[]) {
-        return refusal.into();
-    }
+    complete_environment(&context.client, env, &[])?;
     if command.rollback {
-        return back(context, &command.service, command.detach, command.quiet);
+        let command = ServiceRollback {
+            service: command.service,
+            detach: command.detach,
+            quiet: command.quiet,
+        };
+        return rollback(context, &command);
     }
-    if let Err(refusal) = look_up_references(context, &mut spec) {
-        return refusal.into();
-    }
+
+    look_up_references(context, &mut spec)?;
     // The registry is queried only if the command sets the image.
     let resolves = command.changes_image && !command.no_resolve_image;
     let lookup = Lookup::of_client(context, &spec, resolves, command.with_registry_auth);
     let notice = pin(context, &mut spec, lookup);
+
     let version = service.meta.version;
-    if let Err(error) =
-        control::update_service_as(context, service.id, version, spec, command.form(&service))
-    {
-        return CommandOutput::from(error).into();
-    }
+    control::update_service_as(context, service.id, version, spec, command.form(&service))?;
     let wait = Wait::new(service.id, command.service.clone(), command.quiet);
-    answer(&command.service, command.detach, notice, wait)
-}
-
-/// `docker service rollback`
-pub(super) fn rollback(context: &mut Context, command: &ServiceRollback) -> Execution {
-    back(context, &command.service, command.detach, command.quiet)
-}
-
-/// Rolls a service back. The manager restores the previous spec; the client sends the current one
-/// along.
-fn back(context: &mut Context, name: &str, detach: bool, quiet: bool) -> Execution {
-    let service = match find::service(context, name) {
-        Ok(service) => service,
-        Err(refusal) => return refusal.into(),
-    };
-    let version = service.meta.version;
-    if let Err(error) = control::roll_back(context, service.id, version) {
-        return CommandOutput::from(error).into();
-    }
-    let notice = String::new();
-    answer(
-        name,
-        detach,
+    Ok(print_and_wait(
+        &command.service,
+        command.detach,
         notice,
-        Wait::new(service.id, name.to_owned(), quiet),
-    )
+        wait,
+    ))
+}
+
+/// `docker service rollback`. The manager restores the previous spec; the client sends the current
+/// one along.
+pub(super) fn rollback(
+    context: &mut Context,
+    command: &ServiceRollback,
+) -> Result<Execution, CommandOutput> {
+    let name = &command.service;
+    let service = find::service(context, name)?;
+    control::roll_back(context, service.id, service.meta.version)?;
+
+    let wait = Wait::new(service.id, name.clone(), command.quiet);
+    Ok(print_and_wait(name, command.detach, String::new(), wait))
 }
 
 /// Prints the service as it was typed. Without `detach`, then waits until it has converged.
-fn answer(name: &str, detach: bool, notice: String, wait: Wait) -> Execution {
+fn print_and_wait(name: &str, detach: bool, notice: String, wait: Wait) -> Execution {
     let mut printed = CommandOutput::printed(format!("{name}\n"));
     printed.stderr = notice;
     if detach {

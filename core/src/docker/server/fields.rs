@@ -24,16 +24,17 @@ const REFUSED: &[(&str, &str, &str)] = &[
     ("swarm", "CAConfig.SigningCAKey", ""),
 ];
 
-/// Refuses a body with such a field. Invalid JSON is left to the route.
+/// Refuses a body with one of the [`REFUSED`] fields. Invalid JSON is left to the route.
 pub(super) fn check(route: &[&str], body: &str) -> Result<(), Refusal> {
     let mut rows = REFUSED
         .iter()
-        .filter(|row| route.first() == Some(&row.0))
+        .filter(|(segment, _, _)| route.first() == Some(segment))
         .peekable();
-    let body = rows
-        .peek()
-        .and_then(|_| serde_json::from_str(body).ok())
-        .unwrap_or_default();
+    if rows.peek().is_none() {
+        return Ok(());
+    }
+
+    let body: Value = serde_json::from_str(body).unwrap_or_default();
     match rows.find(|(_, path, allowed)| is_set(&body, path, allowed)) {
         Some((_, field @ "EnableIPv6", _)) => Err(Refusal::not_simulated(ipv6::refusal(field))),
         Some((_, field, "")) => Err(Refusal::not_simulated(format!("{field} is not simulated"))),
@@ -44,12 +45,14 @@ pub(super) fn check(route: &[&str], body: &str) -> Result<(), Refusal> {
     }
 }
 
+/// Whether anything at or below a dotted path is neither empty nor the `allowed` value. Names are
+/// compared without case, and a path leads into every item of an array.
 fn is_set(value: &Value, path: &str, allowed: &str) -> bool {
-    let (key, rest) = path.split_once('.').unwrap_or((path, ""));
+    let (key, inner_path) = path.split_once('.').unwrap_or((path, ""));
     match value {
         Value::Array(items) => items.iter().any(|item| is_set(item, path, allowed)),
         Value::Object(fields) => fields.iter().any(|(name, field)| {
-            (key.is_empty() || name.eq_ignore_ascii_case(key)) && is_set(field, rest, allowed)
+            (key.is_empty() || name.eq_ignore_ascii_case(key)) && is_set(field, inner_path, allowed)
         }),
         _ if !path.is_empty() || value.is_null() || value == "" => false,
         _ => *value != serde_json::from_str(allowed).unwrap_or(Value::Bool(false)),

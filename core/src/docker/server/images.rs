@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::{ParsedRequest, Refusal, found, list, routes};
+use super::{ParsedRequest, Refusal, ok_json, ok_list, routes};
 use crate::docker::cli::print;
 use crate::docker::daemon::image;
 use crate::docker::http::{Response, TimedResponse};
@@ -10,20 +10,21 @@ use crate::manager::control::GrpcCode;
 use crate::node::agent::{PullError, resolve};
 use crate::state::api;
 use crate::state::context::Context;
+use crate::state::engine::split_name;
 use crate::state::model::GO_PLATFORMS;
+use crate::state::registry::{declared_image, familiar};
 use crate::swarm::Swarm;
 
 /// Answers a read-only request.
-pub(super) fn read(context: &Context, asked: &ParsedRequest<'_>) -> Result<Response, Refusal> {
-    let host = &image::host(context, asked.at);
-    match asked.target.path().as_slice() {
-        ["images", "json"] => Ok(list(image::listed(context, host, &asked.filters()?)?)),
-        ["images", name @ .., "json"] => Ok(found(&image::inspected(
-            context,
-            asked.at,
-            &name.join("/"),
-        )?)),
-        ["distribution", name @ .., "json"] => distribution(context, asked, &name.join("/")),
+pub(super) fn read(context: &Context, request: &ParsedRequest<'_>) -> Result<Response, Refusal> {
+    let host = &image::host(context, request.at);
+    match request.target.path().as_slice() {
+        ["images", "json"] => Ok(ok_list(image::listed(context, host, &request.filters()?)?)),
+        ["images", name @ .., "json"] => {
+            let image = image::inspected(context, request.at, &name.join("/"))?;
+            Ok(ok_json(&image))
+        }
+        ["distribution", name @ .., "json"] => distribution(context, request, &name.join("/")),
         path => Err(routes::refuse("GET", path)),
     }
 }
@@ -31,25 +32,17 @@ pub(super) fn read(context: &Context, asked: &ParsedRequest<'_>) -> Result<Respo
 /// Answers a request that changes something.
 pub(super) fn write(
     swarm: &mut Swarm,
-    asked: &ParsedRequest<'_>,
+    request: &ParsedRequest<'_>,
     method: &str,
 ) -> Result<TimedResponse, Refusal> {
-    let (context, target) = (&mut swarm.kernel, &asked.target);
-    let (host, login) = (&image::host(context, asked.at), asked.login == Some(true));
+    let context = &mut swarm.kernel;
+    let target = &request.target;
+    let host = &image::host(context, request.at);
+    let login = request.login == Some(true);
     let tagged = |name: &str| with_tag(name, target.value("tag"));
+
     let response = match (method, target.path().as_slice()) {
-        ("POST", ["auth"]) => {
-            if !asked.decode::<api::AuthConfig>()?.is_login() {
-                return Err(Refusal::new(
-                    GrpcCode::Unauthenticated,
-                    "unauthorized: incorrect username or password",
-                ));
-            }
-            found(&api::LoggedIn {
-                identity_token: "",
-                status: "Login Succeeded",
-            })
-        }
+        ("POST", ["auth"]) => authenticate(request)?,
         ("POST", ["images", "create"]) if target.value("fromSrc").is_empty() => {
             let (progress, ready_at) =
                 image::pull_progress(context, host, &tagged(target.value("fromImage")), login)?;
@@ -58,37 +51,48 @@ pub(super) fn write(
                 ..stream(&progress).into()
             });
         }
-        ("POST", ["images", "prune"]) => {
-            found(&image::prune(swarm, asked.at, false, &asked.filters()?)?)
-        }
+        ("POST", ["images", "prune"]) => ok_json(&image::prune(
+            swarm,
+            request.at,
+            false,
+            &request.filters()?,
+        )?),
         ("POST", ["images", name @ .., "push"]) => {
             match image::push(context, host, &tagged(&name.join("/")), login) {
                 Ok(progress) => stream(&progress),
                 // The engine has begun its response before it looks for the image.
-                Err(Refusal { message, .. }) => found(&api::ProgressError {
+                Err(Refusal { message, .. }) => ok_json(&api::ProgressError {
                     detail: api::ErrorResponse { message: &message },
                     error: &message,
                 }),
             }
         }
         ("POST", ["images", name @ .., "tag"]) => {
-            image::tag(
-                context,
-                host,
-                &name.join("/"),
-                &tagged(target.value("repo")),
-            )?;
+            let new_name = tagged(target.value("repo"));
+            image::tag(context, host, &name.join("/"), &new_name)?;
             Response::plain(201, "")
         }
-        ("DELETE", ["images", name @ ..]) => list(image::remove(
-            swarm,
-            asked.at,
-            &name.join("/"),
-            target.flag("force"),
-        )?),
+        ("DELETE", ["images", name @ ..]) => {
+            let force = target.flag("force");
+            ok_list(image::remove(swarm, request.at, &name.join("/"), force)?)
+        }
         (method, path) => return Err(routes::refuse(method, path)),
     };
     Ok(response.into())
+}
+
+/// `POST /auth`, which accepts any credentials.
+fn authenticate(request: &ParsedRequest<'_>) -> Result<Response, Refusal> {
+    if !request.decode::<api::AuthConfig>()?.is_login() {
+        return Err(Refusal::new(
+            GrpcCode::Unauthenticated,
+            "unauthorized: incorrect username or password",
+        ));
+    }
+    Ok(ok_json(&api::LoggedIn {
+        identity_token: "",
+        status: "Login Succeeded",
+    }))
 }
 
 /// A reference with the parameter `tag`, which is a tag or a digest and replaces its own.
@@ -96,12 +100,10 @@ fn with_tag(reference: &str, tag: &str) -> String {
     if tag.is_empty() {
         return reference.to_owned();
     }
-    let name = crate::state::registry::familiar(reference);
+    let name = familiar(reference);
+    let (repository, _) = split_name(&name);
     let separator = if tag.contains(':') { '@' } else { ':' };
-    format!(
-        "{}{separator}{tag}",
-        crate::state::engine::split_name(&name).0
-    )
+    format!("{repository}{separator}{tag}")
 }
 
 /// One JSON object per line.
@@ -111,7 +113,7 @@ fn stream(progress: &[api::Progress]) -> Response {
             .iter()
             .map(|line| print::json(line) + "\r\n")
             .collect(),
-        ..found(&())
+        ..ok_json(&())
     }
 }
 
@@ -129,49 +131,52 @@ struct ManifestPlatform<'p> {
     os: &'p str,
 }
 
-/// The response of a registry about an image. Clients copy its platforms into the placement of a
-/// service, so it lists none unless they are known, and the image runs on every node.
+/// The response of a registry about an image.
 fn distribution(
     context: &Context,
-    asked: &ParsedRequest<'_>,
+    request: &ParsedRequest<'_>,
     name: &str,
 ) -> Result<Response, Refusal> {
     image::parse_name(name)?;
-    let content =
-        resolve(context, name, asked.login == Some(true)).map_err(|error| match error {
-            PullError::Denied
-                if crate::state::registry::declared_image(&context.settings, name)
-                    .is_some_and(|it| it.private) =>
-            {
-                Refusal::new(
-                    GrpcCode::Unauthenticated,
-                    "unauthorized: authentication required",
-                )
-            }
-            _ => Refusal::not_found(format!("manifest unknown: {name}")),
-        })?;
+    let is_private = || declared_image(&context.settings, name).is_some_and(|it| it.private);
+    let has_login = request.login == Some(true);
+    let content = resolve(context, name, has_login).map_err(|error| match error {
+        PullError::Denied if is_private() => Refusal::new(
+            GrpcCode::Unauthenticated,
+            "unauthorized: authentication required",
+        ),
+        _ => Refusal::not_found(format!("manifest unknown: {name}")),
+    })?;
+
     let pinned = if name.contains('@') {
         name.to_owned()
     } else {
         format!("{name}@{}", content.digest)
     };
-    let platforms = match image::pin::known_platforms(context, &pinned) {
-        Some(known) => known
-            .iter()
-            .map(|it| (&*it.os, &*it.architecture))
-            .collect(),
-        // Such an image runs on every node, and the client copies this list into the placement of a
-        // service.
-        None => GO_PLATFORMS.to_vec(),
-    };
-    let platforms =
-        (platforms.into_iter()).map(|(os, architecture)| ManifestPlatform { architecture, os });
-    Ok(found(&Manifest {
+    Ok(ok_json(&Manifest {
         descriptor: api::Descriptor {
             media_type: "application/vnd.oci.image.index.v1+json",
             digest: content.digest.to_string(),
             size: 1_000,
         },
-        platforms: platforms.collect(),
+        platforms: manifest_platforms(context, &pinned),
     }))
+}
+
+/// The platforms of an image. Clients copy them into the placement of a service, so an image whose
+/// platforms are unknown lists all, and runs on every node.
+fn manifest_platforms<'c>(context: &'c Context, reference: &str) -> Vec<ManifestPlatform<'c>> {
+    match image::pin::known_platforms(context, reference) {
+        Some(platforms) => platforms
+            .iter()
+            .map(|platform| ManifestPlatform {
+                architecture: &platform.architecture,
+                os: &platform.os,
+            })
+            .collect(),
+        None => GO_PLATFORMS
+            .iter()
+            .map(|&(os, architecture)| ManifestPlatform { architecture, os })
+            .collect(),
+    }
 }

@@ -1,7 +1,7 @@
 //! The Engine API, which docker clients use.
 //!
 //! Upstream: moby `daemon/server/router`, `daemon/cluster`. A [`Request`] enters the simulation as
-//! a value, waits for a manager like a typed command, and is answered by an [`TimedResponse`]. A
+//! a value, waits for a manager like a typed command, and is answered by a [`TimedResponse`]. A
 //! user can send one with `curl --unix-socket /var/run/docker.sock http://localhost/nodes`; a saved
 //! session writes the requests of programs in this form.
 //!
@@ -51,12 +51,13 @@ struct ParsedRequest<'r> {
 
 impl<'r> ParsedRequest<'r> {
     /// Parses a request and validates what all requests have in common.
-    fn of(swarm: &Swarm, at: NodeId, request: &'r Request) -> Result<Self, Refusal> {
+    fn parse(swarm: &Swarm, at: NodeId, request: &'r Request) -> Result<Self, Refusal> {
         let target = RequestTarget::read(&request.target);
         if let Some(version) = &target.version {
             let engine = EngineVersion::of(swarm.kernel.machine(at));
             check_version(version, engine)?;
         }
+
         let media_type = request.content_type.split(';').next().unwrap_or_default();
         let is_json = media_type.trim().eq_ignore_ascii_case("application/json");
         if !request.body.is_empty() && !is_json {
@@ -65,6 +66,7 @@ impl<'r> ParsedRequest<'r> {
                 request.content_type
             )));
         }
+
         let is_about_swarm = matches!(
             target.path().first(),
             Some(&("swarm" | "nodes" | "services" | "tasks" | "secrets" | "configs"))
@@ -72,6 +74,7 @@ impl<'r> ParsedRequest<'r> {
         if is_about_swarm && let Some(refusal) = refuse_without_manager(&swarm.kernel, at) {
             return Err(refusal);
         }
+
         Ok(Self {
             at,
             target,
@@ -86,17 +89,18 @@ impl<'r> ParsedRequest<'r> {
         if text.is_empty() {
             return Ok(Vec::new());
         }
-        let wrong = || Refusal::invalid("invalid filter");
-        let read: serde_json::Value = serde_json::from_str(text).map_err(|_| wrong())?;
+
+        let invalid = || Refusal::invalid("invalid filter");
+        let json: serde_json::Value = serde_json::from_str(text).map_err(|_| invalid())?;
         let mut filters = Vec::new();
-        for (key, values) in read.as_object().ok_or_else(wrong)? {
+        for (key, values) in json.as_object().ok_or_else(invalid)? {
             let values: Vec<String> = match values {
                 serde_json::Value::Object(values) => values.keys().cloned().collect(),
                 serde_json::Value::Array(values) => {
                     let texts = values.iter().map(|value| value.as_str().map(str::to_owned));
-                    texts.collect::<Option<_>>().ok_or_else(wrong)?
+                    texts.collect::<Option<_>>().ok_or_else(invalid)?
                 }
-                _ => return Err(wrong()),
+                _ => return Err(invalid()),
             };
             filters.extend(values.into_iter().map(|value| ListFilter {
                 key: key.clone(),
@@ -112,7 +116,7 @@ impl<'r> ParsedRequest<'r> {
     }
 
     /// The version of an object that the client has seen.
-    fn seen(&self, kind: &str) -> Result<crate::state::model::Version, Refusal> {
+    fn seen_version(&self, kind: &str) -> Result<crate::state::model::Version, Refusal> {
         let text = self.target.value("version");
         let index = text.parse().map_err(|_| {
             let why = format!("strconv.ParseUint: parsing {text:?}: invalid syntax");
@@ -124,9 +128,9 @@ impl<'r> ParsedRequest<'r> {
 
 /// Answers a read-only request at a node.
 pub fn look(swarm: &Swarm, at: NodeId, request: &Request) -> Response {
-    let asked = ParsedRequest::of(swarm, at, request);
-    let answer = asked.and_then(|asked| read::answer(swarm, &asked));
-    answer.unwrap_or_else(Response::from)
+    ParsedRequest::parse(swarm, at, request)
+        .and_then(|parsed| read::answer(swarm, &parsed))
+        .unwrap_or_else(Response::from)
 }
 
 /// Answers a request at a node.
@@ -135,20 +139,19 @@ pub(super) fn ask(
     at: NodeId,
     request: &Request,
 ) -> Result<TimedResponse, Refusal> {
-    let asked = ParsedRequest::of(swarm, at, request)?;
+    let parsed = ParsedRequest::parse(swarm, at, request)?;
     if request.is_read_only() {
-        read::answer(swarm, &asked).map(TimedResponse::from)
+        read::answer(swarm, &parsed).map(TimedResponse::from)
     } else {
-        write::answer(swarm, &asked, &request.method)
+        write::answer(swarm, &parsed, &request.method)
     }
 }
 
 /// Refuses unsupported versions of the API.
 fn check_version(text: &str, engine: Option<EngineVersion>) -> Result<(), Refusal> {
     let oldest = engine.map_or(VERSION_MIN, EngineVersion::oldest_api);
-    let numbers = text[1..].split_once('.');
-    let numbers = numbers.and_then(|(a, b)| Some((a.parse().ok()?, b.parse().ok()?)));
-    let version: (u32, u32) = numbers.ok_or_else(|| Refusal::not_found("page not found"))?;
+    let version = parse_version(text).ok_or_else(|| Refusal::not_found("page not found"))?;
+
     let shown = |(major, minor): (u32, u32)| format!("{major}.{minor}");
     if version > VERSION {
         let notice = api_notice(engine)
@@ -171,10 +174,16 @@ fn check_version(text: &str, engine: Option<EngineVersion>) -> Result<(), Refusa
     Ok(())
 }
 
-fn found<T: Serialize>(object: &T) -> Response {
+/// Parses `vMAJOR.MINOR`.
+fn parse_version(text: &str) -> Option<(u32, u32)> {
+    let (major, minor) = text.strip_prefix('v')?.split_once('.')?;
+    Some((major.parse().ok()?, minor.parse().ok()?))
+}
+
+fn ok_json<T: Serialize>(object: &T) -> Response {
     Response::json(200, object)
 }
 
-fn list<T: Serialize>(objects: impl IntoIterator<Item = T>) -> Response {
+fn ok_list<T: Serialize>(objects: impl IntoIterator<Item = T>) -> Response {
     Response::json(200, &objects.into_iter().collect::<Vec<T>>())
 }

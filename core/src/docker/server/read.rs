@@ -1,6 +1,6 @@
 //! Read-only requests.
 
-use super::{ParsedRequest, Refusal, found, list, routes};
+use super::{ParsedRequest, Refusal, ok_json, ok_list, routes};
 use crate::docker::cli::events::Events;
 use crate::docker::cli::print::{EventFormat, SwarmInfo};
 use crate::docker::cli::service::ServiceLogs;
@@ -21,96 +21,63 @@ use crate::swarm::Swarm;
 /// The content type of logs of several containers.
 const LOG_STREAM: &str = "application/vnd.docker.multiplexed-stream";
 
-pub(super) fn answer(swarm: &Swarm, asked: &ParsedRequest<'_>) -> Result<Response, Refusal> {
-    let (context, at) = (&swarm.kernel, asked.at);
-    let path = asked.target.path();
+/// Routes a read-only request.
+pub(super) fn answer(swarm: &Swarm, request: &ParsedRequest<'_>) -> Result<Response, Refusal> {
+    let context = &swarm.kernel;
+    let at = request.at;
+    let path = request.target.path();
+
     Ok(match *path.as_slice() {
         ["_ping"] => Response::plain(200, "OK"),
         ["version"] => {
             let node = context.store.node(at);
             let description = node.and_then(|node| node.description.as_deref());
-            found(&engine::api_version(description))
+            ok_json(&engine::api_version(description))
         }
-        ["info"] => found(&engine::api_info(swarm, at)),
-        ["swarm"] => found(&the_swarm(context)),
-        ["swarm", "unlockkey"] => found(&api::UnlockRequest {
+        ["info"] => ok_json(&engine::api_info(swarm, at)),
+        ["swarm"] => ok_json(&api_swarm(context)),
+        ["swarm", "unlockkey"] => ok_json(&api::UnlockRequest {
             unlock_key: settings::unlock_key_text(context),
         }),
         ["nodes"] => {
-            let nodes = node::listed(context, &asked.filters()?)?;
-            list(nodes.iter().map(|node| inspect::api_node(context, node)))
+            let nodes = node::listed(context, &request.filters()?)?;
+            ok_list(nodes.iter().map(|node| inspect::api_node(context, node)))
         }
         ["nodes", name] => {
             let node = find::node(context, name, Some(at))?;
-            found(&inspect::api_node(context, &node))
+            ok_json(&inspect::api_node(context, &node))
         }
-        ["services"] => services(context, asked)?,
+        ["services"] => services(context, request)?,
         ["services", name] => {
             let service = find::service(context, name)?;
-            let insert_defaults = asked.target.flag("insertDefaults");
-            found(&api::Service::of(&service, &context.ids, insert_defaults))
+            let insert_defaults = request.target.flag("insertDefaults");
+            ok_json(&api::Service::of(&service, &context.ids, insert_defaults))
         }
-        ["services" | "tasks", name, "logs"] => service_logs(swarm, asked, name)?,
-        ["tasks"] => {
-            let filters = asked.filters()?;
-            let filters = TaskFilters::read(context, at, &filters)?;
-            let tasks = context.store.tasks();
-            let tasks = tasks
-                .filter(|task| filters.pass(context, task) && filters.pass_on_node(context, task));
-            list(tasks.map(|task| inspect::api_task(context, task)))
-        }
-        ["tasks", name] => found(&inspect::api_task(context, &*find::task(context, name)?)),
-        ["secrets"] => data_objects::<Secret>(context, asked)?,
-        ["configs"] => data_objects::<Config>(context, asked)?,
+        ["services" | "tasks", name, "logs"] => service_logs(swarm, request, name)?,
+        ["tasks"] => tasks(context, request)?,
+        ["tasks", name] => ok_json(&inspect::api_task(context, &*find::task(context, name)?)),
+        ["secrets"] => data_objects::<Secret>(context, request)?,
+        ["configs"] => data_objects::<Config>(context, request)?,
         ["secrets", name] => data_of::<Secret>(context, name)?,
         ["configs", name] => data_of::<Config>(context, name)?,
-        ["networks"] => list(network::listed(context, at, &asked.filters()?)?),
-        ["networks", name]
-            if let Some(twin) = network::twin(context, at, name, asked.target.value("scope")) =>
-        {
-            found(&twin)
-        }
-        ["networks", name] => {
-            let shown = network::shown(context, at, name)?;
-            if !["", shown.scope].contains(&asked.target.value("scope")) {
-                return Err(Refusal::not_found(format!("network {name} not found")));
-            }
-            found(&shown)
-        }
-        ["containers", "json"] => containers(swarm, asked)?,
+        ["networks"] => ok_list(network::listed(context, at, &request.filters()?)?),
+        ["networks", name] => inspect_network(context, request, name)?,
+        ["containers", "json"] => containers(swarm, request)?,
         ["containers", name, "json"] => {
-            let of = container::find(swarm, at, name)?;
-            found(&container::api_container(swarm, at, &of))
+            let view = container::find(swarm, at, name)?;
+            ok_json(&container::api_container(swarm, at, &view))
         }
-        ["events"] => {
-            let wanted = Events {
-                filters: asked.filters()?,
-                format: EventFormat::Json,
-                since: asked.target.value("since").to_owned(),
-                until: asked.target.value("until").to_owned(),
-            };
-            let text = events::told(swarm, at, &wanted)?;
-            let mut response = Response::plain(200, text);
-            "application/json".clone_into(&mut response.content_type);
-            response
-        }
-        ["distribution" | "images", ..] => super::images::read(context, asked)?,
-        ["plugins"] => list::<api::Nothing>([]),
-        ["volumes"] => {
-            let volumes = volume::listed(swarm, at, &asked.filters()?)?;
-            found(&api::VolumeList {
-                volumes: volumes
-                    .iter()
-                    .map(|volume| volume::api_volume(context, volume))
-                    .collect(),
-                warnings: None,
-            })
-        }
+        ["events"] => past_events(swarm, request)?,
+        ["distribution" | "images", ..] => super::images::read(context, request)?,
+        ["plugins"] => ok_list::<api::Nothing>([]),
+        ["volumes"] => volumes(swarm, request)?,
         ["volumes", name] => {
-            let volume = volume::any(context, at, name)?;
-            found(&volume::api_volume(context, &volume))
+            let volume = volume::find_any(context, at, name)?;
+            ok_json(&volume::api_volume(context, &volume))
         }
-        _ => super::containers::read(swarm, asked)?.ok_or_else(|| routes::refuse("GET", &path))?,
+        _ => {
+            super::containers::read(swarm, request)?.ok_or_else(|| routes::refuse("GET", &path))?
+        }
     })
 }
 
@@ -122,15 +89,15 @@ pub(in crate::docker) fn ask_outside(
 ) -> Option<TimedResponse> {
     let target = RequestTarget::read(&request.target);
     let response = match target.path().as_slice() {
-        ["info"] => found(&engine::api_info_outside(description, swarm)),
-        ["version"] => found(&engine::api_version(Some(description))),
+        ["info"] => ok_json(&engine::api_info_outside(description, swarm)),
+        ["version"] => ok_json(&engine::api_version(Some(description))),
         _ => return None,
     };
     Some(response.into())
 }
 
 /// The swarm with its join tokens.
-fn the_swarm(context: &Context) -> api::Cluster {
+fn api_swarm(context: &Context) -> api::Cluster {
     let cluster = context.store.cluster();
     let token = |role| ca::join_token(context.settings.seed, cluster, role);
     let tokens = api::JoinTokens {
@@ -141,10 +108,10 @@ fn the_swarm(context: &Context) -> api::Cluster {
     api::Cluster::of(cluster, id, inspect::tls(context), Some(tokens))
 }
 
-fn services(context: &Context, asked: &ParsedRequest<'_>) -> Result<Response, Refusal> {
-    let filters = asked.filters()?;
-    let with_status = asked.target.flag("status");
-    let shown = |listed: &Service| {
+fn services(context: &Context, request: &ParsedRequest<'_>) -> Result<Response, Refusal> {
+    let filters = request.filters()?;
+    let with_status = request.target.flag("status");
+    let api_service = |listed: &Service| {
         let row = with_status.then(|| service::row(context, listed));
         api::Service {
             service_status: row.map(|row| api::ServiceStatus {
@@ -156,27 +123,81 @@ fn services(context: &Context, asked: &ParsedRequest<'_>) -> Result<Response, Re
         }
     };
     let listed = service::listed(context, &filters)?;
-    Ok(list(listed.map(|one| shown(one))))
+    Ok(ok_list(listed.map(|it| api_service(it))))
+}
+
+fn tasks(context: &Context, request: &ParsedRequest<'_>) -> Result<Response, Refusal> {
+    let list_filters = request.filters()?;
+    let filters = TaskFilters::read(context, request.at, &list_filters)?;
+    let tasks = context.store.tasks().filter(|task| {
+        filters.matches_except_service(context, task) && filters.matches_except_node(context, task)
+    });
+    Ok(ok_list(tasks.map(|task| inspect::api_task(context, task))))
+}
+
+fn inspect_network(
+    context: &Context,
+    request: &ParsedRequest<'_>,
+    name: &str,
+) -> Result<Response, Refusal> {
+    let scope = request.target.value("scope");
+    if let Some(twin) = network::twin(context, request.at, name, scope) {
+        return Ok(ok_json(&twin));
+    }
+
+    let network = network::inspected(context, request.at, name)?;
+    if !scope.is_empty() && scope != network.scope {
+        return Err(Refusal::not_found(format!("network {name} not found")));
+    }
+    Ok(ok_json(&network))
+}
+
+fn past_events(swarm: &Swarm, request: &ParsedRequest<'_>) -> Result<Response, Refusal> {
+    let options = Events {
+        filters: request.filters()?,
+        format: EventFormat::Json,
+        since: request.target.value("since").to_owned(),
+        until: request.target.value("until").to_owned(),
+    };
+    let text = events::api_events(swarm, request.at, &options)?;
+    let mut response = Response::plain(200, text);
+    "application/json".clone_into(&mut response.content_type);
+    Ok(response)
+}
+
+fn volumes(swarm: &Swarm, request: &ParsedRequest<'_>) -> Result<Response, Refusal> {
+    let volumes = volume::listed(swarm, request.at, &request.filters()?)?
+        .iter()
+        .map(|volume| volume::api_volume(&swarm.kernel, volume))
+        .collect();
+    Ok(ok_json(&api::VolumeList {
+        volumes,
+        warnings: None,
+    }))
 }
 
 fn data_objects<T: DataObject>(
     context: &Context,
-    asked: &ParsedRequest<'_>,
+    request: &ParsedRequest<'_>,
 ) -> Result<Response, Refusal> {
-    let objects = data_object::listed::<T>(context, &asked.filters()?)?;
-    let objects = objects.iter();
-    Ok(list(
-        objects.map(|object| data_object::api_data(context, &**object)),
-    ))
+    let objects = data_object::listed::<T>(context, &request.filters()?)?;
+    let shown = objects
+        .iter()
+        .map(|object| data_object::api_data(context, &**object));
+    Ok(ok_list(shown))
 }
 
 fn data_of<T: DataObject>(context: &Context, name: &str) -> Result<Response, Refusal> {
     let object = find::data_object::<T>(context, name)?;
-    Ok(found(&data_object::api_data(context, &*object)))
+    Ok(ok_json(&data_object::api_data(context, &*object)))
 }
 
-fn service_logs(swarm: &Swarm, asked: &ParsedRequest<'_>, name: &str) -> Result<Response, Refusal> {
-    let lines = logs::sent(swarm, name, &log_options(&asked.target))?;
+fn service_logs(
+    swarm: &Swarm,
+    request: &ParsedRequest<'_>,
+    name: &str,
+) -> Result<Response, Refusal> {
+    let lines = logs::api_lines(swarm, name, &log_options(&request.target))?;
     Ok(log_stream(lines.iter().map(|line| &*line.text).collect()))
 }
 
@@ -184,7 +205,7 @@ impl RequestTarget {
     /// The lines that a request for the logs of a service or task asks for, without timestamps in
     /// their texts.
     pub(crate) fn service_logs(&self, swarm: &Swarm, name: &str) -> Result<Vec<LogLine>, Refusal> {
-        logs::sent(
+        logs::api_lines(
             swarm,
             name,
             &ServiceLogs {
@@ -204,8 +225,8 @@ pub(super) fn log_stream(text: String) -> Response {
     }
 }
 
-fn containers(swarm: &Swarm, asked: &ParsedRequest<'_>) -> Result<Response, Refusal> {
-    let limit = asked
+fn containers(swarm: &Swarm, request: &ParsedRequest<'_>) -> Result<Response, Refusal> {
+    let limit = request
         .target
         .value("limit")
         .parse()
@@ -213,13 +234,15 @@ fn containers(swarm: &Swarm, asked: &ParsedRequest<'_>) -> Result<Response, Refu
         .filter(|limit| *limit != 0);
     let shown = ps::listed(
         swarm,
-        asked.at,
-        &asked.filters()?,
-        asked.target.flag("all"),
+        request.at,
+        &request.filters()?,
+        request.target.flag("all"),
         limit,
     )?;
-    let shown = shown.iter();
-    Ok(list(shown.map(|of| ps::api_summary(swarm, asked.at, of))))
+    let summaries = shown
+        .iter()
+        .map(|view| ps::api_summary(swarm, request.at, view));
+    Ok(ok_list(summaries))
 }
 
 fn log_options(target: &RequestTarget) -> ServiceLogs {

@@ -30,11 +30,11 @@ const NOT_SIMULATED: &[(&str, &str)] = &[
 
 /// The error for a route that is not simulated: 501 if the real engine has it, else 404.
 pub(super) fn refuse(method: &str, path: &[&str]) -> Refusal {
-    let is_known = |&&(verb, pattern): &&(&str, &str)| {
+    let is_real_route = NOT_SIMULATED.iter().any(|&(verb, pattern)| {
         let pattern: Vec<&str> = pattern.split('/').collect();
         verb == method && matches(&pattern, path)
-    };
-    if !NOT_SIMULATED.iter().any(|route| is_known(&route)) {
+    });
+    if !is_real_route {
         return Refusal::not_found("page not found");
     }
     Refusal::not_simulated(format!("{method} /{} is not simulated", path.join("/")))
@@ -43,11 +43,12 @@ pub(super) fn refuse(method: &str, path: &[&str]) -> Refusal {
 fn matches(pattern: &[&str], path: &[&str]) -> bool {
     match (pattern, path) {
         ([], []) => true,
-        (["**", rest @ ..], _) => {
-            path.len() > rest.len() && matches(rest, &path[path.len() - rest.len()..])
+        (["**", pattern_tail @ ..], _) => {
+            path.len() > pattern_tail.len()
+                && matches(pattern_tail, &path[path.len() - pattern_tail.len()..])
         }
-        ([part, rest @ ..], [own, others @ ..]) => {
-            (*part == "*" || part == own) && matches(rest, others)
+        ([part, pattern_tail @ ..], [segment, path_tail @ ..]) => {
+            (*part == "*" || part == segment) && matches(pattern_tail, path_tail)
         }
         _ => false,
     }

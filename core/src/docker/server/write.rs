@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::{ParsedRequest, Refusal, found, routes};
+use super::{ParsedRequest, Refusal, ok_json, routes};
 use crate::base::ids::ObjectId;
 use crate::docker::daemon::{data_object, find, image, network, node, service};
 use crate::docker::http::{Response, TimedResponse};
@@ -12,52 +12,54 @@ use crate::state::context::Context;
 use crate::state::model::{Annotations, Config, NodeSpec, Secret, ServiceSpec, SpecForm};
 use crate::swarm::Swarm;
 
+/// Routes a request that changes something.
 pub(super) fn answer(
     swarm: &mut Swarm,
-    asked: &ParsedRequest<'_>,
+    request: &ParsedRequest<'_>,
     method: &str,
 ) -> Result<TimedResponse, Refusal> {
-    let path = asked.target.path();
-    super::fields::check(&path, asked.body)?;
+    let path = request.target.path();
+    super::fields::check(&path, request.body)?;
     if let ["images" | "auth", ..] = *path.as_slice() {
-        return super::images::write(swarm, asked, method);
+        return super::images::write(swarm, request, method);
     }
-    if let Some(answer) = super::containers::write(swarm, asked, method)? {
+    if let Some(answer) = super::containers::write(swarm, request, method)? {
         return Ok(answer);
     }
+
     let context = &mut swarm.kernel;
     let response = match (method, path.as_slice()) {
-        ("POST", ["swarm", "update"]) => update_swarm(context, asked)?,
-        ("POST", ["nodes", name, "update"]) => update_node(context, asked, name)?,
+        ("POST", ["swarm", "update"]) => update_swarm(context, request)?,
+        ("POST", ["nodes", name, "update"]) => update_node(context, request, name)?,
         ("DELETE", ["nodes", name]) => {
-            let id = find::node(context, name, Some(asked.at))?.id;
-            control::remove_node(context, id, asked.target.flag("force"))?;
-            done(200)
+            let id = find::node(context, name, Some(request.at))?.id;
+            control::remove_node(context, id, request.target.flag("force"))?;
+            empty(200)
         }
-        ("POST", ["services", "create"]) => create_service(context, asked)?,
-        ("POST", ["services", name, "update"]) => update_service(context, asked, name)?,
+        ("POST", ["services", "create"]) => create_service(context, request)?,
+        ("POST", ["services", name, "update"]) => update_service(context, request, name)?,
         ("DELETE", ["services", name]) => {
             let id = find::service(context, name)?.id;
             control::remove_service(context, id)?;
-            done(200)
+            empty(200)
         }
-        ("POST", ["secrets", "create"]) => create_data::<Secret>(context, asked)?,
-        ("POST", ["configs", "create"]) => create_data::<Config>(context, asked)?,
-        ("POST", ["secrets", name, "update"]) => update_data::<Secret>(context, asked, name)?,
-        ("POST", ["configs", name, "update"]) => update_data::<Config>(context, asked, name)?,
+        ("POST", ["secrets", "create"]) => create_data::<Secret>(context, request)?,
+        ("POST", ["configs", "create"]) => create_data::<Config>(context, request)?,
+        ("POST", ["secrets", name, "update"]) => update_data::<Secret>(context, request, name)?,
+        ("POST", ["configs", name, "update"]) => update_data::<Config>(context, request, name)?,
         ("DELETE", ["secrets", name]) => remove_data::<Secret>(context, name)?,
         ("DELETE", ["configs", name]) => remove_data::<Config>(context, name)?,
-        ("POST", ["networks", "create"]) => create_network(context, asked)?,
+        ("POST", ["networks", "create"]) => create_network(context, request)?,
         ("DELETE", ["networks", name]) => {
-            network::remove(context, asked.at, name)?;
-            done(204)
+            network::remove(context, request.at, name)?;
+            empty(204)
         }
         (method, path) => return Err(routes::refuse(method, path)),
     };
     Ok(response.into())
 }
 
-fn done(status: u16) -> Response {
+fn empty(status: u16) -> Response {
     Response::plain(status, "")
 }
 
@@ -67,26 +69,26 @@ fn created(context: &Context, id: impl Into<ObjectId>) -> Response {
     Response::json(201, &api::Created { id })
 }
 
-fn update_swarm(context: &mut Context, asked: &ParsedRequest<'_>) -> Result<Response, Refusal> {
-    let seen = asked.seen("swarm")?;
+fn update_swarm(context: &mut Context, request: &ParsedRequest<'_>) -> Result<Response, Refusal> {
+    let seen = request.seen_version("swarm")?;
     let mut spec = context.store.cluster().spec.clone();
-    asked.decode::<api::SwarmSpec>()?.apply(&mut spec);
+    request.decode::<api::SwarmSpec>()?.apply(&mut spec);
     let rotation = Rotation {
-        worker_token: asked.target.flag("rotateWorkerToken"),
-        manager_token: asked.target.flag("rotateManagerToken"),
-        manager_unlock_key: asked.target.flag("rotateManagerUnlockKey"),
+        worker_token: request.target.flag("rotateWorkerToken"),
+        manager_token: request.target.flag("rotateManagerToken"),
+        manager_unlock_key: request.target.flag("rotateManagerUnlockKey"),
     };
     control::update_cluster(context, seen, spec, rotation)?;
-    Ok(done(200))
+    Ok(empty(200))
 }
 
 fn update_node(
     context: &mut Context,
-    asked: &ParsedRequest<'_>,
+    request: &ParsedRequest<'_>,
     name: &str,
 ) -> Result<Response, Refusal> {
-    let seen = asked.seen("node")?;
-    let wanted: api::NodeSpec = asked.decode()?;
+    let seen = request.seen_version("node")?;
+    let wanted: api::NodeSpec = request.decode()?;
     let spec = NodeSpec {
         annotations: Annotations {
             name: wanted.name,
@@ -95,13 +97,13 @@ fn update_node(
         desired_role: wanted.role,
         availability: wanted.availability,
     };
-    let found = find::node(context, name, Some(asked.at))?;
-    node::write(context, &found, seen, spec)?;
-    Ok(done(200))
+    let current = find::node(context, name, Some(request.at))?;
+    node::write(context, &current, seen, spec)?;
+    Ok(empty(200))
 }
 
 /// The error for a negative value in the spec of a service.
-fn negative(body: &str) -> Option<Refusal> {
+fn refuse_negative_value(body: &str) -> Option<Refusal> {
     let body: serde_json::Value = serde_json::from_str(body).ok()?;
     let number = |pointer| body.pointer(pointer)?.as_i64();
     let value = api::Signed::ALL
@@ -117,43 +119,39 @@ fn negative(body: &str) -> Option<Refusal> {
 /// Parses the spec of a service. Networks are found by id or name, secrets and configs by name.
 fn service_spec(
     context: &Context,
-    asked: &ParsedRequest<'_>,
+    request: &ParsedRequest<'_>,
 ) -> Result<(ServiceSpec, SpecForm), Refusal> {
-    let sent: api::ServiceSpec = asked
+    let body: api::ServiceSpec = request
         .decode()
-        .map_err(|why| negative(asked.body).unwrap_or(why))?;
-    if sent.task_template.container_spec == api::ContainerSpec::default() {
+        .map_err(|why| refuse_negative_value(request.body).unwrap_or(why))?;
+    if body.task_template.container_spec == api::ContainerSpec::default() {
         return Err(Refusal::invalid("mismatched Runtime and *Spec fields"));
     }
-    let mut spec = sent.to_model();
-    if spec
-        .task
-        .resources
-        .reservations
-        .generic
-        .iter()
-        .any(|one| one.kind.is_empty())
-    {
+
+    let mut spec = body.to_model();
+    let generic_resources = &spec.task.resources.reservations.generic;
+    if generic_resources.iter().any(|it| it.kind.is_empty()) {
         return Err(Refusal::not_simulated(
             "only a DiscreteResourceSpec is simulated as a generic resource of a service",
         ));
     }
-    if sent.endpoint_spec.is_none() {
+    if body.endpoint_spec.is_none() {
         spec.endpoint = None;
     }
+
     network::resolve(context, &mut Arc::make_mut(&mut spec.task).networks)?;
     data_object::look_up_references(context, &mut spec)?;
     // Clients look up the digest themselves.
     let lookup = image::Lookup {
         resolves: false,
-        login: asked.login,
+        login: request.login,
     };
     image::pin(context, &mut spec, lookup);
-    Ok((spec, sent.form()))
+    Ok((spec, body.form()))
 }
 
-fn create_service(context: &mut Context, asked: &ParsedRequest<'_>) -> Result<Response, Refusal> {
-    let (mut spec, form) = service_spec(context, asked)?;
+fn create_service(context: &mut Context, request: &ParsedRequest<'_>) -> Result<Response, Refusal> {
+    let (mut spec, form) = service_spec(context, request)?;
     if spec.annotations.name.is_empty() {
         spec.annotations.name = service::invented_name(context);
     }
@@ -165,79 +163,91 @@ fn create_service(context: &mut Context, asked: &ParsedRequest<'_>) -> Result<Re
 
 fn update_service(
     context: &mut Context,
-    asked: &ParsedRequest<'_>,
+    request: &ParsedRequest<'_>,
     name: &str,
 ) -> Result<Response, Refusal> {
-    let seen = asked.seen("service")?;
+    let seen = request.seen_version("service")?;
     let id = find::service(context, name)?.id;
-    if asked.target.value("rollback") == "previous" {
+    if request.target.value("rollback") == "previous" {
         control::roll_back(context, id, seen)?;
     } else {
-        let (mut spec, mut form) = service_spec(context, asked)?;
+        let (mut spec, mut form) = service_spec(context, request)?;
         if let Some(old) = context.store.service(id) {
             // Clients send back what they were shown, which is a guess where the form is unknown.
             form = form.as_far_as(old.form);
-            if asked.login.is_none() {
+            if request.login.is_none() {
                 Arc::make_mut(&mut spec.task).container.pull.has_login =
                     old.spec.task.container.pull.has_login;
             }
         }
         control::update_service_as(context, id, seen, spec, form)?;
     }
-    Ok(found(&api::ServiceUpdated::default()))
+    Ok(ok_json(&api::ServiceUpdated::default()))
 }
 
-/// Parses the spec of a secret or config: name and labels, data, template driver.
-fn data_spec(asked: &ParsedRequest<'_>) -> Result<(Annotations, Vec<u8>, String), Refusal> {
-    let sent: api::DataSpec = asked.decode()?;
-    let data = from_base64(&sent.data);
-    let data = data.ok_or_else(|| Refusal::invalid("invalid JSON: illegal base64 data"))?;
+/// The spec of a secret or config, with its data decoded.
+struct DecodedDataSpec {
+    annotations: Annotations,
+    data: Vec<u8>,
+    template_driver: String,
+}
+
+fn data_spec(request: &ParsedRequest<'_>) -> Result<DecodedDataSpec, Refusal> {
+    let body: api::DataSpec = request.decode()?;
+    let data = from_base64(&body.data)
+        .ok_or_else(|| Refusal::invalid("invalid JSON: illegal base64 data"))?;
     let annotations = Annotations {
-        name: sent.name,
-        labels: sent.labels.unwrap_or_default(),
+        name: body.name,
+        labels: body.labels.unwrap_or_default(),
     };
-    let driver = sent.templating.map(|driver| driver.name);
-    Ok((annotations, data, driver.unwrap_or_default()))
+    let driver = body.templating.map(|driver| driver.name);
+    Ok(DecodedDataSpec {
+        annotations,
+        data,
+        template_driver: driver.unwrap_or_default(),
+    })
 }
 
 fn create_data<T: DataObject>(
     context: &mut Context,
-    asked: &ParsedRequest<'_>,
+    request: &ParsedRequest<'_>,
 ) -> Result<Response, Refusal> {
-    let (annotations, data, driver) = data_spec(asked)?;
-    let object = T::new(annotations, data.as_slice().into(), driver);
+    let spec = data_spec(request)?;
+    let object = T::new(spec.annotations, spec.data.into(), spec.template_driver);
     let id = control::create_data(context, object)?;
     Ok(created(context, id))
 }
 
 fn update_data<T: DataObject>(
     context: &mut Context,
-    asked: &ParsedRequest<'_>,
+    request: &ParsedRequest<'_>,
     name: &str,
 ) -> Result<Response, Refusal> {
-    let seen = asked.seen(T::WORD)?;
-    let (annotations, data, _) = data_spec(asked)?;
-    let found = find::data_object::<T>(context, name)?;
+    let seen = request.seen_version(T::WORD)?;
+    let DecodedDataSpec {
+        annotations, data, ..
+    } = data_spec(request)?;
+    let current = find::data_object::<T>(context, name)?;
     // An update without data keeps the current data.
     let data = if data.is_empty() {
-        found.data().clone()
+        current.data().clone()
     } else {
         data.as_slice().into()
     };
-    control::update_data::<T>(context, found.id(), seen, &annotations, &data)?;
-    Ok(done(200))
+    control::update_data::<T>(context, current.id(), seen, &annotations, &data)?;
+    Ok(empty(200))
 }
 
 fn remove_data<T: DataObject>(context: &mut Context, name: &str) -> Result<Response, Refusal> {
     let id = find::data_object::<T>(context, name)?.id();
     control::remove_data::<T>(context, id)?;
-    Ok(done(204))
+    Ok(empty(204))
 }
 
-fn create_network(context: &mut Context, asked: &ParsedRequest<'_>) -> Result<Response, Refusal> {
-    let sent = api::Network::from_body(asked.body)?;
+fn create_network(context: &mut Context, request: &ParsedRequest<'_>) -> Result<Response, Refusal> {
+    let body = api::Network::from_body(request.body)?;
 
-    let id = network::create_one(context, asked.at, &sent.to_model(), &sent.scope)?;
+    let id = network::create_one(context, request.at, &body.to_model(), &body.scope)?;
     let warning = String::new();
     Ok(Response::json(201, &api::NetworkCreated { id, warning }))
 }

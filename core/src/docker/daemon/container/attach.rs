@@ -2,31 +2,33 @@
 //!
 //! Upstream: moby `daemon/{attach,logs,wait}.go`, `container/state.go`.
 
-use super::{id_of, lifecycle};
+use super::id_of;
+use super::lifecycle::{self, SIGINT};
 use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::SimTime;
 use crate::docker::cli::container::ContainerLogs;
 use crate::docker::cli::{CommandOutput, Failure};
-use crate::docker::daemon::logs::since;
+use crate::docker::daemon::logs::parse_time_flag;
 use crate::docker::daemon::{Execution, NO_NODE, Wait};
 use crate::docker::wait_step::WaitStep;
-use crate::manager::control::Refusal;
+use crate::manager::control::{GrpcCode, Refusal};
 use crate::node::agent::{ContainerOf, KILLED, LogCursor, LogLine};
 use crate::state::api::Input;
 use crate::swarm::Swarm;
 
 /// The maximum of standard input that a process has not read yet.
 const INPUT_BYTES_MAX: usize = 8 << 20;
-const SIGINT: u32 = 2;
+/// What Ctrl-D sends.
+const END_OF_TRANSMISSION: char = '\x04';
 
 /// What ends an [`Attachment`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Until {
     /// The container does not run, which may be the case already.
     NotRunning,
-    /// Its process exits, now or after its next start.
+    /// The container's process exits, now or after its next start.
     NextExit,
-    /// It is removed.
+    /// The container is removed.
     Removed,
 }
 
@@ -36,8 +38,10 @@ pub struct Attachment {
     node: NodeId,
     id: TaskId,
     until: Until,
-    /// For a standalone container: the numbers of lines and of exits that the client knows.
-    seen: (u64, u32),
+    /// For a standalone container: the number of lines that the client knows.
+    seen_line_count: u64,
+    /// For a standalone container: how often it had exited before the client attached.
+    seen_exit_count: u32,
     /// For the container of a task: how much of its output the client knows.
     cursor: LogCursor,
     is_standalone: bool,
@@ -46,15 +50,15 @@ pub struct Attachment {
 /// The output of a container in a period, limits included.
 pub(super) fn lines(
     swarm: &Swarm,
-    of: &ContainerOf<'_>,
+    view: &ContainerOf<'_>,
     from: SimTime,
     until: SimTime,
 ) -> Vec<LogLine> {
-    match of.standalone {
-        Some(it) => it.log.between(from, until),
-        None => of
+    match view.standalone {
+        Some(standalone) => standalone.log.between(from, until),
+        None => view
             .container
-            .log_between(&swarm.kernel.settings, of.spec, from, until),
+            .log_between(&swarm.kernel.settings, view.spec, from, until),
     }
 }
 
@@ -62,22 +66,28 @@ impl Attachment {
     pub(in crate::docker) fn new(
         swarm: &Swarm,
         node: NodeId,
-        of: &ContainerOf<'_>,
+        view: &ContainerOf<'_>,
         until: Until,
     ) -> Self {
         let now = swarm.kernel.now;
         let mut cursor = LogCursor::before(now);
-        cursor.advance(lines(swarm, of, now, now), now);
-        Self {
+        cursor.advance(lines(swarm, view, now, now), now);
+
+        let mut attachment = Self {
             node,
-            id: of.task,
+            id: view.task,
             until,
-            seen: of
-                .standalone
-                .map_or((0, 0), |it| (it.log.count, it.exits.0)),
+            seen_line_count: 0,
+            seen_exit_count: 0,
             cursor,
-            is_standalone: of.standalone.is_some(),
+            is_standalone: view.standalone.is_some(),
+        };
+        if let Some(standalone) = view.standalone {
+            let (exit_count, _) = standalone.exits;
+            attachment.seen_line_count = standalone.log.count;
+            attachment.seen_exit_count = exit_count;
         }
+        attachment
     }
 
     /// Attaches to the container with a full id, at the end of its output.
@@ -86,95 +96,105 @@ impl Attachment {
         let agents = (0..)
             .map(NodeId)
             .map_while(|node| Some((node, swarm.agent(node)?)));
-        let of_tasks =
-            agents.flat_map(|(node, agent)| agent.containers().map(move |of| (node, of)));
-        let mut all = swarm
+        let task_containers =
+            agents.flat_map(|(node, agent)| agent.containers().map(move |view| (node, view)));
+        let mut candidates = swarm
             .standalones()
             .with_id_prefix(id)
-            .map(|it| (NO_NODE, it.view()))
-            .chain(of_tasks);
-        let (node, of) = all.find(|(_, of)| id_of(swarm, of) == id)?;
-        Some(Self::new(swarm, node, &of, until))
+            .map(|standalone| (NO_NODE, standalone.view()))
+            .chain(task_containers);
+        let (node, view) = candidates.find(|(_, view)| id_of(swarm, view) == id)?;
+        Some(Self::new(swarm, node, &view, until))
     }
 
-    /// The container, and whether it has been removed.
-    fn container<'s>(&self, swarm: &'s Swarm) -> Option<(ContainerOf<'s>, bool)> {
-        let (present, removed) = if self.is_standalone {
-            let all = swarm.standalones();
-            let removed = all.removed().find(|(_, it)| it.task.id == self.id);
-            (
-                all.get(self.id).map(|it| it.view()),
-                removed.map(|(_, it)| it.view()),
-            )
-        } else {
-            let agent = swarm.agent(self.node)?;
-            let removed = agent
-                .removed_containers()
-                .find(|(_, of)| of.task == self.id);
-            (
-                agent.containers().find(|of| of.task == self.id),
-                removed.map(|(_, of)| of),
-            )
-        };
-        Some((present.or(removed)?, present.is_none()))
+    /// The container, unless it has been removed.
+    fn present_container<'s>(&self, swarm: &'s Swarm) -> Option<ContainerOf<'s>> {
+        if self.is_standalone {
+            return Some(swarm.standalones().get(self.id)?.view());
+        }
+        swarm
+            .agent(self.node)?
+            .containers()
+            .find(|view| view.task == self.id)
+    }
+
+    /// The container, if it has been removed and the engine still remembers it.
+    fn removed_container<'s>(&self, swarm: &'s Swarm) -> Option<ContainerOf<'s>> {
+        if self.is_standalone {
+            let mut removed = swarm.standalones().removed();
+            let (_, standalone) = removed.find(|(_, it)| it.task.id == self.id)?;
+            return Some(standalone.view());
+        }
+        let mut removed = swarm.agent(self.node)?.removed_containers();
+        let (_, view) = removed.find(|(_, view)| view.task == self.id)?;
+        Some(view)
+    }
+
+    /// The container, whether or not it has been removed.
+    fn container<'s>(&self, swarm: &'s Swarm) -> Option<ContainerOf<'s>> {
+        self.present_container(swarm)
+            .or_else(|| self.removed_container(swarm))
     }
 
     /// The output so far that `docker logs` prints with these options.
     pub fn history(&self, swarm: &Swarm, options: &ContainerLogs) -> Result<Vec<LogLine>, Refusal> {
         let now = swarm.kernel.now;
-        let from = since("since", &options.since, now)?.unwrap_or_default();
-        let until = since("until", &options.until, now)?.unwrap_or(now).min(now);
-        let Some((of, _)) = self.container(swarm) else {
+        let from = parse_time_flag("since", &options.since, now)?.unwrap_or_default();
+        let until = parse_time_flag("until", &options.until, now)?
+            .unwrap_or(now)
+            .min(now);
+
+        let Some(view) = self.container(swarm) else {
             return Ok(Vec::new());
         };
-        if of
-            .spec
-            .log_driver
-            .as_ref()
-            .is_some_and(|driver| driver.name == "none")
-        {
+        let log_driver = view.spec.log_driver.as_ref();
+        if log_driver.is_some_and(|driver| driver.name == "none") {
             let message = "configured logging driver does not support reading";
-            return Err(Refusal::new(
-                crate::manager::control::GrpcCode::Unimplemented,
-                message,
-            ));
+            return Err(Refusal::new(GrpcCode::Unimplemented, message));
         }
-        let mut lines = lines(swarm, &of, from, until);
+
+        let mut lines = lines(swarm, &view, from, until);
         // Anything but a number means all lines.
-        lines.drain(
-            ..lines
-                .len()
-                .saturating_sub(options.tail.parse().unwrap_or(usize::MAX)),
-        );
+        let tail = options.tail.parse().unwrap_or(usize::MAX);
+        lines.drain(..lines.len().saturating_sub(tail));
         Ok(lines)
     }
 
     /// The output since the last call, and the exit code if the attachment is over.
     pub fn poll(&mut self, swarm: &Swarm) -> (Vec<LogLine>, Option<i32>) {
         let now = swarm.kernel.now;
-        let Some((of, is_removed)) = self.container(swarm) else {
+        let present = self.present_container(swarm);
+        let is_removed = present.is_none();
+        let Some(view) = present.or_else(|| self.removed_container(swarm)) else {
             return (Vec::new(), Some(KILLED));
         };
-        let (new, has_exited, code) = if let Some(it) = of.standalone {
-            let new = it
-                .log
-                .after(std::mem::replace(&mut self.seen.0, it.log.count));
-            (new.cloned().collect(), it.exits.0 > self.seen.1, it.exits.1)
+        let new_lines = self.take_new_lines(swarm, &view);
+
+        let (has_exited, code) = if let Some(standalone) = view.standalone {
+            let (exit_count, last_code) = standalone.exits;
+            (exit_count > self.seen_exit_count, last_code)
         } else {
-            let code = of.container.exit_code_at(now);
-            (
-                self.cursor
-                    .advance(lines(swarm, &of, self.cursor.at, now), now),
-                code.is_some(),
-                code.unwrap_or(if is_removed { KILLED } else { 0 }),
-            )
+            let code = view.container.exit_code_at(now);
+            let default_code = if is_removed { KILLED } else { 0 };
+            (code.is_some(), code.unwrap_or(default_code))
         };
+
         let is_over = match self.until {
-            Until::NotRunning => has_exited || !lifecycle::is_active(&of, now),
+            Until::NotRunning => has_exited || !lifecycle::is_active(&view, now),
             Until::NextExit => has_exited,
             Until::Removed => false,
         };
-        (new, (is_over || is_removed).then_some(code))
+        (new_lines, (is_over || is_removed).then_some(code))
+    }
+
+    fn take_new_lines(&mut self, swarm: &Swarm, view: &ContainerOf<'_>) -> Vec<LogLine> {
+        if let Some(standalone) = view.standalone {
+            let seen_count = std::mem::replace(&mut self.seen_line_count, standalone.log.count);
+            return standalone.log.after(seen_count).cloned().collect();
+        }
+        let now = swarm.kernel.now;
+        let lines = lines(swarm, view, self.cursor.at, now);
+        self.cursor.advance(lines, now)
     }
 }
 
@@ -185,40 +205,65 @@ pub(in crate::docker) fn send_input(
     name: &str,
     input: &Input,
 ) -> Result<(), Refusal> {
-    if !super::find(swarm, at, name)?
-        .spec
-        .container
-        .runtime
-        .open_stdin
-    {
+    let view = super::find(swarm, at, name)?;
+    if !view.spec.container.runtime.open_stdin {
         return Ok(());
     }
-    let it = super::create::find_standalone(swarm, at, name, "writing to")?;
-    let unread_bytes: usize = it.input.iter().map(|it| it.len()).sum();
+
+    let standalone = super::create::find_standalone(swarm, at, name, "writing to")?;
+    let unread_bytes: usize = standalone.input.iter().map(|piece| piece.len()).sum();
     if unread_bytes + input.stdin.len() > INPUT_BYTES_MAX {
         return Err(Refusal::not_simulated(
             "more than 8 MiB of unread standard input is not simulated",
         ));
     }
-    swarm.with_standalone(it.task.id, |_, it| {
+
+    swarm.with_standalone(standalone.task.id, |_, standalone| {
+        let config = &standalone.settings.config;
+        let mut piece = input.stdin.as_str();
         // A terminal turns Ctrl-D into the end of the input.
-        let text = input
-            .stdin
-            .strip_suffix('\x04')
-            .filter(|_| it.settings.config.tty);
-        let piece = text.unwrap_or(&input.stdin);
-        it.input.extend((!piece.is_empty()).then(|| piece.into()));
-        it.is_input_closed |= text.is_some() || input.close && it.settings.config.stdin_once;
+        if config.tty
+            && let Some(text) = piece.strip_suffix(END_OF_TRANSMISSION)
+        {
+            piece = text;
+            standalone.is_input_closed = true;
+        }
+        if input.close && config.stdin_once {
+            standalone.is_input_closed = true;
+        }
+        if !piece.is_empty() {
+            standalone.input.push(piece.into());
+        }
     });
     Ok(())
+}
+
+/// The streams of a container that a client is attached to.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct AttachedStreams {
+    pub(super) stdin: bool,
+    pub(super) stdout: bool,
+    pub(super) stderr: bool,
+}
+
+impl AttachedStreams {
+    fn shows(self, line: &LogLine) -> bool {
+        if line.is_error {
+            self.stderr
+        } else {
+            self.stdout
+        }
+    }
 }
 
 /// What a command does with its attachment.
 #[derive(Clone, Debug)]
 pub(super) enum AttachPurpose {
-    /// Prints the chosen streams, standard output and standard error, and exits as the process
-    /// does.
-    Attach { streams: [bool; 2], sig_proxy: bool },
+    /// Prints the chosen streams, and exits as the process does.
+    Attach {
+        streams: AttachedStreams,
+        sig_proxy: bool,
+    },
     /// Prints the output as logs.
     Logs(Box<ContainerLogs>),
     /// Prints the exit code.
@@ -250,11 +295,12 @@ impl Attached {
         std::mem::take(&mut self.printed.stdout)
     }
 
+    /// Prints new output, and ends the command if the attachment is over.
     pub(in crate::docker::daemon) fn poll(&mut self, swarm: &Swarm) -> WaitStep {
         let (lines, code) = self.attachment.poll(swarm);
         for line in lines {
             match &self.purpose {
-                AttachPurpose::Attach { streams, .. } if streams[usize::from(line.is_error)] => {
+                AttachPurpose::Attach { streams, .. } if streams.shows(&line) => {
                     self.printed.push(line.is_error, &line.text);
                 }
                 AttachPurpose::Logs(options) => {
@@ -264,62 +310,59 @@ impl Attached {
             }
         }
         if let Some(code) = code {
-            let mut printed = std::mem::take(&mut self.printed);
-            if let Some(why) = self
-                .attachment
-                .container(swarm)
-                .and_then(|(of, _)| of.standalone?.unsupported.clone())
-            {
-                (printed.failure, printed.error) = (Failure::NotSimulated, why);
-            }
-            return WaitStep::Answered(match self.purpose {
-                AttachPurpose::Attach { .. } => {
-                    printed.with_exit_code(u8::try_from(code).unwrap_or(u8::MAX))
-                }
-                AttachPurpose::Logs(_) => printed,
-                AttachPurpose::Wait => CommandOutput::printed(format!("{code}\n")),
-            });
+            return WaitStep::Answered(self.finish(swarm, code));
         }
-        let Some((of, _)) = self.attachment.container(swarm) else {
+
+        let Some(view) = self.attachment.container(swarm) else {
             return WaitStep::Done;
         };
-        let ends_at = of.container.end.map(|(at, _)| at);
-        self.is_endless = matches!(self.purpose, AttachPurpose::Logs(_))
-            || ends_at.is_none()
-                && of
-                    .standalone
-                    .map_or(of.container.script().is_none(), |it| it.is_endless);
+        let ends_at = view.container.end.map(|(at, _)| at);
+        let has_endless_process = match view.standalone {
+            Some(standalone) => standalone.is_endless,
+            None => view.container.script().is_none(),
+        };
+        let follows_logs = matches!(self.purpose, AttachPurpose::Logs(_));
+        self.is_endless = follows_logs || (ends_at.is_none() && has_endless_process);
+
         // A change of a standalone container wakes the command.
-        if of.standalone.is_some() {
+        if view.standalone.is_some() {
             return WaitStep::Background(None);
         }
-        let output = of.container.known_output(&swarm.kernel.settings, of.spec);
-        WaitStep::Background(
-            of.container
-                .next_output(output, swarm.kernel.now)
-                .or(ends_at),
-        )
+        let output = view
+            .container
+            .known_output(&swarm.kernel.settings, view.spec);
+        let next_output_at = view.container.next_output(output, swarm.kernel.now);
+        WaitStep::Background(next_output_at.or(ends_at))
+    }
+
+    /// The last output of the command, after the container has exited with `code`.
+    fn finish(&mut self, swarm: &Swarm, code: i32) -> CommandOutput {
+        let mut printed = std::mem::take(&mut self.printed);
+        if let Some(view) = self.attachment.container(swarm)
+            && let Some(standalone) = view.standalone
+            && let Some(why) = &standalone.unsupported
+        {
+            printed.failure = Failure::NotSimulated;
+            printed.error.clone_from(why);
+        }
+
+        match self.purpose {
+            AttachPurpose::Attach { .. } => {
+                printed.with_exit_code(u8::try_from(code).unwrap_or(u8::MAX))
+            }
+            AttachPurpose::Logs(_) => printed,
+            AttachPurpose::Wait => CommandOutput::printed(format!("{code}\n")),
+        }
     }
 
     /// Ctrl-C is passed on to the process.
     pub(in crate::docker::daemon) fn interrupt(&self, swarm: &mut Swarm) {
-        let is_there = matches!(self.attachment.container(swarm), Some((_, false)));
-        if is_there
-            && matches!(
-                self.purpose,
-                AttachPurpose::Attach {
-                    sig_proxy: true,
-                    ..
-                }
-            )
+        let attachment = &self.attachment;
+        if let AttachPurpose::Attach { sig_proxy, .. } = self.purpose
+            && sig_proxy
+            && attachment.present_container(swarm).is_some()
         {
-            lifecycle::signal(
-                swarm,
-                self.attachment.node,
-                self.attachment.id,
-                SIGINT,
-                None,
-            );
+            lifecycle::signal(swarm, attachment.node, attachment.id, SIGINT, None);
         }
     }
 
@@ -348,16 +391,19 @@ pub(super) fn logs(
     at: NodeId,
     options: &ContainerLogs,
 ) -> Result<Execution, Refusal> {
-    let of = super::find(swarm, at, &options.container)?;
-    let attachment = Attachment::new(swarm, at, &of, Until::NotRunning);
+    let view = super::find(swarm, at, &options.container)?;
+    let attachment = Attachment::new(swarm, at, &view, Until::NotRunning);
     let mut printed = CommandOutput::default();
     for line in attachment.history(swarm, options)? {
         printed.push(line.is_error, &log_text(&line, options));
     }
+
     // An `--until` in the past leaves nothing to follow. One in the future does not end the
     // command.
     let now = swarm.kernel.now;
-    if !options.follow || since("until", &options.until, now)?.is_some_and(|until| until < now) {
+    if !options.follow
+        || parse_time_flag("until", &options.until, now)?.is_some_and(|until| until < now)
+    {
         return Ok(printed.into());
     }
     let wait = Attached::wait(attachment, AttachPurpose::Logs(Box::new(options.clone())));

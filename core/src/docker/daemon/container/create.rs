@@ -44,50 +44,56 @@ pub(in crate::docker) fn create(
             "config cannot be empty in order to create a container",
         ));
     }
+
     settings.host.fill_in_defaults();
     endpoints::normalize(swarm, at, &mut settings)?;
-    let mut spec = checked(swarm, at, &settings)?;
+    let mut spec = validated_spec(swarm, at, &settings)?;
+
     let host = swarm.kernel.machine(at).hostname.clone();
     let image = image::find_at(&swarm.kernel, &host, &settings.config.image, pulled_at)?.content;
     spec.container.pull.origin = origin_of(&swarm.kernel, &settings.config.image, &image);
     if settings.host.network_mode == "host" && spec.container.hostname.is_empty() {
         spec.container.hostname.clone_from(&host);
     }
+
     let name = match name {
         "" => {
             let first = swarm.kernel.hosts.next_serial() as usize;
-            invent_name(first, &|name| free_name(swarm, at, name).is_ok())
+            invent_name(first, &|name| available_name(swarm, at, name).is_ok())
         }
-        name => free_name(swarm, at, name)?,
+        name => available_name(swarm, at, name)?,
     };
     spec.container.mounts = mounts::prepare(swarm, at, &settings, &spec)?;
+
     let id = swarm.standalones_mut().next_id();
     let task = Task {
         node_id: Some(at),
         ..Task::new(id, Arc::new(spec))
     };
-    swarm
-        .kernel
-        .hosts
-        .first_nodes
-        .entry(host.clone())
-        .or_insert(at);
-    let mut it = Standalone::new(task, host, name, settings, &swarm.kernel);
-    it.container.image = Some(Arc::clone(&image.digest));
-    swarm.standalones_mut().insert(it);
+    // The first container of a machine fixes the ids of its predefined networks.
+    let first_nodes = &mut swarm.kernel.hosts.first_nodes;
+    first_nodes.entry(host.clone()).or_insert(at);
+    let mut standalone = Standalone::new(task, host, name, settings, &swarm.kernel);
+    standalone.container.image = Some(Arc::clone(&image.digest));
+    swarm.standalones_mut().insert(standalone);
     Ok(id)
 }
 
 /// The spec for some settings, if the engine accepts them.
-fn checked(swarm: &Swarm, at: NodeId, settings: &ContainerSettings) -> Result<TaskSpec, Refusal> {
+fn validated_spec(
+    swarm: &Swarm,
+    at: NodeId,
+    settings: &ContainerSettings,
+) -> Result<TaskSpec, Refusal> {
     check_restart(&settings.host).map_err(Refusal::invalid)?;
-    ports::wanted(settings).map_err(Refusal::invalid)?;
+    ports::parse_bindings(settings).map_err(Refusal::invalid)?;
     let driver = settings.host.log_config.driver.as_str();
     if !LOG_DRIVERS.contains(&driver) {
         let message =
             format!("error looking up logging plugin {driver}: plugin {driver:?} not found");
         return Err(Refusal::invalid(message));
     }
+
     let spec = settings.to_model();
     check_create(&spec, swarm.kernel.machine(at)).map_err(Refusal::invalid)?;
     Ok(spec)
@@ -121,19 +127,20 @@ pub(in crate::docker::daemon) fn is_valid_name(name: &str) -> bool {
 }
 
 /// A name without its leading slash, if it is valid and not in use.
-fn free_name(swarm: &Swarm, at: NodeId, text: &str) -> Result<String, Refusal> {
+fn available_name(swarm: &Swarm, at: NodeId, text: &str) -> Result<String, Refusal> {
     let name = text.strip_prefix('/').unwrap_or(text);
     if !is_valid_name(name) {
         return Err(Refusal::invalid(format!(
             "Invalid container name ({text}), only [a-zA-Z0-9][a-zA-Z0-9_.-] are allowed"
         )));
     }
+
     let Some(other) = named(swarm, at, name) else {
         return Ok(name.to_owned());
     };
     let message = format!(
-        "Conflict. The container name \"/{name}\" is already in use by container \"{}\". You have to \
-         remove (or rename) that container to be able to reuse that name.",
+        "Conflict. The container name \"/{name}\" is already in use by container \"{}\". You have \
+         to remove (or rename) that container to be able to reuse that name.",
         id_of(swarm, &other)
     );
     Err(Refusal::new(GrpcCode::AlreadyExists, message))
@@ -148,7 +155,8 @@ pub(super) fn find_standalone<'s>(
 ) -> Result<&'s Standalone, Refusal> {
     find(swarm, at, name)?.standalone.ok_or_else(|| {
         Refusal::not_simulated(format!(
-            "{action} the container of a task is not simulated; change its service with docker service update"
+            "{action} the container of a task is not simulated; change its service with docker \
+             service update"
         ))
     })
 }
@@ -163,26 +171,27 @@ pub(in crate::docker) fn rename(
     if old.is_empty() || new.is_empty() {
         return Err(Refusal::invalid("Neither old nor new names may be empty"));
     }
-    let found = find_standalone(swarm, at, old, "renaming")?;
-    if found.name == new.trim_start_matches('/') {
+    let standalone = find_standalone(swarm, at, old, "renaming")?;
+    if standalone.name == new.trim_start_matches('/') {
         return Err(Refusal::invalid(
             "Renaming a container with the same name as its current name",
         ));
     }
-    let name = free_name(swarm, at, new).map_err(|why| {
+    let name = available_name(swarm, at, new).map_err(|why| {
         Refusal::new(
             why.code,
             format!("Error when allocating new name: {}", why.message),
         )
     })?;
-    let id = found.task.id;
+
+    let id = standalone.task.id;
     swarm.standalones_mut().rename(id, name);
-    swarm.with_standalone(id, |context, it| {
+    swarm.with_standalone(id, |context, standalone| {
         let endpoints = context.hosts.endpoints.iter_mut();
-        for endpoint in endpoints.filter(|endpoint| endpoint.container == it.task.id) {
-            endpoint.name.clone_from(&it.name);
+        for endpoint in endpoints.filter(|endpoint| endpoint.container == standalone.task.id) {
+            endpoint.name.clone_from(&standalone.name);
         }
-        it.note(context.now, ContainerEvent::Renamed);
+        standalone.note(context.now, ContainerEvent::Renamed);
     });
     Ok(())
 }
@@ -194,8 +203,9 @@ pub(in crate::docker) fn update(
     name: &str,
     change: &HostConfig,
 ) -> Result<(), Refusal> {
-    let found = find_standalone(swarm, at, name, "updating")?;
-    let mut settings = found.settings.clone();
+    let standalone = find_standalone(swarm, at, name, "updating")?;
+
+    let mut settings = standalone.settings.clone();
     let host = &mut settings.host;
     for (field, value) in [
         (&mut host.memory, change.memory),
@@ -211,27 +221,31 @@ pub(in crate::docker) fn update(
     if !change.restart_policy.name.is_empty() {
         host.restart_policy = change.restart_policy.clone();
     }
+
     if host.auto_remove && host.restart_policy.name != "no" {
         let message = format!(
-            "Cannot update container {}: Restart policy cannot be updated because AutoRemove is enabled \
-             for the container",
-            id_of(swarm, &found.view())
+            "Cannot update container {}: Restart policy cannot be updated because AutoRemove is \
+             enabled for the container",
+            id_of(swarm, &standalone.view())
         );
         return Err(Refusal::new(GrpcCode::AlreadyExists, message));
     }
-    let resources = checked(swarm, at, &settings)?.resources;
-    swarm.with_standalone(found.task.id, |context, it| {
-        it.settings = settings;
-        Arc::make_mut(&mut Arc::make_mut(&mut it.task).spec).resources = resources;
-        it.note(context.now, ContainerEvent::Updated);
+
+    let resources = validated_spec(swarm, at, &settings)?.resources;
+    swarm.with_standalone(standalone.task.id, |context, standalone| {
+        standalone.settings = settings;
+        let task = Arc::make_mut(&mut standalone.task);
+        Arc::make_mut(&mut task.spec).resources = resources;
+        standalone.note(context.now, ContainerEvent::Updated);
     });
     Ok(())
 }
 
 /// What the engine says about settings that it accepts but ignores.
 pub(in crate::docker) fn warnings(settings: &ContainerSettings) -> Vec<String> {
-    let is_ignored =
-        settings.host.network_mode == "host" && !settings.host.port_bindings.is_empty();
-    let warning = "Published ports are discarded when using host network mode";
-    is_ignored.then(|| warning.to_owned()).into_iter().collect()
+    if settings.host.network_mode == "host" && !settings.host.port_bindings.is_empty() {
+        vec!["Published ports are discarded when using host network mode".to_owned()]
+    } else {
+        Vec::new()
+    }
 }

@@ -11,7 +11,7 @@ use std::sync::Arc;
 use super::create::find_standalone;
 use super::{find, id_of};
 use crate::base::collections::CollectTree as _;
-use crate::base::ids::{NodeId, engine_id};
+use crate::base::ids::{NodeId, TaskId, engine_id};
 use crate::docker::daemon::{NO_NODE, find as store, network};
 use crate::manager::control::{GrpcCode, Refusal};
 use crate::node::agent::{Phase, Standalone};
@@ -25,9 +25,9 @@ use crate::swarm::Swarm;
 /// The name of a network that is given by name or id.
 fn name_of(context: &Context, at: NodeId, text: &str) -> String {
     let text = if text == "default" { "bridge" } else { text };
-    let known = network::name_of(context, at, text);
-    let known = known.or_else(|_| store::network(context, text).map(|it| it.name().to_owned()));
-    known.unwrap_or_else(|_| text.to_owned())
+    network::name_of(context, at, text)
+        .or_else(|_| store::network(context, text).map(|it| it.name().to_owned()))
+        .unwrap_or_else(|_| text.to_owned())
 }
 
 /// Lists every network of a new container under its name. A missing one is noticed only at the
@@ -46,21 +46,35 @@ pub(super) fn normalize(
         _ if settings.config.network_disabled => "none",
         mode => mode,
     };
-    let named = |text: &str| name_of(&swarm.kernel, at, text);
-    let given = std::mem::take(&mut settings.networks).into_iter();
-    settings.networks = given.map(|(text, it)| (named(&text), it)).collect_tree();
+
+    settings.networks = std::mem::take(&mut settings.networks)
+        .into_iter()
+        .map(|(text, endpoint)| (name_of(&swarm.kernel, at, &text), endpoint))
+        .collect_tree();
+
+    // The network of the mode gets the MAC address and the links of the container.
+    let primary_name = name_of(&swarm.kernel, at, mode);
     if settings.networks.is_empty() || mode != "bridge" {
-        settings.networks.entry(named(mode)).or_default();
+        settings.networks.entry(primary_name.clone()).or_default();
     }
-    if let Some(first) = settings.networks.get_mut(&named(mode)) {
-        if first.mac_address.is_empty() {
-            first.mac_address.clone_from(&settings.config.mac_address);
+    if let Some(primary) = settings.networks.get_mut(&primary_name) {
+        if primary.mac_address.is_empty() {
+            primary.mac_address.clone_from(&settings.config.mac_address);
         }
-        if first.links.is_empty() {
-            first.links.clone_from(&settings.host.links);
+        if primary.links.is_empty() {
+            primary.links.clone_from(&settings.host.links);
         }
     }
-    for link in settings.host.links.iter().filter(|_| mode == "bridge") {
+
+    if mode == "bridge" {
+        check_links(swarm, at, &settings.host.links)?;
+    }
+    check_endpoints(settings)
+}
+
+/// Refuses a link, `NAME[:ALIAS]`, to a container that does not exist.
+fn check_links(swarm: &Swarm, at: NodeId, links: &[String]) -> Result<(), Refusal> {
+    for link in links {
         let name = link.split(':').next().unwrap_or_default();
         find(swarm, at, name).map_err(|why| {
             Refusal::invalid(format!(
@@ -69,202 +83,278 @@ pub(super) fn normalize(
             ))
         })?;
     }
-    check(settings)
+    Ok(())
 }
 
-fn check(settings: &ContainerSettings) -> Result<(), Refusal> {
-    let is_shared = settings.networks.len() > 1;
-    for (name, wish) in &settings.networks {
-        let ipam = wish.ipam_config.clone().unwrap_or_default();
+/// Refuses endpoint settings and combinations of networks that the engine does not accept.
+fn check_endpoints(settings: &ContainerSettings) -> Result<(), Refusal> {
+    let has_several = settings.networks.len() > 1;
+    for (name, endpoint) in &settings.networks {
+        let ipam = endpoint.ipam_config.clone().unwrap_or_default();
         if !ipam.ipv6_address.is_empty() {
             return Err(Refusal::not_simulated(
                 "IPv6 addresses of containers are not simulated",
             ));
         }
-        let wrong =
-            |why| format!("invalid config for network {name}: invalid endpoint settings:\n{why}");
-        return Err(Refusal::invalid(match name.as_str() {
-            "host" if is_shared => {
-                "container sharing network namespace with another container or host cannot be connected \
-                 to any other network".to_owned()
-            }
-            "none" if is_shared => {
-                "container cannot be connected to multiple networks with one of the networks in private \
-                 (none) mode".to_owned()
-            }
-            name if !is_predefined_network(name) => continue,
-            _ if !ipam.ipv4_address.is_empty() => {
-                wrong("user specified IP address is supported on user defined networks only")
-            }
-            _ if !wish.aliases.is_empty() => {
-                wrong("network-scoped alias is supported only for containers in user defined networks")
-            }
-            _ => continue,
-        }));
+
+        if has_several && name == "host" {
+            return Err(Refusal::invalid(
+                "container sharing network namespace with another container or host cannot be \
+                 connected to any other network",
+            ));
+        }
+        if has_several && name == "none" {
+            return Err(Refusal::invalid(
+                "container cannot be connected to multiple networks with one of the networks in \
+                 private (none) mode",
+            ));
+        }
+
+        if is_predefined_network(name) && !ipam.ipv4_address.is_empty() {
+            return Err(invalid_endpoint(
+                name,
+                "user specified IP address is supported on user defined networks only",
+            ));
+        }
+        if is_predefined_network(name) && !endpoint.aliases.is_empty() {
+            return Err(invalid_endpoint(
+                name,
+                "network-scoped alias is supported only for containers in user defined networks",
+            ));
+        }
     }
     Ok(())
 }
 
-/// An endpoint that is not in use yet, with its overlay network if it is in one.
-pub(super) type Planned = (LocalEndpoint, Option<Arc<Network>>);
+fn invalid_endpoint(name: &str, why: &str) -> Refusal {
+    Refusal::invalid(format!(
+        "invalid config for network {name}: invalid endpoint settings:\n{why}"
+    ))
+}
+
+/// An endpoint that is not in use yet.
+pub(super) struct PlannedEndpoint {
+    pub(super) endpoint: LocalEndpoint,
+    /// The network of the endpoint, if that is an overlay network.
+    overlay: Option<Arc<Network>>,
+}
+
+/// A local or overlay network that a container may join.
+struct JoinableNetwork {
+    id: String,
+    ranges: Vec<IpamRange>,
+    is_internal: bool,
+    overlay: Option<Arc<Network>>,
+}
 
 /// Finds a network and an address in it for a container.
 pub(super) fn plan(
     swarm: &Swarm,
-    it: &Standalone,
+    standalone: &Standalone,
     name: &str,
-    wish: &EndpointSettings,
-) -> Result<Planned, Refusal> {
+    settings: &EndpointSettings,
+) -> Result<PlannedEndpoint, Refusal> {
     let context = &swarm.kernel;
-    let local = network::local::all(context, it.task.node_id.unwrap_or(NO_NODE), &it.host);
-    let (network_id, ranges, is_internal, overlay) =
-        match local.into_iter().find(|it| it.name == name) {
-            Some(local) => (
-                local.id,
-                local.ipam.config.unwrap_or_default(),
-                local.internal,
-                None,
-            ),
-            None => {
-                let network = attachable(swarm, it, name)?;
-                let ranges = network.ipam.iter().map(IpamRange::from).collect();
-                (
-                    context.ids.text(network.id),
-                    ranges,
-                    network.spec.internal,
-                    Some(network),
-                )
-            }
-        };
-    let others = context
-        .hosts
-        .endpoints_in(&network_id)
-        .filter(|other| other.container != it.task.id);
-    let mut taken: Vec<Cidr> = others.filter_map(|other| other.address).collect();
-    taken.extend(
-        overlay
-            .iter()
-            .flat_map(|network| allocated(context, network)),
-    );
-    let wanted = wish.ipam_config.as_ref().map_or("", |it| &it.ipv4_address);
-    let found = address(&ranges, wanted, &taken, overlay.is_some())?;
-    if found.is_none() && !ranges.is_empty() {
+    let container = standalone.task.id;
+    let network = find_joinable(swarm, standalone, name)?;
+    let network_id = network.id.clone();
+
+    let taken = addresses_of_others(context, &network, container);
+    let wanted = settings
+        .ipam_config
+        .as_ref()
+        .map_or("", |ipam| &ipam.ipv4_address);
+    let chosen = choose_address(&network, wanted, &taken)?;
+    // The networks `host` and `none` have no ranges, and their endpoints no address.
+    if chosen.is_none() && !network.ranges.is_empty() {
         let message = format!(
             "no available IPv4 addresses on this network's address pools: {name} ({network_id})"
         );
         return Err(Refusal::new(GrpcCode::Unknown, message));
     }
+
+    // Each run of the container gets another endpoint id.
+    let (exit_count, _) = standalone.exits;
     let purpose = format!(
-        "endpoint {} of container {} in {network_id}",
-        it.exits.0, it.task.id.0
+        "endpoint {exit_count} of container {} in {network_id}",
+        container.0
     );
     let endpoint = LocalEndpoint {
         id: engine_id(context.settings.seed, &purpose),
-        container: it.task.id,
-        name: it.name.clone(),
-        host: it.host.clone(),
+        container,
+        name: standalone.name.clone(),
+        host: standalone.host.clone(),
         network_id,
         network: name.to_owned(),
-        address: found.map(|(address, _)| address),
-        gateway: found
-            .filter(|_| overlay.is_none())
-            .map_or("", |(_, gateway)| gateway)
-            .to_owned(),
-        is_internal,
+        address: chosen.map(|(address, _)| address),
+        gateway: match chosen {
+            Some((_, gateway)) if network.overlay.is_none() => gateway.to_owned(),
+            _ => String::new(),
+        },
+        is_internal: network.is_internal,
     };
-    Ok((endpoint, overlay))
+    Ok(PlannedEndpoint {
+        endpoint,
+        overlay: network.overlay,
+    })
+}
+
+/// Finds a local network of the container's machine, or else an attachable overlay network.
+fn find_joinable(
+    swarm: &Swarm,
+    standalone: &Standalone,
+    name: &str,
+) -> Result<JoinableNetwork, Refusal> {
+    let context = &swarm.kernel;
+    let node = standalone.task.node_id.unwrap_or(NO_NODE);
+    let local_networks = network::local::on_machine(context, node, &standalone.host);
+    if let Some(local) = local_networks.into_iter().find(|it| it.name == name) {
+        return Ok(JoinableNetwork {
+            id: local.id,
+            ranges: local.ipam.config.unwrap_or_default(),
+            is_internal: local.internal,
+            overlay: None,
+        });
+    }
+
+    let overlay = find_attachable(swarm, standalone, name)?;
+    Ok(JoinableNetwork {
+        id: context.ids.text(overlay.id),
+        ranges: overlay.ipam.iter().map(IpamRange::from).collect(),
+        is_internal: overlay.spec.internal,
+        overlay: Some(overlay),
+    })
 }
 
 /// The overlay network with a name, if the managers let a container attach to it.
-fn attachable(swarm: &Swarm, it: &Standalone, name: &str) -> Result<Arc<Network>, Refusal> {
+fn find_attachable(
+    swarm: &Swarm,
+    standalone: &Standalone,
+    name: &str,
+) -> Result<Arc<Network>, Refusal> {
     let context = &swarm.kernel;
-    let node = it.task.node_id.and_then(|node| context.store.node(node));
+    let node = standalone
+        .task
+        .node_id
+        .and_then(|node| context.store.node(node));
     let (Some(node), Ok(network)) = (node, store::network(context, name)) else {
         return Err(Refusal::not_found(format!("network {name} not found")));
     };
-    let why = if !swarm.reaches_leader(node.id) {
-        "context deadline exceeded".to_owned()
-    } else if network.spec.attachable {
-        // The attachment is a task, which the scheduler confirms only on an active node
-        // (`taskFitNode`).
-        if node.spec.availability != Availability::Active {
-            return Err(Refusal::new(
-                GrpcCode::Unknown,
-                "attaching to network failed, make sure your network options are correct and check \
-                 manager logs: context deadline exceeded",
-            ));
-        }
-        return Ok(network);
-    } else {
-        format!("rpc error: code = PermissionDenied desc = network {name} not manually attachable")
+
+    let cannot_attach = |why: &str| {
+        let message = format!("Could not attach to network {name}: {why}");
+        Refusal::new(GrpcCode::Unknown, message)
     };
-    Err(Refusal::new(
-        GrpcCode::Unknown,
-        format!("Could not attach to network {name}: {why}"),
-    ))
+    if !swarm.reaches_leader(node.id) {
+        return Err(cannot_attach("context deadline exceeded"));
+    }
+    if !network.spec.attachable {
+        return Err(cannot_attach(&format!(
+            "rpc error: code = PermissionDenied desc = network {name} not manually attachable"
+        )));
+    }
+
+    // The attachment is a task, which the scheduler confirms only on an active node
+    // (`taskFitNode`).
+    if node.spec.availability != Availability::Active {
+        return Err(Refusal::new(
+            GrpcCode::Unknown,
+            "attaching to network failed, make sure your network options are correct and check \
+             manager logs: context deadline exceeded",
+        ));
+    }
+    Ok(network)
+}
+
+/// The addresses in a network that anything but this container uses.
+fn addresses_of_others(
+    context: &Context,
+    network: &JoinableNetwork,
+    container: TaskId,
+) -> Vec<Cidr> {
+    let mut addresses: Vec<Cidr> = context
+        .hosts
+        .endpoints_in(&network.id)
+        .filter(|endpoint| endpoint.container != container)
+        .filter_map(|endpoint| endpoint.address)
+        .collect();
+    if let Some(overlay) = &network.overlay {
+        addresses.extend(allocated_addresses(context, overlay));
+    }
+    addresses
 }
 
 /// The addresses that the allocator has handed out in a network.
-fn allocated(context: &Context, network: &Network) -> Vec<Cidr> {
+fn allocated_addresses(context: &Context, network: &Network) -> Vec<Cidr> {
     let store = &context.store;
-    let attachments = store.tasks().flat_map(|task| &task.networks);
-    let attachments = attachments.chain(store.nodes().flat_map(|node| &node.attachments));
-    let own = attachments
-        .filter(|it| it.network.id == network.id)
-        .filter_map(|it| it.address);
-    let vips = store
+    let attached = store
+        .tasks()
+        .flat_map(|task| &task.networks)
+        .chain(store.nodes().flat_map(|node| &node.attachments))
+        .filter(|attachment| attachment.network.id == network.id)
+        .filter_map(|attachment| attachment.address);
+    let virtual_ips = store
         .services()
-        .flat_map(|it| &it.endpoint)
-        .flat_map(|it| &it.virtual_ips);
-    own.chain(
-        vips.filter(|it| it.network == network.id)
-            .filter_map(|it| it.address),
-    )
-    .collect()
+        .flat_map(|service| &service.endpoint)
+        .flat_map(|endpoint| &endpoint.virtual_ips)
+        .filter(|vip| vip.network == network.id)
+        .filter_map(|vip| vip.address);
+    attached.chain(virtual_ips).collect()
 }
 
-/// The wanted address or a free one, with its gateway.
-fn address<'r>(
-    ranges: &'r [IpamRange],
+/// The wanted address, or a free one if `wanted` is empty, with its gateway.
+fn choose_address<'n>(
+    network: &'n JoinableNetwork,
     wanted: &str,
     taken: &[Cidr],
-    from_top: bool,
-) -> Result<Option<(Cidr, &'r str)>, Refusal> {
-    for range in ranges {
+) -> Result<Option<(Cidr, &'n str)>, Refusal> {
+    for range in &network.ranges {
         let Ok(subnet) = range.subnet.parse::<Cidr>() else {
             continue;
         };
-        let reserved = [
-            subnet.address,
-            subnet.last(),
-            range.gateway.parse().unwrap_or(subnet.address),
-        ];
-        let used = || taken.iter().map(|it| it.address).chain(reserved);
-        let pool: Cidr = range.range.parse().unwrap_or(subnet);
-        let found = match wanted.parse::<Ipv4Addr>() {
-            Ok(address) if !subnet.contains(address) => None,
-            Ok(address) if used().all(|it| it != address) => Some(address),
-            Ok(_) => {
-                return Err(Refusal::new(
-                    GrpcCode::PermissionDenied,
-                    "Address already in use",
-                ));
-            }
-            Err(_) if !wanted.is_empty() => {
-                return Err(Refusal::invalid(format!("invalid IPv4 address: {wanted}")));
-            }
-            Err(_) => first_free(pool, used(), from_top),
+        let gateway = range.gateway.parse().unwrap_or(subnet.address);
+        let reserved = [subnet.address, subnet.last(), gateway];
+        let used = taken.iter().map(|it| it.address).chain(reserved);
+
+        let address = if wanted.is_empty() {
+            let pool: Cidr = range.range.parse().unwrap_or(subnet);
+            let from_top = network.overlay.is_some();
+            first_free(pool, used, from_top)
+        } else {
+            check_wanted_address(wanted, subnet, used)?
         };
-        if let Some(address) = found {
+        if let Some(address) = address {
             return Ok(Some((Cidr { address, ..subnet }, &range.gateway)));
         }
     }
-    match wanted {
-        "" => Ok(None),
-        _ => Err(Refusal::invalid(format!(
-            "no configured subnet contains IP address {wanted}"
-        ))),
+
+    if wanted.is_empty() {
+        return Ok(None);
     }
+    Err(Refusal::invalid(format!(
+        "no configured subnet contains IP address {wanted}"
+    )))
+}
+
+/// Parses an address that a user has chosen, which must be free. `None` if it is in another subnet.
+fn check_wanted_address(
+    wanted: &str,
+    subnet: Cidr,
+    mut used: impl Iterator<Item = Ipv4Addr>,
+) -> Result<Option<Ipv4Addr>, Refusal> {
+    let Ok(address) = wanted.parse::<Ipv4Addr>() else {
+        return Err(Refusal::invalid(format!("invalid IPv4 address: {wanted}")));
+    };
+    if !subnet.contains(address) {
+        return Ok(None);
+    }
+    if used.any(|other| other == address) {
+        return Err(Refusal::new(
+            GrpcCode::PermissionDenied,
+            "Address already in use",
+        ));
+    }
+    Ok(Some(address))
 }
 
 /// The lowest or the highest address of a pool that is not in use.
@@ -273,7 +363,9 @@ fn first_free(
     used: impl Iterator<Item = Ipv4Addr> + Clone,
     from_top: bool,
 ) -> Option<Ipv4Addr> {
-    let (low, high) = (pool.address.to_bits(), pool.last().to_bits());
+    let low = pool.address.to_bits();
+    let high = pool.last().to_bits();
+
     // With N addresses in use, one of the first N + 1 is free.
     let mut is_used = vec![false; used.clone().count() + 1];
     for address in used.map(Ipv4Addr::to_bits) {
@@ -286,6 +378,7 @@ fn first_free(
             *flag = true;
         }
     }
+
     let offset = is_used.iter().position(|is_used| !is_used)?;
     let mut pool = pool.address..=pool.last();
     if from_top {
@@ -296,28 +389,32 @@ fn first_free(
 }
 
 /// Puts an endpoint to use.
-pub(super) fn join(context: &mut Context, it: &mut Standalone, (endpoint, overlay): Planned) {
-    if overlay.is_none() && !is_predefined_network(&endpoint.network) {
-        (context.incidents).note_trigger(EngineBug::LocalNamesMissing, it.task.id, &it.name);
+pub(super) fn join(context: &mut Context, standalone: &mut Standalone, planned: PlannedEndpoint) {
+    let PlannedEndpoint { endpoint, overlay } = planned;
+    let task = Arc::make_mut(&mut standalone.task);
+    if let Some(network) = overlay {
+        task.networks.push(NetworkAttachment {
+            address: endpoint.address,
+            ..NetworkAttachment::new(network)
+        });
+    } else if !is_predefined_network(&endpoint.network) {
+        context
+            .incidents
+            .note_trigger(EngineBug::LocalNamesMissing, task.id, &standalone.name);
     }
-    let attachment = overlay.map(|network| NetworkAttachment {
-        address: endpoint.address,
-        ..NetworkAttachment::new(network)
-    });
-    Arc::make_mut(&mut it.task).networks.extend(attachment);
     context.hosts.endpoints.push(endpoint);
 }
 
 /// Releases the endpoint in one network, or in all.
-pub(super) fn leave(context: &mut Context, it: &mut Standalone, network: Option<&str>) {
+pub(super) fn leave(context: &mut Context, standalone: &mut Standalone, network: Option<&str>) {
     let stays = |name: &str| network.is_some_and(|network| network != name);
     context
         .hosts
         .endpoints
-        .retain(|own| own.container != it.task.id || stays(&own.network));
-    Arc::make_mut(&mut it.task)
+        .retain(|endpoint| endpoint.container != standalone.task.id || stays(&endpoint.network));
+    Arc::make_mut(&mut standalone.task)
         .networks
-        .retain(|own| stays(own.network.name()));
+        .retain(|attachment| stays(attachment.network.name()));
 }
 
 /// Connects a container to a further network.
@@ -326,32 +423,33 @@ pub(in crate::docker) fn connect(
     at: NodeId,
     network: &str,
     container: &str,
-    wish: &EndpointSettings,
+    endpoint: &EndpointSettings,
 ) -> Result<(), Refusal> {
-    let found = find_standalone(swarm, at, container, "connecting")?;
+    let standalone = find_standalone(swarm, at, container, "connecting")?;
     let name = name_of(&swarm.kernel, at, network);
-    let is_started = matches!(found.phase, Phase::Started | Phase::Replacing);
-    let mut settings = found.settings.clone();
-    if settings
-        .networks
-        .insert(name.clone(), wish.clone())
-        .is_some()
-        && is_started
-    {
+    let is_started = matches!(standalone.phase, Phase::Started | Phase::Replacing);
+
+    let mut settings = standalone.settings.clone();
+    let previous = settings.networks.insert(name.clone(), endpoint.clone());
+    if previous.is_some() && is_started {
         let message = format!(
             "endpoint with name {} already exists in network {name}",
-            found.name
+            standalone.name
         );
         return Err(Refusal::new(GrpcCode::PermissionDenied, message));
     }
-    check(&settings)?;
-    let planned = is_started
-        .then(|| plan(swarm, found, &name, wish))
-        .transpose()?;
-    swarm.with_standalone(found.task.id, |context, it| {
-        it.settings = settings;
+    check_endpoints(&settings)?;
+
+    // A stopped container gets its address when it starts.
+    let planned = if is_started {
+        Some(plan(swarm, standalone, &name, endpoint)?)
+    } else {
+        None
+    };
+    swarm.with_standalone(standalone.task.id, |context, standalone| {
+        standalone.settings = settings;
         if let Some(planned) = planned {
-            join(context, it, planned);
+            join(context, standalone, planned);
         }
     });
     Ok(())
@@ -364,17 +462,19 @@ pub(in crate::docker) fn disconnect(
     network: &str,
     container: &str,
 ) -> Result<(), Refusal> {
-    let found = find_standalone(swarm, at, container, "disconnecting")?;
+    let standalone = find_standalone(swarm, at, container, "disconnecting")?;
     let name = name_of(&swarm.kernel, at, network);
-    if !found.settings.networks.contains_key(&name) {
-        network::shown(&swarm.kernel, at, network)?;
-        let id = id_of(swarm, &found.view());
+    if !standalone.settings.networks.contains_key(&name) {
+        // A network that does not exist has an error of its own.
+        network::inspected(&swarm.kernel, at, network)?;
+        let id = id_of(swarm, &standalone.view());
         let message = format!("container {id} is not connected to network {name}");
         return Err(Refusal::new(GrpcCode::Unknown, message));
     }
-    swarm.with_standalone(found.task.id, |context, it| {
-        it.settings.networks.remove(&name);
-        leave(context, it, Some(&name));
+
+    swarm.with_standalone(standalone.task.id, |context, standalone| {
+        standalone.settings.networks.remove(&name);
+        leave(context, standalone, Some(&name));
     });
     Ok(())
 }

@@ -9,29 +9,36 @@ use crate::manager::control::Refusal;
 use crate::state::registry::familiar;
 use crate::swarm::Swarm;
 
-/// Pulls the image as `--pull` says. Returns when it is complete.
+/// Pulls the image as `--pull` says. Returns the time at which it is complete.
 pub(super) fn pull(
     swarm: &mut Swarm,
     at: NodeId,
     command: &ContainerCreate,
     printed: &mut CommandOutput,
 ) -> Result<SimTime, Refusal> {
-    let (context, name) = (&mut swarm.kernel, &command.settings.config.image);
+    let context = &mut swarm.kernel;
+    let name = &command.settings.config.image;
     let host = context.machine(at).hostname.clone();
-    let mut say = |text: &str| printed.push(true, if command.quiet { "" } else { text });
+    let mut report = |text: &str| {
+        if !command.quiet {
+            printed.stderr += text;
+        }
+    };
+
     match (command.pull, image::find(context, &host, name)) {
         // The client parses the reference itself.
         (_, Err(refusal)) if !refusal.is_not_found() => {
             return Err(Refusal::by_client(refusal.message));
         }
         (Pull::Always, _) => {}
-        (Pull::Missing, Err(_)) => say(&format!(
+        (Pull::Missing, Err(_)) => report(&format!(
             "Unable to find image '{}' locally\n",
             familiar(name)
         )),
         _ => return Ok(context.now),
     }
+
     let (text, ready_at) = image::pull(context, &host, name, None)?;
-    say(&text);
+    report(&text);
     Ok(ready_at)
 }

@@ -7,144 +7,214 @@
 use super::ps::{health, state};
 use super::{find, id_of, labels_of, name_of, ports};
 use crate::base::collections::CollectTree as _;
-use crate::base::ids::NodeId;
-use crate::base::ids::engine_id;
+use crate::base::ids::{NodeId, engine_id};
 use crate::base::time::SimTime;
 use crate::docker::cli::container::{Inspect, ObjectType};
 use crate::docker::cli::{CommandOutput, print};
 use crate::docker::daemon::inspect::{api_node, api_task, finish};
 use crate::docker::daemon::network::endpoint_id;
 use crate::docker::daemon::{find as store, image, join, network, volume};
-use crate::node::agent::{ContainerArgv, ContainerOf, LOCAL, hostname_of};
-use crate::node::agent::{HealthState, health_config};
+use crate::node::agent::{
+    ContainerArgv, ContainerOf, HealthState, LOCAL, health_config, hostname_of,
+};
 use crate::state::api::{self, AnyObject};
 use crate::state::engine::is_predefined_network;
 use crate::state::model::{Mount, MountType, NodeRole};
+use crate::state::registry::familiar;
 use crate::swarm::Swarm;
 
 /// `docker inspect`: tries the types in order and prints the first object with the name.
 pub(super) fn inspect(swarm: &Swarm, at: NodeId, command: &Inspect) -> CommandOutput {
-    let context = &swarm.kernel;
-    // A worker knows only what its engine has.
-    let is_manager = context
-        .store
-        .node(at)
-        .is_some_and(|node| node.role == NodeRole::Manager);
-    let mut found = Vec::new();
-    let mut refusal: Option<CommandOutput> = None;
+    let node = swarm.kernel.store.node(at);
+    let is_manager = node.is_some_and(|node| node.role == NodeRole::Manager);
+    let kinds = ObjectType::ALL
+        .into_iter()
+        .filter(|kind| command.kind.is_none_or(|wanted| wanted == *kind))
+        .filter(|kind| is_manager || !needs_manager(*kind));
+
+    let mut objects = Vec::new();
+    let mut errors = Vec::new();
     for name in &command.objects {
-        let kinds = ObjectType::ALL
-            .into_iter()
-            .filter(|kind| command.kind.is_none_or(|wanted| wanted == *kind))
-            .filter(|kind| {
-                is_manager
-                    || !matches!(
-                        kind,
-                        ObjectType::Service | ObjectType::Task | ObjectType::Node
-                    )
-            });
-        let mut object = None;
-        for kind in kinds {
-            object = match kind {
-                ObjectType::Container => {
-                    let found = find(swarm, at, name).ok();
-                    found.map(|of| AnyObject::Container(Box::new(api_container(swarm, at, &of))))
-                }
-                ObjectType::Image => image::inspected(context, at, name)
-                    .ok()
-                    .map(|it| AnyObject::Image(Box::new(it))),
-                ObjectType::Network => network::shown(context, at, name)
-                    .ok()
-                    .map(|it| AnyObject::Network(Box::new(it))),
-                ObjectType::Volume => volume::any(context, at, name)
-                    .ok()
-                    .map(|it| AnyObject::Volume(Box::new(volume::api_volume(context, &it)))),
-                ObjectType::Service => {
-                    let service = store::service(context, name).ok();
-                    let service = service.map(|it| api::Service::of(&it, &context.ids, true));
-                    service.map(|service| AnyObject::Service(Box::new(service)))
-                }
-                ObjectType::Task => {
-                    let task = store::task(context, name).ok();
-                    task.map(|task| AnyObject::Task(Box::new(api_task(context, &task))))
-                }
-                ObjectType::Node => {
-                    let node = store::node(context, name, Some(at)).ok();
-                    node.map(|node| AnyObject::Node(Box::new(api_node(context, &node))))
-                }
-            };
-            if object.is_some() {
-                break;
-            }
+        match kinds
+            .clone()
+            .find_map(|kind| find_object(swarm, at, kind, name))
+        {
+            Some(object) => objects.push(object),
+            None => errors.push(no_such_object(command.kind, name)),
         }
-        let Some(object) = object else {
-            let missing = match command.kind {
-                None => CommandOutput::refused(format!("Error: No such object: {name}")),
-                Some(ObjectType::Container) => {
-                    CommandOutput::refused_by_daemon(format!("No such container: {name}"))
-                }
-                Some(ObjectType::Image) => CommandOutput::refused_by_daemon(format!(
-                    "No such image: {}",
-                    crate::state::registry::familiar(name)
-                )),
-                Some(ObjectType::Volume) => {
-                    CommandOutput::refused_by_daemon(format!("get {name}: no such volume"))
-                }
-                Some(kind) => {
-                    let kind = kind.as_str();
-                    CommandOutput::refused_by_daemon(format!("{kind} {name} not found"))
-                }
-            };
-            refusal = Some(match refusal.take() {
-                Some(before) => join([before, missing]),
-                None => missing,
-            });
-            continue;
-        };
-        found.push(object);
     }
-    finish(print::inspect(&found, &command.format), refusal)
+
+    let refusal = (!errors.is_empty()).then(|| join(errors));
+    finish(print::inspect(&objects, &command.format), refusal)
+}
+
+/// Whether only managers know objects of this type. A worker knows only what its engine has.
+fn needs_manager(kind: ObjectType) -> bool {
+    matches!(
+        kind,
+        ObjectType::Service | ObjectType::Task | ObjectType::Node
+    )
+}
+
+/// The object of one type with a name or id, as the Engine API returns it.
+fn find_object(swarm: &Swarm, at: NodeId, kind: ObjectType, name: &str) -> Option<AnyObject> {
+    let context = &swarm.kernel;
+    Some(match kind {
+        ObjectType::Container => {
+            let view = find(swarm, at, name).ok()?;
+            AnyObject::Container(Box::new(api_container(swarm, at, &view)))
+        }
+        ObjectType::Image => {
+            let image = image::inspected(context, at, name).ok()?;
+            AnyObject::Image(Box::new(image))
+        }
+        ObjectType::Network => {
+            let network = network::inspected(context, at, name).ok()?;
+            AnyObject::Network(Box::new(network))
+        }
+        ObjectType::Volume => {
+            let volume = volume::find_any(context, at, name).ok()?;
+            AnyObject::Volume(Box::new(volume::api_volume(context, &volume)))
+        }
+        ObjectType::Service => {
+            let service = store::service(context, name).ok()?;
+            AnyObject::Service(Box::new(api::Service::of(&service, &context.ids, true)))
+        }
+        ObjectType::Task => {
+            let task = store::task(context, name).ok()?;
+            AnyObject::Task(Box::new(api_task(context, &task)))
+        }
+        ObjectType::Node => {
+            let node = store::node(context, name, Some(at)).ok()?;
+            AnyObject::Node(Box::new(api_node(context, &node)))
+        }
+    })
+}
+
+/// The error for a missing object, which depends on `--type`.
+fn no_such_object(kind: Option<ObjectType>, name: &str) -> CommandOutput {
+    let Some(kind) = kind else {
+        return CommandOutput::refused(format!("Error: No such object: {name}"));
+    };
+    CommandOutput::refused_by_daemon(match kind {
+        ObjectType::Container => format!("No such container: {name}"),
+        ObjectType::Image => format!("No such image: {}", familiar(name)),
+        ObjectType::Volume => format!("get {name}: no such volume"),
+        _ => format!("{} {name} not found", kind.as_str()),
+    })
 }
 
 /// A container as the Engine API returns it, with the fields that are modelled.
-pub(crate) fn api_container(swarm: &Swarm, at: NodeId, of: &ContainerOf<'_>) -> api::Container {
-    let now = swarm.kernel.now;
-    let word = state(of, now);
-    let container = of.container;
-    let past = |at: Option<SimTime>| at.filter(|at| *at <= now);
-    let state = api::ContainerState {
-        status: word,
-        running: !matches!(word, "created" | "exited"),
-        paused: word == "paused",
-        restarting: word == "restarting",
-        error: of.standalone.map(|it| it.error.clone()).unwrap_or_default(),
-        pid: of.pid_at(now),
-        exit_code: match of.standalone {
-            Some(it) if !it.error.is_empty() => it.exits.1,
-            _ => container.exit_code_at(now).unwrap_or(0),
+pub(crate) fn api_container(swarm: &Swarm, at: NodeId, view: &ContainerOf<'_>) -> api::Container {
+    let state = api_state(view, swarm.kernel.now);
+    let network_settings = network_settings(swarm, view, state.running);
+    let settings = settings_of(swarm, at, view);
+    let argv = ContainerArgv::of(&swarm.kernel.settings, view.spec);
+    let mut words = argv.clone().words().into_iter();
+
+    api::Container {
+        id: id_of(swarm, view),
+        created: view.container.created_at,
+        constant: api::constant_fields("Container"),
+        path: words.next().unwrap_or_default(),
+        args: words.collect(),
+        state,
+        image: image_id(view),
+        name: format!("/{}", name_of(swarm, at, view)),
+        restart_count: view.standalone.map_or(0, |it| it.restart_count),
+        platform: "linux",
+        host_config: settings.host,
+        mounts: mounts(view),
+        config: api::ContainerConfig {
+            hostname: hostname_of(view.spec, swarm.kernel.settings.seed, view.task),
+            cmd: argv.command,
+            entrypoint: argv.entrypoint,
+            ..settings.config
         },
-        started_at: past(container.started_at),
-        finished_at: past(container.end.map(|(at, _)| at)),
-        health: container.health_at(now).map(|state| api::Health {
-            status: health(of, now),
-            failing_streak: match (state, &of.spec.container.healthcheck) {
-                (HealthState::Unhealthy, check) => {
-                    health_config(&check.clone().unwrap_or_default()).retries
-                }
-                _ => 0,
-            },
-            log: [],
-        }),
-        ..api::ContainerState::default()
+        network_settings,
+    }
+}
+
+/// The field `State` of a container.
+fn api_state(view: &ContainerOf<'_>, now: SimTime) -> api::ContainerState {
+    let container = view.container;
+    let status = state(view, now);
+    let start_error = view.standalone.map_or("", |it| &it.error);
+    let exit_code = match view.standalone {
+        // A start that fails has an exit code, although no process has run.
+        Some(standalone) if !start_error.is_empty() => {
+            let (_, last_code) = standalone.exits;
+            last_code
+        }
+        _ => container.exit_code_at(now).unwrap_or(0),
     };
-    let line = ContainerArgv::of(&swarm.kernel.settings, of.spec);
-    let mut words = line.clone().words().into_iter();
-    let networks = networks(swarm, of);
+    let ends_at = container.end.map(|(at, _)| at);
+
+    api::ContainerState {
+        status,
+        running: !matches!(status, "created" | "exited"),
+        paused: status == "paused",
+        restarting: status == "restarting",
+        error: start_error.to_owned(),
+        pid: view.pid_at(now),
+        exit_code,
+        started_at: container.started_at.filter(|at| *at <= now),
+        finished_at: ends_at.filter(|at| *at <= now),
+        health: api_health(view, now),
+        ..api::ContainerState::default()
+    }
+}
+
+fn api_health(view: &ContainerOf<'_>, now: SimTime) -> Option<api::Health> {
+    let failing_streak = match view.container.health_at(now)? {
+        HealthState::Unhealthy => {
+            let check = view.spec.container.healthcheck.clone().unwrap_or_default();
+            health_config(&check).retries
+        }
+        HealthState::Starting | HealthState::Healthy => 0,
+    };
+    Some(api::Health {
+        status: health(view, now),
+        failing_streak,
+        log: [],
+    })
+}
+
+/// The field `NetworkSettings` of a container. Its addresses are those in the default bridge.
+fn network_settings(
+    swarm: &Swarm,
+    view: &ContainerOf<'_>,
+    is_running: bool,
+) -> api::NetworkSettings {
+    let networks = networks(swarm, view);
+    let bridge = networks.get("bridge").cloned().unwrap_or_default();
+
+    let purpose = format!("sandbox of {}", id_of(swarm, view));
+    let sandbox = is_running.then(|| engine_id(swarm.kernel.settings.seed, &purpose));
+    let sandbox_key = sandbox
+        .as_ref()
+        .map(|id| format!("/var/run/docker/netns/{}", print::short_id(id)));
+
+    api::NetworkSettings {
+        sandbox_id: sandbox.unwrap_or_default(),
+        sandbox_key: sandbox_key.unwrap_or_default(),
+        constant: api::constant_fields("NetworkSettings"),
+        ports: port_map(swarm, view),
+        endpoint_id: bridge.endpoint_id,
+        gateway: bridge.gateway,
+        ip_address: bridge.ip_address,
+        ip_prefix_len: bridge.ip_prefix_len,
+        mac_address: bridge.mac_address,
+        networks,
+    }
+}
+
+/// The bindings of each port of a container. A port that is only exposed has none.
+fn port_map(swarm: &Swarm, view: &ContainerOf<'_>) -> api::PortMap {
     let mut ports = api::PortMap::new();
-    for port in ports::shown(swarm, of) {
-        let bindings = ports
-            .entry(api::port_key(port.private_port, port.protocol))
-            .or_default();
+    for port in ports::shown(swarm, view) {
+        let key = api::port_key(port.private_port, port.protocol);
+        let bindings = ports.entry(key).or_default();
         if let Some(host_ip) = port.ip {
             let host_port = port.public_port.to_string();
             bindings
@@ -152,79 +222,41 @@ pub(crate) fn api_container(swarm: &Swarm, at: NodeId, of: &ContainerOf<'_>) -> 
                 .push(api::PortBinding { host_ip, host_port });
         }
     }
-    let settings = settings_of(swarm, at, of);
-    let bridge = networks.get("bridge").cloned().unwrap_or_default();
-    let purpose = format!("sandbox of {}", id_of(swarm, of));
-    let sandbox = (state.running).then(|| engine_id(swarm.kernel.settings.seed, &purpose));
-    let sandbox_key = sandbox
-        .as_ref()
-        .map(|id| format!("/var/run/docker/netns/{}", &id[..12]));
-    api::Container {
-        id: id_of(swarm, of),
-        created: container.created_at,
-        constant: api::constant_fields("Container"),
-        path: words.next().unwrap_or_default(),
-        args: words.collect(),
-        state,
-        image: image_id(of),
-        name: format!("/{}", name_of(swarm, at, of)),
-        restart_count: of.standalone.map_or(0, |it| it.restart_count),
-        platform: "linux",
-        host_config: settings.host,
-        mounts: mounts(of),
-        config: api::ContainerConfig {
-            hostname: hostname_of(of.spec, swarm.kernel.settings.seed, of.task),
-            cmd: line.command,
-            entrypoint: line.entrypoint,
-            ..settings.config
-        },
-        network_settings: api::NetworkSettings {
-            sandbox_id: sandbox.unwrap_or_default(),
-            sandbox_key: sandbox_key.unwrap_or_default(),
-            constant: api::constant_fields("NetworkSettings"),
-            ports,
-            endpoint_id: bridge.endpoint_id,
-            gateway: bridge.gateway,
-            ip_address: bridge.ip_address,
-            ip_prefix_len: bridge.ip_prefix_len,
-            mac_address: bridge.mac_address,
-            networks,
-        },
-    }
+    ports
 }
 
 /// The settings with which a container was created.
 pub(super) fn settings_of(
     swarm: &Swarm,
     at: NodeId,
-    of: &ContainerOf<'_>,
+    view: &ContainerOf<'_>,
 ) -> api::ContainerSettings {
-    if let Some(it) = of.standalone {
-        return it.settings.clone();
+    if let Some(standalone) = view.standalone {
+        return standalone.settings.clone();
     }
-    let mut settings = api::ContainerSettings::of_task(of.spec, of.ports);
-    settings.config.labels = labels_of(swarm, at, of);
-    settings.host.network_mode = network_mode(swarm, of);
+    let mut settings = api::ContainerSettings::of_task(view.spec, view.ports);
+    settings.config.labels = labels_of(swarm, at, view);
+    settings.host.network_mode = network_mode(swarm, view);
     settings
 }
 
 /// The id of a container's image.
-pub(super) fn image_id(of: &ContainerOf<'_>) -> String {
+pub(super) fn image_id(view: &ContainerOf<'_>) -> String {
     crate::state::engine::image_id(
-        of.container
+        view.container
             .image
             .as_deref()
-            .unwrap_or(&of.spec.container.image),
+            .unwrap_or(&view.spec.container.image),
     )
 }
 
 /// The network mode of a container. Networks of the swarm are attached in addition to it.
-pub(super) fn network_mode(swarm: &Swarm, of: &ContainerOf<'_>) -> String {
-    if let Some(it) = of.standalone {
-        return it.settings.host.network_mode.clone();
+pub(super) fn network_mode(swarm: &Swarm, view: &ContainerOf<'_>) -> String {
+    if let Some(standalone) = view.standalone {
+        return standalone.settings.host.network_mode.clone();
     }
     let mut networks = swarm
-        .task_of(of.task)
+        .task_of(view.task)
         .into_iter()
         .flat_map(|task| &task.networks);
     let is_on_host = networks.any(|it| it.network.name() == "host");
@@ -232,68 +264,68 @@ pub(super) fn network_mode(swarm: &Swarm, of: &ContainerOf<'_>) -> String {
 }
 
 /// The mounts of a container, except tmpfs.
-pub(super) fn mounts(of: &ContainerOf<'_>) -> Vec<api::MountPoint> {
-    let mounts = of.spec.container.mounts.iter();
-    let mounts = mounts.filter(|mount| mount.kind != MountType::Tmpfs);
-    let point = |mount: &Mount| {
-        let is_volume = mount.kind == MountType::Volume;
-        let driver = match mount.volume_driver.as_str() {
-            "" => LOCAL,
-            driver => driver,
-        };
-        api::MountPoint {
-            kind: mount.kind,
-            name: if is_volume {
-                mount.source.clone()
-            } else {
-                String::new()
-            },
-            source: if is_volume {
-                api::mountpoint(&mount.source)
-            } else {
-                mount.source.clone()
-            },
-            destination: mount.target.clone(),
-            driver: if is_volume { driver } else { "" }.to_owned(),
-            mode: if is_volume { "z" } else { "" },
-            is_writable: !mount.read_only,
-            propagation: match mount.options.propagation.as_str() {
-                "" if is_volume => String::new(),
-                "" => "rprivate".to_owned(),
-                propagation => propagation.to_owned(),
-            },
-        }
+pub(super) fn mounts(view: &ContainerOf<'_>) -> Vec<api::MountPoint> {
+    let mounts = &view.spec.container.mounts;
+    mounts
+        .iter()
+        .filter(|mount| mount.kind != MountType::Tmpfs)
+        .map(mount_point)
+        .collect()
+}
+
+fn mount_point(mount: &Mount) -> api::MountPoint {
+    let mut point = api::MountPoint {
+        kind: mount.kind,
+        name: String::new(),
+        source: mount.source.clone(),
+        destination: mount.target.clone(),
+        driver: String::new(),
+        mode: "",
+        is_writable: !mount.read_only,
+        propagation: mount.options.propagation.clone(),
     };
-    mounts.map(point).collect()
+
+    if mount.kind == MountType::Volume {
+        point.name.clone_from(&mount.source);
+        point.source = api::mountpoint(&mount.source);
+        point.driver = match mount.volume_driver.as_str() {
+            "" => LOCAL.to_owned(),
+            driver => driver.to_owned(),
+        };
+        point.mode = "z";
+    } else if point.propagation.is_empty() {
+        "rprivate".clone_into(&mut point.propagation);
+    }
+    point
 }
 
 /// The networks of a container, with its addresses while it runs.
-pub(super) fn networks(swarm: &Swarm, of: &ContainerOf<'_>) -> api::Networks {
+pub(super) fn networks(swarm: &Swarm, view: &ContainerOf<'_>) -> api::Networks {
     let context = &swarm.kernel;
-    if let Some(it) = of.standalone {
-        let mut networks = it.settings.networks.clone();
-        for endpoint in context.hosts.endpoints_of(of.task) {
+    if let Some(standalone) = view.standalone {
+        let mut networks = standalone.settings.networks.clone();
+        for endpoint in context.hosts.endpoints_of(view.task) {
             let name = &endpoint.network;
             let shown = networks.entry(name.clone()).or_default();
             shown.network_id.clone_from(&endpoint.network_id);
             shown.endpoint_id.clone_from(&endpoint.id);
             shown.gateway.clone_from(&endpoint.gateway);
-            shown.dns_names =
-                (!is_predefined_network(name)).then(|| it.dns_names(context.settings.seed, name));
+            shown.dns_names = (!is_predefined_network(name))
+                .then(|| standalone.dns_names(context.settings.seed, name));
             if let Some(address) = endpoint.address {
                 shown.set_address(address);
             }
         }
         return networks;
     }
-    let task = context.store.task(of.task);
-    let task = task.filter(|_| of.container.runs_at(context.now));
-    let attachments = task.into_iter().flat_map(|task| {
-        let attachments = task.networks.iter();
-        attachments.map(move |attachment| (task, attachment))
-    });
-    attachments
-        .filter_map(|(task, attachment)| {
+
+    let task = match context.store.task(view.task) {
+        Some(task) if view.container.runs_at(context.now) => task,
+        _ => return api::Networks::new(),
+    };
+    task.networks
+        .iter()
+        .filter_map(|attachment| {
             let network = context.store.network(attachment.network.id)?;
             let settings = api::EndpointSettings::of_swarm(
                 context.ids.text(network.id),

@@ -7,15 +7,15 @@
 
 use std::sync::Arc;
 
-use super::endpoints::{self, Planned};
+use super::endpoints::{self, PlannedEndpoint};
 use super::{attach, find, id_of, inspect, name_of, ports, ps};
 use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::{SECOND, SimTime};
 use crate::docker::cli::container::is_missing_program;
-use crate::docker::daemon::volume;
+use crate::docker::daemon::{EXIT_NOT_FOUND, volume};
 use crate::manager::control::{GrpcCode, Refusal};
 use crate::node::agent::{
-    ContainerOf, KILL, KILLED, Phase, Standalone, check_installed, check_program,
+    Container, ContainerOf, KILL, KILLED, Phase, Standalone, TERM, check_installed, check_program,
     note_image_program, script_of, signal_number,
 };
 use crate::state::context::Context;
@@ -26,6 +26,11 @@ use crate::swarm::cause_log::ContainerSetback;
 
 /// The stop timeout of a container that has none of its own, such as that of a task.
 const STOP_TIMEOUT_S: i64 = 10;
+/// The exit code of a container that could not be started, unless its program is missing.
+const EXIT_START_FAILED: i32 = 128;
+
+pub(super) const SIGINT: u32 = 2;
+const SIGQUIT: u32 = 3;
 
 /// When an action on a container is complete.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -41,16 +46,18 @@ fn conflict(message: impl Into<String>) -> Refusal {
     Refusal::new(GrpcCode::AlreadyExists, message)
 }
 
-fn after(text: &str, mut refusal: Refusal) -> Refusal {
+fn with_prefix(text: &str, mut refusal: Refusal) -> Refusal {
     refusal.message = format!("{text}: {}", refusal.message);
     refusal
 }
 
 /// Whether the engine counts a container as running; that includes one that is starting or
 /// restarting.
-pub(in crate::docker::daemon) fn is_active(of: &ContainerOf<'_>, now: SimTime) -> bool {
-    of.standalone
-        .map_or(of.container.runs_at(now), |it| it.phase != Phase::Idle)
+pub(in crate::docker::daemon) fn is_active(view: &ContainerOf<'_>, now: SimTime) -> bool {
+    match view.standalone {
+        Some(standalone) => standalone.phase != Phase::Idle,
+        None => view.container.runs_at(now),
+    }
 }
 
 /// Finds a container that has a process.
@@ -59,10 +66,10 @@ pub(in crate::docker::daemon) fn find_running<'s>(
     at: NodeId,
     name: &str,
 ) -> Result<ContainerOf<'s>, Refusal> {
-    let found = find(swarm, at, name)?;
-    let id = id_of(swarm, &found);
-    match ps::state(&found, swarm.kernel.now) {
-        "running" | "paused" => Ok(found),
+    let view = find(swarm, at, name)?;
+    let id = id_of(swarm, &view);
+    match ps::state(&view, swarm.kernel.now) {
+        "running" | "paused" => Ok(view),
         "restarting" => Err(conflict(format!(
             "Container {id} is restarting, wait until the container is running"
         ))),
@@ -76,127 +83,157 @@ pub(in crate::docker) fn start(
     at: NodeId,
     name: &str,
 ) -> Result<Completion, Refusal> {
-    let (found, now) = (find(swarm, at, name)?, swarm.kernel.now);
-    if found.container.is_paused_at(now) {
+    let view = find(swarm, at, name)?;
+    let now = swarm.kernel.now;
+    if view.container.is_paused_at(now) {
         return Err(conflict(
             "cannot start a paused container, try unpause instead",
         ));
     }
-    if is_active(&found, now) {
+    if is_active(&view, now) {
         return Ok(Completion::Already);
     }
-    let mut it = as_standalone(swarm, at, &found)?;
-    it.restart_count = 0;
-    let id = it.task.id;
-    swarm.standalones_mut().insert(it);
+
+    let mut standalone = as_standalone(swarm, at, &view)?;
+    standalone.restart_count = 0;
+    let id = standalone.task.id;
+    swarm.standalones_mut().insert(standalone);
     launch(swarm, id, None).map(Completion::At)
 }
 
 /// A container of either kind as a standalone one.
-fn as_standalone(swarm: &Swarm, at: NodeId, of: &ContainerOf<'_>) -> Result<Standalone, Refusal> {
-    if let Some(it) = of.standalone {
-        return Ok(it.clone());
+fn as_standalone(swarm: &Swarm, at: NodeId, view: &ContainerOf<'_>) -> Result<Standalone, Refusal> {
+    if let Some(standalone) = view.standalone {
+        return Ok(standalone.clone());
     }
     let context = &swarm.kernel;
-    if of.container.started_at.is_none_or(|at| at > context.now) {
+    if view.container.started_at.is_none_or(|at| at > context.now) {
         return Err(Refusal::not_simulated(
             "starting the container of a task before its agent does is not simulated",
         ));
     }
+
     let task = Task {
         node_id: Some(at),
-        ..Task::new(of.task, Arc::new(of.spec.clone()))
+        ..Task::new(view.task, Arc::new(view.spec.clone()))
     };
-    let (host, settings) = (
-        context.machine(at).hostname.clone(),
-        inspect::settings_of(swarm, at, of),
-    );
-    let mut it = Standalone::new(task, host, name_of(swarm, at, of), settings, context);
-    it.settings
+    let host = context.machine(at).hostname.clone();
+    let settings = inspect::settings_of(swarm, at, view);
+    let mut standalone = Standalone::new(task, host, name_of(swarm, at, view), settings, context);
+    let network_mode = standalone.settings.host.network_mode.clone();
+    standalone
+        .settings
         .networks
-        .entry(it.settings.host.network_mode.clone())
+        .entry(network_mode)
         .or_default();
-    it.container = of.container.clone();
-    for line in attach::lines(swarm, of, SimTime::ZERO, context.now) {
-        it.print(line.at, line.is_error, &line.text);
+
+    standalone.container = view.container.clone();
+    for line in attach::lines(swarm, view, SimTime::ZERO, context.now) {
+        standalone.print(line.at, line.is_error, &line.text);
     }
-    Ok(it)
+    Ok(standalone)
 }
 
 /// The addresses and ports that a container gets if it starts now.
-fn plan(swarm: &Swarm, it: &Standalone) -> Result<(Vec<Planned>, Vec<BoundPort>), Refusal> {
-    check_start(&it.task.spec, it.settings.networks.contains_key("host"))
-        .map_err(Refusal::invalid)?;
-    // `docker cp` may have brought the program.
-    if swarm.mesh.files(it.task.id).is_none() {
-        check_installed(&swarm.kernel, &it.task.spec).map_err(Refusal::invalid)?;
-        check_program(&swarm.kernel.settings, &it.task.spec).map_err(Refusal::invalid)?;
-    }
-    let networks = it.settings.networks.iter();
-    let planned: Result<Vec<Planned>, _> = networks
-        .map(|(name, wish)| endpoints::plan(swarm, it, name, wish))
-        .collect();
-    let planned = planned.map_err(|why| after("failed to set up container networking", why))?;
-    let outward = planned
-        .iter()
-        .find(|(it, _)| it.address.is_some() && !it.is_internal);
-    let ports = outward
-        .map(|(endpoint, _)| ports::plan(swarm, it, &endpoint.id))
-        .transpose()?;
-    Ok((planned, ports.unwrap_or_default()))
+struct NetworkingPlan {
+    endpoints: Vec<PlannedEndpoint>,
+    ports: Vec<BoundPort>,
 }
 
-/// Starts the process of a standalone container. Returns when it runs: after the time that a start
-/// takes, unless the caller gives another.
+/// Checks that a container can start, and chooses its addresses and ports.
+fn plan_start(swarm: &Swarm, standalone: &Standalone) -> Result<NetworkingPlan, Refusal> {
+    let spec = &standalone.task.spec;
+    let networks = &standalone.settings.networks;
+    check_start(spec, networks.contains_key("host")).map_err(Refusal::invalid)?;
+    // `docker cp` may have brought the program.
+    if swarm.mesh.files(standalone.task.id).is_none() {
+        check_installed(&swarm.kernel, spec).map_err(Refusal::invalid)?;
+        check_program(&swarm.kernel.settings, spec).map_err(Refusal::invalid)?;
+    }
+
+    let endpoints = networks
+        .iter()
+        .map(|(name, settings)| endpoints::plan(swarm, standalone, name, settings))
+        .collect::<Result<Vec<_>, _>>()
+        .map_err(|why| with_prefix("failed to set up container networking", why))?;
+
+    // Ports are published through the first endpoint with a route to the outside.
+    let external = endpoints
+        .iter()
+        .map(|planned| &planned.endpoint)
+        .find(|endpoint| endpoint.address.is_some() && !endpoint.is_internal);
+    let ports = match external {
+        Some(endpoint) => ports::plan(swarm, standalone, &endpoint.id)?,
+        None => Vec::new(),
+    };
+    Ok(NetworkingPlan { endpoints, ports })
+}
+
+/// Starts the process of a standalone container. Returns the time from which it runs: after
+/// `delay_ns`, or else after the time that a start takes.
 pub(super) fn launch(
     swarm: &mut Swarm,
     id: TaskId,
     delay_ns: Option<u64>,
 ) -> Result<SimTime, Refusal> {
     let gone = || conflict("container is marked for removal and cannot be started");
-    let it = swarm.standalones().get(id).ok_or_else(gone)?;
-    let (endpoints, ports) = match plan(swarm, it) {
-        Ok(planned) => planned,
+    let standalone = swarm.standalones().get(id).ok_or_else(gone)?;
+    let NetworkingPlan { endpoints, ports } = match plan_start(swarm, standalone) {
+        Ok(plan) => plan,
         Err(refusal) => {
-            let is_removed = it.settings.host.auto_remove;
-            swarm.with_standalone(id, |_, it| {
-                it.phase = Phase::Idle;
-                it.error.clone_from(&refusal.message);
-                it.exits = (
-                    it.exits.0 + 1,
-                    if is_missing_program(&refusal.message) {
-                        127
-                    } else {
-                        128
-                    },
-                );
-            });
-            if is_removed {
-                destroy(swarm, id, true);
+            let auto_remove = standalone.settings.host.auto_remove;
+            record_failed_start(swarm, id, &refusal.message);
+            if auto_remove {
+                destroy(swarm, id, AnonymousVolumes::Remove);
             }
             return Err(refusal);
         }
     };
-    let started = swarm.with_standalone(id, |context, it| {
+
+    let started = swarm.with_standalone(id, |context, standalone| {
         for endpoint in endpoints {
-            endpoints::join(context, it, endpoint);
+            endpoints::join(context, standalone, endpoint);
         }
-        context.ports.hold(&it.host, it.task.id, ports);
-        let script = script_of(&context.settings, &it.task.spec);
-        let at = context.now + delay_ns.unwrap_or_else(|| it.start_ns(context));
-        it.start(context, at, script.is_some());
+        context
+            .ports
+            .hold(&standalone.host, standalone.task.id, ports);
+
+        let script = script_of(&context.settings, &standalone.task.spec);
+        let runs_at = context.now + delay_ns.unwrap_or_else(|| standalone.start_ns(context));
+        standalone.start(context, runs_at, script.is_some());
         if script.is_none() {
-            note_image_program(context, &it.name, &it.task.spec);
+            note_image_program(context, &standalone.name, &standalone.task.spec);
         }
-        at
+        runs_at
     });
     started.ok_or_else(gone)
 }
 
+fn record_failed_start(swarm: &mut Swarm, id: TaskId, error: &str) {
+    let code = if is_missing_program(error) {
+        EXIT_NOT_FOUND.into()
+    } else {
+        EXIT_START_FAILED
+    };
+    swarm.with_standalone(id, |_, standalone| {
+        standalone.phase = Phase::Idle;
+        error.clone_into(&mut standalone.error);
+        record_exit(standalone, code);
+    });
+}
+
+/// Counts an exit of a container's process, and keeps its code.
+pub(super) fn record_exit(standalone: &mut Standalone, code: i32) {
+    let (exit_count, _) = standalone.exits;
+    standalone.exits = (exit_count + 1, code);
+}
+
 /// Releases the addresses and ports of a container.
-pub(super) fn release(context: &mut Context, it: &mut Standalone) {
-    endpoints::leave(context, it, None);
-    context.ports.hold(&it.host, it.task.id, Vec::new());
+pub(super) fn release(context: &mut Context, standalone: &mut Standalone) {
+    endpoints::leave(context, standalone, None);
+    context
+        .ports
+        .hold(&standalone.host, standalone.task.id, Vec::new());
 }
 
 /// Sends a signal, and SIGKILL after the grace period if there is one. Returns when the process
@@ -208,31 +245,41 @@ pub(super) fn signal(
     number: u32,
     grace_ns: Option<u64>,
 ) -> Completion {
-    // Signals other than INT, QUIT, KILL and TERM have no effect here.
-    let (is_ending, text) = (matches!(number, 2 | 3 | KILL | 15), number.to_string());
-    let end = swarm.with_standalone(id, |context, it| {
-        it.is_stopped_by_hand |= is_ending || grace_ns.is_some();
-        match (it.phase, grace_ns) {
-            (Phase::Backoff(_), _) if it.is_stopped_by_hand => it.phase = Phase::Idle,
-            _ if is_ending => it.stop(context, &text, grace_ns),
-            (_, Some(grace_ns)) => it.end_by(context.now + grace_ns, KILLED),
-            (_, None) => {}
+    // Other signals have no effect here.
+    let ends_process = matches!(number, SIGINT | SIGQUIT | KILL | TERM);
+    let stops_container = ends_process || grace_ns.is_some();
+    let signal = number.to_string();
+
+    let standalone_end = swarm.with_standalone(id, |context, standalone| {
+        standalone.is_stopped_by_hand |= stops_container;
+        if standalone.is_stopped_by_hand && matches!(standalone.phase, Phase::Backoff(_)) {
+            // The container has no process, so only its pending restart is cancelled.
+            standalone.phase = Phase::Idle;
+        } else if ends_process {
+            standalone.stop(context, &signal, grace_ns);
+        } else if let Some(grace_ns) = grace_ns {
+            standalone.end_by(context.now + grace_ns, KILLED);
         }
-        it.container.end.map(|(at, _)| at)
+        standalone.container.end.map(|(at, _)| at)
     });
-    let end = end.unwrap_or_else(|| {
-        if number == KILL {
-            swarm.note_struck(id, ContainerSetback::Killed);
-        } else if is_ending || grace_ns.is_some() {
-            swarm.note_struck(id, ContainerSetback::Signalled);
+    if let Some(ends_at) = standalone_end {
+        return ends_at.map_or(Completion::Never, Completion::At);
+    }
+
+    // The container belongs to a task.
+    if number == KILL {
+        swarm.note_struck(id, ContainerSetback::Killed);
+    } else if stops_container {
+        swarm.note_struck(id, ContainerSetback::Signalled);
+    }
+    let ends_at = swarm.with_agent(at, |context, agent| {
+        if ends_process {
+            agent.stop(context, id, &signal, grace_ns)
+        } else {
+            grace_ns.and_then(|grace_ns| agent.kill_after(context, id, grace_ns))
         }
-        swarm.with_agent(at, |context, agent| match grace_ns {
-            _ if is_ending => agent.stop(context, id, &text, grace_ns),
-            Some(grace_ns) => agent.kill_after(context, id, grace_ns),
-            None => None,
-        })
     });
-    end.map_or(Completion::Never, Completion::At)
+    ends_at.map_or(Completion::Never, Completion::At)
 }
 
 fn parse_signal(text: &str) -> Result<u32, Refusal> {
@@ -244,44 +291,50 @@ pub(in crate::docker) fn kill(
     swarm: &mut Swarm,
     at: NodeId,
     name: &str,
-    text: &str,
+    signal_name: &str,
 ) -> Result<Completion, Refusal> {
-    let wrong = |refusal| after(&format!("cannot kill container: {name}"), refusal);
-    let number = if text.is_empty() {
+    let explain = |refusal| with_prefix(&format!("cannot kill container: {name}"), refusal);
+    let number = if signal_name.is_empty() {
         KILL
     } else {
-        parse_signal(text).map_err(wrong)?
+        parse_signal(signal_name).map_err(explain)?
     };
-    let found = find(swarm, at, name).map_err(wrong)?;
-    if !is_active(&found, swarm.kernel.now) {
-        return Err(wrong(conflict(format!(
+
+    let view = find(swarm, at, name).map_err(explain)?;
+    if !is_active(&view, swarm.kernel.now) {
+        return Err(explain(conflict(format!(
             "container {} is not running",
-            id_of(swarm, &found)
+            id_of(swarm, &view)
         ))));
     }
-    signal(swarm, at, found.task, number, None);
+
+    signal(swarm, at, view.task, number, None);
     Ok(Completion::At(swarm.kernel.now))
 }
 
 /// The signal and the grace period for stopping a container: as given, or else its own.
 pub(super) fn stop_settings(
-    of: &ContainerOf<'_>,
-    text: &str,
+    view: &ContainerOf<'_>,
+    signal_name: &str,
     timeout_s: Option<i64>,
 ) -> Result<(u32, Option<u64>), Refusal> {
-    let texts = [text, &of.spec.container.stop_signal];
     let number = parse_signal(
-        texts
-            .into_iter()
-            .find(|it| !it.is_empty())
-            .unwrap_or("TERM"),
+        match (signal_name, view.spec.container.stop_signal.as_str()) {
+            ("", "") => "TERM",
+            ("", configured) => configured,
+            (given, _) => given,
+        },
     )?;
-    let own_s = of.standalone.and_then(|it| it.settings.config.stop_timeout);
-    let seconds = u64::try_from(timeout_s.or(own_s).unwrap_or(STOP_TIMEOUT_S)).ok();
-    Ok((
-        number,
-        seconds.map(|seconds| seconds.saturating_mul(SECOND)),
-    ))
+
+    let configured_s = view
+        .standalone
+        .and_then(|it| it.settings.config.stop_timeout);
+    let timeout_s = timeout_s.or(configured_s).unwrap_or(STOP_TIMEOUT_S);
+    // A negative timeout means that the process is never killed.
+    let grace_ns = u64::try_from(timeout_s)
+        .ok()
+        .map(|seconds| seconds.saturating_mul(SECOND));
+    Ok((number, grace_ns))
 }
 
 /// Stops the process of a container, and kills it after the timeout.
@@ -289,16 +342,16 @@ pub(in crate::docker) fn stop(
     swarm: &mut Swarm,
     at: NodeId,
     name: &str,
-    text: &str,
+    signal_name: &str,
     timeout_s: Option<i64>,
 ) -> Result<Completion, Refusal> {
-    let found = find(swarm, at, name)?;
-    if !is_active(&found, swarm.kernel.now) {
+    let view = find(swarm, at, name)?;
+    if !is_active(&view, swarm.kernel.now) {
         return Ok(Completion::Already);
     }
-    let (number, grace_ns) = stop_settings(&found, text, timeout_s)
-        .map_err(|why| after(&format!("cannot stop container: {name}"), why))?;
-    Ok(signal(swarm, at, found.task, number, grace_ns))
+    let (number, grace_ns) = stop_settings(&view, signal_name, timeout_s)
+        .map_err(|why| with_prefix(&format!("cannot stop container: {name}"), why))?;
+    Ok(signal(swarm, at, view.task, number, grace_ns))
 }
 
 /// Stops a container and starts it again.
@@ -306,85 +359,118 @@ pub(in crate::docker) fn restart(
     swarm: &mut Swarm,
     at: NodeId,
     name: &str,
-    text: &str,
+    signal_name: &str,
     timeout_s: Option<i64>,
 ) -> Result<Completion, Refusal> {
-    let wrong = |why| after(&format!("Cannot restart container {name}"), why);
-    let stopped = stop(swarm, at, name, text, timeout_s)?;
-    let found = find(swarm, at, name)?;
-    if !is_active(&found, swarm.kernel.now) {
-        return start(swarm, at, name).map_err(wrong);
+    let explain = |why| with_prefix(&format!("Cannot restart container {name}"), why);
+    let stopped = stop(swarm, at, name, signal_name, timeout_s)?;
+    let view = find(swarm, at, name)?;
+    if !is_active(&view, swarm.kernel.now) {
+        return start(swarm, at, name).map_err(explain);
     }
-    let mut it = as_standalone(swarm, at, &found)?;
-    plan(swarm, &it).map_err(wrong)?;
-    (it.phase, it.restart_count) = (Phase::Replacing, 0);
-    if found.standalone.is_none() {
-        swarm.with_agent(at, |_, agent| agent.note_restart(it.task.id));
+
+    // The process is still stopping. The supervisor starts the container once it has exited.
+    let mut standalone = as_standalone(swarm, at, &view)?;
+    plan_start(swarm, &standalone).map_err(explain)?;
+    standalone.phase = Phase::Replacing;
+    standalone.restart_count = 0;
+    if view.standalone.is_none() {
+        swarm.with_agent(at, |_, agent| agent.note_restart(standalone.task.id));
     }
-    let start_ns = it.start_ns(&swarm.kernel);
-    swarm.standalones_mut().insert(it);
+
+    let start_ns = standalone.start_ns(&swarm.kernel);
+    swarm.standalones_mut().insert(standalone);
     Ok(match stopped {
         Completion::At(end) => Completion::At(end + start_ns),
         other => other,
     })
 }
 
-/// Freezes or thaws the process of a container.
-pub(in crate::docker) fn set_paused(
+/// Freezes the process of a container.
+pub(in crate::docker) fn pause(
     swarm: &mut Swarm,
     at: NodeId,
     name: &str,
-    paused: bool,
 ) -> Result<Completion, Refusal> {
     let now = swarm.kernel.now;
-    let found = if paused {
-        find_running(swarm, at, name)
-    } else {
-        find(swarm, at, name)
-    }?;
-    let (task, id) = (found.task, id_of(swarm, &found));
-    match (paused, found.container.is_paused_at(now)) {
-        (true, true) => return Err(conflict(format!("container {id} is already paused"))),
-        (false, false) => {
-            return Err(Refusal::new(
-                GrpcCode::Unknown,
-                format!("Container {id} is not paused"),
-            ));
-        }
-        _ => {}
+    let view = find_running(swarm, at, name)?;
+    if view.container.is_paused_at(now) {
+        let id = id_of(swarm, &view);
+        return Err(conflict(format!("container {id} is already paused")));
     }
-    let change = if paused {
-        crate::node::agent::Container::pause
-    } else {
-        crate::node::agent::Container::unpause
-    };
-    if swarm
-        .with_standalone(task, |_, it| change(&mut it.container, now))
-        .is_none()
-    {
-        swarm.with_agent(at, |context, agent| {
-            agent.change_container(context, task, change);
-        });
-        if paused {
-            swarm.note_struck(task, ContainerSetback::Paused);
-        }
-        swarm.standalones_mut().has_changed = true;
+
+    let task = view.task;
+    change_container(swarm, at, task, Container::pause);
+    if swarm.standalones().get(task).is_none() {
+        swarm.note_struck(task, ContainerSetback::Paused);
     }
     Ok(Completion::At(now))
 }
 
-/// Removes a container, with `volumes` also its anonymous volumes. A running one needs `force`.
+/// Thaws the process of a container.
+pub(in crate::docker) fn unpause(
+    swarm: &mut Swarm,
+    at: NodeId,
+    name: &str,
+) -> Result<Completion, Refusal> {
+    let now = swarm.kernel.now;
+    let view = find(swarm, at, name)?;
+    if !view.container.is_paused_at(now) {
+        let id = id_of(swarm, &view);
+        let message = format!("Container {id} is not paused");
+        return Err(Refusal::new(GrpcCode::Unknown, message));
+    }
+
+    change_container(swarm, at, view.task, Container::unpause);
+    Ok(Completion::At(now))
+}
+
+/// Changes a standalone container, or that of a task through its agent.
+fn change_container(
+    swarm: &mut Swarm,
+    at: NodeId,
+    id: TaskId,
+    change: fn(&mut Container, SimTime),
+) {
+    let now = swarm.kernel.now;
+    let changed = swarm.with_standalone(id, |_, it| change(&mut it.container, now));
+    if changed.is_none() {
+        swarm.with_agent(at, |context, agent| {
+            agent.change_container(context, id, change);
+        });
+        swarm.standalones_mut().has_changed = true;
+    }
+}
+
+/// The options for removing a container.
+#[derive(Clone, Copy, Debug, Default)]
+pub(in crate::docker) struct ContainerRemoval {
+    /// Kill the container if it runs.
+    pub(in crate::docker) force: bool,
+    /// Remove its anonymous volumes too.
+    pub(in crate::docker) volumes: bool,
+}
+
+/// What becomes of the anonymous volumes of a container that is removed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum AnonymousVolumes {
+    Keep,
+    Remove,
+}
+
+/// Removes a container.
 pub(in crate::docker) fn remove(
     swarm: &mut Swarm,
     at: NodeId,
     name: &str,
-    force: bool,
-    volumes: bool,
+    options: ContainerRemoval,
 ) -> Result<Completion, Refusal> {
-    let (found, now) = (find(swarm, at, name)?, swarm.kernel.now);
-    let (task, runs) = (found.task, is_active(&found, now));
-    if runs && !force {
-        let why = match ps::state(&found, now) {
+    let now = swarm.kernel.now;
+    let view = find(swarm, at, name)?;
+    let task = view.task;
+    let runs = is_active(&view, now);
+    if runs && !options.force {
+        let why = match ps::state(&view, now) {
             "paused" => "paused and must be unpaused first",
             "restarting" => "restarting: stop the container before removing or force remove",
             _ => "running: stop the container before removing or force remove",
@@ -393,9 +479,15 @@ pub(in crate::docker) fn remove(
             "cannot remove container {name:?}: container is {why}"
         )));
     }
-    if let Some(it) = found.standalone {
-        destroy(swarm, task, volumes || it.settings.host.auto_remove);
-    } else if runs || found.container.end.is_some_and(|(end, _)| end <= now) {
+
+    if let Some(standalone) = view.standalone {
+        let volumes = if options.volumes || standalone.settings.host.auto_remove {
+            AnonymousVolumes::Remove
+        } else {
+            AnonymousVolumes::Keep
+        };
+        destroy(swarm, task, volumes);
+    } else if runs || view.container.end.is_some_and(|(end, _)| end <= now) {
         swarm.kill(at, task);
         swarm.with_agent(at, |context, agent| agent.remove_container(context, task));
     } else {
@@ -406,25 +498,29 @@ pub(in crate::docker) fn remove(
 }
 
 /// Kills and removes a standalone container.
-pub(super) fn destroy(swarm: &mut Swarm, id: TaskId, volumes: bool) {
+pub(super) fn destroy(swarm: &mut Swarm, id: TaskId, volumes: AnonymousVolumes) {
     let now = swarm.kernel.now;
-    let found = swarm.with_standalone(id, |context, it| {
-        if matches!(it.phase, Phase::Started | Phase::Replacing) {
-            it.stop(context, "KILL", None);
-            it.end_by(now, KILLED);
-            it.exits = (it.exits.0 + 1, KILLED);
+    let killed = swarm.with_standalone(id, |context, standalone| {
+        if matches!(standalone.phase, Phase::Started | Phase::Replacing) {
+            standalone.stop(context, "KILL", None);
+            standalone.end_by(now, KILLED);
+            record_exit(standalone, KILLED);
         }
-        it.phase = Phase::Idle;
-        release(context, it);
-        (Arc::clone(&it.task), it.host.clone())
+        standalone.phase = Phase::Idle;
+        release(context, standalone);
+        (Arc::clone(&standalone.task), standalone.host.clone())
     });
-    let Some((task, host)) = found else { return };
+    let Some((task, host)) = killed else { return };
+
     swarm.standalones_mut().remove(id, now);
     if let Some(node) = task.node_id.filter(|&node| swarm.agent(node).is_some()) {
         swarm.with_agent(node, |context, agent| agent.remove_container(context, id));
     }
-    let mounts = task.spec.container.mounts.iter();
-    for mount in mounts.filter(|it| volumes && it.kind == MountType::Volume) {
-        volume::remove_anonymous(swarm, &host, &mount.source);
+
+    if volumes == AnonymousVolumes::Remove {
+        let mounts = &task.spec.container.mounts;
+        for mount in mounts.iter().filter(|it| it.kind == MountType::Volume) {
+            volume::remove_anonymous(swarm, &host, &mount.source);
+        }
     }
 }

@@ -19,7 +19,7 @@ pub(super) mod supervisor;
 pub(in crate::docker) mod usage;
 
 pub(crate) use inspect::api_container;
-use lifecycle::Completion;
+use lifecycle::{Completion, ContainerRemoval};
 
 use super::wait::Wait;
 use super::{Execution, join};
@@ -44,8 +44,8 @@ fn try_run(
 ) -> Result<Execution, Refusal> {
     use ContainerCommand as C;
     let now = swarm.kernel.now;
-    let each = |names: &[String], act: Act<'_>| for_each(now, names, None, act);
-    let silent = |()| Execution::from(CommandOutput::default());
+    let each = |names: &[String], action: ContainerAction<'_>| for_each(now, names, None, action);
+
     Ok(match command {
         C::Attach {
             container,
@@ -56,36 +56,32 @@ fn try_run(
             network,
             container,
             endpoint,
-        } => endpoints::connect(swarm, at, network, container, endpoint).map(silent)?,
-        C::Create(command) => run::run(swarm, at, command, false),
+        } => {
+            endpoints::connect(swarm, at, network, container, endpoint)?;
+            CommandOutput::default().into()
+        }
+        C::Create(command) => run::create(swarm, at, command),
         C::Cp(command) => super::cp::cp(swarm, at, command).into(),
         C::Exec(command) => super::exec::exec(swarm, at, command).unwrap_or_else(Execution::from),
         C::Diff(name) => usage::diff(swarm, at, name)?.into(),
         C::Disconnect { network, container } => {
-            endpoints::disconnect(swarm, at, network, container).map(silent)?
+            endpoints::disconnect(swarm, at, network, container)?;
+            CommandOutput::default().into()
         }
         C::Inspect(command) => inspect::inspect(swarm, at, command).into(),
-        C::Kill(it) => each(&it.containers, &mut |name| {
-            lifecycle::kill(swarm, at, name, &it.signal)
+        C::Kill(command) => each(&command.containers, &mut |name| {
+            lifecycle::kill(swarm, at, name, &command.signal)
         }),
         C::Logs(command) => attach::logs(swarm, at, command)?,
-        C::Pause(names) => each(names, &mut |name| {
-            lifecycle::set_paused(swarm, at, name, true)
-        }),
+        C::Pause(names) => each(names, &mut |name| lifecycle::pause(swarm, at, name)),
         C::Port { container, port } => usage::port(swarm, at, container, port.as_deref())?.into(),
         C::Ps(command) => ps::ps(swarm, at, command).into(),
-        C::Rename { old, new } => create::rename(swarm, at, old, new).map_or_else(
-            |refusal| {
-                let summary = format!("Error: failed to rename container named {old}");
-                join([refusal.into(), CommandOutput::refused(summary)]).into()
-            },
-            silent,
-        ),
-        C::Restart(it) => each(&it.containers, &mut |name| {
-            lifecycle::restart(swarm, at, name, &it.signal, it.timeout_s)
+        C::Rename { old, new } => rename(swarm, at, old, new).into(),
+        C::Restart(command) => each(&command.containers, &mut |name| {
+            lifecycle::restart(swarm, at, name, &command.signal, command.timeout_s)
         }),
         C::Rm(command) => rm(swarm, at, command).into(),
-        C::Run(command) => run::run(swarm, at, command, true),
+        C::Run(command) => run::run(swarm, at, command),
         C::Start(names) => for_each(
             now,
             names,
@@ -94,13 +90,11 @@ fn try_run(
         ),
         C::StartAttached { container, stdin } => run::start_attached(swarm, at, container, *stdin)?,
         C::Stats(command) => usage::stats(swarm, at, command)?.into(),
-        C::Stop(it) => each(&it.containers, &mut |name| {
-            lifecycle::stop(swarm, at, name, &it.signal, it.timeout_s)
+        C::Stop(command) => each(&command.containers, &mut |name| {
+            lifecycle::stop(swarm, at, name, &command.signal, command.timeout_s)
         }),
         C::Top { container, options } => usage::top(swarm, at, container, options)?.into(),
-        C::Unpause(names) => each(names, &mut |name| {
-            lifecycle::set_paused(swarm, at, name, false)
-        }),
+        C::Unpause(names) => each(names, &mut |name| lifecycle::unpause(swarm, at, name)),
         C::Update(names, change) => each(names, &mut |name| {
             create::update(swarm, at, name, change).map(|()| Completion::At(now))
         }),
@@ -109,12 +103,12 @@ fn try_run(
 }
 
 /// The name of a container.
-pub(super) fn name_of(swarm: &Swarm, at: NodeId, of: &ContainerOf<'_>) -> String {
-    if let Some(it) = of.standalone {
-        return it.name.clone();
+pub(super) fn name_of(swarm: &Swarm, at: NodeId, view: &ContainerOf<'_>) -> String {
+    if let Some(standalone) = view.standalone {
+        return standalone.name.clone();
     }
-    let service = (of.service_name, of.service);
-    container_name(&swarm.kernel.ids, at, of.task, service, of.slot)
+    let service = (view.service_name, view.service);
+    container_name(&swarm.kernel.ids, at, view.task, service, view.slot)
 }
 
 /// The labels of a container: those of its spec, and the `com.docker.swarm.*` labels (moby
@@ -122,31 +116,32 @@ pub(super) fn name_of(swarm: &Swarm, at: NodeId, of: &ContainerOf<'_>) -> String
 pub(super) fn labels_of(
     swarm: &Swarm,
     at: NodeId,
-    of: &ContainerOf<'_>,
+    view: &ContainerOf<'_>,
 ) -> crate::state::model::Labels {
-    if let Some(it) = of.standalone {
-        return it.settings.config.labels.clone();
+    if let Some(standalone) = view.standalone {
+        return standalone.settings.config.labels.clone();
     }
+
     let ids = &swarm.kernel.ids;
-    let mut labels = of.spec.container.labels.clone();
-    let own = [
+    let mut labels = view.spec.container.labels.clone();
+    let swarm_labels = [
         ("task", String::new()),
-        ("task.id", ids.text(of.task)),
-        ("task.name", name_of(swarm, at, of)),
+        ("task.id", ids.text(view.task)),
+        ("task.name", name_of(swarm, at, view)),
         ("node.id", ids.text(at)),
         (
             "service.id",
-            of.service.map_or_else(String::new, |id| ids.text(id)),
+            view.service.map_or_else(String::new, |id| ids.text(id)),
         ),
-        ("service.name", of.service_name.to_owned()),
+        ("service.name", view.service_name.to_owned()),
     ];
-    labels.extend(own.map(|(key, value)| (format!("com.docker.swarm.{key}"), value)));
+    labels.extend(swarm_labels.map(|(key, value)| (format!("com.docker.swarm.{key}"), value)));
     labels
 }
 
 /// The id of a container.
-pub(super) fn id_of(swarm: &Swarm, of: &ContainerOf<'_>) -> String {
-    container_id(swarm.kernel.settings.seed, of.task)
+pub(super) fn id_of(swarm: &Swarm, view: &ContainerOf<'_>) -> String {
+    container_id(swarm.kernel.settings.seed, view.task)
 }
 
 /// The container of an engine with a name.
@@ -157,7 +152,7 @@ fn named<'s>(swarm: &'s Swarm, at: NodeId, name: &str) -> Option<ContainerOf<'s>
     standalone.map(Standalone::view).or_else(|| {
         swarm
             .task_containers(at)
-            .find(|of| name_of(swarm, at, of) == name)
+            .find(|view| name_of(swarm, at, view) == name)
     })
 }
 
@@ -172,20 +167,21 @@ pub(in crate::docker) fn find<'s>(
     if name.is_empty() {
         return Err(missing());
     }
-    if let Some(of) = named(swarm, at, name) {
-        return Ok(of);
+    if let Some(view) = named(swarm, at, name) {
+        return Ok(view);
     }
+
     let host = &swarm.kernel.machine(at).hostname;
-    let others = swarm
+    let standalones = swarm
         .standalones()
         .with_id_prefix(text)
-        .filter(|it| it.host == *host);
-    let mut found = swarm
+        .filter(|standalone| standalone.host == *host);
+    let mut matches = swarm
         .task_containers(at)
-        .filter(|of| id_of(swarm, of).starts_with(text))
-        .chain(others.map(Standalone::view));
-    match (found.next(), found.next()) {
-        (Some(of), None) => Ok(of),
+        .filter(|view| id_of(swarm, view).starts_with(text))
+        .chain(standalones.map(Standalone::view));
+    match (matches.next(), matches.next()) {
+        (Some(view), None) => Ok(view),
         (Some(_), Some(_)) => Err(Refusal::invalid(format!(
             "multiple IDs found with provided prefix: {text}"
         ))),
@@ -194,17 +190,23 @@ pub(in crate::docker) fn find<'s>(
 }
 
 /// An action on the container with a name.
-type Act<'a> = &'a mut dyn FnMut(&str) -> Result<Completion, Refusal>;
+type ContainerAction<'a> = &'a mut dyn FnMut(&str) -> Result<Completion, Refusal>;
 
 /// Acts on several containers and returns when the last is done. Prints their names or their
 /// errors, and after `summary` the names of those that failed.
-fn for_each(now: SimTime, names: &[String], summary: Option<&str>, act: Act<'_>) -> Execution {
-    let (mut outcome, mut last, mut failed) =
-        (CommandOutput::default(), Completion::Already, Vec::new());
+fn for_each(
+    now: SimTime,
+    names: &[String],
+    summary: Option<&str>,
+    action: ContainerAction<'_>,
+) -> Execution {
+    let mut outcome = CommandOutput::default();
+    let mut latest = Completion::Already;
+    let mut failed = Vec::new();
     for name in names {
-        match act(name) {
-            Ok(done) => {
-                last = last.max(done);
+        match action(name) {
+            Ok(completion) => {
+                latest = latest.max(completion);
                 outcome.push(false, &format!("{name}\n"));
             }
             Err(refusal) => {
@@ -213,10 +215,13 @@ fn for_each(now: SimTime, names: &[String], summary: Option<&str>, act: Act<'_>)
             }
         }
     }
-    if let Some(summary) = summary.filter(|_| !failed.is_empty()) {
+    if let Some(summary) = summary
+        && !failed.is_empty()
+    {
         outcome.push(true, &format!("{summary}: {}\n", failed.join(", ")));
     }
-    let until = match last {
+
+    let until = match latest {
         Completion::At(at) if at > now => Some(at),
         Completion::Never => None,
         _ => return outcome.into(),
@@ -224,10 +229,25 @@ fn for_each(now: SimTime, names: &[String], summary: Option<&str>, act: Act<'_>)
     Execution::Waits(CommandOutput::default(), vec![Wait::pause(until, outcome)])
 }
 
+/// `docker rename`
+fn rename(swarm: &mut Swarm, at: NodeId, old: &str, new: &str) -> CommandOutput {
+    match create::rename(swarm, at, old, new) {
+        Ok(()) => CommandOutput::default(),
+        Err(refusal) => {
+            let summary = format!("Error: failed to rename container named {old}");
+            join([refusal.into(), CommandOutput::refused(summary)])
+        }
+    }
+}
+
 /// `docker rm`
 fn rm(swarm: &mut Swarm, at: NodeId, command: &ContainerRm) -> CommandOutput {
+    let options = ContainerRemoval {
+        force: command.force,
+        volumes: command.volumes,
+    };
     join(command.containers.iter().map(|name| {
-        match lifecycle::remove(swarm, at, name, command.force, command.volumes) {
+        match lifecycle::remove(swarm, at, name, options) {
             Ok(_) => CommandOutput::printed(format!("{name}\n")),
             // With `--force`, a missing container is reported but does not fail the command.
             Err(refusal) if command.force && refusal.is_not_found() => {

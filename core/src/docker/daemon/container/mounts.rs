@@ -24,6 +24,7 @@ pub(super) fn prepare(
     for mount in mounts.iter().filter(|it| it.kind == MountType::Bind) {
         check_path(&swarm.kernel, at, &mount.source).map_err(Refusal::invalid)?;
     }
+
     let driver = &settings.host.volume_driver;
     for text in &settings.host.binds {
         let mount = parse(text, driver).map_err(Refusal::invalid)?;
@@ -35,28 +36,13 @@ pub(super) fn prepare(
         }
         mounts.push(mount);
     }
-    let tmpfs = |path: &String| Mount {
-        kind: MountType::Tmpfs,
-        target: path.clone(),
-        ..Mount::default()
-    };
-    let mut further: Vec<Mount> = settings.host.tmpfs.keys().map(tmpfs).collect();
-    for text in &settings.host.volumes_from {
-        let (name, mode) = text.split_once(':').unwrap_or((text, ""));
-        let shared = find(swarm, at, name)?.spec.container.mounts.iter();
-        further.extend(shared.map(|it| Mount {
-            read_only: it.read_only || mode == "ro",
-            ..it.clone()
-        }));
-    }
-    for (path, _) in settings.config.volumes.iter().flatten() {
-        further.push(parse(path, driver).map_err(Refusal::invalid)?);
-    }
-    for mount in further {
+
+    for mount in fallback_mounts(swarm, at, settings)? {
         if mounts.iter().all(|other| other.target != mount.target) {
             mounts.push(mount);
         }
     }
+
     for mount in mounts.iter_mut().filter(|it| it.kind == MountType::Volume) {
         let wanted = VolumeCreate {
             name: mount.source.clone(),
@@ -65,39 +51,74 @@ pub(super) fn prepare(
             options: mount.options.volume_driver_opts.clone(),
             cluster: None,
         };
+        // An anonymous volume gets its name here.
         mount.source = volume::create_one(&mut swarm.kernel, at, &wanted)?;
+    }
+    Ok(mounts)
+}
+
+/// The mounts that count only if no earlier one has their target: those of `--tmpfs` and
+/// `--volumes-from`, and anonymous volumes.
+fn fallback_mounts(
+    swarm: &Swarm,
+    at: NodeId,
+    settings: &ContainerSettings,
+) -> Result<Vec<Mount>, Refusal> {
+    let mut mounts = Vec::new();
+    for path in settings.host.tmpfs.keys() {
+        mounts.push(Mount {
+            kind: MountType::Tmpfs,
+            target: path.clone(),
+            ..Mount::default()
+        });
+    }
+
+    for text in &settings.host.volumes_from {
+        let (name, mode) = text.split_once(':').unwrap_or((text, ""));
+        for shared in &find(swarm, at, name)?.spec.container.mounts {
+            mounts.push(Mount {
+                read_only: shared.read_only || mode == "ro",
+                ..shared.clone()
+            });
+        }
+    }
+
+    for (path, _) in settings.config.volumes.iter().flatten() {
+        mounts.push(parse(path, &settings.host.volume_driver).map_err(Refusal::invalid)?);
     }
     Ok(mounts)
 }
 
 /// Parses `[SOURCE:]TARGET[:OPTIONS]`.
 fn parse(text: &str, driver: &str) -> Result<Mount, String> {
-    let wrong = format!("invalid volume specification: '{text}'");
+    let invalid_spec = format!("invalid volume specification: '{text}'");
     let (source, target, options) = match *text.split(':').collect::<Vec<_>>() {
         [target] => ("", target, ""),
-        ["", ..] => return Err(wrong),
+        ["", ..] => return Err(invalid_spec),
         [source, target] => (source, target, ""),
         [source, target, options] => (source, target, options),
-        _ => return Err(wrong),
+        _ => return Err(invalid_spec),
     };
+
     let kind = if source.starts_with('/') {
         MountType::Bind
     } else {
         MountType::Volume
     };
-    let wrong = |why: &str| {
+    let invalid_target = |why: &str| {
         Err(format!(
-            "{wrong}: invalid mount config for type \"{kind}\": {why}"
+            "{invalid_spec}: invalid mount config for type \"{kind}\": {why}"
         ))
     };
     if target == "/" {
-        return wrong("invalid specification: destination can't be '/'");
+        return invalid_target("invalid specification: destination can't be '/'");
     }
     if !target.starts_with('/') {
-        return wrong(&format!(
+        return invalid_target(&format!(
             "invalid mount path: '{target}' mount path must be absolute"
         ));
     }
+
     let mut mount = Mount {
         kind,
         source: source.to_owned(),

@@ -14,50 +14,78 @@ use crate::state::engine::{BoundPort, endpoint_error};
 use crate::state::model::{PortConfig, PortProtocol, PublishMode, TaskSpec};
 use crate::swarm::Swarm;
 
-/// The range that leaves the choice to the engine.
-const EPHEMERAL: (u32, u32) = (0, 0);
+/// The host port that leaves the choice to the engine.
+const EPHEMERAL: u32 = 0;
 
 /// A port to publish.
-pub(super) struct Wanted {
-    target: (u32, PortProtocol),
+pub(super) struct RequestedBinding {
+    target_port: u32,
+    protocol: PortProtocol,
     address: Option<IpAddr>,
-    /// The first and the last host port to try.
-    range: (u32, u32),
+    /// The first host port to try.
+    first_port: u32,
+    /// The last host port to try.
+    last_port: u32,
+}
+
+impl RequestedBinding {
+    fn bound_to(&self, published_port: u32) -> BoundPort {
+        BoundPort {
+            port: PortConfig {
+                protocol: self.protocol,
+                target_port: self.target_port,
+                published_port,
+                publish_mode: PublishMode::Host,
+            },
+            address: self.address,
+        }
+    }
 }
 
 /// Parses the port bindings.
-pub(super) fn wanted(settings: &ContainerSettings) -> Result<Vec<Wanted>, String> {
-    let wrong = |text: &str| format!("invalid port specification: {text:?}");
-    let mut wanted = Vec::new();
+pub(super) fn parse_bindings(
+    settings: &ContainerSettings,
+) -> Result<Vec<RequestedBinding>, String> {
+    let invalid = |text: &str| format!("invalid port specification: {text:?}");
+    let mut requests = Vec::new();
     for (key, bindings) in &settings.host.port_bindings {
         for binding in bindings.iter().flatten() {
-            let text = binding.host_port.as_str();
-            let number = |part: &str| part.parse::<u16>().map(u32::from).map_err(|_| wrong(text));
-            wanted.push(Wanted {
-                target: parse_port_key(key).ok_or_else(|| wrong(key))?,
+            let (target_port, protocol) = parse_port_key(key).ok_or_else(|| invalid(key))?;
+            let (first_port, last_port) =
+                parse_range(&binding.host_port).ok_or_else(|| invalid(&binding.host_port))?;
+            requests.push(RequestedBinding {
+                target_port,
+                protocol,
                 address: binding.host_ip.parse().ok(),
-                range: match text.split_once('-').unwrap_or((text, text)) {
-                    ("" | "0", _) => EPHEMERAL,
-                    (first, last) => (number(first)?, number(last)?),
-                },
+                first_port,
+                last_port,
             });
         }
     }
-    Ok(wanted)
+    Ok(requests)
+}
+
+/// Parses `FIRST[-LAST]`.
+fn parse_range(text: &str) -> Option<(u32, u32)> {
+    let parse_port = |part: &str| part.parse::<u16>().ok().map(u32::from);
+    match text.split_once('-').unwrap_or((text, text)) {
+        ("" | "0", _) => Some((EPHEMERAL, EPHEMERAL)),
+        (first, last) => Some((parse_port(first)?, parse_port(last)?)),
+    }
 }
 
 /// The ports that a container exposes: by its settings, and by its image.
-fn exposed(context: &Context, of: &ContainerOf<'_>) -> FlatSet<(u32, PortProtocol)> {
-    let keys = of
+fn exposed(context: &Context, view: &ContainerOf<'_>) -> FlatSet<(u32, PortProtocol)> {
+    let keys = view
         .standalone
         .iter()
-        .flat_map(|it| it.settings.config.exposed_ports.keys());
+        .flat_map(|standalone| standalone.settings.config.exposed_ports.keys());
     let mut ports: FlatSet<_> = keys.filter_map(|key| parse_port_key(key)).collect();
+
+    // A spec with only the image, so that the container's own command does not count.
     let mut image = TaskSpec::default();
-    of.spec
-        .container
-        .origin()
-        .clone_into(&mut image.container.image);
+    let origin = view.spec.container.origin();
+    origin.clone_into(&mut image.container.image);
     if let Listening::On(port) = Listening::of(&context.settings, &image, None) {
         ports.insert((port, PortProtocol::Tcp));
     }
@@ -67,83 +95,101 @@ fn exposed(context: &Context, of: &ContainerOf<'_>) -> FlatSet<(u32, PortProtoco
 /// Chooses the host ports of a container that starts.
 pub(super) fn plan(
     swarm: &Swarm,
-    it: &Standalone,
+    standalone: &Standalone,
     endpoint: &str,
 ) -> Result<Vec<BoundPort>, Refusal> {
-    let mut wanted = wanted(&it.settings).map_err(Refusal::invalid)?;
-    for target in exposed(&swarm.kernel, &it.view()) {
-        if it.settings.host.publish_all_ports && wanted.iter().all(|it| it.target != target) {
-            wanted.push(Wanted {
-                target,
+    let mut requests = parse_bindings(&standalone.settings).map_err(Refusal::invalid)?;
+    if standalone.settings.host.publish_all_ports {
+        request_exposed_ports(&swarm.kernel, standalone, &mut requests);
+    }
+    if requests.is_empty() {
+        return Ok(Vec::new());
+    }
+
+    // A container that is restarted gives up its own ports first.
+    let mut table = swarm.kernel.ports.clone();
+    table.hold(&standalone.host, standalone.task.id, Vec::new());
+    let busy = ports_of_other_tasks(swarm, standalone);
+    let allocate = |ports: &[BoundPort]| table.allocate(&standalone.host, ports, &busy);
+
+    let mut chosen = Vec::new();
+    for request in requests {
+        let free_port = (request.first_port..request.last_port).find(|&port| {
+            let mut attempt = chosen.clone();
+            attempt.push(request.bound_to(port));
+            allocate(&attempt).is_ok()
+        });
+        // If the last port is taken too, the final allocation reports it.
+        chosen.push(request.bound_to(free_port.unwrap_or(request.last_port)));
+    }
+
+    allocate(&chosen).map_err(|why| {
+        let message = endpoint_error(&standalone.name, endpoint, &why);
+        Refusal::new(GrpcCode::Unknown, message)
+    })
+}
+
+/// `--publish-all`: requests an ephemeral port for each exposed port that has no binding.
+fn request_exposed_ports(
+    context: &Context,
+    standalone: &Standalone,
+    requests: &mut Vec<RequestedBinding>,
+) {
+    for (target_port, protocol) in exposed(context, &standalone.view()) {
+        let is_requested = requests
+            .iter()
+            .any(|request| request.target_port == target_port && request.protocol == protocol);
+        if !is_requested {
+            requests.push(RequestedBinding {
+                target_port,
+                protocol,
                 address: None,
-                range: EPHEMERAL,
+                first_port: EPHEMERAL,
+                last_port: EPHEMERAL,
             });
         }
     }
-    if wanted.is_empty() {
-        return Ok(Vec::new());
-    }
-    // A container that is restarted gives up its own ports first.
-    let mut table = swarm.kernel.ports.clone();
-    table.hold(&it.host, it.task.id, Vec::new());
-    let others = swarm
-        .task_containers(it.task.node_id.unwrap_or(NO_NODE))
-        .filter(|of| of.task != it.task.id && of.container.runs_at(swarm.kernel.now));
-    let ports = others
-        .flat_map(|of| of.ports)
-        .filter(|port| port.publish_mode == PublishMode::Host);
-    let busy: Vec<BoundPort> = ports.copied().map(BoundPort::from).collect();
-    let allocate = |ports: &[BoundPort]| table.allocate(&it.host, ports, &busy);
-    let mut chosen = Vec::new();
-    for Wanted {
-        target: (target_port, protocol),
-        address,
-        range: (first, last),
-    } in wanted
-    {
-        let candidate = |published_port| BoundPort {
-            port: PortConfig {
-                protocol,
-                target_port,
-                published_port,
-                publish_mode: PublishMode::Host,
-            },
-            address,
-        };
-        let free = (first..last)
-            .find(|&port| allocate(&[&chosen[..], &[candidate(port)]].concat()).is_ok());
-        chosen.push(candidate(free.unwrap_or(last)));
-    }
-    allocate(&chosen)
-        .map_err(|why| Refusal::new(GrpcCode::Unknown, endpoint_error(&it.name, endpoint, &why)))
+}
+
+/// The host ports of the tasks that run on the machine of a container.
+fn ports_of_other_tasks(swarm: &Swarm, standalone: &Standalone) -> Vec<BoundPort> {
+    swarm
+        .task_containers(standalone.task.node_id.unwrap_or(NO_NODE))
+        .filter(|view| view.task != standalone.task.id && view.container.runs_at(swarm.kernel.now))
+        .flat_map(|view| view.ports)
+        .filter(|port| port.publish_mode == PublishMode::Host)
+        .copied()
+        .map(BoundPort::from)
+        .collect()
 }
 
 /// The ports of a running container, in the order of `docker ps`.
-pub(super) fn shown(swarm: &Swarm, of: &ContainerOf<'_>) -> Vec<PortSummary> {
+pub(super) fn shown(swarm: &Swarm, view: &ContainerOf<'_>) -> Vec<PortSummary> {
     let context = &swarm.kernel;
-    if !of.container.runs_at(context.now) {
+    if !view.container.runs_at(context.now) {
         return Vec::new();
     }
-    let bound = of
+
+    let standalone_ports = view
         .standalone
         .into_iter()
-        .flat_map(|it| context.ports.held(&it.host))
-        .filter(|(id, _)| *id == of.task);
-    let published = bound
-        .map(|(_, it)| (&it.port, it.address))
-        .chain(of.ports.iter().map(|port| (port, None)));
+        .flat_map(|standalone| context.ports.held(&standalone.host))
+        .filter(|(owner, _)| *owner == view.task)
+        .map(|(_, bound)| (&bound.port, bound.address));
+    let task_ports = view.ports.iter().map(|port| (port, None));
+
     let mut shown = Vec::new();
-    let mut exposed = exposed(context, of);
-    for (port, address) in published {
+    let mut unpublished = exposed(context, view);
+    for (port, address) in standalone_ports.chain(task_ports) {
         // The routing mesh publishes ports on the load balancer, not on the container.
         if port.publish_mode == PublishMode::Ingress {
             continue;
         }
-        exposed.remove(&(port.target_port, port.protocol));
-        let addresses = address.map_or_else(
-            || vec!["0.0.0.0".to_owned(), "::".to_owned()],
-            |it| vec![it.to_string()],
-        );
+        unpublished.remove(&(port.target_port, port.protocol));
+        let addresses = match address {
+            Some(address) => vec![address.to_string()],
+            None => vec!["0.0.0.0".to_owned(), "::".to_owned()],
+        };
         shown.extend(addresses.into_iter().map(|ip| PortSummary {
             ip: Some(ip),
             private_port: port.target_port,
@@ -151,16 +197,15 @@ pub(super) fn shown(swarm: &Swarm, of: &ContainerOf<'_>) -> Vec<PortSummary> {
             protocol: port.protocol,
         }));
     }
-    shown.extend(
-        exposed
-            .into_iter()
-            .map(|(private_port, protocol)| PortSummary {
-                ip: None,
-                private_port,
-                public_port: 0,
-                protocol,
-            }),
-    );
+
+    for (private_port, protocol) in unpublished {
+        shown.push(PortSummary {
+            ip: None,
+            private_port,
+            public_port: 0,
+            protocol,
+        });
+    }
     shown.order_by_key(|port| (port.private_port, port.protocol.as_str()));
     shown
 }

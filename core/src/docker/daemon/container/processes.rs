@@ -2,7 +2,7 @@
 
 use crate::base::time::SimTime;
 use crate::docker::daemon::runner::{
-    Ambience, ContainerScript, ContainerSite, HealthMonitor, Wake,
+    Ambience, CommandOfService, ContainerScript, ContainerSite, HealthMonitor, Wake,
 };
 use crate::node::agent::script_of;
 use crate::shell::Process;
@@ -18,23 +18,38 @@ pub(super) struct ContainerProcesses {
     logged_until: SimTime,
 }
 
+/// What the processes of a container wait for.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct ProcessWakes {
+    /// The first process, with which the container ends.
+    pub(super) main: Wake,
+    /// The detached commands and the health check.
+    pub(super) others: Wake,
+}
+
 impl ContainerProcesses {
     pub(super) fn new(swarm: &Swarm, site: ContainerSite, ambience: &mut Ambience) -> Self {
-        let (of, now) = (site.get(swarm), swarm.kernel.now);
-        if let Some(of) = of.filter(|of| of.container.is_older)
-            && let Some(words) = script_of(&swarm.kernel.settings, of.spec)
+        let now = swarm.kernel.now;
+        let view = site.get(swarm);
+        // A container from before the simulation proves that its command keeps running.
+        if let Some(view) = view
+            && view.container.is_older
+            && let Some(words) = script_of(&swarm.kernel.settings, view.spec)
         {
+            let service = view.service_name.to_owned();
             ambience
                 .evidence
                 .running
-                .insert((of.service_name.to_owned(), words));
+                .insert(CommandOfService { service, words });
         }
+
+        // The container of a task that `docker restart` takes over has logged this moment.
+        let has_logged_now = view.is_some_and(|view| view.container.started_at < Some(now));
         Self {
             main: ContainerScript::main(swarm, site, ambience).map(Box::new),
             monitor: HealthMonitor::new(swarm, site),
             detached: Vec::new(),
-            // The container of a task that `docker restart` takes over has logged this moment.
-            logged_until: now + u64::from(of.is_some_and(|of| of.container.started_at < Some(now))),
+            logged_until: if has_logged_now { now + 1 } else { now },
         }
     }
 
@@ -42,60 +57,70 @@ impl ContainerProcesses {
         self.detached.push(ContainerScript::detached(process));
     }
 
-    /// Runs what is due. Returns what the first process waits for, and what the others do.
+    /// Runs what is due.
     pub(super) fn run(
         &mut self,
         swarm: &mut Swarm,
         site: ContainerSite,
         ambience: &mut Ambience,
-    ) -> (Wake, Wake) {
-        let (mut first, mut others) = (
-            self.log_image_output(swarm, site).unwrap_or_default(),
-            Wake::default(),
-        );
-        if site
-            .get(swarm)
-            .is_none_or(|of| of.container.is_paused_at(swarm.kernel.now))
-        {
-            return (others, others);
+    ) -> ProcessWakes {
+        let mut wakes = ProcessWakes {
+            main: self.log_image_output(swarm, site),
+            others: Wake::default(),
+        };
+        let view = site.get(swarm);
+        if view.is_none_or(|view| view.container.is_paused_at(swarm.kernel.now)) {
+            return ProcessWakes::default();
         }
+
         if let Some(main) = &mut self.main {
             if site.runs(swarm) {
-                first = main.run(swarm, site, ambience);
+                wakes.main = main.run(swarm, site, ambience);
             } else {
                 main.finish(swarm, site);
             }
         }
-        self.main.take_if(|it| it.is_done());
-        if site.runs(swarm) {
-            for script in &mut self.detached {
-                others = others.or(script.run(swarm, site, ambience));
-            }
-            self.detached.retain(|it| !it.is_done());
-            let is_probed = site.get(swarm).is_some_and(|of| {
-                of.standalone.is_some()
-                    || swarm.is_up(site.node) && of.container.leaves_at.is_none()
-            });
-            if let Some(monitor) = self.monitor.as_mut().filter(|_| is_probed) {
-                others = others.or(monitor.run(swarm, site, ambience));
-            }
+        self.main.take_if(|main| main.is_done());
+        if !site.runs(swarm) {
+            return wakes;
         }
-        (first, others)
+
+        for script in &mut self.detached {
+            wakes.others = wakes.others.or(script.run(swarm, site, ambience));
+        }
+        self.detached.retain(|script| !script.is_done());
+
+        if let Some(monitor) = &mut self.monitor
+            && is_probed(swarm, site)
+        {
+            wakes.others = wakes.others.or(monitor.run(swarm, site, ambience));
+        }
+        wakes
     }
 
-    fn log_image_output(&mut self, swarm: &mut Swarm, site: ContainerSite) -> Option<Wake> {
-        let (it, now) = (swarm.standalones().get(site.id)?, swarm.kernel.now);
-        let output = it
-            .container
-            .known_output(&swarm.kernel.settings, &it.task.spec);
-        let next = it.container.next_output(output, now);
-        for (_, line) in it.container.output_between(
-            output,
-            std::mem::replace(&mut self.logged_until, now + 1),
-            now,
-        ) {
+    /// Adds what the image of a standalone container has printed to its log. Returns when the next
+    /// line is due.
+    fn log_image_output(&mut self, swarm: &mut Swarm, site: ContainerSite) -> Wake {
+        let Some(standalone) = swarm.standalones().get(site.id) else {
+            return Wake::default();
+        };
+        let now = swarm.kernel.now;
+        let container = &standalone.container;
+        let output = container.known_output(&swarm.kernel.settings, &standalone.task.spec);
+        let next_line_at = container.next_output(output, now);
+
+        for (_, line) in container.output_between(output, self.logged_until, now) {
             swarm.with_standalone(site.id, |_, it| it.print(now, false, &(line + "\n")));
         }
-        Some(Wake::at(next, false))
+        self.logged_until = now + 1;
+        Wake::background(next_line_at)
     }
+}
+
+/// Whether the health check of a container runs. That of a task stops while its node is down, and
+/// once the task is leaving.
+fn is_probed(swarm: &Swarm, site: ContainerSite) -> bool {
+    site.get(swarm).is_some_and(|view| {
+        view.standalone.is_some() || (swarm.is_up(site.node) && view.container.leaves_at.is_none())
+    })
 }

@@ -1,18 +1,33 @@
 //! `docker ps`: the containers of a node (moby `daemon/list.go`).
 
 use super::{find, id_of, inspect, labels_of, name_of, ports};
-use crate::base::collections::StableSort as _;
-use crate::base::ids::NodeId;
+use crate::base::collections::{FlatSet, StableSort as _};
+use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::{SimTime, human_age};
 use crate::docker::cli::CommandOutput;
 use crate::docker::cli::container::ContainerPs;
 use crate::docker::cli::print::{self, ContainerRow};
 use crate::docker::cli::values::ListFilter;
+use crate::docker::daemon::filter;
 use crate::manager::control::Refusal;
-use crate::node::agent::{ContainerArgv, ContainerEvent, ContainerOf, HealthState, Phase};
+use crate::node::agent::{
+    ContainerArgv, ContainerEvent, ContainerOf, HealthState, Phase, Standalone,
+};
 use crate::state::api;
 use crate::state::model::Labels;
+use crate::state::registry::familiar;
 use crate::swarm::Swarm;
+
+/// The valid values of the filter `status`.
+const STATES: [&str; 7] = [
+    "created",
+    "restarting",
+    "running",
+    "removing",
+    "paused",
+    "exited",
+    "dead",
+];
 
 /// `docker ps`
 pub(super) fn ps(swarm: &Swarm, at: NodeId, command: &ContainerPs) -> CommandOutput {
@@ -22,7 +37,7 @@ pub(super) fn ps(swarm: &Swarm, at: NodeId, command: &ContainerPs) -> CommandOut
     };
     let rows: Vec<ContainerRow> = shown
         .iter()
-        .map(|of| row(swarm, at, of, command.no_trunc))
+        .map(|view| row(swarm, at, view, command.no_trunc))
         .collect();
     match print::container_ls(&rows, &command.format, command.quiet) {
         Ok(text) => CommandOutput::printed(text),
@@ -39,61 +54,69 @@ pub(in crate::docker) fn listed<'s>(
     all: bool,
     last: Option<usize>,
 ) -> Result<Vec<ContainerOf<'s>>, Refusal> {
-    if let Some(refusal) = refuse(swarm, at, filters) {
-        return Err(refusal);
+    for ListFilter { key, value } in filters {
+        check_filter(swarm, at, key, value)?;
     }
+
     let now = swarm.kernel.now;
-    let has = |key: &str| filters.iter().any(|filter| filter.key == key);
-    let all = all || last.is_some() || ["status", "exited", "before", "since"].into_iter().any(has);
+    let filters_imply_all = ["status", "exited", "before", "since"]
+        .into_iter()
+        .any(|key| filter::has_key(filters, key));
+    let includes_stopped = all || last.is_some() || filters_imply_all;
     let mut shown: Vec<ContainerOf<'_>> = swarm
         .containers(at)
-        .filter(|of| all || !matches!(state(of, now), "created" | "exited"))
-        .filter(|of| passes(swarm, at, of, filters))
+        .filter(|view| includes_stopped || !matches!(state(view, now), "created" | "exited"))
+        .filter(|view| passes(swarm, at, view, filters))
         .collect();
-    shown.order_by_key(|of| std::cmp::Reverse((of.container.created_at, of.task)));
+
+    shown.order_by_key(|view| std::cmp::Reverse(creation_order(view)));
     shown.truncate(last.unwrap_or(usize::MAX));
     Ok(shown)
+}
+
+fn creation_order(view: &ContainerOf<'_>) -> (SimTime, TaskId) {
+    (view.container.created_at, view.task)
 }
 
 /// A container in the list that the Engine API returns.
 pub(in crate::docker) fn api_summary(
     swarm: &Swarm,
     at: NodeId,
-    of: &ContainerOf<'_>,
+    view: &ContainerOf<'_>,
 ) -> api::ContainerSummary {
-    let row = row(swarm, at, of, true);
-    let networks = inspect::networks(swarm, of);
+    let row = row(swarm, at, view, true);
+    let networks = inspect::networks(swarm, view);
     api::ContainerSummary {
         id: row.id.clone(),
         names: vec![format!("/{}", row.name)],
-        image_id: inspect::image_id(of),
+        image_id: inspect::image_id(view),
         image: row.image.clone(),
         command: row.command.clone(),
-        created: of.container.created_at.to_unix_s(),
+        created: view.container.created_at.to_unix_s(),
         ports: row.ports.clone(),
         labels: row.labels.clone(),
         state: row.state,
         status: row.status.clone(),
         host_config: api::HostSummary {
-            network_mode: inspect::network_mode(swarm, of),
+            network_mode: inspect::network_mode(swarm, view),
         },
         network_settings: api::NetworkSummary { networks },
-        mounts: inspect::mounts(of),
+        mounts: inspect::mounts(view),
     }
 }
 
 /// The state of a container as docker prints it.
-pub(crate) fn state(of: &ContainerOf<'_>, now: SimTime) -> &'static str {
-    if of.container.is_paused_at(now) {
+pub(crate) fn state(view: &ContainerOf<'_>, now: SimTime) -> &'static str {
+    if view.container.is_paused_at(now) {
         "paused"
-    } else if of.container.runs_at(now) {
+    } else if view.container.runs_at(now) {
         "running"
-    } else if of
+    } else if view
         .standalone
         .is_some_and(|it| it.phase != Phase::Idle && it.restart_count > 0)
     {
         "restarting"
-    } else if last_exit(of, now).is_some() {
+    } else if last_exit(view, now).is_some() {
         "exited"
     } else {
         "created"
@@ -101,19 +124,19 @@ pub(crate) fn state(of: &ContainerOf<'_>, now: SimTime) -> &'static str {
 }
 
 /// When and how the process of a container last exited. A start that has failed does not count.
-fn last_exit(of: &ContainerOf<'_>, now: SimTime) -> Option<(SimTime, i32)> {
-    of.past(now)
+fn last_exit(view: &ContainerOf<'_>, now: SimTime) -> Option<(SimTime, i32)> {
+    view.past(now)
         .into_iter()
         .rev()
-        .find_map(|(at, what)| match what {
+        .find_map(|(at, event)| match event {
             ContainerEvent::Died { code, .. } => Some((at, code)),
             _ => None,
         })
 }
 
 /// The health of a container as docker prints it.
-pub(in crate::docker::daemon) fn health(of: &ContainerOf<'_>, now: SimTime) -> &'static str {
-    match of.container.health_at(now) {
+pub(in crate::docker::daemon) fn health(view: &ContainerOf<'_>, now: SimTime) -> &'static str {
+    match view.container.health_at(now) {
         None => "none",
         Some(HealthState::Starting) => "starting",
         Some(HealthState::Healthy) => "healthy",
@@ -121,177 +144,155 @@ pub(in crate::docker::daemon) fn health(of: &ContainerOf<'_>, now: SimTime) -> &
     }
 }
 
-fn row(swarm: &Swarm, at: NodeId, of: &ContainerOf<'_>, no_trunc: bool) -> ContainerRow {
+fn row(swarm: &Swarm, at: NodeId, view: &ContainerOf<'_>, no_trunc: bool) -> ContainerRow {
     let now = swarm.kernel.now;
-    let state = state(of, now);
-    let age_ns = |since: SimTime| now.since(since);
-    let status = match (of.container.started_at, last_exit(of, now)) {
-        (Some(started_at), _) if state == "running" => {
-            let up = format!("Up {}", human_age(age_ns(started_at)));
-            match health(of, now) {
-                "none" => up,
-                "starting" => format!("{up} (health: starting)"),
-                known => format!("{up} ({known})"),
-            }
-        }
-        (Some(started_at), _) if state == "paused" => {
-            format!("Up {} (Paused)", human_age(age_ns(started_at)))
-        }
-        (_, Some((ended_at, code))) if state == "restarting" => {
-            format!("Restarting ({code}) {} ago", human_age(age_ns(ended_at)))
-        }
-        (_, Some((ended_at, code))) if state == "exited" => {
-            format!("Exited ({code}) {} ago", human_age(age_ns(ended_at)))
-        }
-        _ => "Created".to_owned(),
-    };
-    let words: Vec<String> = ContainerArgv::of(&swarm.kernel.settings, of.spec)
-        .words()
-        .into_iter()
-        .enumerate()
-        .map(|(index, word)| {
-            if word.contains(' ') && index > 0 {
-                format!("'{word}'")
-            } else {
-                word
-            }
-        })
-        .collect();
-    let created = of.container.created_at.to_rfc3339();
+    let state = state(view, now);
+    let created = view.container.created_at.to_rfc3339();
+    let date = &created[..10];
+    let time_of_day = &created[11..19];
+
     ContainerRow {
-        id: id_of(swarm, of),
-        name: name_of(swarm, at, of),
-        image: of.spec.container.reference(),
-        command: words.join(" "),
-        created_at: format!("{} {} +0000 UTC", &created[..10], &created[11..19]),
-        age_ns: age_ns(of.container.created_at),
+        id: id_of(swarm, view),
+        name: name_of(swarm, at, view),
+        image: view.spec.container.reference(),
+        command: command_text(swarm, view),
+        created_at: format!("{date} {time_of_day} +0000 UTC"),
+        age_ns: now.since(view.container.created_at),
         state,
-        status,
-        ports: ports::shown(swarm, of),
-        networks: inspect::networks(swarm, of).into_keys().collect(),
-        labels: labels_of(swarm, at, of),
+        status: status_text(view, state, now),
+        ports: ports::shown(swarm, view),
+        networks: inspect::networks(swarm, view).into_keys().collect(),
+        labels: labels_of(swarm, at, view),
         no_trunc,
     }
 }
 
-/// The error for a filter that is unknown, not simulated, or has an invalid value.
-fn refuse(swarm: &Swarm, at: NodeId, filters: &[ListFilter]) -> Option<Refusal> {
-    let refusals = filters.iter().filter_map(|ListFilter { key, value }| {
-        let wrong = || Refusal::invalid(format!("invalid filter '{key}={value}'"));
-        match key.as_str() {
-            "id" | "label" | "ancestor" | "volume" | "network" => None,
-            "publish" | "expose" if api::parse_port_key(value).is_some() => None,
-            "name" => value
-                .contains(['*', '+', '?', '[', '(', '|', '{', '\\'])
-                .then(|| {
-                    Refusal::not_simulated("a pattern in a filter by name is not simulated yet")
-                }),
-            "exited" => value.parse::<i32>().err().map(|_| {
-                Refusal::invalid(format!("strconv.Atoi: parsing {value:?}: invalid syntax"))
-            }),
-            "status" => {
-                let known = [
-                    "created",
-                    "restarting",
-                    "running",
-                    "removing",
-                    "paused",
-                    "exited",
-                    "dead",
-                ];
-                (!known.contains(&value.as_str())).then(wrong)
+/// The column `STATUS`.
+fn status_text(view: &ContainerOf<'_>, state: &str, now: SimTime) -> String {
+    let age = |since: SimTime| human_age(now.since(since));
+    match (state, view.container.started_at, last_exit(view, now)) {
+        ("running", Some(started_at), _) => {
+            let up = format!("Up {}", age(started_at));
+            match health(view, now) {
+                "none" => up,
+                "starting" => format!("{up} (health: starting)"),
+                health => format!("{up} ({health})"),
             }
-            "health" => {
-                let known = ["none", "starting", "healthy", "unhealthy"];
-                (!known.contains(&value.as_str())).then(wrong)
-            }
-            "is-task" => {
-                let known = ["0", "1", "false", "true"];
-                (!known.contains(&value.as_str())).then(wrong)
-            }
-            "before" | "since" => find(swarm, at, value).err(),
-            "isolation" | "publish" | "expose" => Some(Refusal::not_simulated(format!(
-                "docker ps --filter {key}={value} is not simulated yet"
-            ))),
-            _ => Some(Refusal::invalid(format!("invalid filter '{key}'"))),
         }
-    });
-    refusals.into_iter().next()
+        ("paused", Some(started_at), _) => format!("Up {} (Paused)", age(started_at)),
+        ("restarting", _, Some((ended_at, code))) => {
+            format!("Restarting ({code}) {} ago", age(ended_at))
+        }
+        ("exited", _, Some((ended_at, code))) => format!("Exited ({code}) {} ago", age(ended_at)),
+        _ => "Created".to_owned(),
+    }
+}
+
+/// The column `COMMAND`, in which arguments with a space are quoted.
+fn command_text(swarm: &Swarm, view: &ContainerOf<'_>) -> String {
+    let mut words = ContainerArgv::of(&swarm.kernel.settings, view.spec).words();
+    for argument in words.iter_mut().skip(1) {
+        if argument.contains(' ') {
+            *argument = format!("'{argument}'");
+        }
+    }
+    words.join(" ")
+}
+
+/// Refuses a filter that is unknown, not simulated, or has an invalid value.
+fn check_filter(swarm: &Swarm, at: NodeId, key: &str, value: &str) -> Result<(), Refusal> {
+    let require_one_of = |valid_values: &[&str]| {
+        if valid_values.contains(&value) {
+            Ok(())
+        } else {
+            Err(Refusal::invalid(format!("invalid filter '{key}={value}'")))
+        }
+    };
+
+    match key {
+        "name" if value.contains(['*', '+', '?', '[', '(', '|', '{', '\\']) => Err(
+            Refusal::not_simulated("a pattern in a filter by name is not simulated yet"),
+        ),
+        "exited" if value.parse::<i32>().is_err() => Err(Refusal::invalid(format!(
+            "strconv.Atoi: parsing {value:?}: invalid syntax"
+        ))),
+        "id" | "name" | "exited" | "label" | "ancestor" | "volume" | "network" => Ok(()),
+        "status" => require_one_of(&STATES),
+        "health" => require_one_of(&["none", "starting", "healthy", "unhealthy"]),
+        "is-task" => require_one_of(&["0", "1", "false", "true"]),
+        "before" | "since" => find(swarm, at, value).map(|_| ()),
+        "publish" | "expose" if api::parse_port_key(value).is_some() => Ok(()),
+        "isolation" | "publish" | "expose" => Err(Refusal::not_simulated(format!(
+            "docker ps --filter {key}={value} is not simulated yet"
+        ))),
+        _ => Err(Refusal::invalid(format!("invalid filter '{key}'"))),
+    }
 }
 
 /// Whether a container matches the filters. Values of one key are alternatives, except for labels;
 /// different keys must all match.
-fn passes(swarm: &Swarm, at: NodeId, of: &ContainerOf<'_>, filters: &[ListFilter]) -> bool {
-    let now = swarm.kernel.now;
-    let any = |key: &str, holds: &dyn Fn(&str) -> bool| {
-        let mut values = filters.iter().filter(|filter| filter.key == key).peekable();
-        values.peek().is_none() || values.any(|filter| holds(&filter.value))
-    };
-    let labels = filters.iter().any(|filter| filter.key == "label");
-    let labels = labels.then(|| labels_of(swarm, at, of));
-    let has_labels = labels.is_none_or(|labels| {
-        let wanted = filters.iter().filter(|filter| filter.key == "label");
-        wanted
-            .into_iter()
-            .all(|filter| has_label(&labels, &filter.value))
-    });
-    let image = print::familiar_image(&of.spec.container.image);
-    let order = |of: &ContainerOf<'_>| (of.container.created_at, of.task);
-    let other = |value: &str| find(swarm, at, value).ok().map(|other| order(&other));
-    has_labels
-        && any("id", &|value| id_of(swarm, of).contains(value))
-        && any("name", &|value| has_name(&name_of(swarm, at, of), value))
-        && any("status", &|value| value == state(of, now))
-        && any("health", &|value| value == health(of, now))
-        && any("is-task", &|value| {
-            matches!(value, "1" | "true")
-                == of
-                    .standalone
-                    .is_none_or(crate::node::agent::Standalone::was_task)
-        })
-        && any("volume", &|value| {
-            of.spec
-                .container
-                .mounts
-                .iter()
-                .any(|it| it.source == value || it.target == value)
-        })
-        && any("network", &|value| {
-            inspect::networks(swarm, of)
-                .iter()
-                .any(|(name, it)| name == value || it.network_id.starts_with(value))
-        })
-        && any("publish", &|value| {
-            ports::shown(swarm, of)
-                .iter()
-                .any(|it| api::parse_port_key(value) == Some((it.public_port, it.protocol)))
-        })
-        && any("expose", &|value| {
-            ports::shown(swarm, of)
-                .iter()
-                .any(|it| api::parse_port_key(value) == Some((it.private_port, it.protocol)))
-        })
-        && any("exited", &|value| {
-            of.container
-                .exit_code_at(now)
-                .map(|code| code.to_string())
-                .as_deref()
-                == Some(value)
-        })
-        && any("ancestor", &|value| {
-            crate::state::registry::familiar(image) == crate::state::registry::familiar(value)
-        })
-        && any("before", &|value| {
-            other(value).is_some_and(|other| order(of) < other)
-        })
-        && any("since", &|value| {
-            other(value).is_some_and(|other| order(of) > other)
-        })
+fn passes(swarm: &Swarm, at: NodeId, view: &ContainerOf<'_>, filters: &[ListFilter]) -> bool {
+    if filter::has_key(filters, "label") {
+        let labels = labels_of(swarm, at, view);
+        if !filter::values(filters, "label").all(|label| has_label(&labels, label)) {
+            return false;
+        }
+    }
+
+    let keys: FlatSet<&str> = filters.iter().map(|it| it.key.as_str()).collect();
+    keys.into_iter().filter(|key| *key != "label").all(|key| {
+        filter::values(filters, key).any(|value| matches_filter(swarm, at, view, key, value))
+    })
 }
 
+/// Whether a container matches one valid filter other than `label`.
+fn matches_filter(
+    swarm: &Swarm,
+    at: NodeId,
+    view: &ContainerOf<'_>,
+    key: &str,
+    value: &str,
+) -> bool {
+    let now = swarm.kernel.now;
+    let spec = &view.spec.container;
+    match key {
+        "id" => id_of(swarm, view).contains(value),
+        "name" => has_name(&name_of(swarm, at, view), value),
+        "status" => value == state(view, now),
+        "health" => value == health(view, now),
+        "is-task" => filter::is_true(value) == view.standalone.is_none_or(Standalone::was_task),
+        "volume" => spec
+            .mounts
+            .iter()
+            .any(|mount| mount.source == value || mount.target == value),
+        "network" => inspect::networks(swarm, view)
+            .iter()
+            .any(|(name, endpoint)| name == value || endpoint.network_id.starts_with(value)),
+        "publish" => ports::shown(swarm, view)
+            .iter()
+            .any(|port| api::parse_port_key(value) == Some((port.public_port, port.protocol))),
+        "expose" => ports::shown(swarm, view)
+            .iter()
+            .any(|port| api::parse_port_key(value) == Some((port.private_port, port.protocol))),
+        "exited" => view
+            .container
+            .exit_code_at(now)
+            .is_some_and(|code| code.to_string() == value),
+        "ancestor" => familiar(print::familiar_image(&spec.image)) == familiar(value),
+        "before" => {
+            find(swarm, at, value).is_ok_and(|other| creation_order(view) < creation_order(&other))
+        }
+        "since" => {
+            find(swarm, at, value).is_ok_and(|other| creation_order(view) > creation_order(&other))
+        }
+        _ => true,
+    }
+}
+
+/// Whether labels match `NAME=VALUE` or `NAME`. Unlike in other lists, an empty value must match.
 fn has_label(labels: &Labels, wanted: &str) -> bool {
     match wanted.split_once('=') {
-        Some((key, value)) => labels.get(key).is_some_and(|found| found == value),
+        Some((key, value)) => labels.get(key).is_some_and(|actual| actual == value),
         None => labels.contains_key(wanted),
     }
 }

@@ -7,17 +7,17 @@
 
 use std::sync::Arc;
 
-use super::lifecycle::{destroy, launch, release, stop_settings};
-use super::processes::ContainerProcesses;
+use super::lifecycle::{AnonymousVolumes, destroy, launch, record_exit, release, stop_settings};
+use super::processes::{ContainerProcesses, ProcessWakes};
 use crate::base::collections::{BTreeMap, BTreeSet, FlatMap, FlatSet};
 use crate::base::ids::{NodeId, TaskId};
 use crate::base::kernel::Timer;
 use crate::base::time::SimTime;
 use crate::docker::daemon::NO_NODE;
 use crate::docker::daemon::runner::{Ambience, ContainerSite, Wake};
-use crate::node::agent::{ContainerEvent, EngineState, Phase, UNSEEN};
+use crate::node::agent::{ContainerEvent, EngineState, Phase, Standalone, UNSEEN};
 use crate::shell::Process;
-use crate::state::context::Event;
+use crate::state::context::{Context, Event};
 use crate::swarm::Swarm;
 
 /// Runs the containers of all machines. After an event it looks only at those that the event
@@ -25,24 +25,38 @@ use crate::swarm::Swarm;
 #[derive(Clone, Debug, Default)]
 pub struct Supervisor {
     watched: BTreeMap<TaskId, Arc<SupervisedContainer>>,
-    /// Their timers, by time.
+    /// The timers of the watched containers, by time.
     alarms: BTreeSet<(SimTime, TaskId)>,
-    /// Those that depend on more than their own state and timer.
+    /// The containers that depend on more than their own state and timer.
     polled: FlatSet<TaskId>,
-    /// Those that wait for a change of their mounts.
+    /// The containers that wait for a change of their mounts.
     on_files: BTreeSet<TaskId>,
-    /// Those that wait for a change of the network.
+    /// The containers that wait for a change of the network.
     on_network: BTreeSet<TaskId>,
     ambience: Ambience,
-    /// [`Context::edit_count`](crate::state::context::Context::edit_count) at the last look.
+    /// [`Context::edit_count`] at the last look.
     edit_count: u64,
-    /// The machines with containers: their node and the state of their engine at the last look.
-    machines: FlatMap<String, (NodeId, EngineState)>,
+    /// The machines with containers as they were at the last look, by hostname.
+    machines: FlatMap<String, SupervisedMachine>,
     /// The machines outside of a swarm whose engines shut down, and start again once their
     /// containers have stopped.
     restarting: FlatSet<String>,
     /// The machines outside of a swarm whose engines stay off.
     stopped: FlatSet<String>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct SupervisedMachine {
+    node: NodeId,
+    engine: EngineState,
+}
+
+/// The next step of a container.
+#[derive(Clone, Copy, Debug)]
+struct ContainerAlarm {
+    timer: Timer,
+    /// Whether a run waits for the step.
+    is_awaited: bool,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -52,8 +66,7 @@ struct SupervisedContainer {
     node: Option<NodeId>,
     /// The state of its engine at the last step.
     engine: EngineState,
-    /// Its next step, and whether a run waits for that.
-    timer: Option<(Timer, bool)>,
+    alarm: Option<ContainerAlarm>,
     /// Whether a run waits for the next step of its first process.
     is_ending: bool,
 }
@@ -90,17 +103,20 @@ impl Supervisor {
         }
     }
 
-    /// Whether that engine still waits for its containers to stop.
+    /// Whether the engine of a machine outside of a swarm still waits for its containers to stop.
     pub(crate) fn is_restarting(&self, swarm: &Swarm, host: &str) -> bool {
         let mut containers = swarm.standalones().iter();
         self.restarting.contains(host)
             && containers.any(|it| it.host == host && it.phase != Phase::Idle)
     }
 
-    /// Keeps that engine from starting again, or lets it.
+    /// Keeps the engine of a machine outside of a swarm from starting again, or lets it.
     pub(crate) fn set_stopped(&mut self, host: &str, is_stopped: bool) {
-        self.stopped.remove(host);
-        self.stopped.extend(is_stopped.then(|| host.to_owned()));
+        if is_stopped {
+            self.stopped.insert(host.to_owned());
+        } else {
+            self.stopped.remove(host);
+        }
     }
 
     pub(crate) fn is_stopped(&self, host: &str) -> bool {
@@ -109,10 +125,14 @@ impl Supervisor {
 
     /// Does everything that is due. `node_of` gives the current node of a machine.
     pub fn advance(&mut self, swarm: &mut Swarm, node_of: &dyn Fn(&str) -> Option<NodeId>) {
-        if std::mem::replace(&mut self.edit_count, swarm.kernel.edit_count) != self.edit_count {
+        // An edit since the last look may have changed any file or connection.
+        if self.edit_count != swarm.kernel.edit_count {
+            self.edit_count = swarm.kernel.edit_count;
             let news = &mut swarm.kernel.container_news;
-            (news.has_shared_writes, news.has_network_changed) = (true, true);
+            news.has_shared_writes = true;
+            news.has_network_changed = true;
         }
+
         // Each container with whether a run waits for what has woken it.
         let mut due: FlatMap<TaskId, bool> = self
             .take_due(swarm, node_of)
@@ -129,18 +149,22 @@ impl Supervisor {
         }
         // What containers do by themselves is no step for `undo`.
         swarm.kernel.edit_count = self.edit_count;
-        let has_stopped = |host: &&String| {
-            let mut containers = swarm.standalones().iter();
-            !self.is_stopped(host)
-                && containers.all(|it| it.host != **host || it.phase == Phase::Idle)
-        };
-        if let Some(host) = self.restarting.iter().find(has_stopped).cloned() {
+
+        if let Some(host) = self.engine_to_start(swarm).cloned() {
             self.restarting.remove(&host);
             self.advance(swarm, node_of);
         }
     }
 
-    /// Adds the containers that the latest changes concern.
+    /// A machine whose engine is restarting, and can start now that its containers have stopped.
+    fn engine_to_start(&self, swarm: &Swarm) -> Option<&String> {
+        self.restarting
+            .iter()
+            .find(|host| !self.is_stopped(host) && !self.is_restarting(swarm, host))
+    }
+
+    /// Adds the containers that the latest changes concern to `due`. `is_awaited` says whether a run
+    /// waits for the effects of these changes.
     fn take_news(&mut self, swarm: &mut Swarm, is_awaited: bool, due: &mut FlatMap<TaskId, bool>) {
         let news = std::mem::take(&mut swarm.kernel.container_news);
         let mut woken = news.written;
@@ -157,6 +181,7 @@ impl Supervisor {
             Arc::make_mut(self.watched.entry(id).or_default()).node = Some(node);
             woken.push(id);
         }
+
         for id in woken.into_iter().filter(|id| self.watched.contains_key(id)) {
             *due.entry(id).or_default() |= is_awaited;
         }
@@ -170,19 +195,17 @@ impl Supervisor {
         node_of: &dyn Fn(&str) -> Option<NodeId>,
     ) -> bool {
         let watched = Arc::make_mut(self.watched.entry(id).or_default());
-        let was_awaited =
-            watched.processes.is_none() && watched.timer.is_none() || watched.is_ending;
+        let is_new = watched.processes.is_none() && watched.alarm.is_none();
+        let was_awaited = is_new || watched.is_ending;
+
+        // A step enters the swarm of the container's node, so the current one is restored after it.
         let plane = swarm.plane();
         let wake = match swarm.standalones().get(id) {
-            Some(it) => {
-                let node = node_of(&it.host).unwrap_or(NO_NODE);
-                let is_restarting = self.restarting.contains(&it.host);
-                watched.step(
-                    swarm,
-                    ContainerSite { id, node },
-                    is_restarting,
-                    &mut self.ambience,
-                )
+            Some(standalone) => {
+                let node = node_of(&standalone.host).unwrap_or(NO_NODE);
+                let site = ContainerSite { id, node };
+                let is_restarting = self.restarting.contains(&standalone.host);
+                watched.step_standalone(swarm, site, is_restarting, &mut self.ambience)
             }
             None => watched.step_task(swarm, id, &mut self.ambience),
         };
@@ -190,48 +213,40 @@ impl Supervisor {
             .task_of(id)
             .is_some_and(|task| !task.spec.container.mounts.is_empty());
         swarm.enter(plane);
-        let Wake {
-            at,
-            is_awaited,
-            on_files,
-            on_network,
-        } = wake.unwrap_or_default();
-        if at.map(|at| (at, is_awaited))
-            != watched
-                .timer
-                .map(|(timer, is_awaited)| (timer.at(), is_awaited))
-        {
-            let queue = &mut swarm.kernel.queue;
-            if let Some((timer, _)) = watched.timer {
-                self.alarms.remove(&(timer.at(), id));
-                queue.cancel(timer);
-            }
-            watched.timer = at.map(|at| {
-                self.alarms.insert((at, id));
-                let timer = if is_awaited {
-                    queue.push(at, Event::ContainerStep)
-                } else {
-                    queue.push_background(at, Event::ContainerStep)
-                };
-                (timer, is_awaited)
-            });
+
+        // Arrange the next visit.
+        let has_ended = wake.is_none();
+        let wake = wake.unwrap_or_default();
+        watched.set_alarm(&mut swarm.kernel, &mut self.alarms, id, wake);
+        if wake.on_files && has_mounts {
+            self.on_files.insert(id);
         }
-        self.on_files.extend((on_files && has_mounts).then_some(id));
-        self.on_network.extend(on_network.then_some(id));
-        if let Some(it) = swarm.standalones().get(id) {
-            if it.was_task() {
-                self.polled.insert(id);
-            }
-            if !self.machines.contains_key(&it.host) {
-                self.machines.insert(
-                    it.host.clone(),
-                    machine(swarm, &it.host, node_of, &self.restarting),
-                );
-            }
-        } else if wake.is_none() {
+        if wake.on_network {
+            self.on_network.insert(id);
+        }
+
+        if let Some(standalone) = swarm.standalones().get(id) {
+            self.watch_standalone(swarm, standalone, node_of);
+        } else if has_ended {
             self.watched.remove(&id);
         }
         was_awaited
+    }
+
+    /// Watches what else a standalone container depends on: its machine, and its former task.
+    fn watch_standalone(
+        &mut self,
+        swarm: &Swarm,
+        standalone: &Standalone,
+        node_of: &dyn Fn(&str) -> Option<NodeId>,
+    ) {
+        if standalone.was_task() {
+            self.polled.insert(standalone.task.id);
+        }
+        if !self.machines.contains_key(&standalone.host) {
+            let machine = machine(swarm, &standalone.host, node_of, &self.restarting);
+            self.machines.insert(standalone.host.clone(), machine);
+        }
     }
 
     /// The containers that may have something to do, in order of creation.
@@ -247,11 +262,13 @@ impl Supervisor {
             .iter()
             .take_while(|(at, _)| *at <= swarm.kernel.now);
         due.extend(alarms.map(|&(_, id)| id));
-        for (host, known) in &mut self.machines {
-            let now = machine(swarm, host, node_of, &self.restarting);
-            if std::mem::replace(known, now) != now {
-                let own = swarm.standalones().iter().filter(|it| it.host == *host);
-                due.extend(own.map(|it| it.task.id));
+
+        for (host, last_seen) in &mut self.machines {
+            let current = machine(swarm, host, node_of, &self.restarting);
+            if *last_seen != current {
+                *last_seen = current;
+                let containers = swarm.standalones().iter().filter(|it| it.host == *host);
+                due.extend(containers.map(|it| it.task.id));
             }
         }
         due
@@ -264,9 +281,10 @@ fn machine(
     host: &str,
     node_of: &dyn Fn(&str) -> Option<NodeId>,
     restarting: &FlatSet<String>,
-) -> (NodeId, EngineState) {
+) -> SupervisedMachine {
     let node = node_of(host).unwrap_or(NO_NODE);
-    (node, engine_state(swarm, node, restarting.contains(host)))
+    let engine = engine_state(swarm, node, restarting.contains(host));
+    SupervisedMachine { node, engine }
 }
 
 fn engine_state(swarm: &Swarm, node: NodeId, is_restarting: bool) -> EngineState {
@@ -278,6 +296,35 @@ fn engine_state(swarm: &Swarm, node: NodeId, is_restarting: bool) -> EngineState
 }
 
 impl SupervisedContainer {
+    /// Moves the timer to the time of `wake`, in the event queue and in `alarms`.
+    fn set_alarm(
+        &mut self,
+        context: &mut Context,
+        alarms: &mut BTreeSet<(SimTime, TaskId)>,
+        id: TaskId,
+        wake: Wake,
+    ) {
+        let is_awaited = wake.is_awaited;
+        if let Some(alarm) = self.alarm {
+            if wake.at == Some(alarm.timer.at()) && is_awaited == alarm.is_awaited {
+                return;
+            }
+            alarms.remove(&(alarm.timer.at(), id));
+            context.queue.cancel(alarm.timer);
+            self.alarm = None;
+        }
+
+        if let Some(at) = wake.at {
+            alarms.insert((at, id));
+            let timer = if is_awaited {
+                context.queue.push(at, Event::ContainerStep)
+            } else {
+                context.queue.push_background(at, Event::ContainerStep)
+            };
+            self.alarm = Some(ContainerAlarm { timer, is_awaited });
+        }
+    }
+
     /// Brings the container of a task up to date. None if it no longer runs.
     fn step_task(
         &mut self,
@@ -292,35 +339,41 @@ impl SupervisedContainer {
         swarm.enter_home(site.node);
         // The networks and files of a task are known only while the managers know it.
         swarm.task_of(id)?;
+
         if self.processes.is_none() && site.runs(swarm) {
             self.processes = Some(ContainerProcesses::new(swarm, site, ambience));
         }
-        let (first, others) = self.processes.as_mut()?.run(swarm, site, ambience);
-        self.is_ending = first.is_awaited;
+        let ProcessWakes { main, others } = self.processes.as_mut()?.run(swarm, site, ambience);
+        self.is_ending = main.is_awaited;
+
         let ends_at = site.get(swarm)?.container.end.map(|(at, _)| at);
         site.runs(swarm)
-            .then(|| first.or(others).or(Wake::at(ends_at, false)))
+            .then(|| main.or(others).or(Wake::background(ends_at)))
     }
 
-    /// Brings a standalone container up to date.
-    fn step(
+    /// Brings a standalone container up to date. None if it is stopped or removed.
+    fn step_standalone(
         &mut self,
         swarm: &mut Swarm,
         site: ContainerSite,
         is_restarting: bool,
         ambience: &mut Ambience,
     ) -> Option<Wake> {
-        let (now, ContainerSite { id, node }) = (swarm.kernel.now, site);
+        let now = swarm.kernel.now;
+        let ContainerSite { id, node } = site;
         swarm.enter_home(node);
         let engine = engine_state(swarm, node, is_restarting);
-        self.follow_engine(swarm, site, engine);
+        follow_node(swarm, site);
+        self.follow_engine(swarm, id, engine);
+
+        // Each round handles one run of the container, which may exit and restart at once.
         loop {
-            let it = swarm.standalones().get(id)?;
-            let policy = &it.settings.host.restart_policy;
+            let standalone = swarm.standalones().get(id)?;
+            let policy = &standalone.settings.host.restart_policy;
             // A crash loop without a limit must not keep a run going.
-            let is_finite = it.restart_count == 0 || policy.maximum_retry_count > 0;
+            let is_finite = standalone.restart_count == 0 || policy.maximum_retry_count > 0;
             self.is_ending = is_finite;
-            match it.phase {
+            match standalone.phase {
                 Phase::Idle => return None,
                 Phase::Backoff(at) if at > now => return Some(Wake::at(Some(at), is_finite)),
                 Phase::Backoff(_) => {
@@ -329,102 +382,149 @@ impl SupervisedContainer {
                 }
                 Phase::Started | Phase::Replacing => {}
             }
-            if let Some(at) = it.container.started_at.filter(|at| *at > now) {
+            if let Some(at) = standalone.container.started_at.filter(|at| *at > now) {
                 return Some(Wake::at(Some(at), is_finite));
             }
+
+            // A container that starts or exits changes what the others can reach.
             swarm.kernel.container_news.has_network_changed |= self.processes.is_none();
-            let processes = self
+            let wakes = self
                 .processes
-                .get_or_insert_with(|| ContainerProcesses::new(swarm, site, ambience));
-            let (first, others) = processes.run(swarm, site, ambience);
-            let it = swarm.standalones().get(id)?;
-            let Some(code) = it.container.exit_code_at(now) else {
-                let first = first.or(Wake::at(it.container.end.map(|(at, _)| at), true));
-                if it.is_endless == first.is_awaited {
-                    swarm.with_standalone(id, |_, it| it.is_endless = !first.is_awaited);
-                }
-                self.is_ending &= first.is_awaited;
-                let wake = first.or(others);
-                return Some(Wake {
-                    is_awaited: wake.is_awaited && is_finite,
-                    ..wake
-                });
+                .get_or_insert_with(|| ContainerProcesses::new(swarm, site, ambience))
+                .run(swarm, site, ambience);
+            let Some(code) = swarm.standalones().get(id)?.container.exit_code_at(now) else {
+                let mut wake = self.keep_running(swarm, id, wakes)?;
+                wake.is_awaited &= is_finite;
+                return Some(wake);
             };
             swarm.kernel.container_news.has_network_changed = true;
-            self.exited(swarm, id, code);
+            self.handle_exit(swarm, id, code);
         }
     }
 
-    /// Handles the exit of a container's process.
-    fn exited(&mut self, swarm: &mut Swarm, id: TaskId, code: i32) -> Option<()> {
+    /// Notes whether a running standalone container is expected to end. Returns what it waits for.
+    fn keep_running(&mut self, swarm: &mut Swarm, id: TaskId, wakes: ProcessWakes) -> Option<Wake> {
+        let standalone = swarm.standalones().get(id)?;
+        let ends_at = standalone.container.end.map(|(at, _)| at);
+        let main = wakes.main.or(Wake::awaited(ends_at));
+
+        let is_endless = !main.is_awaited;
+        if standalone.is_endless != is_endless {
+            swarm.with_standalone(id, |_, it| it.is_endless = is_endless);
+        }
+        self.is_ending &= main.is_awaited;
+        Some(main.or(wakes.others))
+    }
+
+    /// Cleans up after the process of a standalone container, which is then restarted, removed or
+    /// left stopped.
+    fn handle_exit(&mut self, swarm: &mut Swarm, id: TaskId, code: i32) {
         self.processes = None;
-        let has_engine = self.engine == EngineState::Runs;
-        let (phase, is_removed) = swarm.with_standalone(id, |context, it| {
-            release(context, it);
-            it.exits = (it.exits.0 + 1, code);
-            (it.input, it.is_input_closed) = (Vec::new(), false);
-            let phase = std::mem::replace(&mut it.phase, Phase::Idle);
-            if has_engine && it.should_restart() {
-                it.back_off(context.now);
+        let Some(standalone) = swarm.standalones().get(id) else {
+            return;
+        };
+        let is_restarted_by_command = standalone.phase == Phase::Replacing;
+        let auto_remove = standalone.settings.host.auto_remove;
+        let engine_runs = self.engine == EngineState::Runs;
+
+        swarm.with_standalone(id, |context, standalone| {
+            release(context, standalone);
+            record_exit(standalone, code);
+            standalone.input = Vec::new();
+            standalone.is_input_closed = false;
+            standalone.phase = Phase::Idle;
+            if engine_runs && standalone.should_restart() {
+                standalone.back_off(context.now);
             }
-            (phase, it.settings.host.auto_remove)
-        })?;
-        if phase == Phase::Replacing && has_engine {
-            let at = launch(swarm, id, None).ok()?;
-            swarm.with_standalone(id, |_, it| it.note(at, ContainerEvent::Restarted));
-        } else if is_removed {
-            destroy(swarm, id, true);
+        });
+
+        if is_restarted_by_command && engine_runs {
+            if let Ok(runs_at) = launch(swarm, id, None) {
+                swarm.with_standalone(id, |_, it| it.note(runs_at, ContainerEvent::Restarted));
+            }
+        } else if auto_remove {
+            destroy(swarm, id, AnonymousVolumes::Remove);
         }
-        Some(())
     }
 
-    /// Reacts to what has happened to the machine and its engine since the last step.
-    fn follow_engine(
-        &mut self,
-        swarm: &mut Swarm,
-        site: ContainerSite,
-        engine: EngineState,
-    ) -> Option<()> {
-        let ContainerSite { id, node } = site;
-        let (it, agent) = (swarm.standalones().get(id)?, swarm.agent(node));
-        // An agent removes the container of a deleted task, running or not.
-        if it.was_task() && agent.and_then(|agent| agent.container(id)).is_none() {
-            destroy(swarm, id, true);
-        } else if it.task.node_id != Some(node) {
-            swarm.with_standalone(id, |context, it| {
-                for attachment in it.task.networks.clone() {
-                    super::endpoints::leave(context, it, Some(attachment.network.name()));
-                }
-                Arc::make_mut(&mut it.task).node_id = Some(node);
-            });
-        }
+    /// Reacts if the engine of a standalone container has stopped or started since the last step.
+    fn follow_engine(&mut self, swarm: &mut Swarm, id: TaskId, engine: EngineState) {
         if engine == self.engine {
-            return None;
+            return;
         }
-        let code = swarm.with_standalone(id, |context, it| {
-            match (it.phase, engine) {
-                (Phase::Idle | Phase::Backoff(_), _) => it.phase = Phase::Idle,
-                (_, EngineState::Killed) => {}
-                (_, EngineState::Stopped) => {
-                    let (signal, grace_ns) = stop_settings(&it.view(), "", None).ok()?;
-                    it.stop(context, &signal.to_string(), grace_ns);
-                }
-                // A new engine ends the processes that have survived the old one.
-                (_, EngineState::Off | EngineState::Runs) => it.end_by(context.now, UNSEEN),
-            }
-            it.container
-                .exit_code_at(context.now)
-                .filter(|_| it.phase != Phase::Idle)
-        })?;
-        if let Some(code) = code.filter(|_| engine == EngineState::Runs) {
-            self.exited(swarm, id, code);
+        let Some(exit_code) = swarm.with_standalone(id, |context, standalone| {
+            end_with_engine(context, standalone, engine)
+        }) else {
+            return;
+        };
+
+        // The exit still counts as one under the old engine, so it causes no back-off.
+        let has_started = engine == EngineState::Runs;
+        if has_started && let Some(code) = exit_code {
+            self.handle_exit(swarm, id, code);
         }
         self.engine = engine;
-        let it = swarm.standalones().get(id)?;
-        let is_wanted = it.should_restart() || it.settings.host.restart_policy.name == "always";
-        if engine == EngineState::Runs && it.container.started_at.is_some() && is_wanted {
-            launch(swarm, id, None).ok()?;
+
+        if has_started
+            && let Some(standalone) = swarm.standalones().get(id)
+            && starts_with_engine(standalone)
+        {
+            // The container keeps the error of a start that fails.
+            let _ = launch(swarm, id, None);
         }
-        Some(())
     }
+}
+
+/// Reacts if the former task of a standalone container is deleted, or its machine has become
+/// another node.
+fn follow_node(swarm: &mut Swarm, site: ContainerSite) {
+    let ContainerSite { id, node } = site;
+    let Some(standalone) = swarm.standalones().get(id) else {
+        return;
+    };
+
+    // An agent removes the container of a deleted task, running or not.
+    let agent = swarm.agent(node);
+    if standalone.was_task() && agent.and_then(|agent| agent.container(id)).is_none() {
+        destroy(swarm, id, AnonymousVolumes::Remove);
+    } else if standalone.task.node_id != Some(node) {
+        swarm.with_standalone(id, |context, standalone| {
+            for attachment in standalone.task.networks.clone() {
+                super::endpoints::leave(context, standalone, Some(attachment.network.name()));
+            }
+            Arc::make_mut(&mut standalone.task).node_id = Some(node);
+        });
+    }
+}
+
+/// Ends the process of a container as the new state of its engine demands. Returns the exit code,
+/// if the process has ended and that is not handled yet.
+fn end_with_engine(
+    context: &Context,
+    standalone: &mut Standalone,
+    engine: EngineState,
+) -> Option<i32> {
+    if matches!(standalone.phase, Phase::Idle | Phase::Backoff(_)) {
+        standalone.phase = Phase::Idle;
+        return None;
+    }
+
+    match engine {
+        EngineState::Killed => {}
+        EngineState::Stopped => {
+            let (signal, grace_ns) = stop_settings(&standalone.view(), "", None).ok()?;
+            standalone.stop(context, &signal.to_string(), grace_ns);
+        }
+        // A new engine ends the processes that have survived the old one.
+        EngineState::Off | EngineState::Runs => standalone.end_by(context.now, UNSEEN),
+    }
+    standalone.container.exit_code_at(context.now)
+}
+
+/// Whether an engine that starts also starts this container. With the policy `always` it does so
+/// even if a command has stopped the container.
+fn starts_with_engine(standalone: &Standalone) -> bool {
+    let policy = &standalone.settings.host.restart_policy;
+    standalone.container.started_at.is_some()
+        && (standalone.should_restart() || policy.name == "always")
 }

@@ -11,10 +11,15 @@ use crate::docker::cli::CommandOutput;
 use crate::docker::cli::container::ContainerStats;
 use crate::docker::cli::print::{self, StatsRow, TextTable};
 use crate::docker::container_fs::layers::changes;
+use crate::docker::daemon::engine::NANO_PER_CPU;
 use crate::manager::control::Refusal;
 use crate::node::agent::{ContainerArgv, ContainerOf};
 use crate::state::api;
 use crate::swarm::Swarm;
+
+/// The spaces between two columns of `docker top`.
+const TOP_COLUMN_GAP: usize = 3;
+const TOP_COLUMN_WIDTH_MIN: usize = 20;
 
 /// The processes of a container, as `ps -ef` lists them.
 pub(in crate::docker) fn processes(
@@ -23,30 +28,34 @@ pub(in crate::docker) fn processes(
     name: &str,
     options: &str,
 ) -> Result<api::Top, Refusal> {
-    let of = lifecycle::find_running(swarm, at, name)?;
+    let view = lifecycle::find_running(swarm, at, name)?;
     if !matches!(options, "" | "-ef") {
         return Err(Refusal::not_simulated(
             "options of ps other than -ef are not simulated",
         ));
     }
-    let pid = of.pid_at(swarm.kernel.now);
-    let runtime = &of.spec.container.runtime;
+
+    let pid = view.pid_at(swarm.kernel.now);
+    let runtime = &view.spec.container.runtime;
     let user = runtime
         .user
         .split(':')
         .next()
         .filter(|user| !user.is_empty());
+    let parent_pid = pid - 1;
+    let started_at = view.container.started_at.unwrap_or_default().to_rfc3339();
+    let hour_and_minute = &started_at[11..16];
+    let command = ContainerArgv::of(&swarm.kernel.settings, view.spec).words();
+
     let process = [
         user.unwrap_or("root"),
         &pid.to_string(),
-        &(pid - 1).to_string(),
+        &parent_pid.to_string(),
         "0",
-        &of.container.started_at.unwrap_or_default().to_rfc3339()[11..16],
+        hour_and_minute,
         if runtime.tty { "pts/0" } else { "?" },
         "00:00:00",
-        &ContainerArgv::of(&swarm.kernel.settings, of.spec)
-            .words()
-            .join(" "),
+        &command.join(" "),
     ]
     .map(str::to_owned);
     Ok(api::Top {
@@ -67,28 +76,36 @@ pub(super) fn top(
     for process in top.processes {
         table.line(process);
     }
-    Ok(CommandOutput::printed(table.aligned(3, 20)))
+    let text = table.aligned(TOP_COLUMN_GAP, TOP_COLUMN_WIDTH_MIN);
+    Ok(CommandOutput::printed(text))
 }
 
 /// The resource usage of a container.
-pub(in crate::docker) fn stats_of(swarm: &Swarm, at: NodeId, of: &ContainerOf<'_>) -> api::Stats {
+pub(in crate::docker) fn stats_of(swarm: &Swarm, at: NodeId, view: &ContainerOf<'_>) -> api::Stats {
     let machine = swarm
         .kernel
         .machine(at)
         .resources
         .clone()
         .unwrap_or_default();
-    let runs = of.container.runs_at(swarm.kernel.now);
-    let amount = |value: i64| u64::try_from(value).ok().filter(|_| runs).unwrap_or(0);
-    let resources = &of.spec.resources;
+    let runs = view.container.runs_at(swarm.kernel.now);
+    let while_running = |value: i64| {
+        if runs {
+            u64::try_from(value).unwrap_or(0)
+        } else {
+            0
+        }
+    };
+    let resources = &view.spec.resources;
+
     api::Stats {
-        id: id_of(swarm, of),
-        name: name_of(swarm, at, of),
+        id: id_of(swarm, view),
+        name: name_of(swarm, at, view),
         read: swarm.kernel.now,
-        cpus: amount(machine.cpu_nano / 1_000_000_000),
+        cpus: while_running(machine.cpu_nano / NANO_PER_CPU),
         pids: runs.into(),
-        memory_bytes: amount(resources.reservations.memory_bytes),
-        limit_bytes: amount(match resources.limits.memory_bytes {
+        memory_bytes: while_running(resources.reservations.memory_bytes),
+        limit_bytes: while_running(match resources.limits.memory_bytes {
             0 => machine.memory_bytes,
             limit => limit.min(machine.memory_bytes),
         }),
@@ -108,8 +125,9 @@ pub(super) fn stats(
             .map(|name| find(swarm, at, name))
             .collect::<Result<_, _>>()?,
     };
-    let row = |of| StatsRow {
-        stats: stats_of(swarm, at, of),
+
+    let row = |view| StatsRow {
+        stats: stats_of(swarm, at, view),
         no_trunc: command.no_trunc,
     };
     let rows: Vec<StatsRow> = shown.iter().map(row).collect();
@@ -125,22 +143,23 @@ pub(super) fn port(
     port: Option<&str>,
 ) -> Result<CommandOutput, Refusal> {
     let mut text = String::new();
-    for it in ports::shown(swarm, &find(swarm, at, name)?) {
-        let Some(address) = it.host_address() else {
+    for binding in ports::shown(swarm, &find(swarm, at, name)?) {
+        let Some(address) = binding.host_address() else {
             continue;
         };
         let _ = match port.map(api::parse_port_key) {
             None => writeln!(
                 text,
                 "{} -> {address}",
-                api::port_key(it.private_port, it.protocol)
+                api::port_key(binding.private_port, binding.protocol)
             ),
-            Some(wanted) if wanted == Some((it.private_port, it.protocol)) => {
+            Some(wanted) if wanted == Some((binding.private_port, binding.protocol)) => {
                 writeln!(text, "{address}")
             }
             Some(_) => Ok(()),
         };
     }
+
     Ok(match port {
         Some(port) if text.is_empty() => CommandOutput::refused(format!(
             "Error: No public port '{port}' published for {name}"
@@ -153,12 +172,9 @@ pub(super) fn port(
 pub(super) fn diff(swarm: &Swarm, at: NodeId, name: &str) -> Result<CommandOutput, Refusal> {
     let mut text = String::new();
     for change in changes(swarm, find(swarm, at, name)?.task) {
-        let _ = writeln!(
-            text,
-            "{} {}",
-            ["C", "A", "D"][usize::from(change.kind)],
-            change.path
-        );
+        // The API numbers the kinds: changed, added, deleted.
+        let letter = ["C", "A", "D"][usize::from(change.kind)];
+        let _ = writeln!(text, "{letter} {}", change.path);
     }
     Ok(CommandOutput::printed(text))
 }

@@ -12,11 +12,12 @@ pub(crate) use pin::{Lookup, pin};
 pub(crate) use registry::{pull, pull_progress, push};
 pub(crate) use remove::{prune, prune_text, remove};
 
-use super::{Execution, Wait, join};
-use crate::base::collections::StableSort as _;
+use super::{Execution, Wait, filter, join};
+use crate::base::collections::{BTreeSet, StableSort as _};
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
 use crate::docker::cli::image::ImageCommand;
+use crate::docker::cli::print::InspectFormat;
 use crate::docker::cli::values::{ListFilter, parse_moment};
 use crate::docker::cli::{CommandOutput, print};
 use crate::manager::control::{Refusal, is_image_reference};
@@ -28,6 +29,9 @@ use crate::state::engine::{LocalImage, WellKnownImage, image_id, split_name};
 use crate::state::registry::{is_listed, local_name};
 use crate::swarm::Swarm;
 
+/// The Engine API's value for a number that the engine has not computed.
+const NOT_COMPUTED: i64 = -1;
+
 /// The hostname of the machine at which a command or request runs.
 pub(in crate::docker) fn host(context: &Context, at: NodeId) -> String {
     context.machine(at).hostname.clone()
@@ -35,8 +39,9 @@ pub(in crate::docker) fn host(context: &Context, at: NodeId) -> String {
 
 /// The containers of a machine that were created from an image.
 pub(super) fn users<'s>(swarm: &'s Swarm, at: NodeId, image: &LocalImage) -> Vec<ContainerOf<'s>> {
-    let all = swarm.containers(at);
-    all.filter(|of| of.container.image.as_ref() == Some(&image.content.digest))
+    swarm
+        .containers(at)
+        .filter(|view| view.container.image.as_ref() == Some(&image.content.digest))
         .collect()
 }
 
@@ -48,61 +53,15 @@ pub(super) fn run(
 ) -> Result<Execution, CommandOutput> {
     let context = &mut swarm.kernel;
     let host = &host(context, at);
+
     let outcome = match command {
-        ImageCommand::Ls { filters, options } => CommandOutput::printed(print::image_ls(
-            &listed(context, host, filters)?,
-            options,
-            context.now,
-        )?),
-        ImageCommand::Inspect { images, format } => {
-            let (mut found, mut errors) = (Vec::new(), CommandOutput::default());
-            for name in images {
-                match inspected(context, at, name) {
-                    Ok(image) => found.push(image),
-                    Err(refusal) => errors.append(&refusal.into()),
-                }
-            }
-            join([
-                CommandOutput::printed(print::inspect(&found, format)?),
-                errors,
-            ])
+        ImageCommand::Ls { filters, options } => {
+            let images = listed(context, host, filters)?;
+            CommandOutput::printed(print::image_ls(&images, options, context.now)?)
         }
-        ImageCommand::Pull { image, quiet } => {
-            let (text, ready_at) = pull(context, host, image, None).map_err(|refusal| {
-                let notice =
-                    (refusal.is_not_found() && !quiet).then(|| registry::default_tag(image));
-                CommandOutput {
-                    stdout: notice.unwrap_or_default(),
-                    ..refusal.into()
-                }
-            })?;
-            let text = if *quiet {
-                String::new()
-            } else {
-                registry::default_tag(image) + &text
-            };
-            let printed = CommandOutput::printed(format!("{text}{}\n", registry::full_name(image)));
-            if ready_at > context.now {
-                return Ok(Execution::Waits(
-                    CommandOutput::default(),
-                    vec![Wait::pause(Some(ready_at), printed)],
-                ));
-            }
-            printed
-        }
-        ImageCommand::Push { image, quiet } => {
-            let progress = push(
-                context,
-                host,
-                image,
-                registry::has_login(context, host, image),
-            )?;
-            CommandOutput::printed(if *quiet {
-                registry::full_name(image) + "\n"
-            } else {
-                registry::default_tag(image) + &registry::text(&progress)
-            })
-        }
+        ImageCommand::Inspect { images, format } => inspect(context, at, images, format)?,
+        ImageCommand::Pull { image, quiet } => return Ok(run_pull(context, host, image, *quiet)),
+        ImageCommand::Push { image, quiet } => run_push(context, host, image, *quiet)?,
         ImageCommand::Build { tags, quiet } => build(context, host, tags, *quiet)?,
         ImageCommand::Tag { source, target } => {
             tag(context, host, source, target)?;
@@ -117,19 +76,7 @@ pub(super) fn run(
             filters,
             all,
             force,
-        } => {
-            let question = if *force {
-                String::new()
-            } else {
-                remove::confirm(context, *all)?
-            };
-            let pruned = prune(swarm, at, *all, filters)?;
-            let size = print::decimal_size(pruned.space_reclaimed, 4);
-            CommandOutput::printed(format!(
-                "{question}{}Total reclaimed space: {size}\n",
-                prune_text(&pruned)
-            ))
-        }
+        } => remove::run_prune(swarm, at, filters, *all, *force)?,
         ImageCommand::Login {
             server,
             has_user,
@@ -144,6 +91,68 @@ pub(super) fn run(
     Ok(outcome.into())
 }
 
+/// `docker image inspect`
+fn inspect(
+    context: &Context,
+    at: NodeId,
+    names: &[String],
+    format: &InspectFormat,
+) -> Result<CommandOutput, CommandOutput> {
+    let mut images = Vec::new();
+    let mut errors = CommandOutput::default();
+    for name in names {
+        match inspected(context, at, name) {
+            Ok(image) => images.push(image),
+            Err(refusal) => errors.append(&refusal.into()),
+        }
+    }
+    let printed = CommandOutput::printed(print::inspect(&images, format)?);
+    Ok(join([printed, errors]))
+}
+
+/// `docker pull`, which blocks the terminal until the image is complete.
+fn run_pull(context: &mut Context, host: &str, image: &str, quiet: bool) -> Execution {
+    let (progress, ready_at) = match pull(context, host, image, None) {
+        Ok(pulled) => pulled,
+        Err(refusal) => {
+            let shows_notice = refusal.is_not_found() && !quiet;
+            let mut output = CommandOutput::from(refusal);
+            if shows_notice {
+                output.stdout = registry::default_tag_notice(image);
+            }
+            return output.into();
+        }
+    };
+
+    let text = if quiet {
+        String::new()
+    } else {
+        registry::default_tag_notice(image) + &progress
+    };
+    let printed = CommandOutput::printed(format!("{text}{}\n", registry::full_name(image)));
+    if ready_at <= context.now {
+        return printed.into();
+    }
+    let wait = Wait::pause(Some(ready_at), printed);
+    Execution::Waits(CommandOutput::default(), vec![wait])
+}
+
+/// `docker push`
+fn run_push(
+    context: &mut Context,
+    host: &str,
+    image: &str,
+    quiet: bool,
+) -> Result<CommandOutput, Refusal> {
+    let has_login = registry::has_login(context, host, image);
+    let progress = push(context, host, image, has_login)?;
+    Ok(CommandOutput::printed(if quiet {
+        registry::full_name(image) + "\n"
+    } else {
+        registry::default_tag_notice(image) + &registry::progress_text(&progress)
+    }))
+}
+
 /// Validates a reference and returns its name in an image store.
 pub(in crate::docker) fn parse_name(reference: &str) -> Result<String, Refusal> {
     if is_image_reference(reference) {
@@ -151,7 +160,7 @@ pub(in crate::docker) fn parse_name(reference: &str) -> Result<String, Refusal> 
     }
     Err(Refusal::by_client(
         if is_image_reference(&reference.to_ascii_lowercase()) {
-            let (_, path) = registry::locate(reference);
+            let path = registry::locate(reference).path;
             format!("invalid reference format: repository name ({path}) must be lowercase")
         } else {
             "invalid reference format".to_owned()
@@ -164,7 +173,7 @@ pub(super) fn find(context: &Context, host: &str, text: &str) -> Result<LocalIma
     find_at(context, host, text, context.now)
 }
 
-/// The same among the images whose pull is complete at a time.
+/// Like [`find`], among the images whose pull is complete at a time.
 pub(super) fn find_at(
     context: &Context,
     host: &str,
@@ -173,16 +182,20 @@ pub(super) fn find_at(
 ) -> Result<LocalImage, Refusal> {
     let name = parse_name(text).map_err(|it| Refusal::invalid(it.message))?;
     let store = context.images.of(host, at);
+
     let by_id = || {
         let prefix = format!("sha256:{}", text.trim_start_matches("sha256:"));
-        let mut found = store
+        let mut matches = store
             .images
             .iter()
-            .filter(|it| it.id().starts_with(&prefix));
-        found.next().filter(|_| found.next().is_none())
+            .filter(|image| image.id().starts_with(&prefix));
+        match (matches.next(), matches.next()) {
+            (Some(image), None) => Some(image),
+            _ => None,
+        }
     };
-    let found = store.named(&name).or_else(by_id).cloned();
-    found.ok_or_else(|| Refusal::not_found(format!("No such image: {name}")))
+    let image = store.named(&name).or_else(by_id).cloned();
+    image.ok_or_else(|| Refusal::not_found(format!("No such image: {name}")))
 }
 
 /// The images that match the filters, newest first.
@@ -193,35 +206,41 @@ pub(in crate::docker) fn listed(
 ) -> Result<Vec<api::ImageSummary>, Refusal> {
     let keys = ["dangling", "label", "before", "since", "until", "reference"];
     let mut images = filtered(context, host, filters, &keys)?;
+
     if let Some(wanted) = dangling(filters)? {
         images.retain(|it| it.tags().next().is_none() == wanted);
     }
-    let patterns = || filters.iter().filter(|it| it.key == "reference");
-    if patterns().next().is_some() {
-        // As in Go's `path.Match`, no wildcard matches a slash.
-        let depth = |text: &str| text.matches('/').count();
-        let is_meant = |name: &str| {
-            patterns().any(|it| depth(&it.value) == depth(name) && matches_pattern(&it.value, name))
-        };
-        images.retain_mut(|image| {
-            image
-                .names
-                .retain(|name| is_meant(name) || is_meant(split_name(name).0));
-            !image.names.is_empty()
-        });
+    if filter::has_key(filters, "reference") {
+        for image in &mut images {
+            image.names.retain(|name| matches_reference(filters, name));
+        }
+        images.retain(|image| !image.names.is_empty());
     }
+
     images.order_by(|a, b| b.content.created_at.cmp(&a.content.created_at));
     let summary = |image: &LocalImage| api::ImageSummary {
-        containers: -1,
+        containers: NOT_COMPUTED,
         created: image.content.created_at,
         id: image.id(),
         repo_digests: image.digests().cloned().collect(),
         repo_tags: image.tags().cloned().collect(),
-        shared_size: -1,
+        shared_size: NOT_COMPUTED,
         size: image.size_bytes,
         ..api::ImageSummary::default()
     };
     Ok(images.iter().map(summary).collect())
+}
+
+/// Whether a name of an image, or its repository, matches the pattern of a filter `reference`.
+fn matches_reference(filters: &[ListFilter], name: &str) -> bool {
+    let (repository, _) = split_name(name);
+    filter::values(filters, "reference")
+        .any(|pattern| matches_path(pattern, name) || matches_path(pattern, repository))
+}
+
+/// Matches like Go's `path.Match`, in which no wildcard matches a slash.
+fn matches_path(pattern: &str, path: &str) -> bool {
+    pattern.matches('/').count() == path.matches('/').count() && matches_pattern(pattern, path)
 }
 
 /// The images that pass the filters on time and labels. `keys` are the valid filters.
@@ -233,30 +252,34 @@ fn filtered(
 ) -> Result<Vec<LocalImage>, Refusal> {
     let mut images = context.images.of(host, context.now).images.clone();
     for ListFilter { key, value } in filters {
-        let limit = match key.as_str() {
-            key if !keys.contains(&key) => {
-                return Err(Refusal::invalid(format!("invalid filter '{key}'")));
+        if !keys.contains(&key.as_str()) {
+            return Err(Refusal::invalid(format!("invalid filter '{key}'")));
+        }
+
+        match key.as_str() {
+            "before" => {
+                let limit = find(context, host, value)?.content.created_at;
+                images.retain(|image| image.content.created_at < limit);
             }
-            "before" | "since" => find(context, host, value)?.content.created_at,
-            "until" => parse_moment(value, context.now).map_err(Refusal::invalid)?,
+            "since" => {
+                let limit = find(context, host, value)?.content.created_at;
+                images.retain(|image| image.content.created_at > limit);
+            }
+            "until" => {
+                let limit = parse_moment(value, context.now).map_err(Refusal::invalid)?;
+                images.retain(|image| image.content.created_at < limit);
+            }
             // Simulated images have no labels.
-            "label" => {
-                images.clear();
-                continue;
-            }
-            _ => continue,
-        };
-        images.retain(|it| {
-            it.content.created_at != limit && (it.content.created_at > limit) == (key == "since")
-        });
+            "label" => images.clear(),
+            _ => {}
+        }
     }
     Ok(images)
 }
 
 /// The value of the filter `dangling`.
 fn dangling(filters: &[ListFilter]) -> Result<Option<bool>, Refusal> {
-    let filter = filters.iter().find(|it| it.key == "dangling");
-    match filter.map(|it| it.value.as_str()) {
+    match filter::values(filters, "dangling").next() {
         None => Ok(None),
         Some("true" | "1") => Ok(Some(true)),
         Some("false" | "0") => Ok(Some(false)),
@@ -276,8 +299,9 @@ pub(in crate::docker) fn inspected(
     let image = find(context, &machine.hostname, name)?;
     // An engine pulls the variant of an image that fits its machine.
     let (os, architecture) = machine.go_platform();
-    let line = ContainerArgv::of_image(&context.settings, &image.content.origin);
+    let argv = ContainerArgv::of_image(&context.settings, &image.content.origin);
     let or_null = |words: Vec<String>| (!words.is_empty()).then_some(words);
+
     Ok(api::ImageInspect {
         id: image.id(),
         repo_tags: image.tags().cloned().collect(),
@@ -291,8 +315,8 @@ pub(in crate::docker) fn inspected(
             layers: vec![layer_id(&image.content.digest)],
         },
         config: api::ImageConfig {
-            cmd: or_null(line.command),
-            entrypoint: or_null(line.entrypoint),
+            cmd: or_null(argv.command),
+            entrypoint: or_null(argv.entrypoint),
             ..api::ImageConfig::default()
         },
         constant: api::constant_fields("Image"),
@@ -327,6 +351,7 @@ pub(in crate::docker) fn tag(
             "refusing to create a tag with a digest reference",
         ));
     }
+
     let mut image = find(context, host, source)?;
     give_name(context, &mut image, name);
     context.images.of_mut(host, context.now).add(image);
@@ -349,23 +374,18 @@ fn build(
     tags: &[String],
     quiet: bool,
 ) -> Result<CommandOutput, Refusal> {
-    let name_of = |tag: &String| {
-        let why = match parse_name(tag) {
-            Ok(name) if !name.contains('@') => return Ok(name),
-            Ok(_) => "a build cannot be tagged with a digest".to_owned(),
-            Err(refusal) => refusal.message,
-        };
-        Err(Refusal::by_client(format!(
-            "invalid argument {tag:?} for \"-t, --tag\" flag: {why}"
-        )))
-    };
-    let names: Vec<String> = tags.iter().map(name_of).collect::<Result<_, _>>()?;
+    let names: Vec<String> = tags
+        .iter()
+        .map(|tag| parse_build_tag(tag))
+        .collect::<Result<_, _>>()?;
+
     let origin = names.first().map_or("<none>", String::as_str);
     let mut image = LocalImage {
         content: context.images.build(origin, context.now),
-        names: <_>::default(),
+        names: BTreeSet::new(),
         size_bytes: 0,
     };
+
     let id = image.id();
     let mut text = format!("Successfully built {}\n", short(&id));
     for name in names {
@@ -373,10 +393,23 @@ fn build(
         give_name(context, &mut image, name);
     }
     context.images.of_mut(host, context.now).add(image);
+
     Ok(CommandOutput {
         stderr: format!(
             "(the Dockerfile is not run; only {host} has this image until it is pushed)\n"
         ),
         ..CommandOutput::printed(if quiet { id + "\n" } else { text })
     })
+}
+
+/// Validates a `--tag` of `docker build` and returns its name in an image store.
+fn parse_build_tag(tag: &str) -> Result<String, Refusal> {
+    let why = match parse_name(tag) {
+        Ok(name) if !name.contains('@') => return Ok(name),
+        Ok(_) => "a build cannot be tagged with a digest".to_owned(),
+        Err(refusal) => refusal.message,
+    };
+    Err(Refusal::by_client(format!(
+        "invalid argument {tag:?} for \"-t, --tag\" flag: {why}"
+    )))
 }

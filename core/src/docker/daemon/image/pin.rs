@@ -32,7 +32,8 @@ impl Lookup {
         resolves: bool,
         with_registry_auth: bool,
     ) -> Self {
-        let (host, image) = (context.client.hostname(), &spec.task.container.image);
+        let host = context.client.hostname();
+        let image = &spec.task.container.image;
         Self {
             resolves,
             login: with_registry_auth.then(|| has_login(context, host, image)),
@@ -46,8 +47,10 @@ pub(in crate::docker) fn known_platforms<'c>(
     context: &'c Context,
     reference: &str,
 ) -> Option<&'c [Platform]> {
-    let (known, name) = (&context.observed.platforms, local_name(reference));
-    let platforms = known.get(&name).or_else(|| known.get(split_name(&name).0));
+    let observed = &context.observed.platforms;
+    let name = local_name(reference);
+    let (repository, _) = split_name(&name);
+    let platforms = observed.get(&name).or_else(|| observed.get(repository));
     platforms.map(Vec::as_slice)
 }
 
@@ -58,25 +61,31 @@ pub(crate) fn pin(context: &Context, spec: &mut ServiceSpec, lookup: Lookup) -> 
     let reference = container.reference();
     container.set_reference(&reference);
     container.pull.has_login = lookup.login.unwrap_or(container.pull.has_login);
+
     let mut warning = String::new();
     if lookup.resolves && crate::manager::control::is_image_reference(&reference) {
-        let (observed, name) = (&context.observed, local_name(&reference));
+        // An image that the imported cluster could not resolve stays so until it is pushed.
+        let name = local_name(&reference);
         let is_unresolved =
-            observed.unresolved.contains(&name) && context.images.pushed(&name).is_none();
+            context.observed.unresolved.contains(&name) && context.images.pushed(&name).is_none();
         match resolve(context, &reference, lookup.login == Some(true)) {
             Ok(content) if !is_unresolved => {
                 if !reference.contains('@') {
                     container.pull.digest = Some(content.digest);
                 }
-                if let Some(known) = known_platforms(context, &container.reference()) {
-                    task.placement.platforms = known.to_vec();
+                if let Some(platforms) = known_platforms(context, &container.reference()) {
+                    task.placement.platforms = platforms.to_vec();
                 }
             }
             _ => warning = print::unresolved_image(&reference),
         }
     }
+
     let name = local_name(&container.reference());
-    let pushed = context.images.pushed(&name).filter(|_| name.contains('@'));
-    container.pull.origin = pushed.and_then(|it| origin_of(context, &container.image, it));
+    let is_pinned = name.contains('@');
+    container.pull.origin = match context.images.pushed(&name) {
+        Some(content) if is_pinned => origin_of(context, &container.image, content),
+        _ => None,
+    };
     warning
 }

@@ -11,7 +11,7 @@ use crate::manager::control::Refusal;
 use crate::node::agent::{self, PullError};
 use crate::state::api::Progress;
 use crate::state::context::Context;
-use crate::state::engine::split_name;
+use crate::state::engine::{ImageStore, split_name};
 use crate::state::registry;
 use crate::state::registry::{familiar, local_name};
 
@@ -19,36 +19,47 @@ const HUB: &str = "docker.io";
 const DENIED: &str = "denied: requested access to the resource is denied";
 
 /// The registry of an image and the path of its repository there.
-pub(super) fn locate(reference: &str) -> (String, String) {
+pub(super) struct RepositoryLocation {
+    registry: String,
+    pub(super) path: String,
+}
+
+pub(super) fn locate(reference: &str) -> RepositoryLocation {
     let name = familiar(reference);
     let (repository, _) = split_name(&name);
-    match repository.split_once('/') {
+    let (registry, path) = match repository.split_once('/') {
         Some((host, path)) if host == "localhost" || host.contains(['.', ':']) => {
-            (host.to_owned(), path.to_owned())
+            (host, path.to_owned())
         }
-        Some(_) => (HUB.to_owned(), repository.to_owned()),
-        None => (HUB.to_owned(), format!("library/{repository}")),
+        Some(_) => (HUB, repository.to_owned()),
+        None => (HUB, format!("library/{repository}")),
+    };
+    RepositoryLocation {
+        registry: registry.to_owned(),
+        path,
     }
 }
 
 /// A reference with its registry and its tag or digest.
 pub(super) fn full_name(reference: &str) -> String {
-    let ((registry, path), name) = (locate(reference), local_name(reference));
-    format!("{registry}/{path}{}", &name[split_name(&name).0.len()..])
+    let RepositoryLocation { registry, path } = locate(reference);
+    let name = local_name(reference);
+    let (repository, _) = split_name(&name);
+    let tag_or_digest = &name[repository.len()..];
+    format!("{registry}/{path}{tag_or_digest}")
 }
 
 /// The client's notice about a reference without a tag.
-pub(super) fn default_tag(reference: &str) -> String {
+pub(super) fn default_tag_notice(reference: &str) -> String {
     let has_tag = reference
         .rsplit('/')
         .next()
         .is_some_and(|last| last.contains(':'));
     if has_tag {
-        ""
+        String::new()
     } else {
-        "Using default tag: latest\n"
+        "Using default tag: latest\n".to_owned()
     }
-    .to_owned()
 }
 
 /// Whether the client of a machine is logged in to the registry of an image.
@@ -57,7 +68,7 @@ pub(super) fn has_login(context: &Context, host: &str, reference: &str) -> bool 
         .images
         .of(host, context.now)
         .logins
-        .contains(&locate(reference).0)
+        .contains(&locate(reference).registry)
 }
 
 fn line(id: &str, status: impl Into<String>) -> Progress {
@@ -68,21 +79,19 @@ fn line(id: &str, status: impl Into<String>) -> Progress {
 }
 
 /// Progress as the client leaves it on a terminal.
-pub(super) fn text(progress: &[Progress]) -> String {
+pub(super) fn progress_text(progress: &[Progress]) -> String {
     let line = |Progress { status, id }: &Progress| {
-        [
-            id.as_str(),
-            if id.is_empty() { "" } else { ": " },
-            status,
-            "\n",
-        ]
-        .concat()
+        if id.is_empty() {
+            format!("{status}\n")
+        } else {
+            format!("{id}: {status}\n")
+        }
     };
     progress.iter().map(line).collect()
 }
 
 /// Pulls an image, by default with the login of the machine's client. Returns what the client
-/// prints, and when the image is complete.
+/// prints, and the time at which the image is complete.
 pub(crate) fn pull(
     context: &mut Context,
     host: &str,
@@ -91,10 +100,10 @@ pub(crate) fn pull(
 ) -> Result<(String, SimTime), Refusal> {
     let login = login.unwrap_or_else(|| has_login(context, host, reference));
     let (progress, ready_at) = pull_progress(context, host, reference, login)?;
-    Ok((text(&progress), ready_at))
+    Ok((progress_text(&progress), ready_at))
 }
 
-/// Pulls an image. Returns what the engine reports, and when the image is complete.
+/// Pulls an image. Returns what the engine reports, and the time at which the image is complete.
 pub(crate) fn pull_progress(
     context: &mut Context,
     host: &str,
@@ -103,7 +112,7 @@ pub(crate) fn pull_progress(
 ) -> Result<(Vec<Progress>, SimTime), Refusal> {
     let name = parse_name(reference)?;
     let (repository, tag) = split_name(&name);
-    let before = context.images.of(host, context.now);
+    let store_before = context.images.of(host, context.now);
     let (content, ready_at) = agent::pull(context, host, reference, login).map_err(|error| {
         Refusal::not_found(match error {
             PullError::Denied => format!(
@@ -115,12 +124,14 @@ pub(crate) fn pull_progress(
             }
         })
     })?;
-    let mut progress = vec![line(tag, format!("Pulling from {}", locate(reference).1))];
-    let known = before.with_digest(&content.digest);
-    if known.is_none() {
+
+    let path = locate(reference).path;
+    let mut progress = vec![line(tag, format!("Pulling from {path}"))];
+    let cached = store_before.with_digest(&content.digest);
+    if cached.is_none() {
         progress.push(line(short(&layer_id(&content.digest)), "Pull complete"));
     }
-    let status = if known.is_some_and(|it| it.names.contains(&name)) {
+    let status = if cached.is_some_and(|it| it.names.contains(&name)) {
         "Image is up to date"
     } else {
         "Downloaded newer image"
@@ -130,7 +141,7 @@ pub(crate) fn pull_progress(
     Ok((progress, ready_at))
 }
 
-/// Pushes an image of a machine. That takes no time.
+/// Pushes an image of a machine, which takes no time.
 pub(crate) fn push(
     context: &mut Context,
     host: &str,
@@ -142,46 +153,64 @@ pub(crate) fn push(
     if name.contains('@') {
         return Err(Refusal::by_client("cannot push a digest reference"));
     }
+
     let store = context.images.of(host, context.now);
     let Some(mut image) = store.named(&name).cloned() else {
-        let mut tags = store.images.iter().flat_map(|it| &it.names);
-        return Err(Refusal::by_client(
-            if tags.any(|it| split_name(it).0 == repository) {
-                format!("tag does not exist: {name}")
-            } else {
-                format!("An image does not exist locally with the tag: {repository}")
-            },
-        ));
+        return Err(missing_image_error(&store, &name));
     };
     if !login && registry::declared_image(&context.settings, reference).is_some_and(|it| it.private)
     {
         return Err(Refusal::by_client(DENIED));
     }
-    let ((registry, path), digest) = (locate(reference), &image.content.digest);
+
+    let RepositoryLocation { registry, path } = locate(reference);
+    let digest = &image.content.digest;
     let is_new = image.names.insert(format!("{repository}@{digest}"));
+    let layer_status = if is_new {
+        "Pushed"
+    } else {
+        "Layer already exists"
+    };
     let progress = vec![
         line(
             "",
             format!("The push refers to repository [{registry}/{path}]"),
         ),
-        line(
-            short(&layer_id(digest)),
-            if is_new {
-                "Pushed"
-            } else {
-                "Layer already exists"
-            },
-        ),
+        line(short(&layer_id(digest)), layer_status),
         line("", format!("{tag}: digest: {digest} size: 1000")),
     ];
+
     context.images.push(&name, image.content.clone());
     context.images.of_mut(host, context.now).add(image);
     Ok(progress)
 }
 
+/// The error for pushing a name that a machine does not have.
+fn missing_image_error(store: &ImageStore, name: &str) -> Refusal {
+    let repository = repository_of(name);
+    let has_repository = store
+        .images
+        .iter()
+        .flat_map(|image| &image.names)
+        .any(|other| repository_of(other) == repository);
+    Refusal::by_client(if has_repository {
+        format!("tag does not exist: {name}")
+    } else {
+        format!("An image does not exist locally with the tag: {repository}")
+    })
+}
+
+/// The name of an image without its tag or digest.
+pub(super) fn repository_of(name: &str) -> &str {
+    let (repository, _) = split_name(name);
+    repository
+}
+
 /// The registry that the argument of `login` or `logout` names.
 fn registry_of(server: &str) -> &str {
-    let server = server.split_once("://").map_or(server, |(_, rest)| rest);
+    let server = server
+        .split_once("://")
+        .map_or(server, |(_, address)| address);
     match server.split('/').next().unwrap_or_default() {
         host if host.is_empty() || host.strip_prefix("index.") == Some(HUB) => HUB,
         host => host,
@@ -195,35 +224,42 @@ pub(super) fn check_credentials(
     has_password: bool,
     password_stdin: bool,
 ) -> Result<(), CommandOutput> {
-    let is_piped = password_stdin
-        && context
-            .client
-            .input()
-            .is_some_and(|it| !it.trim().is_empty());
-    Err(if has_password && password_stdin {
-        CommandOutput::refused(
+    if password_stdin && has_password {
+        return Err(CommandOutput::refused(
             "conflicting options: cannot specify both --password and --password-stdin",
-        )
-    } else if password_stdin && !has_user {
-        CommandOutput::refused("the --password-stdin option requires --username to be set")
-    } else if has_user && (has_password || is_piped) {
+        ));
+    }
+    if password_stdin && !has_user {
+        return Err(CommandOutput::refused(
+            "the --password-stdin option requires --username to be set",
+        ));
+    }
+
+    let input = context.client.input();
+    let is_piped = password_stdin && input.is_some_and(|it| !it.trim().is_empty());
+    if has_user && (has_password || is_piped) {
         return Ok(());
-    } else {
-        let hint = "any credentials work here: docker login -u USER -p PASSWORD";
-        CommandOutput::refused("Error: Cannot perform an interactive login from a non TTY device")
-            .with_hint(Some(hint.to_owned()))
-    })
+    }
+
+    let message = "Error: Cannot perform an interactive login from a non TTY device";
+    let hint = "any credentials work here: docker login -u USER -p PASSWORD";
+    Err(CommandOutput::refused(message).with_hint(Some(hint.to_owned())))
 }
 
 /// `docker login`
-pub(super) fn login(context: &mut Context, host: &str, server: &str, warns: bool) -> CommandOutput {
+pub(super) fn login(
+    context: &mut Context,
+    host: &str,
+    server: &str,
+    has_password_flag: bool,
+) -> CommandOutput {
     context
         .images
         .of_mut(host, context.now)
         .logins
         .insert(registry_of(server).to_owned());
     let mut outcome = CommandOutput::printed("Login Succeeded\n");
-    if warns {
+    if has_password_flag {
         outcome.stderr +=
             "WARNING! Using --password via the CLI is insecure. Use --password-stdin.\n";
     }

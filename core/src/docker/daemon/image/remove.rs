@@ -1,21 +1,25 @@
 //! Removes images (moby `daemon/images/{image_delete,image_prune}.go`; docker/cli
 //! `cli/command/image/{remove,prune}.go`).
 
+use super::registry::repository_of;
 use super::{dangling, filtered, find, host, layer_id, short, users};
 use crate::base::ids::NodeId;
-use crate::docker::cli::CommandOutput;
 use crate::docker::cli::values::ListFilter;
+use crate::docker::cli::{CommandOutput, print};
 use crate::manager::control::{GrpcCode, Refusal};
-use crate::node::agent::container_id;
+use crate::node::agent::{ContainerOf, container_id};
 use crate::state::api::{ImageDeleted, ImagesPruned};
 use crate::state::context::Context;
-use crate::state::engine::{LocalImage, split_name};
+use crate::state::engine::LocalImage;
 use crate::state::registry::local_name;
 use crate::swarm::Swarm;
 
+/// The significant digits of the space that a prune has reclaimed.
+const SIZE_DIGITS: usize = 4;
+
 /// Whether an image has at most one tag and one repository.
 fn has_single_reference(image: &LocalImage) -> bool {
-    let mut repositories = image.names.iter().map(|name| split_name(name).0);
+    let mut repositories = image.names.iter().map(|name| repository_of(name));
     let first = repositories.next();
     image.tags().count() <= 1 && repositories.all(|other| Some(other) == first)
 }
@@ -30,58 +34,93 @@ pub(crate) fn remove(
     let context = &swarm.kernel;
     let host = host(context, at);
     let mut image = find(context, &host, text)?;
-    let (id, name) = (image.id(), local_name(text));
+
     let users = users(swarm, at, &image);
-    let running = users.iter().find(|of| of.container.runs_at(context.now));
-    let user = running
-        .or(users.first())
-        .map(|of| container_id(context.settings.seed, of.task));
-    let (is_running, is_single) = (running.is_some(), has_single_reference(&image));
-    let (is_named, short_id) = (image.names.contains(&name), short(&id));
-    let conflict = match user.as_deref().map(short) {
-        Some(user) if is_running && !is_named => Some(format!(
-            "delete {short_id} (cannot be forced) - image is being used by running container {user}"
-        )),
-        _ if force => None,
-        Some(user) if is_named && is_single => Some(format!(
-            "remove repository reference {text:?} (must force) - container {user} is using its \
-             referenced image {short_id}"
-        )),
-        _ if is_named => None,
-        _ if !is_single => Some(format!(
-            "delete {short_id} (must be forced) - image is referenced in multiple repositories"
-        )),
-        Some(user) => Some(format!(
-            "delete {short_id} (must be forced) - image is being used by stopped container {user}"
-        )),
-        None => None,
-    };
-    if let Some(why) = conflict {
+    let running = users
+        .iter()
+        .find(|view| view.container.runs_at(context.now));
+    let is_running = running.is_some();
+    let user = running.or(users.first());
+    if let Some(why) = conflict(context, &image, text, user, force) {
         return Err(Refusal::new(
             GrpcCode::AlreadyExists,
             format!("conflict: unable to {why}"),
         ));
     }
-    // The digests of a repository go with its last tag.
-    let is_sibling = |other: &String| split_name(other).0 == split_name(&name).0;
-    let is_last = image
-        .tags()
-        .all(|other| *other == name || !is_sibling(other));
-    let goes = |other: &String| !is_named || *other == name || is_last && is_sibling(other);
-    let gone = image.names.iter().filter(|it| goes(it)).cloned();
-    let mut steps: Vec<_> = gone.map(ImageDeleted::Untagged).collect();
-    image.names.retain(|it| !goes(it));
+
+    let mut steps = untag(&mut image, &local_name(text));
     let store = swarm.kernel.images.of_mut(&host, swarm.kernel.now);
     store.images.retain(|other| other.content != image.content);
     if image.names.is_empty() && !is_running {
-        steps.extend([id, layer_id(&image.content.digest)].map(ImageDeleted::Deleted));
+        steps.push(ImageDeleted::Deleted(image.id()));
+        steps.push(ImageDeleted::Deleted(layer_id(&image.content.digest)));
     } else {
         store.add(image);
     }
     Ok(steps)
 }
 
-fn text(steps: &[ImageDeleted], untagged: &str, deleted: &str) -> String {
+/// What the engine is unable to do if `text`, a name or the id of the image, cannot be removed.
+/// `user` is a container of the image, a running one if there is any.
+fn conflict(
+    context: &Context,
+    image: &LocalImage,
+    text: &str,
+    user: Option<&ContainerOf<'_>>,
+    force: bool,
+) -> Option<String> {
+    let image_id = image.id();
+    let short_id = short(&image_id);
+    let is_running = user.is_some_and(|view| view.container.runs_at(context.now));
+    let user_id = user.map(|view| container_id(context.settings.seed, view.task));
+    let user = user_id.as_deref().map(short);
+
+    // A name can be removed, unless it is the last one of an image in use.
+    if image.names.contains(&local_name(text)) {
+        return match user {
+            Some(user) if !force && has_single_reference(image) => Some(format!(
+                "remove repository reference {text:?} (must force) - container {user} is using its \
+                 referenced image {short_id}"
+            )),
+            _ => None,
+        };
+    }
+
+    match user {
+        Some(user) if is_running => Some(format!(
+            "delete {short_id} (cannot be forced) - image is being used by running container {user}"
+        )),
+        _ if force => None,
+        _ if !has_single_reference(image) => Some(format!(
+            "delete {short_id} (must be forced) - image is referenced in multiple repositories"
+        )),
+        Some(user) => Some(format!(
+            "delete {short_id} (must be forced) - image is being used by stopped container {user}"
+        )),
+        None => None,
+    }
+}
+
+/// Takes a name from an image. If it has no such name, it was found by id and loses all names.
+fn untag(image: &mut LocalImage, name: &str) -> Vec<ImageDeleted> {
+    let is_by_id = !image.names.contains(name);
+    let is_sibling = |other: &str| repository_of(other) == repository_of(name);
+    let is_last_tag = image.tags().all(|tag| tag == name || !is_sibling(tag));
+
+    let mut steps = Vec::new();
+    image.names.retain(|other| {
+        // The digests of a repository go with its last tag.
+        let is_removed = is_by_id || other == name || (is_last_tag && is_sibling(other));
+        if is_removed {
+            steps.push(ImageDeleted::Untagged(other.clone()));
+        }
+        !is_removed
+    });
+    steps
+}
+
+/// A line for each step, which starts with one of the two words.
+fn steps_text(steps: &[ImageDeleted], untagged: &str, deleted: &str) -> String {
     let line = |step: &ImageDeleted| match step {
         ImageDeleted::Untagged(name) => format!("{untagged}: {name}\n"),
         ImageDeleted::Deleted(id) => format!("{deleted}: {id}\n"),
@@ -92,12 +131,33 @@ fn text(steps: &[ImageDeleted], untagged: &str, deleted: &str) -> String {
 /// `docker rmi` for one image.
 pub(super) fn rm(swarm: &mut Swarm, at: NodeId, name: &str, force: bool) -> CommandOutput {
     match remove(swarm, at, name, force) {
-        Ok(steps) => CommandOutput::printed(text(&steps, "Untagged", "Deleted")),
+        Ok(steps) => CommandOutput::printed(steps_text(&steps, "Untagged", "Deleted")),
         Err(refusal) if force && refusal.is_not_found() => {
             CommandOutput::from(refusal).with_exit_code(0)
         }
         Err(refusal) => refusal.into(),
     }
+}
+
+/// `docker image prune`
+pub(super) fn run_prune(
+    swarm: &mut Swarm,
+    at: NodeId,
+    filters: &[ListFilter],
+    all: bool,
+    force: bool,
+) -> Result<CommandOutput, CommandOutput> {
+    let question = if force {
+        String::new()
+    } else {
+        confirm(&swarm.kernel, all)?
+    };
+    let pruned = prune(swarm, at, all, filters)?;
+    let size = print::decimal_size(pruned.space_reclaimed, SIZE_DIGITS);
+    Ok(CommandOutput::printed(format!(
+        "{question}{}Total reclaimed space: {size}\n",
+        prune_text(&pruned)
+    )))
 }
 
 /// Removes the images without a container: those without a tag, or all.
@@ -107,11 +167,13 @@ pub(crate) fn prune(
     all: bool,
     filters: &[ListFilter],
 ) -> Result<ImagesPruned, Refusal> {
-    let all = all || dangling(filters)? == Some(false);
+    let includes_tagged = all || dangling(filters)? == Some(false);
     let keys = ["dangling", "label", "label!", "until"];
+
     let mut pruned = ImagesPruned::default();
     for image in filtered(&swarm.kernel, &host(&swarm.kernel, at), filters, &keys)? {
-        if (all || image.tags().next().is_none()) && users(swarm, at, &image).is_empty() {
+        let is_dangling = image.tags().next().is_none();
+        if (includes_tagged || is_dangling) && users(swarm, at, &image).is_empty() {
             let steps = remove(swarm, at, &image.id(), true)?;
             pruned.images_deleted.get_or_insert_default().extend(steps);
             pruned.space_reclaimed = pruned.space_reclaimed.saturating_add(image.size_bytes);
@@ -122,16 +184,15 @@ pub(crate) fn prune(
 
 /// What the client prints about pruned images, before the total.
 pub(crate) fn prune_text(pruned: &ImagesPruned) -> String {
-    let section = |steps| format!("Deleted Images:\n{}\n", text(steps, "untagged", "deleted"));
-    pruned
-        .images_deleted
-        .as_deref()
-        .map(section)
-        .unwrap_or_default()
+    let Some(steps) = &pruned.images_deleted else {
+        return String::new();
+    };
+    let lines = steps_text(steps, "untagged", "deleted");
+    format!("Deleted Images:\n{lines}\n")
 }
 
 /// Asks before a prune and reads the answer from standard input. Returns the question.
-pub(super) fn confirm(context: &Context, all: bool) -> Result<String, CommandOutput> {
+fn confirm(context: &Context, all: bool) -> Result<String, CommandOutput> {
     let which = if all {
         "images without at least one container associated to them"
     } else {
@@ -140,14 +201,13 @@ pub(super) fn confirm(context: &Context, all: bool) -> Result<String, CommandOut
     let stdout = format!(
         "WARNING! This will remove all {which}.\nAre you sure you want to continue? [y/N] \n"
     );
+
     let input = context.client.input().unwrap_or_default();
-    if input
-        .lines()
-        .next()
-        .is_some_and(|it| it.trim().eq_ignore_ascii_case("y"))
-    {
+    let answer = input.lines().next().unwrap_or_default();
+    if answer.trim().eq_ignore_ascii_case("y") {
         return Ok(stdout);
     }
+
     let hint = "the simulated client cannot wait for an answer: add --force".to_owned();
     Err(CommandOutput {
         stdout,

@@ -24,11 +24,12 @@ pub(super) fn removed(context: &Context, at: NodeId) -> Vec<&Arc<Network>> {
     let store = &context.store;
     let mut networks: Vec<&Arc<Network>> = Vec::new();
     let has_container = TaskState::Preparing..=TaskState::Running;
-    let tasks = store.tasks_of_node(at);
-    let tasks = tasks.filter(|task| has_container.contains(&task.status.state));
+    let tasks = store
+        .tasks_of_node(at)
+        .filter(|task| has_container.contains(&task.status.state));
     for attachment in tasks.flat_map(|task| &task.networks) {
         let id = attachment.network.id;
-        if store.network(id).is_none() && !networks.iter().any(|known| known.id == id) {
+        if store.network(id).is_none() && !networks.iter().any(|other| other.id == id) {
             networks.push(&attachment.network);
         }
     }

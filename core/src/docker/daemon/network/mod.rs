@@ -13,8 +13,8 @@ pub(super) use lingering::of_swarm;
 use std::sync::Arc;
 
 use super::inspect::{finish, look_up};
-use super::{find, join, refuse_without_manager};
-use crate::base::collections::{BTreeMap, CollectTree as _};
+use super::{filter, find, join, refuse_without_manager};
+use crate::base::collections::BTreeMap;
 use crate::base::ids::{NetworkId, NodeId, engine_id};
 use crate::docker::cli::CommandOutput;
 use crate::docker::cli::network::{
@@ -25,7 +25,7 @@ use crate::docker::cli::values::ListFilter;
 use crate::manager::control::{self, GrpcCode, Refusal};
 use crate::node::agent::container_id;
 use crate::state::api::{
-    ConfigFrom, EndpointResource, IpamInspect, IpamRange, NetworkInspect as Shown, Peer,
+    ConfigFrom, EndpointResource, IpamInspect, IpamRange, NetworkInspect as ApiNetwork, Peer,
 };
 use crate::state::context::Context;
 use crate::state::engine::is_predefined_network;
@@ -34,11 +34,12 @@ use crate::state::model::{
 };
 use crate::state::naming;
 use crate::state::network::ipv6;
-use is_predefined_network as is_predefined;
+
+const FILTER_KEYS: [&str; 7] = ["dangling", "driver", "id", "label", "name", "scope", "type"];
 
 /// A network as a node knows it.
 struct KnownNetwork {
-    shown: Shown,
+    shown: ApiNetwork,
     /// The object in the store, for a swarm network.
     network: Option<Arc<Network>>,
 }
@@ -58,63 +59,70 @@ pub(in crate::docker) fn create_one(
     spec: &NetworkSpec,
     scope: &str,
 ) -> Result<String, Refusal> {
-    let name = &spec.annotations.name;
-    let is_manager = is_manager(context, at);
-    let is_taken = |other: &Arc<Network>| other.name() == name && !other.is_predefined();
-    let refuse = |code, message: String| Err(Refusal::new(code, message));
-    let is_local = !is_predefined(name) && local::name_of(context, name).as_ref() == Some(name);
-    let is_known = context
-        .store
-        .networks_by_name(name)
-        .chain(lingering::removed(context, at))
-        .any(is_taken);
-    if is_local || is_manager && is_known {
-        let message = format!("network with name {name} already exists");
-        return refuse(GrpcCode::AlreadyExists, message);
-    }
-    if is_predefined(name) {
-        let message = format!("operation is not permitted on predefined {name} network ");
-        return refuse(GrpcCode::PermissionDenied, message);
-    }
+    check_name(context, at, &spec.annotations.name)?;
     if let Some(range) = spec.ipam.iter().find(|it| ipv6::is_address(&it.subnet)) {
         return Err(Refusal::not_simulated(ipv6::refusal(&range.subnet)));
     }
-    match spec.driver_name.as_str() {
-        _ if local::is_meant(spec, scope) => return local::create(context, at, spec),
-        OVERLAY if scope != "local" => {}
-        // Without a driver, an engine creates a bridge network, the managers an overlay network.
-        "" if spec.ingress || scope == "swarm" => {}
-        driver @ ("host" | "null") => {
-            return refuse(
-                GrpcCode::PermissionDenied,
-                format!("only one instance of {driver:?} network is allowed"),
-            );
-        }
-        "" | OVERLAY | "bridge" | "ipvlan" | "macvlan" => {
-            return Err(Refusal::not_simulated(
-                "only bridge networks of one node and overlay networks of the swarm are simulated",
-            ));
-        }
-        driver => return refuse(GrpcCode::NotFound, format!("plugin {driver:?} not found")),
+    if local::is_bridge_request(spec, scope) {
+        return local::create(context, at, spec);
     }
-    if !is_manager && context.store.node(at).is_some() {
-        let message = "Cannot create a multi-host network from a worker node. Please create the \
-                       network from a manager node.";
-        return refuse(GrpcCode::PermissionDenied, message.to_owned());
-    }
-    if !is_manager {
-        return refuse(
-            GrpcCode::PermissionDenied,
+
+    check_overlay_request(spec, scope)?;
+    if !is_manager(context, at) {
+        let message = if context.store.node(at).is_some() {
+            "Cannot create a multi-host network from a worker node. Please create the network from \
+             a manager node."
+        } else {
             "This node is not a swarm manager. Use \"docker swarm init\" or \"docker swarm join\" \
              to connect this node to swarm and try again."
-                .to_owned(),
-        );
+        };
+        return Err(Refusal::new(GrpcCode::PermissionDenied, message));
     }
-    if let Err(error) = check_ranges(&spec.ipam) {
-        return refuse(GrpcCode::InvalidArgument, error);
-    }
+    check_ranges(&spec.ipam).map_err(|error| Refusal::new(GrpcCode::InvalidArgument, error))?;
+
     let id = control::create_network(context, spec.clone())?;
     Ok(context.ids.text(id))
+}
+
+/// Refuses the name of a new network if it is taken or predefined.
+fn check_name(context: &Context, at: NodeId, name: &str) -> Result<(), Refusal> {
+    let exists_locally =
+        !is_predefined_network(name) && local::name_of(context, name).as_deref() == Some(name);
+    let exists_in_swarm = context
+        .store
+        .networks_by_name(name)
+        .chain(lingering::removed(context, at))
+        .any(|other| other.name() == name && !other.is_predefined());
+    if exists_locally || (exists_in_swarm && is_manager(context, at)) {
+        let message = format!("network with name {name} already exists");
+        return Err(Refusal::new(GrpcCode::AlreadyExists, message));
+    }
+
+    if is_predefined_network(name) {
+        let message = format!("operation is not permitted on predefined {name} network ");
+        return Err(Refusal::new(GrpcCode::PermissionDenied, message));
+    }
+    Ok(())
+}
+
+/// Refuses a driver and a scope that do not make an overlay network of the swarm.
+fn check_overlay_request(spec: &NetworkSpec, scope: &str) -> Result<(), Refusal> {
+    match spec.driver_name.as_str() {
+        OVERLAY if scope != "local" => Ok(()),
+        // Without a driver, an engine creates a bridge network, the managers an overlay network.
+        "" if spec.ingress || scope == "swarm" => Ok(()),
+        driver @ ("host" | "null") => Err(Refusal::new(
+            GrpcCode::PermissionDenied,
+            format!("only one instance of {driver:?} network is allowed"),
+        )),
+        "" | OVERLAY | "bridge" | "ipvlan" | "macvlan" => Err(Refusal::not_simulated(
+            "only bridge networks of one node and overlay networks of the swarm are simulated",
+        )),
+        driver => Err(Refusal::new(
+            GrpcCode::NotFound,
+            format!("plugin {driver:?} not found"),
+        )),
+    }
 }
 
 /// `docker network ls`
@@ -123,6 +131,7 @@ pub(super) fn ls(context: &Context, at: NodeId, command: &NetworkLs) -> CommandO
         Ok(listed) => listed.into_iter(),
         Err(refusal) => return refusal.into(),
     };
+
     let rows = listed
         .map(|network| NetworkRow {
             ipv4: network.enable_ipv4,
@@ -146,114 +155,93 @@ pub(in crate::docker) fn listed(
     context: &Context,
     at: NodeId,
     filters: &[ListFilter],
-) -> Result<Vec<Shown>, Refusal> {
-    if let Some(refusal) = wrong_filter(filters) {
-        return Err(refusal);
-    }
-    let known = known(context, at).into_iter().map(|known| known.shown);
-    Ok(known.filter(|network| passes(network, filters)).collect())
+) -> Result<Vec<ApiNetwork>, Refusal> {
+    check_filters(filters)?;
+    Ok(known_networks(context, at)
+        .into_iter()
+        .map(|network| network.shown)
+        .filter(|network| passes(network, filters))
+        .collect())
 }
 
 /// The network that a node knows by this name or id.
-pub(in crate::docker) fn shown(
+pub(in crate::docker) fn inspected(
     context: &Context,
     at: NodeId,
     name: &str,
-) -> Result<Shown, Refusal> {
-    let known = known(context, at);
-    find::among(&known, "network", name, |known| {
-        (known.shown.id.as_str(), known.shown.name.as_str())
-    })
-    .map(|known| known.shown.clone())
+) -> Result<ApiNetwork, Refusal> {
+    let networks = known_networks(context, at);
+    Ok(find_among(&networks, name)?.shown.clone())
 }
 
-/// The name of that network. A text that is a name needs no list of containers.
+fn find_among<'n>(networks: &'n [KnownNetwork], text: &str) -> Result<&'n KnownNetwork, Refusal> {
+    find::among(
+        networks,
+        "network",
+        text,
+        |network| &network.shown.id,
+        |network| &network.shown.name,
+    )
+}
+
+/// The name of the network that a node knows by this name or id.
 pub(super) fn name_of(context: &Context, at: NodeId, text: &str) -> Result<String, Refusal> {
-    let mut own = context
-        .hosts
-        .networks
-        .get(&context.machine(at).hostname)
-        .into_iter()
-        .flatten();
-    if is_predefined_network(text)
-        || own.any(|it| it.spec.annotations.name == text)
+    // Names are tried first, because inspecting lists the containers of every network.
+    let local = local::user_defined(context, &context.machine(at).hostname);
+    let is_name = is_predefined_network(text)
+        || local.iter().any(|it| it.spec.annotations.name == text)
         || context
             .store
             .networks_by_name(text)
-            .any(|it| it.name() == text)
-    {
+            .any(|network| network.name() == text);
+    if is_name {
         return Ok(text.to_owned());
     }
-    shown(context, at, text).map(|it| it.name)
+    Ok(inspected(context, at, text)?.name)
 }
 
-fn wrong_filter(filters: &[ListFilter]) -> Option<Refusal> {
-    let is_known = |key: &str| {
-        matches!(
-            key,
-            "dangling" | "driver" | "id" | "label" | "name" | "scope" | "type"
-        )
-    };
-    if let Some(unknown) = filters.iter().find(|filter| !is_known(&filter.key)) {
-        let message = format!("invalid filter '{}'", unknown.key);
-        return Some(Refusal::invalid(message));
-    }
-    let of = |key: &str| -> Vec<&str> {
-        let values = filters.iter().filter(|filter| filter.key == key);
-        values.map(|filter| filter.value.as_str()).collect()
-    };
-    match of("dangling").as_slice() {
+fn check_filters(filters: &[ListFilter]) -> Result<(), Refusal> {
+    filter::check_keys(filters, &FILTER_KEYS)?;
+
+    let dangling: Vec<&str> = filter::values(filters, "dangling").collect();
+    match dangling.as_slice() {
         [] | ["0" | "1" | "false" | "true"] => {}
         [_] => {
-            return Some(Refusal::invalid(
+            return Err(Refusal::invalid(
                 "invalid value for filter 'dangling', must be \"true\" (or \"1\"), or \"false\" \
                  (or \"0\")",
             ));
         }
         _ => {
-            return Some(Refusal::invalid(
+            return Err(Refusal::invalid(
                 "got more than one value for filter key \"dangling\"",
             ));
         }
     }
-    let mut kinds = of("type").into_iter();
-    let wrong = kinds.find(|kind| !matches!(*kind, "builtin" | "custom"))?;
-    Some(Refusal::invalid(format!(
-        "invalid filter: 'type'='{wrong}'"
-    )))
+
+    for kind in filter::values(filters, "type") {
+        if !matches!(kind, "builtin" | "custom") {
+            return Err(Refusal::invalid(format!("invalid filter: 'type'='{kind}'")));
+        }
+    }
+    Ok(())
 }
 
 /// Whether a network matches the filters. Values of one key are alternatives, except for labels;
 /// different keys must all match.
-fn passes(network: &Shown, filters: &[ListFilter]) -> bool {
-    let any = |key: &str, holds: &dyn Fn(&str) -> bool| {
-        let mut values = filters.iter().filter(|filter| filter.key == key).peekable();
-        values.peek().is_none() || values.any(|filter| holds(&filter.value))
-    };
-    let has_label = |filter: &ListFilter| {
-        let (key, value) = filter.value.split_once('=').unwrap_or((&filter.value, ""));
-        let found = network.labels.as_ref().and_then(|labels| labels.get(key));
-        found.is_some_and(|found| value.is_empty() || found == value)
-    };
-    let is_used = network
-        .containers
-        .as_ref()
-        .is_some_and(|all| !all.is_empty());
-    any("driver", &|value| value == network.driver)
-        && any("scope", &|value| value == network.scope)
-        && any("name", &|value| network.name.contains(value))
-        && any("id", &|value| network.id.contains(value))
-        && any("type", &|value| {
-            (value == "builtin") == is_predefined(&network.name)
+fn passes(network: &ApiNetwork, filters: &[ListFilter]) -> bool {
+    let is_builtin = is_predefined_network(&network.name);
+    let is_dangling = !is_builtin && network.containers.as_ref().is_none_or(BTreeMap::is_empty);
+
+    filter::allows(filters, "driver", |driver| driver == network.driver)
+        && filter::allows(filters, "scope", |scope| scope == network.scope)
+        && filter::allows(filters, "name", |part| network.name.contains(part))
+        && filter::allows(filters, "id", |part| network.id.contains(part))
+        && filter::allows(filters, "type", |kind| (kind == "builtin") == is_builtin)
+        && filter::allows(filters, "dangling", |value| {
+            filter::is_true(value) == is_dangling
         })
-        && any("dangling", &|value| {
-            let is_dangling = !is_predefined(&network.name) && !is_used;
-            matches!(value, "1" | "true") == is_dangling
-        })
-        && filters
-            .iter()
-            .filter(|filter| filter.key == "label")
-            .all(has_label)
+        && filter::allows_labels(filters, "label", network.labels.as_ref())
 }
 
 /// `docker network inspect`
@@ -263,10 +251,10 @@ pub(super) fn inspect(context: &Context, at: NodeId, command: &NetworkInspect) -
             "docker network inspect --verbose is not simulated yet",
         );
     }
-    let (found, refusal) = look_up(&command.networks, |name| {
-        shown(context, at, name).map(Arc::new)
+    let (networks, refusal) = look_up(&command.networks, |name| {
+        inspected(context, at, name).map(Arc::new)
     });
-    finish(print::inspect(&found, &command.format), refusal)
+    finish(print::inspect(&networks, &command.format), refusal)
 }
 
 /// `docker network rm`
@@ -289,17 +277,15 @@ const INGRESS_WARNING: &str = "WARNING! Before removing the routing-mesh network
      you want to continue? [y/N] ";
 
 fn rm_one(context: &mut Context, at: NodeId, name: &str, force: bool) -> CommandOutput {
-    let known = known(context, at);
-    let found = find::among(&known, "network", name, |known| {
-        (known.shown.id.as_str(), known.shown.name.as_str())
-    });
-    let found = match found {
-        Ok(found) => found,
+    let networks = known_networks(context, at);
+    let target = match find_among(&networks, name) {
+        Ok(target) => target,
         Err(refusal) if force && refusal.is_not_found() => return CommandOutput::default(),
         Err(refusal) => return refusal.into(),
     };
+
     let mut printed = String::new();
-    if found.shown.ingress {
+    if target.shown.ingress {
         printed += INGRESS_WARNING;
         // Only piped input can answer `y`: a simulated terminal has no input.
         let answer = context.client.input().unwrap_or_default();
@@ -307,7 +293,8 @@ fn rm_one(context: &mut Context, at: NodeId, name: &str, force: bool) -> Command
             return CommandOutput::printed(printed);
         }
     }
-    match remove_known(context, at, found) {
+
+    match remove_known(context, at, target) {
         Ok(()) => CommandOutput::printed(format!("{printed}{name}\n")),
         Err(refusal) => CommandOutput {
             stdout: printed,
@@ -323,23 +310,23 @@ pub(in crate::docker) fn remove(
     at: NodeId,
     name: &str,
 ) -> Result<(), Refusal> {
-    let known = known(context, at);
-    let found = find::among(&known, "network", name, |known| {
-        (known.shown.id.as_str(), known.shown.name.as_str())
-    })?;
-    remove_known(context, at, found)
+    let networks = known_networks(context, at);
+    let target = find_among(&networks, name)?;
+    remove_known(context, at, target)
 }
 
-fn remove_known(context: &mut Context, at: NodeId, found: &KnownNetwork) -> Result<(), Refusal> {
-    let Some(network) = &found.network else {
-        return local::remove(context, at, &found.shown);
+fn remove_known(context: &mut Context, at: NodeId, target: &KnownNetwork) -> Result<(), Refusal> {
+    let Some(network) = &target.network else {
+        return local::remove(context, at, &target.shown);
     };
     // A worker could only remove its local part of the network, which is in use.
     if let Some(refusal) = refuse_without_manager(context, at) {
         return Err(refusal);
     }
-    if let Some(user) = context.hosts.endpoints_in(&found.shown.id).next() {
-        let (id, task) = (&found.shown.id, context.ids.text(user.container));
+
+    if let Some(user) = context.hosts.endpoints_in(&target.shown.id).next() {
+        let id = &target.shown.id;
+        let task = context.ids.text(user.container);
         let message = format!(
             "rpc error: code = FailedPrecondition desc = network {id} is in use by task {task}"
         );
@@ -354,11 +341,11 @@ pub(crate) fn resolve(
     context: &Context,
     networks: &mut [NetworkAttachmentConfig],
 ) -> Result<(), Refusal> {
-    for wish in networks {
-        let network = find::network(context, &wish.target).map_err(|missing| {
-            local::refuse_for_service(context, &wish.target).unwrap_or(missing)
+    for attachment in networks {
+        let network = find::network(context, &attachment.target).map_err(|missing| {
+            local::refuse_for_service(context, &attachment.target).unwrap_or(missing)
         })?;
-        wish.target = context.ids.text(network.id);
+        attachment.target = context.ids.text(network.id);
     }
     Ok(())
 }
@@ -369,44 +356,48 @@ fn is_manager(context: &Context, at: NodeId) -> bool {
 }
 
 /// Every network that the engine of a node knows.
-fn known(context: &Context, at: NodeId) -> Vec<KnownNetwork> {
+fn known_networks(context: &Context, at: NodeId) -> Vec<KnownNetwork> {
+    let mut networks = Vec::new();
+    let sees_all = is_manager(context, at);
+    for network in of_swarm(context, at) {
+        if network.is_predefined() {
+            continue;
+        }
+        let is_here = is_on(context, at, network);
+        if sees_all || is_here {
+            networks.push(KnownNetwork {
+                shown: api_swarm_network(context, at, network, is_here),
+                network: Some(Arc::clone(network)),
+            });
+        }
+    }
+
     let host = &context.machine(at).hostname;
-    let own = local::all(context, at, host)
-        .into_iter()
-        .map(|shown| KnownNetwork {
-            shown: Shown {
-                containers: Some(local::endpoints(context, host, &shown.id)),
-                ..shown
-            },
+    for mut shown in local::on_machine(context, at, host) {
+        shown.containers = Some(local::endpoints(context, host, &shown.id));
+        networks.push(KnownNetwork {
+            shown,
             network: None,
         });
-    let sees_all = is_manager(context, at);
-    let networks = of_swarm(context, at).into_iter();
-    let of_swarm = networks.filter(|network| !network.is_predefined());
-    let of_swarm = of_swarm.filter_map(|network| {
-        let is_here = is_on(context, at, network);
-        (sees_all || is_here).then(|| KnownNetwork {
-            shown: of_the_swarm(context, at, network, is_here),
-            network: Some(Arc::clone(network)),
-        })
-    });
-    of_swarm.chain(own).collect()
+    }
+    networks
 }
 
 /// Whether a swarm network exists on a node.
 fn is_on(context: &Context, at: NodeId, network: &Network) -> bool {
-    context.store.node(at).is_some_and(|node| {
-        let mut standalone = context.hosts.endpoints.iter();
-        network.spec.ingress
-            || attached(context, at, network).next().is_some()
-            || standalone.any(|it| {
-                it.host == node.hostname() && it.network_id == context.ids.text(network.id)
-            })
-    })
+    let Some(node) = context.store.node(at) else {
+        return false;
+    };
+    let standalone_endpoints = &context.hosts.endpoints;
+    network.spec.ingress
+        || attached_tasks(context, at, network).next().is_some()
+        || standalone_endpoints.iter().any(|endpoint| {
+            endpoint.host == node.hostname() && endpoint.network_id == context.ids.text(network.id)
+        })
 }
 
 /// The tasks of a node whose containers are on a network.
-fn attached<'k>(
+fn attached_tasks<'k>(
     context: &'k Context,
     at: NodeId,
     network: &'k Network,
@@ -422,13 +413,21 @@ fn attached<'k>(
     })
 }
 
-fn of_the_swarm(context: &Context, at: NodeId, network: &Network, is_here: bool) -> Shown {
+/// A swarm network as the Engine API returns it. `is_here` says that the network exists on the
+/// node, which then also shows its containers and peers.
+fn api_swarm_network(
+    context: &Context,
+    at: NodeId,
+    network: &Network,
+    is_here: bool,
+) -> ApiNetwork {
     let mut options: Labels = network.driver_state_options.clone();
     if options.is_empty() {
         options.clone_from(&network.spec.driver_options);
     }
     let labels = &network.spec.annotations.labels;
-    Shown {
+
+    ApiNetwork {
         id: context.ids.text(network.id),
         name: network.name().to_owned(),
         created: network.meta.created_at,
@@ -457,48 +456,49 @@ fn of_the_swarm(context: &Context, at: NodeId, network: &Network, is_here: bool)
     }
 }
 
-/// The endpoints of a node on a network: the containers of its tasks and its load balancer.
+/// The endpoints of a node on a network: its containers and its load balancer.
 fn endpoints(
     context: &Context,
     at: NodeId,
     network: &Network,
 ) -> BTreeMap<String, EndpointResource> {
     let seed = context.settings.seed;
-    let tasks = attached(context, at, network).map(|task| {
-        let mut attachments = task.networks.iter();
-        let own = attachments.find(|attachment| attachment.network.id == network.id);
+    let mut endpoints = BTreeMap::new();
+    for task in attached_tasks(context, at, network) {
+        let attachment = task.networks.iter().find(|it| it.network.id == network.id);
         let endpoint = EndpointResource::new(
             naming::task_name(context, task),
             endpoint_id(context, task, network.id),
-            own.and_then(|attachment| attachment.address),
+            attachment.and_then(|attachment| attachment.address),
         );
-        (container_id(seed, task.id), endpoint)
-    });
-    let attachments = context.store.node(at).map(|node| &node.attachments);
-    let balancer = attachments
-        .into_iter()
-        .flatten()
-        .filter(|attachment| attachment.network.id == network.id)
-        .map(|attachment| {
-            let key = if network.spec.ingress {
-                "ingress-sbox".to_owned()
-            } else {
-                format!("lb-{}", network.name())
-            };
-            let purpose = format!("endpoint of node {} in {}", at.0, network.id.0);
-            let endpoint = EndpointResource::new(
-                format!("{}-endpoint", network.name()),
-                engine_id(seed, &purpose),
-                attachment.address,
-            );
-            (key, endpoint)
-        });
+        endpoints.insert(container_id(seed, task.id), endpoint);
+    }
+
+    // The attachment of the node itself is its load balancer.
+    let node = context.store.node(at);
+    let node_attachments = node.into_iter().flat_map(|node| &node.attachments);
+    for attachment in node_attachments.filter(|it| it.network.id == network.id) {
+        let key = if network.spec.ingress {
+            "ingress-sbox".to_owned()
+        } else {
+            format!("lb-{}", network.name())
+        };
+        let purpose = format!("endpoint of node {} in {}", at.0, network.id.0);
+        let endpoint = EndpointResource::new(
+            format!("{}-endpoint", network.name()),
+            engine_id(seed, &purpose),
+            attachment.address,
+        );
+        endpoints.insert(key, endpoint);
+    }
+
     let standalone = local::endpoints(
         context,
         &context.machine(at).hostname,
         &context.ids.text(network.id),
     );
-    tasks.chain(balancer).chain(standalone).collect_tree()
+    endpoints.extend(standalone);
+    endpoints
 }
 
 /// The id of a task's endpoint on a network.
@@ -515,7 +515,7 @@ fn peers(context: &Context, network: &Network) -> Vec<Peer> {
         .map(|node| {
             let id = engine_id(context.settings.seed, &format!("peer {}", node.id.0));
             Peer {
-                name: id[..12].to_owned(),
+                name: print::short_id(&id).to_owned(),
                 ip: node.status.addr.clone(),
             }
         })
@@ -529,12 +529,16 @@ pub(in crate::docker) fn twin(
     at: NodeId,
     name: &str,
     scope: &str,
-) -> Option<Shown> {
-    let mut twins = context
+) -> Option<ApiNetwork> {
+    if scope == "local" || !is_manager(context, at) {
+        return None;
+    }
+    let twin = context
         .store
         .networks()
-        .filter(|it| it.is_predefined() && is_manager(context, at) && scope != "local");
-    let twin = twins
-        .find(|it| scope == "swarm" && it.name() == name || context.ids.text(it.id) == name)?;
-    Some(of_the_swarm(context, at, twin, false))
+        .filter(|network| network.is_predefined())
+        .find(|network| {
+            (scope == "swarm" && network.name() == name) || context.ids.text(network.id) == name
+        })?;
+    Some(api_swarm_network(context, at, twin, false))
 }

@@ -9,24 +9,26 @@ const CREDENTIAL_BYTES_MIN: usize = 4;
 /// What looks like a credential in the variables, the command and the health check of a spec.
 pub(crate) fn credentials_of(spec: &TaskSpec) -> Vec<String> {
     let container = &spec.container;
-    let mut found = found_in(&[&container.command[..], &container.args].concat());
-    found.extend(
-        container
-            .healthcheck
-            .iter()
-            .flat_map(|it| found_in(&it.test)),
-    );
-    for (name, value) in container.env.iter().filter_map(|it| it.split_once('=')) {
-        found.extend(is_password(name, value).then(|| value.to_owned()));
-        found.extend(found_in(&[value.to_owned()]));
+    let mut credentials = found_in(&[&container.command[..], &container.args].concat());
+    if let Some(healthcheck) = &container.healthcheck {
+        credentials.extend(found_in(&healthcheck.test));
     }
-    found.retain(|text| text.len() >= CREDENTIAL_BYTES_MIN);
-    found
+    for (name, value) in container.env.iter().filter_map(|it| it.split_once('=')) {
+        if is_password(name, value) {
+            credentials.push(value.to_owned());
+        }
+        credentials.extend(found_in(&[value.to_owned()]));
+    }
+
+    credentials.retain(|text| text.len() >= CREDENTIAL_BYTES_MIN);
+    credentials
 }
 
 /// A message without these credentials, and without whatever else looks like one.
-pub(crate) fn without_credentials(message: &str, known: &[String]) -> String {
-    let known = known.iter().filter(|text| message.contains(*text));
-    let message = known.fold(message.to_owned(), |rest, text| rest.replace(text, MASK));
-    masked(&message, TextKind::Prose)
+pub(crate) fn without_credentials(message: &str, credentials: &[String]) -> String {
+    let mut cleaned = message.to_owned();
+    for credential in credentials.iter().filter(|it| message.contains(*it)) {
+        cleaned = cleaned.replace(credential, MASK);
+    }
+    masked(&cleaned, TextKind::Prose)
 }

@@ -15,12 +15,12 @@ use credentials::{credentials_of, without_credentials};
 pub(super) use monitor::HealthMonitor;
 pub(super) use script::ContainerScript;
 pub(crate) use site::ContainerSite;
-pub(super) use unknown::SnapshotEvidence;
 use unknown::Unknown;
+pub(super) use unknown::{CommandOfService, SnapshotEvidence};
 use wake::Usage;
 pub(super) use wake::{Ambience, Wake};
 
-use super::{Execution, Wait, ask_network};
+use super::{EXIT_NOT_FOUND, Execution, Wait, ask_network};
 use crate::base::budget::Expense;
 use crate::base::classified::Classified;
 use crate::base::time::{SECOND, SimTime};
@@ -34,6 +34,9 @@ use crate::swarm::Swarm;
 
 /// A loop without a pause goes on after this time.
 const SPIN_NS: u64 = SECOND;
+/// The files of a container are put together from layers, and taken apart again. So many of them
+/// cost one step of the budget.
+const FILES_PER_STEP: usize = 4;
 
 /// A process in a container.
 #[derive(Clone, Debug)]
@@ -47,19 +50,20 @@ struct Runner {
     printed: Printed,
     usage: Usage,
     is_probe: bool,
-    /// A file that it has missed and that may well exist, if its exit code can be due to that.
-    guess: Option<String>,
+    /// A file or variable that the process has missed and that may well exist, if its exit code can
+    /// be due to that.
+    assumed_absent: Option<String>,
 }
 
 /// Why a runner has returned.
 enum RunnerStep {
     Ended(u8),
-    /// It pauses until this time, or forever.
+    /// The process pauses until this time, or forever.
     Sleeps(Option<SimTime>),
     /// A network program goes on at this time.
     Waits(Wake),
     NeedsInput,
-    /// It goes on at the next call, as if the unknown thing did not exist.
+    /// The process needs something unknown. At the next call it goes on as if that did not exist.
     Meets(Unknown),
 }
 
@@ -75,7 +79,7 @@ pub(crate) fn advance_in(
     advance_with(swarm, site, process, returned, &files)
 }
 
-/// The same, given the files that the container has now.
+/// Like [`advance_in`], for a caller that already has the current files of the container.
 fn advance_with(
     swarm: &mut Swarm,
     site: ContainerSite,
@@ -85,12 +89,16 @@ fn advance_with(
 ) -> Result<ProcessStep, Snag> {
     let mut files = before.clone();
     process.protect(read_only_paths(swarm, site.id));
-    if let Some(it) = returned {
-        process.resume(&mut files, &it.stdout, &it.stderr, it.exit_code);
+    if let Some(output) = returned {
+        process.resume(&mut files, &output.stdout, &output.stderr, output.exit_code);
     }
-    // Its files are put together from layers, and taken apart again.
-    swarm.kernel.meter.spend(Expense::steps(files.count() / 4));
+
+    swarm
+        .kernel
+        .meter
+        .spend(Expense::steps(files.count() / FILES_PER_STEP));
     let step = process.advance(&mut files, swarm.kernel.now.0, &mut swarm.kernel.meter);
+
     if !files.is_same(before) {
         swarm.kernel.edit_count += 1;
         if let Err(Classified { error: why, .. }) = set_container_files(swarm, site.id, &files) {
@@ -109,34 +117,34 @@ impl Runner {
             printed: Printed::new(),
             usage: Usage::default(),
             is_probe: false,
-            guess: None,
+            assumed_absent: None,
         }
     }
 
+    /// Runs the process until it ends, has to wait, or needs something unknown.
     fn run(&mut self, swarm: &mut Swarm, site: ContainerSite) -> RunnerStep {
         let now = swarm.kernel.now;
-        // The files with the count of edits for which they are valid. Putting them together is most
-        // of a probe.
-        let mut known: Option<(u64, Files)> = None;
+        // Putting the files together is most of a probe, so they are kept until something is edited.
+        let mut cached_files: Option<Files> = None;
+        let mut cached_edit_count = swarm.kernel.edit_count;
         loop {
             if let Some(step) = self.poll(swarm, site) {
                 return step;
             }
-            let edit_count = swarm.kernel.edit_count;
-            known.take_if(|it| it.0 != edit_count);
-            let (_, files) =
-                known.get_or_insert_with(|| (edit_count, container_files(swarm, site.id)));
-            let step = advance_with(
-                swarm,
-                site,
-                &mut self.process,
-                self.returned.take().as_ref(),
-                files,
-            );
+
+            if cached_edit_count != swarm.kernel.edit_count {
+                cached_edit_count = swarm.kernel.edit_count;
+                cached_files = None;
+            }
+            let files = cached_files.get_or_insert_with(|| container_files(swarm, site.id));
+            let returned = self.returned.take();
+            let step = advance_with(swarm, site, &mut self.process, returned.as_ref(), files);
+
             let reads = self.process.take_reads();
             self.usage.files |= reads.files;
             self.usage.clock |= reads.clock;
             self.printed.extend(self.process.take_printed());
+
             let step = match step {
                 Ok(ProcessStep::Ended) => Some(RunnerStep::Ended(self.process.shell().status)),
                 Ok(ProcessStep::Sleep(ns)) => Some(RunnerStep::Sleeps(ns.map(|ns| now + ns))),
@@ -153,18 +161,18 @@ impl Runner {
     }
 
     /// Goes on without a file or a variable that the image or the host may have.
-    fn miss(&mut self, swarm: &mut Swarm, site: ContainerSite, name: String) {
-        if unknown::is_out_of_sight(swarm, site, &name) {
-            self.trust_guess(swarm, site);
-            self.guess = Some(name);
+    fn continue_without(&mut self, swarm: &mut Swarm, site: ContainerSite, name: String) {
+        if unknown::likely_exists(swarm, site, &name) {
+            self.note_assumed_absent(swarm, site);
+            self.assumed_absent = Some(name);
         } else {
             site.note(swarm, GapKind::Absent, &name);
         }
     }
 
-    /// Notes that what it has missed last is taken to be absent.
-    fn trust_guess(&mut self, swarm: &mut Swarm, site: ContainerSite) {
-        if let Some(name) = self.guess.take() {
+    /// Notes a gap for the file or variable that the process has missed last.
+    fn note_assumed_absent(&mut self, swarm: &mut Swarm, site: ContainerSite) {
+        if let Some(name) = self.assumed_absent.take() {
             site.note(swarm, GapKind::Absent, &name);
         }
     }
@@ -172,68 +180,84 @@ impl Runner {
     /// Starts a program outside of the shell. None if the process can go on.
     fn call(&mut self, swarm: &mut Swarm, site: ContainerSite, call: &Call) -> Option<RunnerStep> {
         let name = call.words.first()?;
-        let not_found =
-            || CommandOutput::refused(format!("sh: {name}: not found")).with_exit_code(127);
-        let listens = |word: &String| word.starts_with('-') && word.contains('l');
-        match call.program {
+        let not_found = || {
+            CommandOutput::refused(format!("sh: {name}: not found")).with_exit_code(EXIT_NOT_FOUND)
+        };
+        let is_listen_flag = |word: &String| word.starts_with('-') && word.contains('l');
+
+        let network_program = match call.program {
             Some(Outside::Top) if call.options().is_ok() => return Some(RunnerStep::Sleeps(None)),
             // Whatever its other options are, this is a server of the image.
-            Some(Outside::Nc) if call.words.iter().any(listens) => {}
-            None | Some(Outside::Docker) => {}
-            Some(program) => {
-                if unknown::lacks_program(swarm, site, program, name, self.is_probe) {
-                    self.returned = Some(not_found());
-                    return None;
-                }
-                self.trust_guess(swarm, site);
-                swarm.mesh.take_contacts();
-                (
-                    swarm.mesh.contacts.is_unattended,
-                    swarm.mesh.contacts.is_probe,
-                ) = (true, self.is_probe);
-                let execution = ask_network(swarm, site.node, Some(site.id), call);
-                let contacts = swarm.mesh.take_contacts();
-                let (output, wait) = match execution {
-                    Execution::Waits(output, mut waits) => (output, waits.pop()),
-                    Execution::Ended(output) => (output, None),
-                    _ => return None,
-                };
-                self.returned = Some(output);
-                if let Some(host) = contacts.internet.clone() {
-                    self.returned = Some(CommandOutput::default().with_exit_code(1));
-                    let is_endless =
-                        program == Outside::Ping && call.options().is_ok_and(|it| !it.has("-c"));
-                    return Some(RunnerStep::Meets(Unknown::Internet { host, is_endless }));
-                }
-                let Some(wait) = wait else {
-                    return self.end_call(swarm, site, &contacts);
-                };
-                self.wait = Some((wait, contacts));
-                return None;
-            }
+            Some(Outside::Nc) if call.words.iter().any(is_listen_flag) => None,
+            None | Some(Outside::Docker) => None,
+            Some(program) => Some(program),
+        };
+        let Some(program) = network_program else {
+            self.returned = Some(not_found());
+            return Unknown::of_program(swarm, site, name).map(RunnerStep::Meets);
+        };
+        if unknown::lacks_program(swarm, site, program, name, self.is_probe) {
+            self.returned = Some(not_found());
+            return None;
         }
-        self.returned = Some(not_found());
-        Unknown::of_program(swarm, site, name).map(RunnerStep::Meets)
+
+        self.note_assumed_absent(swarm, site);
+        self.start_network_program(swarm, site, call)
+    }
+
+    /// Starts a program such as `curl`, and records what it reaches. None if the process can go on.
+    fn start_network_program(
+        &mut self,
+        swarm: &mut Swarm,
+        site: ContainerSite,
+        call: &Call,
+    ) -> Option<RunnerStep> {
+        // The contacts of earlier programs are dropped.
+        swarm.mesh.take_contacts();
+        swarm.mesh.contacts.is_unattended = true;
+        swarm.mesh.contacts.is_probe = self.is_probe;
+        let execution = ask_network(swarm, site.node, Some(site.id), call);
+        let contacts = swarm.mesh.take_contacts();
+
+        let (output, wait) = match execution {
+            Execution::Waits(output, mut waits) => (output, waits.pop()),
+            Execution::Ended(output) => (output, None),
+            _ => return None,
+        };
+        if let Some(host) = contacts.internet.clone() {
+            self.returned = Some(CommandOutput::default().with_exit_code(1));
+            let is_endless = call.program == Some(Outside::Ping)
+                && call.options().is_ok_and(|options| !options.has("-c"));
+            return Some(RunnerStep::Meets(Unknown::Internet { host, is_endless }));
+        }
+
+        self.returned = Some(output);
+        let Some(wait) = wait else {
+            return self.end_call(swarm, site, &contacts);
+        };
+        self.wait = Some((wait, contacts));
+        None
     }
 
     /// Lets a network program go on. None if the process can go on.
     fn poll(&mut self, swarm: &mut Swarm, site: ContainerSite) -> Option<RunnerStep> {
         let (mut wait, contacts) = self.wait.take()?;
         swarm.mesh.contacts = contacts;
-        let (step, text) = (wait.poll(swarm), wait.take_printed());
-        let (contacts, returned) = (
-            swarm.mesh.take_contacts(),
-            self.returned.get_or_insert_default(),
-        );
+        let step = wait.poll(swarm);
+        let text = wait.take_printed();
+        let contacts = swarm.mesh.take_contacts();
         self.usage.network |= contacts.is_remote;
+
+        let returned = self.returned.get_or_insert_default();
         if self.process.shows_output() {
             self.printed.push((false, text));
         } else {
             returned.push(false, &text);
         }
+
         let wake = match step {
-            WaitStep::Again(at) | WaitStep::At(at) => Wake::at(at, true),
-            WaitStep::Background(at) => Wake::at(at, false),
+            WaitStep::Again(at) | WaitStep::At(at) => Wake::awaited(at),
+            WaitStep::Background(at) => Wake::background(at),
             WaitStep::Answered(output) => {
                 returned.append(&output);
                 return self.end_call(swarm, site, &contacts);
@@ -254,19 +278,15 @@ impl Runner {
         self.usage.network |= contacts.is_remote;
         // A server in the same container may answer with its files.
         self.usage.files |= contacts.own_port.is_some();
+
         let returned = self.returned.as_mut()?;
         if returned.failure == Failure::NotSimulated {
             self.printed
                 .push((true, std::mem::take(&mut returned.stderr)));
             return Some(RunnerStep::Meets(Unknown::Feature(returned.error.clone())));
         }
-        Unknown::of_answer(
-            swarm,
-            site,
-            contacts,
-            returned,
-            self.process.captures_output(),
-        )
-        .map(RunnerStep::Meets)
+
+        let reads_page = self.process.captures_output();
+        Unknown::of_answer(swarm, site, contacts, returned, reads_page).map(RunnerStep::Meets)
     }
 }

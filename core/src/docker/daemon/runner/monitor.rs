@@ -1,7 +1,7 @@
 //! Runs the probes of a health check (moby `daemon/health.go`).
 
-use super::wake::{ReadSet, Usage};
-use super::{Ambience, ContainerSite, Runner, RunnerStep, Unknown, Wake};
+use super::wake::{ReadSet, SteadyLoop};
+use super::{Ambience, CommandOfService, ContainerSite, Runner, RunnerStep, Unknown, Wake};
 use crate::base::time::{SECOND, SimTime};
 use crate::docker::cli::CommandOutput;
 use crate::docker::daemon::container_shell;
@@ -18,18 +18,17 @@ const ADOPTED_NS: u64 = SECOND;
 /// The health check of a running container.
 #[derive(Clone, Debug)]
 pub(in crate::docker::daemon) struct HealthMonitor {
-    /// The service and the command.
-    check: (String, Vec<String>),
+    check: CommandOfService,
     config: HealthConfig,
     probe: Option<Box<Probe>>,
     next_at: SimTime,
     failing_streak: u64,
-    /// If the last probe has confirmed the status: what it has read, and the time from one probe to
-    /// the next.
-    steady: Option<(ReadSet, u64)>,
+    /// Set if the last probe has confirmed the status, so that the next ones can be skipped.
+    steady: Option<SteadyLoop>,
     /// When the container's process is warm, as far as was known at the last probe.
     warm_at: Option<SimTime>,
-    /// Whether the next probe is known to pass in reality.
+    /// Whether the next probe is known to pass in reality: it is the first one of a container that
+    /// ran before the simulation began.
     is_adopted: bool,
     /// Whether a probe has passed with the files that are simulated, so that those decide from then
     /// on.
@@ -43,26 +42,40 @@ struct Probe {
     sleeps_until: SimTime,
 }
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum HealthProbeStatus {
+    Passed,
+    Failed,
+    /// The probe goes on at this time.
+    PausedUntil(SimTime),
+}
+
 impl HealthMonitor {
     /// None unless the health of the container has to be probed.
     pub(in crate::docker::daemon) fn new(swarm: &Swarm, site: ContainerSite) -> Option<Self> {
-        let of = site.get(swarm).filter(|of| of.container.is_probed)?;
-        let config = health_config(of.spec.container.healthcheck.as_ref()?);
-        let first_ns = match config.start_period_ns {
-            _ if of.container.is_older => ADOPTED_NS,
-            0 => config.interval_ns,
-            _ => config.start_interval_ns,
+        let view = site.get(swarm).filter(|view| view.container.is_probed)?;
+        let config = health_config(view.spec.container.healthcheck.as_ref()?);
+        let first_delay_ns = if view.container.is_older {
+            ADOPTED_NS
+        } else if config.start_period_ns == 0 {
+            config.interval_ns
+        } else {
+            config.start_interval_ns
         };
+
         Some(Self {
-            check: (of.service_name.to_owned(), health_command(of.spec)?),
+            check: CommandOfService {
+                service: view.service_name.to_owned(),
+                words: health_command(view.spec)?,
+            },
             config,
             probe: None,
-            next_at: of.container.started_at? + first_ns,
+            next_at: view.container.started_at? + first_delay_ns,
             failing_streak: 0,
             steady: None,
             warm_at: None,
             has_own_files: false,
-            is_adopted: of.container.is_older,
+            is_adopted: view.container.is_older,
         })
     }
 
@@ -78,163 +91,201 @@ impl HealthMonitor {
             let mut probe = if let Some(probe) = self.probe.take() {
                 probe
             } else {
-                let steady = self.steady.as_mut().map(|(reads, period_ns)| {
-                    reads.check(swarm, site, ambience, &mut self.next_at, *period_ns)
-                });
-                let steady = steady.filter(|_| self.warm_at == site.warm_at(swarm));
-                let wake = steady.unwrap_or(Wake::at(Some(self.next_at), !self.is_adopted));
+                let wake = self.next_probe(swarm, site, ambience);
                 if wake.at.is_none_or(|at| at > now) {
                     return wake;
                 }
-                let process =
-                    Process::of_words(self.check.1.clone(), container_shell(swarm, site.id));
-                Box::new(Probe {
-                    runner: Runner {
-                        is_probe: true,
-                        ..Runner::new(process)
-                    },
-                    began_at: now,
-                    sleeps_until: now,
-                })
+                Box::new(Probe::start(swarm, site, self.check.words.clone()))
             };
-            let deadline = probe.began_at + self.config.timeout_ns;
-            let result = if ambience.evidence.passing.contains(&self.check) {
-                Ok(assume(swarm, site, "it passes in the snapshot"))
+
+            let status = if ambience.evidence.passing.contains(&self.check) {
+                assume(swarm, site, "it passes in the snapshot")
             } else {
                 probe.run(swarm, site, &mut self.has_own_files)
             };
-            match result {
-                Err(at) if now < deadline => {
-                    self.probe = Some(probe);
-                    return Wake::at(Some(at.min(deadline)), true);
-                }
-                Err(_) | Ok(false) if self.is_adopted => {
-                    ambience.evidence.passing.insert(self.check.clone());
-                }
-                result => {
-                    self.record(
-                        swarm,
-                        site,
-                        result == Ok(true),
-                        probe.began_at,
-                        probe.runner.usage,
-                    );
-                }
+            let deadline = probe.began_at + self.config.timeout_ns;
+            if let HealthProbeStatus::PausedUntil(at) = status
+                && now < deadline
+            {
+                self.probe = Some(probe);
+                return Wake::awaited(Some(at.min(deadline)));
+            }
+
+            // A probe that is still paused has timed out.
+            let passes = status == HealthProbeStatus::Passed;
+            if !passes && self.is_adopted {
+                // The real check passes, so from the next round on it is assumed to.
+                ambience.evidence.passing.insert(self.check.clone());
+            } else {
+                self.record(swarm, site, &probe, passes);
             }
         }
     }
 
+    /// When the next probe has to run. While the status is steady, that is only after a change.
+    fn next_probe(&mut self, swarm: &Swarm, site: ContainerSite, ambience: &Ambience) -> Wake {
+        if let Some(steady) = &mut self.steady {
+            let wake = steady.next_round(swarm, site, ambience, &mut self.next_at);
+            if self.warm_at == site.warm_at(swarm) {
+                return wake;
+            }
+        }
+        Wake::at(Some(self.next_at), !self.is_adopted)
+    }
+
     /// Counts the result of a probe, and schedules the next.
-    fn record(
-        &mut self,
-        swarm: &mut Swarm,
-        site: ContainerSite,
-        passes: bool,
-        began_at: SimTime,
-        usage: Usage,
-    ) {
-        let (now, config) = (swarm.kernel.now, &self.config);
-        let container = site.get(swarm).map(|of| of.container);
-        let before = container.and_then(|it| it.health_at(now));
+    fn record(&mut self, swarm: &mut Swarm, site: ContainerSite, probe: &Probe, passes: bool) {
+        let now = swarm.kernel.now;
+        let config = &self.config;
+        let container = site.get(swarm).map(|view| view.container);
+        let old_health = container.and_then(|it| it.health_at(now));
         let started_at = container.and_then(|it| it.started_at).unwrap_or_default();
-        let is_starting = |at: SimTime| {
-            !passes
-                && before == Some(HealthState::Starting)
+        let is_in_start_period = |at: SimTime| {
+            old_health == Some(HealthState::Starting)
                 && at.since(started_at) < config.start_period_ns
         };
-        self.failing_streak = if passes {
-            0
-        } else {
-            self.failing_streak + u64::from(!is_starting(began_at))
-        };
-        self.next_at = now
-            + if is_starting(now) {
-                config.start_interval_ns
-            } else {
-                config.interval_ns
-            };
-        (self.steady, self.warm_at, self.is_adopted) = (None, site.warm_at(swarm), false);
-        if !passes && self.failing_streak < config.retries {
-            return;
+
+        if passes {
+            self.failing_streak = 0;
+        } else if !is_in_start_period(probe.began_at) {
+            self.failing_streak += 1;
         }
-        if before
-            != Some(if passes {
-                HealthState::Healthy
-            } else {
-                HealthState::Unhealthy
-            })
-        {
+
+        let interval_ns = if !passes && is_in_start_period(now) {
+            config.start_interval_ns
+        } else {
+            config.interval_ns
+        };
+        self.next_at = now + interval_ns;
+        self.steady = None;
+        self.warm_at = site.warm_at(swarm);
+        self.is_adopted = false;
+
+        let new_health = if passes {
+            HealthState::Healthy
+        } else if self.failing_streak >= config.retries {
+            HealthState::Unhealthy
+        } else {
+            return;
+        };
+        if old_health != Some(new_health) {
             site.change(swarm, |container| container.set_health(passes, now));
         }
-        let is_warming = self.warm_at.is_some_and(|at| began_at < at);
+        self.steady = Some(self.steady_after(swarm, site, probe));
+    }
+
+    /// What has to change before a probe can have another result than this one.
+    fn steady_after(&self, swarm: &Swarm, site: ContainerSite, probe: &Probe) -> SteadyLoop {
+        let is_warming = self.warm_at.is_some_and(|at| probe.began_at < at);
         let has_written = swarm.kernel.container_news.written.contains(&site.id);
-        self.steady = Some((
-            ReadSet::new(swarm, site, usage, began_at, is_warming || has_written).fresh(),
-            self.next_at.since(began_at),
-        ));
+        let has_effects = is_warming || has_written;
+        let reads = ReadSet::new(swarm, site, probe.runner.usage, probe.began_at, has_effects);
+        SteadyLoop {
+            reads: reads.fresh(),
+            period_ns: self.next_at.since(probe.began_at),
+        }
     }
 }
 
 impl Probe {
-    /// Whether it passes, or when it goes on.
+    fn start(swarm: &Swarm, site: ContainerSite, words: Vec<String>) -> Self {
+        let process = Process::of_words(words, container_shell(swarm, site.id));
+        Self {
+            runner: Runner {
+                is_probe: true,
+                ..Runner::new(process)
+            },
+            began_at: swarm.kernel.now,
+            sleeps_until: swarm.kernel.now,
+        }
+    }
+
+    /// Runs until the probe has a result or has to wait. Keeps [`HealthMonitor::has_own_files`] up
+    /// to date.
     fn run(
         &mut self,
         swarm: &mut Swarm,
         site: ContainerSite,
         has_own_files: &mut bool,
-    ) -> Result<bool, SimTime> {
+    ) -> HealthProbeStatus {
         while self.sleeps_until <= swarm.kernel.now {
             match self.runner.run(swarm, site) {
-                RunnerStep::Ended(code) => {
-                    if let Some(name) = self.runner.guess.take_if(|_| code != 0 && !*has_own_files)
-                    {
-                        return Ok(assume(swarm, site, &name));
+                RunnerStep::Ended(0) => {
+                    *has_own_files = true;
+                    self.runner.note_assumed_absent(swarm, site);
+                    return HealthProbeStatus::Passed;
+                }
+                RunnerStep::Ended(_) => {
+                    // The failure may be due to a file that the real image has.
+                    if !*has_own_files && let Some(name) = self.runner.assumed_absent.take() {
+                        return assume(swarm, site, &name);
                     }
-                    *has_own_files |= code == 0;
-                    self.runner.trust_guess(swarm, site);
-                    return Ok(code == 0);
+                    self.runner.note_assumed_absent(swarm, site);
+                    return HealthProbeStatus::Failed;
                 }
                 RunnerStep::Sleeps(until) => self.sleeps_until = until.unwrap_or(SimTime::MAX),
-                RunnerStep::Waits(wake) => return Err(wake.at.unwrap_or(SimTime::MAX)),
-                RunnerStep::NeedsInput
-                | RunnerStep::Meets(Unknown::Internet {
-                    is_endless: true, ..
-                }) => self.sleeps_until = SimTime::MAX,
-                RunnerStep::Meets(Unknown::Limit(why)) => site.note(swarm, GapKind::Limit, why),
-                RunnerStep::Meets(Unknown::Content { name, .. })
-                    if name.starts_with("/proc/") || name.starts_with('$') =>
-                {
-                    return Ok(assume(swarm, site, &name));
+                RunnerStep::Waits(wake) => {
+                    return HealthProbeStatus::PausedUntil(wake.at.unwrap_or(SimTime::MAX));
                 }
-                RunnerStep::Meets(Unknown::Content { name, .. }) => {
-                    self.runner.miss(swarm, site, name);
-                }
-                RunnerStep::Meets(Unknown::Answer(image)) => {
-                    return Ok(assume(swarm, site, &format!("the answer of {image}")));
-                }
-                RunnerStep::Meets(Unknown::Syntax(why)) => return Ok(assume(swarm, site, &why)),
-                RunnerStep::Meets(
-                    Unknown::Program(what)
-                    | Unknown::Tool(what)
-                    | Unknown::Feature(what)
-                    | Unknown::Internet { host: what, .. },
-                ) => {
-                    let is_warm = assume(swarm, site, &what);
-                    // The rest of the check still counts, unless it needs the unknown output.
-                    if self.runner.process.captures_output() {
-                        return Ok(is_warm);
+                RunnerStep::NeedsInput => self.sleeps_until = SimTime::MAX,
+                RunnerStep::Meets(unknown) => {
+                    if let Some(status) = self.handle_unknown(swarm, site, unknown) {
+                        return status;
                     }
-                    self.runner.returned =
-                        Some(CommandOutput::default().with_exit_code((!is_warm).into()));
                 }
             }
         }
-        Err(self.sleeps_until)
+        HealthProbeStatus::PausedUntil(self.sleeps_until)
+    }
+
+    /// Returns the assumed result of the probe, or `None` if it can go on without the unknown.
+    fn handle_unknown(
+        &mut self,
+        swarm: &mut Swarm,
+        site: ContainerSite,
+        unknown: Unknown,
+    ) -> Option<HealthProbeStatus> {
+        match unknown {
+            Unknown::Internet {
+                is_endless: true, ..
+            } => self.sleeps_until = SimTime::MAX,
+            Unknown::Limit(why) => site.note(swarm, GapKind::Limit, why),
+            Unknown::Content { name, .. } => {
+                let is_variable = name.starts_with('$');
+                if is_variable || name.starts_with("/proc/") {
+                    return Some(assume(swarm, site, &name));
+                }
+                self.runner.continue_without(swarm, site, name);
+            }
+            Unknown::Answer(image) => {
+                return Some(assume(swarm, site, &format!("the answer of {image}")));
+            }
+            Unknown::Syntax(why) => return Some(assume(swarm, site, &why)),
+            Unknown::Program(what)
+            | Unknown::Tool(what)
+            | Unknown::Feature(what)
+            | Unknown::Internet { host: what, .. } => {
+                let status = assume(swarm, site, &what);
+                // The rest of the check still counts, unless it needs the unknown output.
+                if self.runner.process.captures_output() {
+                    return Some(status);
+                }
+                let exit_code = match status {
+                    HealthProbeStatus::Passed => 0,
+                    _ => 1,
+                };
+                self.runner.returned = Some(CommandOutput::default().with_exit_code(exit_code));
+            }
+        }
+        None
     }
 }
 
-/// The result of something unknown: it passes once the image is warm.
-fn assume(swarm: &mut Swarm, site: ContainerSite, what: &str) -> bool {
+/// Notes a gap for something unknown, which is taken to pass once the image is warm.
+fn assume(swarm: &mut Swarm, site: ContainerSite, what: &str) -> HealthProbeStatus {
     site.note(swarm, GapKind::HealthCheck, what);
-    site.warm_at(swarm).is_some_and(|at| at <= swarm.kernel.now)
+    match site.warm_at(swarm) {
+        Some(warm_at) if warm_at <= swarm.kernel.now => HealthProbeStatus::Passed,
+        _ => HealthProbeStatus::Failed,
+    }
 }

@@ -1,13 +1,14 @@
 //! The command of a container, or one that `docker exec --detach` has started in it.
 
-use super::wake::{ReadSet, Usage};
-use super::{Ambience, ContainerSite, Runner, RunnerStep, Unknown, Wake};
+use super::wake::{ReadSet, SteadyLoop, Usage};
+use super::{Ambience, CommandOfService, ContainerSite, Runner, RunnerStep, Unknown, Wake};
 use crate::base::time::SimTime;
 use crate::docker::container_fs::container_files;
 use crate::docker::daemon::container_shell;
 use crate::node::agent::{ForeignProgram, has_declared_port, has_input, is_base_image, script_of};
-use crate::shell::{Files, Process, absent_tool, find, not_found};
-use crate::state::context::GapKind;
+use crate::shell::{Files, Printed, Process, absent_tool, find, not_found};
+use crate::state::context::{GapKind, Settings};
+use crate::state::model::TaskSpec;
 use crate::swarm::Swarm;
 
 /// After this many pauses in `while true`, a run no longer waits for the script to leave the loop.
@@ -17,6 +18,7 @@ const PAUSES_MAX: u32 = 300;
 const PIPE_BYTES: usize = 1 << 20;
 /// The engine splits longer lines of a log.
 const LINE_BYTES_MAX: usize = 16 << 10;
+const CTRL_C: char = '\x03';
 
 /// A command in a container that no terminal waits for.
 #[derive(Clone, Debug)]
@@ -25,15 +27,21 @@ pub(in crate::docker::daemon) struct ContainerScript {
     role: ScriptRole,
     state: ScriptPhase,
     rounds: Rounds,
-    /// Output of a task since its last line feed, by stream.
-    partial: [String; 2],
+    partial_lines: PartialLogLines,
+}
+
+/// The output of a task since its last line feed.
+#[derive(Clone, Debug, Default)]
+struct PartialLogLines {
+    stdout: String,
+    stderr: String,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum ScriptRole {
     /// The first process, with which the container ends.
     Main,
-    /// The same, if that command kept running before the simulation began.
+    /// The first process, if its command kept running before the simulation began.
     Proven,
     Detached,
 }
@@ -44,21 +52,30 @@ enum ScriptPhase {
     Sleeps(Option<SimTime>),
     /// `ping` goes on until it is interrupted.
     Pings,
-    /// It has ended, or a program of the image has taken over.
+    /// The script has ended, or a program of the image has taken over.
     Done,
 }
 
 /// Finds out whether a script repeats itself, by comparing its pauses with an earlier one.
 #[derive(Clone, Debug, Default)]
 struct Rounds {
-    /// The earlier pause, with its end.
-    mark: Option<(Process, Files, SimTime)>,
-    /// The number of pauses since then, and after how many the mark moves.
-    distance: (u32, u32),
+    mark: Option<MarkedPause>,
+    pauses_since_mark: u32,
+    /// After so many pauses the mark moves. This doubles until it spans a whole round.
+    window: u32,
     pause_count: u32,
+    /// Whether the script has printed anything since the mark.
     has_printed: bool,
-    /// If it repeats itself: what it reads, and how long a round takes.
-    cycle: Option<(ReadSet, u64)>,
+    /// Set if the script repeats itself.
+    cycle: Option<SteadyLoop>,
+}
+
+/// The state of a script at an earlier pause.
+#[derive(Clone, Debug)]
+struct MarkedPause {
+    process: Process,
+    files: Files,
+    ended_at: SimTime,
 }
 
 impl ContainerScript {
@@ -68,21 +85,22 @@ impl ContainerScript {
         site: ContainerSite,
         ambience: &Ambience,
     ) -> Option<Self> {
-        let of = site
+        let view = site
             .get(swarm)
-            .filter(|of| of.container.script().is_some())?;
-        let key = (
-            of.service_name.to_owned(),
-            script_of(&swarm.kernel.settings, of.spec)?,
-        );
-        let role = if ambience.evidence.running.contains(&key) {
+            .filter(|view| view.container.script().is_some())?;
+        let command = CommandOfService {
+            service: view.service_name.to_owned(),
+            words: script_of(&swarm.kernel.settings, view.spec)?,
+        };
+        let role = if ambience.evidence.running.contains(&command) {
             ScriptRole::Proven
         } else {
             ScriptRole::Main
         };
-        let mut process = Process::of_words(key.1, container_shell(swarm, site.id));
-        if has_input(of.spec) {
-            process = process.with_open_input(of.spec.container.runtime.tty);
+
+        let mut process = Process::of_words(command.words, container_shell(swarm, site.id));
+        if has_input(view.spec) {
+            process = process.with_open_input(view.spec.container.runtime.tty);
         }
         Some(Self {
             role,
@@ -96,7 +114,7 @@ impl ContainerScript {
             role: ScriptRole::Detached,
             state: ScriptPhase::Runs,
             rounds: Rounds::default(),
-            partial: Default::default(),
+            partial_lines: PartialLogLines::default(),
         }
     }
 
@@ -114,41 +132,29 @@ impl ContainerScript {
         if self.role != ScriptRole::Detached {
             self.take_input(swarm, site);
         }
+
         loop {
-            match &mut self.state {
-                ScriptPhase::Runs => {}
-                ScriptPhase::Sleeps(Some(until)) => {
-                    let wake = match &mut self.rounds.cycle {
-                        Some((reads, period_ns)) => {
-                            reads.check(swarm, site, ambience, until, *period_ns)
-                        }
-                        None => Wake::at(Some(*until), true),
-                    };
-                    if wake.at.is_none_or(|at| at > swarm.kernel.now) {
-                        return self.unless_endless(wake);
-                    }
-                    self.state = ScriptPhase::Runs;
-                }
-                _ => return Wake::default(),
+            if let Some(wake) = self.try_resume(swarm, site, ambience) {
+                return wake;
             }
+
             let step = self.runner.run(swarm, site);
             if let RunnerStep::Meets(unknown) = step {
-                self.meet(swarm, site, unknown);
+                self.handle_unknown(swarm, site, unknown);
                 continue;
             }
             self.publish(swarm, site);
+
             // The failure of a task is a finding, which must not rest on a guess.
-            let is_end =
-                matches!(step, RunnerStep::Ended(1..)) && self.role != ScriptRole::Detached;
-            if let Some(name) = self
-                .runner
-                .guess
-                .take_if(|_| is_end && swarm.kernel.store.task(site.id).is_some())
-            {
-                self.serve(swarm, site, &format!("needs {name}"));
+            let fails_task = matches!(step, RunnerStep::Ended(1..))
+                && self.role != ScriptRole::Detached
+                && swarm.kernel.store.task(site.id).is_some();
+            if fails_task && let Some(name) = self.runner.assumed_absent.take() {
+                self.become_server(swarm, site, &format!("needs {name}"));
                 continue;
             }
-            self.runner.trust_guess(swarm, site);
+            self.runner.note_assumed_absent(swarm, site);
+
             match step {
                 RunnerStep::Ended(code) => self.exit(swarm, site, code),
                 RunnerStep::Sleeps(until) => {
@@ -163,6 +169,33 @@ impl ContainerScript {
         }
     }
 
+    /// Ends a pause that is over. Returns what the script waits for if it cannot run now.
+    fn try_resume(
+        &mut self,
+        swarm: &Swarm,
+        site: ContainerSite,
+        ambience: &Ambience,
+    ) -> Option<Wake> {
+        let until = match &mut self.state {
+            ScriptPhase::Runs => return None,
+            ScriptPhase::Sleeps(Some(until)) => until,
+            ScriptPhase::Sleeps(None) | ScriptPhase::Pings | ScriptPhase::Done => {
+                return Some(Wake::default());
+            }
+        };
+
+        let wake = match &mut self.rounds.cycle {
+            Some(cycle) => cycle.next_round(swarm, site, ambience, until),
+            None => Wake::awaited(Some(*until)),
+        };
+        if wake.at.is_none_or(|at| at > swarm.kernel.now) {
+            return Some(self.unless_endless(wake));
+        }
+        self.state = ScriptPhase::Runs;
+        None
+    }
+
+    /// A loop that never ends keeps no run going, and changes of the network do not wake it.
     fn unless_endless(&self, wake: Wake) -> Wake {
         let is_endless = self.runner.process.is_in_endless_loop(false);
         Wake {
@@ -173,110 +206,111 @@ impl ContainerScript {
     }
 
     /// Passes on what clients have sent to the container: standard input, and Ctrl-C.
-    fn take_input(&mut self, swarm: &mut Swarm, site: ContainerSite) -> Option<()> {
-        let of = site.get(swarm)?;
+    fn take_input(&mut self, swarm: &mut Swarm, site: ContainerSite) {
+        let Some(view) = site.get(swarm) else { return };
         // Unlike `sleep`, the network tools handle SIGINT.
-        if of.container.is_interrupted()
-            && (self.runner.wait.is_some() || self.state == ScriptPhase::Pings)
-        {
-            let (code, text) = self
-                .runner
-                .wait
-                .take()
-                .map(|(mut wait, _)| (wait.interrupt(), wait.text(0)))
-                .unwrap_or_default();
-            self.runner.printed.push((false, text));
-            self.exit(swarm, site, code);
-            return None;
+        let runs_network_tool = self.runner.wait.is_some() || self.state == ScriptPhase::Pings;
+        if view.container.is_interrupted() && runs_network_tool {
+            self.interrupt_network_tool(swarm, site);
+            return;
         }
+
+        let Some(standalone) = view.standalone else {
+            return;
+        };
         let has_room = self.runner.process.unread_bytes() < PIPE_BYTES;
-        let it = of
-            .standalone
-            .filter(|it| has_room && !it.input.is_empty() || it.is_input_closed)?;
-        let is_tty = it.settings.config.tty;
-        let (mut text, closes) = swarm.with_standalone(site.id, |_, it| {
-            (
-                std::mem::take(&mut it.input).concat(),
-                std::mem::take(&mut it.is_input_closed),
-            )
-        })?;
-        if let Some(at) = text.rfind('\x03').filter(|_| is_tty) {
-            text = text[at + 1..].trim_start_matches('\n').to_owned();
-            self.runner.process.cancel_command();
-            (self.runner.wait, self.runner.returned, self.state) = (None, None, ScriptPhase::Runs);
-            self.rounds = Rounds::default();
+        let closes = standalone.is_input_closed;
+        let has_input = closes || (has_room && !standalone.input.is_empty());
+        if !has_input {
+            return;
+        }
+
+        let is_tty = standalone.settings.config.tty;
+        let mut text = standalone.input.concat();
+        swarm.with_standalone(site.id, |_, standalone| {
+            standalone.input = Vec::new();
+            standalone.is_input_closed = false;
+        });
+
+        // At a terminal, Ctrl-C also discards what was typed before it.
+        if is_tty && let Some((_, typed_after)) = text.rsplit_once(CTRL_C) {
+            text = typed_after.trim_start_matches('\n').to_owned();
+            self.cancel_command();
         }
         self.runner.process.send_input(&text, closes);
-        Some(())
     }
 
-    /// Decides what becomes of the script at something unknown.
-    fn meet(&mut self, swarm: &mut Swarm, site: ContainerSite, unknown: Unknown) -> Option<()> {
-        let (of, process) = (site.get(swarm)?, &self.runner.process);
-        if process.is_interactive() {
-            // Whoever types the commands sees the error, and goes on.
-            let text = match unknown {
-                Unknown::Program(name) | Unknown::Tool(name) => not_found(&name),
-                Unknown::Internet { host, .. } => no_internet(&host) + "\n",
-                _ => return None,
-            };
-            self.runner.returned.as_mut()?.stderr = text;
-            return None;
+    /// Ends the script with the summary and the exit code of the interrupted tool.
+    fn interrupt_network_tool(&mut self, swarm: &mut Swarm, site: ContainerSite) {
+        let mut code = 0;
+        if let Some((mut wait, _)) = self.runner.wait.take() {
+            code = wait.interrupt();
+            self.runner.printed.push((false, wait.text(0)));
         }
-        let (is_base, is_proven) = (
-            is_base_image(&swarm.kernel.settings, of.spec),
-            self.role == ScriptRole::Proven,
-        );
-        // A start script that leads to the program of its image is taken to get there.
-        let leads_to_server = is_proven
-            || has_declared_port(&swarm.kernel.settings, of.spec)
-                && !matches!(unknown, Unknown::Content { .. } | Unknown::Answer(_))
-            || !is_base && process.names_foreign_program();
-        let is_daemon = |name: &str| {
-            find(name).is_none()
-                && ForeignProgram::of(&swarm.kernel.settings, of.spec, name)
-                    == ForeignProgram::Server
-        };
-        let leads_to_daemon = is_base && process.names_program(&is_daemon);
+        self.exit(swarm, site, code);
+    }
+
+    fn cancel_command(&mut self) {
+        self.runner.process.cancel_command();
+        self.runner.wait = None;
+        self.runner.returned = None;
+        self.state = ScriptPhase::Runs;
+        self.rounds = Rounds::default();
+    }
+
+    /// Decides what becomes of the script at something unknown: it is taken to start a server, goes
+    /// on under an assumption, or is refused.
+    fn handle_unknown(&mut self, swarm: &mut Swarm, site: ContainerSite, unknown: Unknown) {
+        let Some(view) = site.get(swarm) else { return };
+        if self.runner.process.is_interactive() {
+            self.show_error(unknown);
+            return;
+        }
+
+        let starts_server = self.starts_server(&swarm.kernel.settings, view.spec, &unknown);
         match unknown {
-            Unknown::Program(name)
+            Unknown::Program(name) => {
                 if is_attached(swarm, site)
-                    && let Some(why) = absent_tool(&name) =>
-            {
-                self.refuse(swarm, site, GapKind::NotSimulated, &why);
+                    && let Some(why) = absent_tool(&name)
+                {
+                    self.refuse(swarm, site, GapKind::NotSimulated, &why);
+                } else {
+                    self.become_server(swarm, site, &name);
+                }
             }
-            Unknown::Program(name) => self.serve(swarm, site, &name),
-            Unknown::Tool(name) if is_proven || leads_to_daemon => self.serve(swarm, site, &name),
-            Unknown::Internet {
-                host,
-                is_endless: true,
-            } => {
+            Unknown::Internet { host, is_endless } if is_endless => {
                 site.note(swarm, GapKind::Internet, &host);
                 self.publish(swarm, site);
                 self.state = ScriptPhase::Pings;
             }
-            Unknown::Syntax(why) if is_proven || !is_base => self.serve(swarm, site, &why),
-            Unknown::Feature(why) if leads_to_server => self.serve(swarm, site, &why),
-            Unknown::Internet { host, .. } if leads_to_server => {
-                self.serve(swarm, site, &format!("needs {host}"));
+
+            // The rest of a start script is skipped.
+            Unknown::Tool(what) | Unknown::Syntax(what) | Unknown::Feature(what)
+                if starts_server =>
+            {
+                self.become_server(swarm, site, &what);
             }
-            Unknown::Answer(image) if leads_to_server => {
-                self.serve(swarm, site, &format!("needs an answer of {image}"));
+            Unknown::Internet { host, .. } if starts_server => {
+                self.become_server(swarm, site, &format!("needs {host}"));
             }
-            Unknown::Content { name, is_needed } if is_proven || is_needed && leads_to_server => {
-                self.runner
-                    .printed
-                    .pop_if(|(is_error, _)| *is_error && is_needed);
-                self.serve(swarm, site, &format!("needs {name}"));
+            Unknown::Answer(image) if starts_server => {
+                self.become_server(swarm, site, &format!("needs an answer of {image}"));
             }
-            Unknown::Content { name, .. } => self.runner.miss(swarm, site, name),
+            Unknown::Content { name, is_needed } if starts_server => {
+                if is_needed {
+                    // The error about the missing content stays out of the log.
+                    self.runner.printed.pop_if(|(is_error, _)| *is_error);
+                }
+                self.become_server(swarm, site, &format!("needs {name}"));
+            }
+
+            // Other scripts go on if they can, and are refused otherwise.
+            Unknown::Content { name, .. } => self.runner.continue_without(swarm, site, name),
             Unknown::Answer(image) => site.note(swarm, GapKind::Answer, &image),
-            Unknown::Tool(name) => self.refuse(
-                swarm,
-                site,
-                GapKind::NotSimulated,
-                &format!("{name} is not simulated"),
-            ),
+            Unknown::Tool(name) => {
+                let why = format!("{name} is not simulated");
+                self.refuse(swarm, site, GapKind::NotSimulated, &why);
+            }
             Unknown::Internet { host, .. } => {
                 self.refuse(swarm, site, GapKind::NotSimulated, &no_internet(&host));
             }
@@ -285,24 +319,65 @@ impl ContainerScript {
             }
             Unknown::Limit(why) => self.refuse(swarm, site, GapKind::Limit, why),
         }
-        Some(())
+    }
+
+    /// In an interactive shell, whoever types the commands sees the error, and goes on.
+    fn show_error(&mut self, unknown: Unknown) {
+        let text = match unknown {
+            Unknown::Program(name) | Unknown::Tool(name) => not_found(&name),
+            Unknown::Internet { host, .. } => no_internet(&host) + "\n",
+            _ => return,
+        };
+        if let Some(returned) = &mut self.runner.returned {
+            returned.stderr = text;
+        }
+    }
+
+    /// Whether this is a start script that is taken to get past something unknown, to the server of
+    /// its image.
+    fn starts_server(&self, settings: &Settings, spec: &TaskSpec, unknown: &Unknown) -> bool {
+        if self.role == ScriptRole::Proven {
+            return true;
+        }
+
+        let process = &self.runner.process;
+        let is_base = is_base_image(settings, spec);
+        let leads_to_image_program = || !is_base && process.names_foreign_program();
+        match unknown {
+            Unknown::Program(_) => true,
+            Unknown::Tool(_) => {
+                let is_daemon = |name: &str| {
+                    find(name).is_none()
+                        && ForeignProgram::of(settings, spec, name) == ForeignProgram::Server
+                };
+                is_base && process.names_program(&is_daemon)
+            }
+            Unknown::Syntax(_) => !is_base,
+            Unknown::Feature(_) | Unknown::Internet { .. } => {
+                has_declared_port(settings, spec) || leads_to_image_program()
+            }
+            Unknown::Answer(_) => leads_to_image_program(),
+            Unknown::Content { is_needed, .. } => *is_needed && leads_to_image_program(),
+            Unknown::Limit(_) => false,
+        }
     }
 
     /// Leaves the container to a program of its image, which runs until it is stopped.
-    fn serve(&mut self, swarm: &mut Swarm, site: ContainerSite, what: &str) {
-        if site
-            .get(swarm)
-            .is_some_and(|of| !has_declared_port(&swarm.kernel.settings, of.spec))
+    fn become_server(&mut self, swarm: &mut Swarm, site: ContainerSite, what: &str) {
+        if let Some(view) = site.get(swarm)
+            && !has_declared_port(&swarm.kernel.settings, view.spec)
         {
             site.note(swarm, GapKind::Server, what);
         }
         self.finish(swarm, site);
+
         let now = swarm.kernel.now;
         swarm.kernel.container_news.has_network_changed = true;
         if self.role != ScriptRole::Detached {
             site.change(swarm, |container| {
                 if let Some(script) = container.script_mut() {
-                    (script.server_at, script.hears_sigterm) = (Some(now), true);
+                    script.server_at = Some(now);
+                    script.hears_sigterm = true;
                 }
             });
         }
@@ -310,35 +385,31 @@ impl ContainerScript {
 
     /// Ends the script, because whatever it did from here on would be made up.
     fn refuse(&mut self, swarm: &mut Swarm, site: ContainerSite, kind: GapKind, why: &str) {
-        if !self
-            .runner
-            .printed
-            .last()
-            .is_some_and(|(_, text)| text.contains(why))
-        {
+        let last_output = self.runner.printed.last();
+        if !last_output.is_some_and(|(_, text)| text.contains(why)) {
             self.runner.printed.push((true, format!("{why}\n")));
         }
+
         // The command that is attached to a container fails in its place.
         if is_attached(swarm, site) && self.role != ScriptRole::Detached {
             swarm.with_standalone(site.id, |_, it| it.unsupported = Some(why.to_owned()));
         } else {
             site.note(swarm, kind, why);
         }
-        let code = self
-            .runner
-            .returned
-            .as_ref()
-            .map_or(self.runner.process.shell().status, |it| it.exit_code);
+
+        let code = match &self.runner.returned {
+            Some(output) => output.exit_code,
+            None => self.runner.process.shell().status,
+        };
         self.exit(swarm, site, code.max(1));
     }
 
     fn exit(&mut self, swarm: &mut Swarm, site: ContainerSite, code: u8) {
         self.finish(swarm, site);
         let now = swarm.kernel.now;
-        let is_recorded = swarm
-            .kernel
-            .choice(site.id)
-            .is_some_and(|it| it.end.is_some());
+        // In a run that follows a recording, the recorded end of the task counts.
+        let recorded = swarm.kernel.choice(site.id);
+        let is_recorded = recorded.is_some_and(|choice| choice.end.is_some());
         if self.role != ScriptRole::Detached && !is_recorded {
             site.change(swarm, |container| container.end_by(now, code.into()));
         }
@@ -346,7 +417,7 @@ impl ContainerScript {
 
     /// Logs the rest of its output. Nothing more follows.
     pub(in crate::docker::daemon) fn finish(&mut self, swarm: &mut Swarm, site: ContainerSite) {
-        self.runner.trust_guess(swarm, site);
+        self.runner.note_assumed_absent(swarm, site);
         if !self.is_done() {
             self.state = ScriptPhase::Done;
             self.publish(swarm, site);
@@ -354,57 +425,85 @@ impl ContainerScript {
     }
 
     /// Passes its output and its handling of signals to the container.
-    fn publish(&mut self, swarm: &mut Swarm, site: ContainerSite) -> Option<()> {
+    fn publish(&mut self, swarm: &mut Swarm, site: ContainerSite) {
         let mut printed = std::mem::take(&mut self.runner.printed);
         printed.retain(|(_, text)| !text.is_empty());
-        let of = site
-            .get(swarm)
-            .filter(|_| self.role != ScriptRole::Detached)?;
+        if self.role == ScriptRole::Detached {
+            return;
+        }
+        let Some(view) = site.get(swarm) else { return };
         self.rounds.has_printed |= !printed.is_empty();
-        let (process, now, known) = (
-            &self.runner.process,
-            swarm.kernel.now,
-            of.container.script()?,
-        );
-        let has_server = !is_base_image(&swarm.kernel.settings, of.spec);
-        let facts = (
-            process.shell().hears_sigterm,
-            has_server && process.names_foreign_program(),
-        );
-        let has_changed = facts != (known.hears_sigterm, known.awaits_server);
-        let mut lines = Vec::new();
+        let Some(published) = view.container.script() else {
+            return;
+        };
+
+        let process = &self.runner.process;
+        let hears_sigterm = process.shell().hears_sigterm;
+        let has_server = !is_base_image(&swarm.kernel.settings, view.spec);
+        let awaits_server = has_server && process.names_foreign_program();
+        let has_changed =
+            hears_sigterm != published.hears_sigterm || awaits_server != published.awaits_server;
+
+        let lines = self.route_output(swarm, site, printed);
+        if !has_changed && lines.is_empty() {
+            return;
+        }
+
+        let now = swarm.kernel.now;
+        site.edit(swarm, |container| {
+            if let Some(script) = container.script_mut() {
+                script.hears_sigterm = hears_sigterm;
+                script.awaits_server = awaits_server;
+                for (is_error, text) in lines {
+                    script.log.push(now, is_error, &text);
+                }
+            }
+        });
+    }
+
+    /// Passes output to a standalone container as it is. For a task, returns the lines that are
+    /// ready for its log.
+    fn route_output(
+        &mut self,
+        swarm: &mut Swarm,
+        site: ContainerSite,
+        printed: Printed,
+    ) -> Printed {
+        let now = swarm.kernel.now;
+        let mut lines = Printed::new();
         for (is_error, text) in printed {
-            if swarm
-                .with_standalone(site.id, |_, it| it.print(now, is_error, &text))
-                .is_none()
+            let logged = swarm.with_standalone(site.id, |_, it| it.print(now, is_error, &text));
+            if logged.is_none()
+                && let Some(complete) = self.partial_lines.push(is_error, &text)
             {
-                let partial = &mut self.partial[usize::from(is_error)];
-                partial.push_str(&text);
-                let end = partial
-                    .rfind('\n')
-                    .map(|at| at + 1)
-                    .or((partial.len() > LINE_BYTES_MAX).then_some(partial.len()));
-                lines.extend(end.map(|end| (is_error, partial.drain(..end).collect::<String>())));
+                lines.push((is_error, complete));
             }
         }
+
         if self.is_done() {
-            lines.extend(
-                [false, true]
-                    .into_iter()
-                    .zip(std::mem::take(&mut self.partial)),
-            );
+            let PartialLogLines { stdout, stderr } = std::mem::take(&mut self.partial_lines);
+            lines.extend([(false, stdout), (true, stderr)]);
         }
-        if has_changed || !lines.is_empty() {
-            site.edit(swarm, |container| {
-                if let Some(script) = container.script_mut() {
-                    (script.hears_sigterm, script.awaits_server) = facts;
-                    for (is_error, text) in lines {
-                        script.log.push(now, is_error, &text);
-                    }
-                }
-            });
-        }
-        Some(())
+        lines
+    }
+}
+
+impl PartialLogLines {
+    /// Adds text to a stream, and takes out the lines that are now complete or too long.
+    fn push(&mut self, is_error: bool, text: &str) -> Option<String> {
+        let partial = if is_error {
+            &mut self.stderr
+        } else {
+            &mut self.stdout
+        };
+        partial.push_str(text);
+
+        let end = match partial.rfind('\n') {
+            Some(line_feed) => line_feed + 1,
+            None if partial.len() > LINE_BYTES_MAX => partial.len(),
+            None => return None,
+        };
+        Some(partial.drain(..end).collect())
     }
 }
 
@@ -413,6 +512,7 @@ fn no_internet(host: &str) -> String {
 }
 
 impl Rounds {
+    /// Compares a pause that ends at `until` with the marked one, and updates `cycle`.
     fn note_pause(
         &mut self,
         swarm: &Swarm,
@@ -420,34 +520,45 @@ impl Rounds {
         runner: &mut Runner,
         until: SimTime,
     ) {
-        let (process, usage) = (&runner.process, runner.usage);
+        let process = &runner.process;
+        let usage = runner.usage;
         let files = if usage.files {
             container_files(swarm, site.id)
         } else {
             Files::default()
         };
         self.pause_count = self.pause_count.saturating_add(1);
-        self.distance.0 += 1;
-        let (distance, most) = self.distance;
-        let is_same = !usage.clock
-            && self
-                .mark
-                .as_ref()
-                .is_some_and(|(then, its, _)| then.is_like(process) && *its == files);
-        if is_same || self.pause_count > PAUSES_MAX && process.is_in_endless_loop(true) {
-            let began_at = self.mark.as_ref().map_or(until, |mark| mark.2);
-            let has_effects = !is_same || self.has_printed || usage.network || distance > 1;
-            self.cycle = Some((
-                ReadSet::new(swarm, site, usage, began_at, has_effects),
-                until.since(swarm.kernel.now),
-            ));
-            self.distance = (0, distance);
-        } else if distance >= most {
-            (self.cycle, self.distance) = (None, (0, distance.saturating_mul(2)));
+        self.pauses_since_mark += 1;
+
+        let mark = self.mark.as_ref();
+        let repeats_mark = !usage.clock
+            && mark.is_some_and(|mark| mark.process.is_like(process) && mark.files == files);
+        let seems_endless = || self.pause_count > PAUSES_MAX && process.is_in_endless_loop(true);
+        if repeats_mark || seems_endless() {
+            let began_at = mark.map_or(until, |mark| mark.ended_at);
+            // Only a round of a single pause that changes, prints and sends nothing can be skipped.
+            let has_effects =
+                !repeats_mark || self.has_printed || usage.network || self.pauses_since_mark > 1;
+            self.cycle = Some(SteadyLoop {
+                reads: ReadSet::new(swarm, site, usage, began_at, has_effects),
+                period_ns: until.since(swarm.kernel.now),
+            });
+            self.window = self.pauses_since_mark;
+        } else if self.pauses_since_mark >= self.window {
+            self.cycle = None;
+            self.window = self.pauses_since_mark.saturating_mul(2);
         } else {
             return;
         }
-        (self.mark, self.has_printed) = (Some((process.clone(), files, until)), false);
+
+        // This pause becomes the mark.
+        self.mark = Some(MarkedPause {
+            process: process.clone(),
+            files,
+            ended_at: until,
+        });
+        self.pauses_since_mark = 0;
+        self.has_printed = false;
         runner.usage = Usage::default();
     }
 }

@@ -18,21 +18,21 @@ pub(crate) struct ContainerSite {
 impl ContainerSite {
     pub(crate) fn get(self, swarm: &Swarm) -> Option<ContainerOf<'_>> {
         match swarm.standalones().get(self.id) {
-            Some(it) => Some(it.view()),
+            Some(standalone) => Some(standalone.view()),
             None => swarm.agent(self.node)?.container_of(self.id),
         }
     }
 
     pub(crate) fn runs(self, swarm: &Swarm) -> bool {
         self.get(swarm)
-            .is_some_and(|of| of.container.runs_at(swarm.kernel.now))
+            .is_some_and(|view| view.container.runs_at(swarm.kernel.now))
     }
 
     /// When its process is past its warm-up, if that is known yet.
     pub(super) fn warm_at(self, swarm: &Swarm) -> Option<SimTime> {
-        let of = self.get(swarm)?;
-        of.container
-            .warm_at(image_of(&swarm.kernel.settings, of.spec).map(|image| &image.serving))
+        let view = self.get(swarm)?;
+        let image = image_of(&swarm.kernel.settings, view.spec);
+        view.container.warm_at(image.map(|image| &image.serving))
     }
 
     /// Changes the container in a way that its agent does not see.
@@ -47,7 +47,7 @@ impl ContainerSite {
         }
     }
 
-    /// Changes its end, its health or whether it serves.
+    /// Changes the container's end, its health or whether it serves, and lets its agent notice.
     pub(super) fn change(self, swarm: &mut Swarm, change: impl FnOnce(&mut Container)) {
         self.edit(swarm, change);
         swarm.traffic.note_change();
@@ -60,23 +60,21 @@ impl ContainerSite {
 
     /// Notes a gap under the name of its service, or its own.
     pub(super) fn note(self, swarm: &mut Swarm, kind: GapKind, detail: &str) {
-        if let Some(of) = self.get(swarm) {
-            let subject = of
-                .standalone
-                .map_or(of.service_name, |it| &it.name)
-                .to_owned();
-            let is_known = |(own, of, _, details): (GapKind, &str, _, &[String])| {
-                (own, of) == (kind, &subject) && details.iter().any(|it| it == detail)
-            };
-            // Each probe notes its gap again, and the search for credentials is slow.
-            if swarm.kernel.gaps.iter().any(is_known) {
+        let Some(view) = self.get(swarm) else { return };
+        let subject = match view.standalone {
+            Some(standalone) => standalone.name.clone(),
+            None => view.service_name.to_owned(),
+        };
+
+        // Each probe notes its gap again, and the search for credentials is slow.
+        for (gap_kind, gap_subject, _, details) in swarm.kernel.gaps.iter() {
+            if gap_kind == kind && gap_subject == subject && details.iter().any(|it| it == detail) {
                 return;
             }
-            let detail = &without_credentials(detail, &credentials_of(of.spec));
-            swarm
-                .kernel
-                .gaps
-                .note(swarm.kernel.now, kind, &subject, detail);
         }
+
+        let detail = without_credentials(detail, &credentials_of(view.spec));
+        let context = &mut swarm.kernel;
+        context.gaps.note(context.now, kind, &subject, &detail);
     }
 }

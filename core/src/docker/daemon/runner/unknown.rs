@@ -6,13 +6,14 @@ use crate::base::ids::TaskId;
 use crate::docker::cli::CommandOutput;
 use crate::docker::container_fs::{container_files, image_of};
 use crate::node::agent::{
-    ForeignProgram, Listening, has_declared_port, is_base_image, is_installed, is_well_known,
+    ContainerOf, ForeignProgram, Listening, has_declared_port, is_base_image, is_installed,
+    is_well_known,
 };
 use crate::node::mesh::Contacts;
 use crate::shell::{Outside, Snag, absolute, below};
 use crate::state::context::GapKind;
 use crate::state::engine::WellKnownImage;
-use crate::state::model::{Mount, MountType, TaskSpec};
+use crate::state::model::{Mount, MountType, PortConfig, TaskSpec};
 use crate::state::registry::{is_listed, uses_well_known};
 use crate::swarm::Swarm;
 
@@ -41,17 +42,24 @@ pub(super) enum Unknown {
     Limit(&'static str),
 }
 
-/// What the containers that ran before the simulation began have proven, by service and command.
+/// The command or the health check of a service.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(in crate::docker::daemon) struct CommandOfService {
+    pub(in crate::docker::daemon) service: String,
+    pub(in crate::docker::daemon) words: Vec<String>,
+}
+
+/// What the containers that ran before the simulation began have proven.
 #[derive(Clone, Debug, Default)]
 pub(in crate::docker::daemon) struct SnapshotEvidence {
     /// Commands that keep running.
-    pub(in crate::docker::daemon) running: FlatSet<(String, Vec<String>)>,
-    /// Health checks that pass there, and fail in the simulation.
-    pub(super) passing: FlatSet<(String, Vec<String>)>,
+    pub(in crate::docker::daemon) running: FlatSet<CommandOfService>,
+    /// Health checks that pass in the snapshot, and fail in the simulation.
+    pub(super) passing: FlatSet<CommandOfService>,
 }
 
 impl Unknown {
-    /// None if the program certainly does not exist.
+    /// Classifies a program that is not simulated. None if it certainly does not exist.
     pub(super) fn of_program(swarm: &Swarm, site: ContainerSite, name: &str) -> Option<Self> {
         let spec = site.get(swarm)?.spec;
         if is_installed(&swarm.kernel, spec, name) == Some(false) {
@@ -64,27 +72,13 @@ impl Unknown {
         }
     }
 
-    /// None if a real shell would have met the snag too.
+    /// Classifies what has stopped the shell. None if it would have stopped a real shell too.
     pub(super) fn of_snag(swarm: &Swarm, site: ContainerSite, snag: Snag) -> Option<Self> {
-        let spec = site.get(swarm)?.spec;
-        let script = site.get(swarm)?.container.script();
-        let is_base = is_base_image(&swarm.kernel.settings, spec)
-            && script.is_none_or(|it| it.server_at.is_none());
-        let may_exist = |path: &str| {
-            let (is_in, mount) = (|top: &str| below(path, top).is_some(), mount_of(spec, path));
-            match mount.map(|it| it.kind) {
-                Some(MountType::Bind) => true,
-                _ if container_files(swarm, site.id).exists(path) => false,
-                // A new volume gets the files that the image has there, and its programs may write
-                // anywhere.
-                Some(MountType::Volume | MountType::Tmpfs) => {
-                    !is_base || mount.is_some_and(|it| has_unknown_writer(swarm, it))
-                }
-                Some(_) => true,
-                None if is_base => SYSTEM_DIRECTORIES.into_iter().any(is_in),
-                None => !is_in("/run/secrets"),
-            }
-        };
+        let view = site.get(swarm)?;
+        let is_base =
+            is_base_image(&swarm.kernel.settings, view.spec) && !has_started_server(&view);
+        let may_exist = |path: &str| may_exist_in_reality(swarm, &view, is_base, path);
+
         Some(match snag {
             Snag::Unsupported(why) => Self::Feature(why),
             Snag::Syntax(why) => Self::Syntax(format!("sh: {why}")),
@@ -106,39 +100,37 @@ impl Unknown {
         })
     }
 
-    /// Whether the result of a request is a guess. `is_read` if the script reads the page.
+    /// Whether the result of a request is a guess. `reads_page` if the script reads the page.
     pub(super) fn of_answer(
         swarm: &mut Swarm,
         site: ContainerSite,
         contacts: &Contacts,
         output: &CommandOutput,
-        is_read: bool,
+        reads_page: bool,
     ) -> Option<Self> {
-        let (of, settings) = (site.get(swarm)?, &swarm.kernel.settings);
-        let listening = Listening::of(settings, of.spec, Some(of.container));
-        let is_usual_port =
-            matches!(listening, Listening::On(_)) && !has_declared_port(settings, of.spec);
-        let is_closed = contacts
+        let view = site.get(swarm)?;
+        let settings = &swarm.kernel.settings;
+        let listening = Listening::of(settings, view.spec, Some(view.container));
+        let assumes_usual_port =
+            matches!(listening, Listening::On(_)) && !has_declared_port(settings, view.spec);
+        let is_own_port_closed = contacts
             .own_port
             .is_some_and(|port| !listening.includes(port));
-        let unpublished = contacts
-            .own_port
-            .filter(|&port| of.ports.iter().all(|it| it.target_port != port));
-        if let Some(port) = unpublished.filter(|_| listening == Listening::Anywhere) {
-            let is_outer = of.ports.iter().any(|it| it.published_port == port);
-            if is_outer || contacts.server.is_some() {
-                site.note(
-                    swarm,
-                    GapKind::Port,
-                    &format!("{}{port}", if is_outer { "not " } else { "" }),
-                );
-            }
+
+        if listening == Listening::Anywhere
+            && let Some(detail) = port_assumption(view.ports, contacts)
+        {
+            site.note(swarm, GapKind::Port, &detail);
         }
-        let server = contacts
-            .server
-            .or((is_closed && is_usual_port).then_some(site.id))?;
+
+        let server = match contacts.server {
+            Some(server) => server,
+            // The container's own server may be configured to listen on the port that was tried.
+            None if is_own_port_closed && assumes_usual_port => site.id,
+            None => return None,
+        };
         let is_guess = if output.exit_code == 0 {
-            is_read && contacts.is_page_unknown
+            reads_page && contacts.is_page_unknown
         } else {
             is_configured(swarm, server)
         };
@@ -146,63 +138,104 @@ impl Unknown {
     }
 }
 
+/// What a request to its own container assumes about a process whose ports are unknown: that it
+/// listens on the port, or for a published port that it does not.
+fn port_assumption(ports: &[PortConfig], contacts: &Contacts) -> Option<String> {
+    let port = contacts.own_port?;
+    if ports.iter().any(|it| it.target_port == port) {
+        return None;
+    }
+    if ports.iter().any(|it| it.published_port == port) {
+        return Some(format!("not {port}"));
+    }
+    contacts.server.is_some().then(|| port.to_string())
+}
+
+/// Whether the script of a container has left it to a program of the image.
+fn has_started_server(view: &ContainerOf<'_>) -> bool {
+    let script = view.container.script();
+    script.is_some_and(|script| script.server_at.is_some())
+}
+
+/// Whether the real container may have a file that the shell has missed. `is_base` says that it has
+/// a base image, in which only simulated programs have run.
+fn may_exist_in_reality(swarm: &Swarm, view: &ContainerOf<'_>, is_base: bool, path: &str) -> bool {
+    let mount = mount_of(view.spec, path);
+    if mount.is_some_and(|mount| mount.kind == MountType::Bind) {
+        return true;
+    }
+    if container_files(swarm, view.task).exists(path) {
+        return false;
+    }
+
+    let is_in = |directory: &str| below(path, directory).is_some();
+    match mount {
+        // A new volume gets the files that the image has there, and its programs may write
+        // anywhere.
+        Some(mount) if matches!(mount.kind, MountType::Volume | MountType::Tmpfs) => {
+            !is_base || has_unknown_writer(swarm, mount)
+        }
+        Some(_) => true,
+        None if is_base => SYSTEM_DIRECTORIES.into_iter().any(is_in),
+        None => !is_in("/run/secrets"),
+    }
+}
+
 /// Whether a popular server may have other ports and pages than by default.
 fn is_configured(swarm: &Swarm, container: TaskId) -> bool {
-    swarm.task_of(container).is_some_and(|task| {
-        let spec = &task.spec.container;
-        let configs = spec
-            .runtime
-            .configs
-            .iter()
-            .chain(&spec.runtime.secrets)
-            .map(|it| &it.target);
-        let mut targets = configs.chain(spec.mounts.iter().map(|it| &it.target));
-        targets.any(|path| path.contains("/etc/") || path.contains("conf"))
-            || spec.mounts.iter().any(|it| it.kind == MountType::Bind)
-            || spec
-                .env
-                .iter()
-                .any(|it| it.contains("PORT") || it.starts_with("TRAEFIK_"))
-    })
+    let Some(task) = swarm.task_of(container) else {
+        return false;
+    };
+    let spec = &task.spec.container;
+    let references = spec.runtime.configs.iter().chain(&spec.runtime.secrets);
+    let mut targets = references
+        .map(|reference| &reference.target)
+        .chain(spec.mounts.iter().map(|mount| &mount.target));
+    let is_server_setting =
+        |entry: &String| entry.contains("PORT") || entry.starts_with("TRAEFIK_");
+
+    targets.any(|path| path.contains("/etc/") || path.contains("conf"))
+        || spec.mounts.iter().any(|it| it.kind == MountType::Bind)
+        || spec.env.iter().any(is_server_setting)
 }
 
 /// The mount that a path is in.
 fn mount_of<'s>(spec: &'s TaskSpec, path: &str) -> Option<&'s Mount> {
-    let mounts = spec.container.mounts.iter();
-    let around = mounts.filter(|it| below(path, &absolute("/", &it.target)).is_some());
-    around.max_by_key(|it| it.target.len())
+    spec.container
+        .mounts
+        .iter()
+        .filter(|mount| below(path, &absolute("/", &mount.target)).is_some())
+        .max_by_key(|mount| mount.target.len())
 }
 
 /// Whether a service whose program is not simulated has the same volume.
 fn has_unknown_writer(swarm: &Swarm, mount: &Mount) -> bool {
-    let mut specs = swarm.kernel.store.services().map(|it| &it.spec.task);
-    !mount.source.is_empty()
-        && specs.any(|spec| {
-            spec.container
-                .mounts
-                .iter()
-                .any(|it| it.source == mount.source)
-                && !is_base_image(&swarm.kernel.settings, spec)
-        })
+    if mount.source.is_empty() {
+        return false;
+    }
+    swarm.kernel.store.services().any(|service| {
+        let spec = &service.spec.task;
+        let mounts = &spec.container.mounts;
+        mounts.iter().any(|other| other.source == mount.source)
+            && !is_base_image(&swarm.kernel.settings, spec)
+    })
 }
 
 /// Whether a file or a variable is likely enough to exist that nothing may fail for lack of it. A
 /// well-known image with its usual command is known to write only to its own directories.
-pub(super) fn is_out_of_sight(swarm: &Swarm, site: ContainerSite, path: &str) -> bool {
-    site.get(swarm).is_some_and(|of| {
-        let container = &of.spec.container;
-        let has_server = of
-            .container
-            .script()
-            .is_some_and(|it| it.server_at.is_some());
-        let has_command = !container.command.is_empty() || !container.args.is_empty();
-        let mut directories = SYSTEM_DIRECTORIES.into_iter().chain(["/run"]);
-        has_server
-            || !is_well_known(of.spec)
-            || has_command && !is_base_image(&swarm.kernel.settings, of.spec)
-            || mount_of(of.spec, path).is_some()
-            || directories.any(|top| below(path, top).is_some())
-    })
+pub(super) fn likely_exists(swarm: &Swarm, site: ContainerSite, path: &str) -> bool {
+    let Some(view) = site.get(swarm) else {
+        return false;
+    };
+    let container = &view.spec.container;
+    let has_command = !container.command.is_empty() || !container.args.is_empty();
+    let mut directories = SYSTEM_DIRECTORIES.into_iter().chain(["/run"]);
+
+    has_started_server(&view)
+        || !is_well_known(view.spec)
+        || (has_command && !is_base_image(&swarm.kernel.settings, view.spec))
+        || mount_of(view.spec, path).is_some()
+        || directories.any(|top| below(path, top).is_some())
 }
 
 /// Whether a health check fails for lack of a program. Otherwise every container has every
@@ -214,26 +247,27 @@ pub(super) fn lacks_program(
     name: &str,
     is_probe: bool,
 ) -> bool {
-    let (Some(of), settings) = (site.get(swarm), &swarm.kernel.settings) else {
+    let Some(view) = site.get(swarm) else {
         return false;
     };
-    if let Some(has) = is_installed(&swarm.kernel, of.spec, name) {
-        return !has;
+    if let Some(has_program) = is_installed(&swarm.kernel, view.spec, name) {
+        return !has_program;
     }
-    let container = &of.spec.container;
-    let counts = is_probe && !is_listed(settings, container.origin());
-    let is_assumed =
-        match WellKnownImage::has_program(container, name.rsplit('/').next().unwrap_or(name)) {
-            Some(false) if counts && uses_well_known(settings) => return true,
-            Some(has) => !has,
-            None => {
-                counts
-                    && matches!(
-                        program,
-                        Outside::Curl | Outside::Wget | Outside::Nc | Outside::Ping
-                    )
-            }
-        };
+
+    let settings = &swarm.kernel.settings;
+    let container = &view.spec.container;
+    let probes_unlisted_image = is_probe && !is_listed(settings, container.origin());
+    let file_name = name.rsplit('/').next().unwrap_or(name);
+    let is_network_client = matches!(
+        program,
+        Outside::Curl | Outside::Wget | Outside::Nc | Outside::Ping
+    );
+
+    let is_assumed = match WellKnownImage::has_program(container, file_name) {
+        Some(false) if probes_unlisted_image && uses_well_known(settings) => return true,
+        Some(has_program) => !has_program,
+        None => probes_unlisted_image && is_network_client,
+    };
     if is_assumed {
         site.note(swarm, GapKind::Program, name);
     }

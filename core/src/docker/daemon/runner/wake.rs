@@ -14,7 +14,7 @@ use crate::swarm::Swarm;
 /// Longer than nodes take to drop the tasks of a silent node.
 const SETTLE_NS: u64 = 8 * SECOND;
 
-/// What something waits for.
+/// What a process waits for: a time, a change of its files, or a change of the network.
 #[derive(Clone, Copy, Debug, Default)]
 pub(in crate::docker::daemon) struct Wake {
     pub(in crate::docker::daemon) at: Option<SimTime>,
@@ -33,6 +33,16 @@ impl Wake {
         }
     }
 
+    /// A time until which a run goes on.
+    pub(in crate::docker::daemon) fn awaited(at: Option<SimTime>) -> Self {
+        Self::at(at, true)
+    }
+
+    /// A time that keeps no run going.
+    pub(in crate::docker::daemon) fn background(at: Option<SimTime>) -> Self {
+        Self::at(at, false)
+    }
+
     /// Whatever comes first.
     pub(in crate::docker::daemon) fn or(self, other: Self) -> Self {
         Self {
@@ -48,8 +58,8 @@ impl Wake {
 #[derive(Clone, Debug, Default)]
 pub(in crate::docker::daemon) struct Ambience {
     /// Until when the network can change by what has happened so far.
-    calm_at: SimTime,
-    /// The same for the changes whose effects a run waits for. Those of endless loops are not.
+    network_settles_at: SimTime,
+    /// Until when a run waits for the network to settle. Changes by endless loops do not count.
     awaited_until: SimTime,
     /// Whether a run waits for the effects of the files that were just written.
     pub(in crate::docker::daemon) is_write_awaited: bool,
@@ -68,9 +78,10 @@ impl Ambience {
             .images
             .values()
             .filter_map(|image| image.serving.warm_up);
-        self.calm_at = swarm.kernel.now + warm_ups.map(|it| it.0).fold(SETTLE_NS, u64::max);
+        let settle_ns = warm_ups.map(|warm_up| warm_up.0).fold(SETTLE_NS, u64::max);
+        self.network_settles_at = swarm.kernel.now + settle_ns;
         if is_awaited {
-            self.awaited_until = self.calm_at;
+            self.awaited_until = self.network_settles_at;
         }
     }
 }
@@ -92,8 +103,27 @@ pub(super) struct ReadSet {
     network_at: Option<SimTime>,
     /// Whether `files` are known to be current at the next check.
     is_fresh: bool,
-    /// Whether the next round has to run. If so, whether a run waits for it.
-    due: Option<bool>,
+    next_round: RoundUrgency,
+}
+
+/// Whether the next round of a loop has to run, in ascending order of urgency.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum RoundUrgency {
+    /// The round would have the same result as the last one.
+    Skippable,
+    /// The round has to run, but keeps no run going.
+    Background,
+    Awaited,
+}
+
+impl RoundUrgency {
+    fn due(is_awaited: bool) -> Self {
+        if is_awaited {
+            Self::Awaited
+        } else {
+            Self::Background
+        }
+    }
 }
 
 impl ReadSet {
@@ -109,11 +139,15 @@ impl ReadSet {
             files: usage.files.then(|| container_files(swarm, site.id)),
             network_at: usage.network.then_some(began_at),
             is_fresh: false,
-            due: (has_effects || usage.clock).then_some(false),
+            next_round: if has_effects || usage.clock {
+                RoundUrgency::Background
+            } else {
+                RoundUrgency::Skippable
+            },
         }
     }
 
-    /// For a caller that checks it before anything else happens.
+    /// Skips the first comparison of files, for a caller that checks before anything else happens.
     pub(super) fn fresh(self) -> Self {
         Self {
             is_fresh: true,
@@ -121,42 +155,58 @@ impl ReadSet {
         }
     }
 
-    /// Looks for changes. The round that was due at `next_at` moves by whole periods while there
-    /// are none.
-    pub(super) fn check(
+    /// Makes the next round due if the files or the network may have changed.
+    fn check(&mut self, swarm: &Swarm, site: ContainerSite, ambience: &Ambience) {
+        let is_fresh = std::mem::take(&mut self.is_fresh);
+        if !is_fresh
+            && self.next_round != RoundUrgency::Awaited
+            && let Some(files) = &self.files
+            && *files != container_files(swarm, site.id)
+        {
+            self.next_round = RoundUrgency::due(ambience.is_write_awaited);
+        }
+
+        if let Some(used_at) = self.network_at
+            && used_at < ambience.network_settles_at
+        {
+            let urgency = RoundUrgency::due(used_at < ambience.awaited_until);
+            self.next_round = self.next_round.max(urgency);
+        }
+    }
+}
+
+/// A loop or a health check that repeats its last round until something changes that it has read.
+#[derive(Clone, Debug)]
+pub(super) struct SteadyLoop {
+    pub(super) reads: ReadSet,
+    /// The time from one round to the next.
+    pub(super) period_ns: u64,
+}
+
+impl SteadyLoop {
+    /// Looks for changes, and returns what the next round waits for. The round that was due at
+    /// `next_at` moves by whole periods while there are none.
+    pub(super) fn next_round(
         &mut self,
         swarm: &Swarm,
         site: ContainerSite,
         ambience: &Ambience,
         next_at: &mut SimTime,
-        period_ns: u64,
     ) -> Wake {
-        if self.due.is_none() {
-            *next_at = *next_at
-                + swarm
-                    .kernel
-                    .now
-                    .since(*next_at)
-                    .next_multiple_of(period_ns.max(1));
+        let reads = &mut self.reads;
+        if reads.next_round == RoundUrgency::Skippable {
+            let overdue_ns = swarm.kernel.now.since(*next_at);
+            *next_at = *next_at + overdue_ns.next_multiple_of(self.period_ns.max(1));
         }
-        if !std::mem::take(&mut self.is_fresh)
-            && self.due != Some(true)
-            && self
-                .files
-                .as_ref()
-                .is_some_and(|files| *files != container_files(swarm, site.id))
-        {
-            self.due = Some(ambience.is_write_awaited);
-        }
-        if let Some(at) = self.network_at.filter(|&at| at < ambience.calm_at) {
-            self.due = self.due.max(Some(at < ambience.awaited_until));
-        }
-        let is_awaited = self.due == Some(true);
+
+        reads.check(swarm, site, ambience);
+        let is_due = reads.next_round != RoundUrgency::Skippable;
+        let is_awaited = reads.next_round == RoundUrgency::Awaited;
         Wake {
-            at: self.due.map(|_| *next_at),
+            at: is_due.then_some(*next_at),
             is_awaited,
-            on_files: !is_awaited && self.files.is_some(),
-            on_network: !is_awaited && self.network_at.is_some(),
+            on_files: !is_awaited && reads.files.is_some(),
+            on_network: !is_awaited && reads.network_at.is_some(),
         }
     }
 }

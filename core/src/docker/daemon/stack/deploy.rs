@@ -19,21 +19,22 @@ use crate::docker::cli::CommandOutput;
 use crate::docker::cli::FROM_DAEMON;
 use crate::docker::cli::stack::StackDeploy;
 use crate::docker::compose::{
-    self, ComposeError, ConvertedService, LABEL_IMAGE, Purpose, StackConfig, StackFile,
-    StackNetwork, scoped,
+    self, ComposeError, ConvertedService, LABEL_IMAGE, Purpose, ServiceConfig, StackConfig,
+    StackFile, StackNetwork, scoped,
 };
-use crate::manager::control::Refusal;
-use crate::manager::control::{self, ControlError, DataObject, GrpcCode};
+use crate::manager::control::{self, ControlError, DataObject, GrpcCode, Refusal};
 use crate::state::context::{Context, GapKind};
 use crate::state::engine::bugs::EngineVersion;
 use crate::state::message::{CommandLine, Message, service as message};
-use crate::state::model::{Config, IpamConfig, NetworkSpec, Secret, Service, ServiceSpec};
+use crate::state::model::{
+    Config, IpamConfig, NetworkSpec, Secret, Service, ServiceSpec, SpecForm,
+};
 use crate::swarm::Swarm;
 
 const NO_MANAGER: &str = "this node is not a swarm manager. Use \"docker swarm init\" or \"docker \
                           swarm join\" to connect this node to swarm and try again";
 const DETACHED: &str = "Since --detach=false was not specified, tasks will be created in the \
-                        background.\nIn a future release, --detach=false will become the default.";
+    background.\nIn a future release, --detach=false will become the default.";
 
 /// `docker stack deploy`
 pub(super) fn deploy(swarm: &mut Swarm, at: NodeId, command: &StackDeploy) -> Execution {
@@ -46,6 +47,7 @@ pub(super) fn deploy(swarm: &mut Swarm, at: NodeId, command: &StackDeploy) -> Ex
         stderr: format!("{}{}", config.notices, config.warnings),
         ..CommandOutput::default()
     };
+
     if let Err(error) = compose::require_images(&config) {
         return join([printed, refused(&error)]).into();
     }
@@ -61,6 +63,7 @@ pub(super) fn deploy(swarm: &mut Swarm, at: NodeId, command: &StackDeploy) -> Ex
     if refuse_without_manager(context, at).is_some() {
         return join([printed, CommandOutput::refused(NO_MANAGER)]).into();
     }
+
     let mut deployment = StackDeployer {
         swarm,
         at,
@@ -70,7 +73,7 @@ pub(super) fn deploy(swarm: &mut Swarm, at: NodeId, command: &StackDeploy) -> Ex
         with_registry_auth: command.with_registry_auth,
         printed,
     };
-    match deployment.all(&config, command) {
+    match deployment.deploy(&config, command) {
         Ok(services) if command.detach == Some(false) => {
             let ids = &deployment.swarm.kernel.ids;
             let waits = services
@@ -98,7 +101,7 @@ struct StackDeployer<'k> {
 }
 
 impl StackDeployer<'_> {
-    fn say(&mut self, line: &str) {
+    fn print_line(&mut self, line: &str) {
         self.printed.stdout += line;
         self.printed.stdout.push('\n');
     }
@@ -111,20 +114,25 @@ impl StackDeployer<'_> {
         service: &str,
         send: impl Fn(&mut Context) -> Result<T, E>,
     ) -> Result<T, E> {
-        send(&mut self.swarm.kernel).or_else(|_| {
-            self.swarm.settle();
-            let context = &mut self.swarm.kernel;
-            let done = send(context)?;
-            for other in &self.changed_endpoints {
-                let detail = format!("after {other}");
-                (context.gaps).note(context.now, GapKind::DeployOrder, service, &detail);
-            }
-            Ok(done)
-        })
+        if let Ok(response) = send(&mut self.swarm.kernel) {
+            return Ok(response);
+        }
+
+        self.swarm.settle();
+        let context = &mut self.swarm.kernel;
+        let response = send(context)?;
+        // The request has succeeded only because of the order in which services were deployed.
+        for other in &self.changed_endpoints {
+            let detail = format!("after {other}");
+            context
+                .gaps
+                .note(context.now, GapKind::DeployOrder, service, &detail);
+        }
+        Ok(response)
     }
 
     /// Deploys everything in docker's order. Returns the services that were created or updated.
-    fn all(
+    fn deploy(
         &mut self,
         config: &StackConfig,
         command: &StackDeploy,
@@ -132,79 +140,96 @@ impl StackDeployer<'_> {
         if command.prune {
             self.prune(config)?;
         }
+
         let networks = compose::networks(self.stack, config);
         for name in &networks.external {
-            self.external_network(name)?;
+            self.check_external_network(name)?;
         }
         for network in &networks.own {
-            self.network(network)?;
+            self.create_network(network)?;
         }
-        let secrets = compose::secrets(self.stack, config);
-        self.data::<Secret>(&secrets)?;
-        let configs = compose::configs(self.stack, config);
-        self.data::<Config>(&configs)?;
+        self.deploy_data::<Secret>(&compose::secrets(self.stack, config))?;
+        self.deploy_data::<Config>(&compose::configs(self.stack, config))?;
+
         let mut services = Vec::new();
         for service in &config.services {
-            let mut converted = compose::convert_service(self.stack, service, config)
-                .map_err(|error| refused(&error))?;
-            look_up_references(&self.swarm.kernel, &mut converted.spec).map_err(|refusal| {
-                let message = format!("service {}: {}", service.name, refusal.message);
-                refused(&ComposeError::at(service.span, message).in_file(&service.file))
-            })?;
-            if sorts_ports_fully(&self.swarm.kernel)
-                && let Some(endpoint) = &mut converted.spec.endpoint
-            {
-                compose::sort_ports_fully(&mut Arc::make_mut(endpoint).ports);
-            }
-            services.push(converted);
-            let needed = service
-                .depends_on()
-                .into_iter()
-                .map(|it| scoped(self.stack, it));
-            let (name, needed) = (
-                scoped(self.stack, &service.name),
-                needed.collect::<Vec<_>>(),
-            );
-            let known = &mut self.swarm.kernel.dependencies;
-            if known.get(&name).map_or(&[][..], Vec::as_slice) != needed {
-                Arc::make_mut(known).insert(name, needed);
-            }
+            services.push(self.convert_service(service, config)?);
+            self.record_dependencies(service);
         }
-        order::arrange(
-            &mut self.swarm.kernel,
-            (config, command.files.len()),
-            &mut services,
-        );
+
+        let file_count = command.files.len();
+        order::arrange(&mut self.swarm.kernel, config, file_count, &mut services);
         services
             .into_iter()
-            .map(|service| self.service(service, config))
+            .map(|service| self.deploy_service(service, config))
             .collect()
     }
 
+    /// Turns a service of the file into a spec, with the ids of its secrets and configs.
+    fn convert_service(
+        &self,
+        service: &ServiceConfig,
+        config: &StackConfig,
+    ) -> Result<ConvertedService, CommandOutput> {
+        let mut converted = compose::convert_service(self.stack, service, config)
+            .map_err(|error| refused(&error))?;
+        look_up_references(&self.swarm.kernel, &mut converted.spec).map_err(|refusal| {
+            let message = format!("service {}: {}", service.name, refusal.message);
+            refused(&ComposeError::at(service.span, message).in_file(&service.file))
+        })?;
+
+        if sorts_ports_fully(&self.swarm.kernel)
+            && let Some(endpoint) = &mut converted.spec.endpoint
+        {
+            compose::sort_ports_fully(&mut Arc::make_mut(endpoint).ports);
+        }
+        Ok(converted)
+    }
+
+    /// Keeps the `depends_on` of a service, which is no part of its spec.
+    fn record_dependencies(&mut self, service: &ServiceConfig) {
+        let name = scoped(self.stack, &service.name);
+        let needed: Vec<String> = service
+            .depends_on()
+            .into_iter()
+            .map(|dependency| scoped(self.stack, dependency))
+            .collect();
+
+        let dependencies = &mut self.swarm.kernel.dependencies;
+        let recorded: &[String] = dependencies.get(&name).map_or(&[], Vec::as_slice);
+        if recorded != needed {
+            Arc::make_mut(dependencies).insert(name, needed);
+        }
+    }
+
+    /// `--prune`: removes the services of the stack that its files no longer list.
     fn prune(&mut self, config: &StackConfig) -> Result<(), CommandOutput> {
-        let names = config.services.iter();
-        let names: BTreeSet<String> = names
+        let names: BTreeSet<String> = config
+            .services
+            .iter()
             .map(|service| scoped(self.stack, &service.name))
             .collect_tree();
-        let gone: Vec<_> = services_of(&self.swarm.kernel, self.stack)
+        let unlisted: Vec<_> = services_of(&self.swarm.kernel, self.stack)
             .into_iter()
             .filter(|service| !names.contains(service.name()))
             .collect();
-        for service in gone {
-            self.say(&format!("Removing service {}", service.name()));
+
+        for service in unlisted {
+            self.print_line(&format!("Removing service {}", service.name()));
             control::remove_service(&mut self.swarm.kernel, service.id)?;
         }
         Ok(())
     }
 
     /// Checks that an external network exists. Predefined networks are not looked up.
-    fn external_network(&self, name: &str) -> Result<(), CommandOutput> {
+    fn check_external_network(&self, name: &str) -> Result<(), CommandOutput> {
         if ["bridge", "default", "host", "nat", "none"].contains(&name) {
             return Ok(());
         }
         if find::network(&self.swarm.kernel, name).is_ok() {
             return Ok(());
         }
+
         Err(CommandOutput::refused(
             if network::local::name_of(&self.swarm.kernel, name).is_some() {
                 format!(
@@ -221,21 +246,23 @@ impl StackDeployer<'_> {
     }
 
     /// Creates a network, unless the stack already has it.
-    fn network(&mut self, network: &StackNetwork) -> Result<(), CommandOutput> {
+    fn create_network(&mut self, network: &StackNetwork) -> Result<(), CommandOutput> {
         let name = &network.annotations.name;
-        let mut all = network::of_swarm(&self.swarm.kernel, self.at).into_iter();
-        if all.any(|other| {
+        let networks = network::of_swarm(&self.swarm.kernel, self.at);
+        let exists = networks.iter().any(|other| {
             other.name() == name && super::belongs(&other.spec.annotations.labels, self.stack)
-        }) {
+        });
+        if exists {
             return Ok(());
         }
-        drop(all);
+
         if !matches!(network.ipam_driver.as_str(), "" | "default") {
             return Err(CommandOutput::not_simulated(format!(
                 "network {name}: only the IPAM driver \"default\" is simulated"
             )));
         }
-        self.say(&format!("Creating network {name}"));
+
+        self.print_line(&format!("Creating network {name}"));
         let subnets = network.subnets.iter().map(|subnet| IpamConfig {
             subnet: subnet.clone(),
             ..IpamConfig::default()
@@ -257,170 +284,185 @@ impl StackDeployer<'_> {
 
     /// Creates secrets or configs. Existing ones are updated, which the manager refuses if the data
     /// differs.
-    fn data<T: DataObject>(&mut self, files: &[StackFile]) -> Result<(), CommandOutput> {
-        let word = T::WORD;
-        let mut objects = Vec::new();
-        for file in files {
-            let name = &file.annotations.name;
-            if !file.driver.is_empty() {
-                return Err(CommandOutput::not_simulated(format!(
-                    "{word} {name}: a {word} that a driver provides is not simulated yet"
-                )));
-            }
-            let content = self
-                .swarm
-                .kernel
-                .client
-                .read(&file.file)
-                .map_err(CommandOutput::refused)?;
-            let data = Arc::from(crate::shell::file_bytes(content));
-            objects.push(T::new(
-                file.annotations.clone(),
-                data,
-                file.template_driver.clone(),
-            ));
-        }
+    fn deploy_data<T: DataObject>(&mut self, files: &[StackFile]) -> Result<(), CommandOutput> {
+        // All files are read before the first request.
+        let objects: Vec<T> = files
+            .iter()
+            .map(|file| self.read_data(file))
+            .collect::<Result<_, _>>()?;
         for object in objects {
-            let name = object.annotations().name.clone();
-            let present = T::all(&self.swarm.kernel.store);
-            let present = present
-                .filter(|other| other.annotations().name == name)
-                .map(|other| (other.id(), other.meta().version))
-                .next();
-            let (what, done) = match present {
-                Some((id, seen)) => {
-                    let (annotations, data) = (object.annotations(), object.data());
-                    let done = control::update_data::<T>(
-                        &mut self.swarm.kernel,
-                        id,
-                        seen,
-                        annotations,
-                        data,
-                    );
-                    ("update", done)
-                }
-                None => {
-                    self.say(&format!("Creating {word} {name}"));
-                    let done = control::create_data(&mut self.swarm.kernel, object).map(|_| ());
-                    ("create", done)
-                }
-            };
-            done.map_err(|error| {
-                let is_changed = what == "update" && error.code == GrpcCode::InvalidArgument;
-                let hint = is_changed.then(|| message::data_never_changes(word).to_string());
-                let refusal = CommandOutput::refused(format!(
-                    "failed to {what} {word} {name}: Error response from daemon: {error}"
-                ));
-                refusal.with_hint(hint)
-            })?;
+            self.create_or_update_data(object)?;
         }
         Ok(())
     }
 
-    fn service(
+    fn read_data<T: DataObject>(&self, file: &StackFile) -> Result<T, CommandOutput> {
+        if !file.driver.is_empty() {
+            let word = T::WORD;
+            let name = &file.annotations.name;
+            return Err(CommandOutput::not_simulated(format!(
+                "{word} {name}: a {word} that a driver provides is not simulated yet"
+            )));
+        }
+
+        let client = &self.swarm.kernel.client;
+        let content = client.read(&file.file).map_err(CommandOutput::refused)?;
+        let data = Arc::from(crate::shell::file_bytes(content));
+        Ok(T::new(
+            file.annotations.clone(),
+            data,
+            file.template_driver.clone(),
+        ))
+    }
+
+    fn create_or_update_data<T: DataObject>(&mut self, object: T) -> Result<(), CommandOutput> {
+        let word = T::WORD;
+        let name = object.annotations().name.clone();
+        let failed = |verb: &str, error: &ControlError| {
+            CommandOutput::refused(format!(
+                "failed to {verb} {word} {name}: Error response from daemon: {error}"
+            ))
+        };
+
+        let existing = T::all(&self.swarm.kernel.store)
+            .find(|other| other.annotations().name == name)
+            .map(|other| (other.id(), other.meta().version));
+        let Some((id, version)) = existing else {
+            self.print_line(&format!("Creating {word} {name}"));
+            control::create_data(&mut self.swarm.kernel, object)
+                .map_err(|error| failed("create", &error))?;
+            return Ok(());
+        };
+
+        let context = &mut self.swarm.kernel;
+        let updated =
+            control::update_data::<T>(context, id, version, object.annotations(), object.data());
+        updated.map_err(|error| {
+            let has_other_data = error.code == GrpcCode::InvalidArgument;
+            let hint = has_other_data.then(|| message::data_never_changes(word).to_string());
+            failed("update", &error).with_hint(hint)
+        })
+    }
+
+    /// Creates a service, or updates it if the stack already has it.
+    fn deploy_service(
         &mut self,
         service: ConvertedService,
         config: &StackConfig,
     ) -> Result<ServiceId, CommandOutput> {
-        let ConvertedService {
-            mut spec,
-            form,
-            refusal,
-            ..
-        } = service;
+        let mut spec = service.spec;
         let name = spec.annotations.name.clone();
-        let known = self.swarm.kernel.store.service_by_name(&name);
-        let known = known
-            .filter(|other| super::belongs(&other.spec.annotations.labels, self.stack))
-            .cloned();
-        let what = match &known {
-            Some(service) => {
-                let id = self.swarm.kernel.ids.text(service.id);
-                self.say(&format!("Updating service {name} (id: {id})"));
-                "update"
-            }
-            None => {
-                self.say(&format!("Creating service {name}"));
-                "create"
-            }
+        let existing = self.existing_service(&name);
+        let existing = existing.as_deref();
+        let verb = if let Some(existing) = existing {
+            let id = self.swarm.kernel.ids.text(existing.id);
+            self.print_line(&format!("Updating service {name} (id: {id})"));
+            "update"
+        } else {
+            self.print_line(&format!("Creating service {name}"));
+            "create"
         };
+
         let failed = |why: Classified| {
-            CommandOutput::from(
-                why.after(format!("failed to {what} service {name}: {FROM_DAEMON}")),
-            )
+            let prefix = format!("failed to {verb} service {name}: {FROM_DAEMON}");
+            CommandOutput::from(why.after(prefix))
         };
-        if let Some(why) = refusal {
+        if let Some(why) = service.refusal {
             return Err(failed(why));
         }
-        let task = Arc::make_mut(&mut spec.task);
-        network::resolve(&self.swarm.kernel, &mut task.networks)
+        let warning = self
+            .complete_spec(&mut spec, existing)
             .map_err(|refusal| failed(refusal.classified()))?;
-        let mut resolves = self.resolve != "never";
-        if let Some(service) = &known {
-            let (old, new) = (&service.spec.task.container, &mut task.container);
-            let is_same = service.spec.annotations.labels.get(LABEL_IMAGE)
-                == spec.annotations.labels.get(LABEL_IMAGE);
-            if is_same && self.resolve != "always" {
-                resolves = false;
-                new.set_reference(&old.reference());
-            }
-            new.pull.has_login = old.pull.has_login;
-            task.force_update = service.spec.task.force_update;
-            // Most likely the file is as it was, so a default that it spells out is no change.
-            for field in self
-                .swarm
-                .kernel
-                .observed
-                .unsure
-                .get(&service.id)
-                .into_iter()
-                .flatten()
-            {
-                field.unset(&mut spec);
-            }
-        }
-        let lookup =
-            Lookup::of_client(&self.swarm.kernel, &spec, resolves, self.with_registry_auth);
-        let notice = pin(&self.swarm.kernel, &mut spec, lookup);
-        let name = &spec.annotations.name;
-        let done = self.request(name, |context| {
-            let mut spec = spec.clone();
-            let Some(service) = &known else {
-                return control::create_service_as(context, spec, form);
-            };
-            let (id, seen) = (service.id, service.meta.version);
-            context.override_spec(&mut spec);
-            control::update_service_as(context, id, seen, spec, form).map(|()| id)
-        });
-        let done = done.map_err(|refusal| {
-            let hint = self.way_out(&refusal.error, &spec, known.as_deref(), config);
+
+        let response = self.send_spec(&spec, service.form, existing);
+        let id = response.map_err(|refusal| {
+            let hint = self.hint_for(&refusal.error, &spec, existing, config);
             failed(Refusal::from(refusal).classified()).with_hint(hint.map(|it| it.to_string()))
         })?;
-        if known
-            .as_ref()
-            .is_some_and(|it| it.spec.endpoint != spec.endpoint)
-        {
-            self.changed_endpoints.push(name.clone());
+
+        if let Some(existing) = existing {
+            if existing.spec.endpoint != spec.endpoint {
+                self.changed_endpoints.push(name);
+            }
+            // The client drops the warnings about new services.
+            self.printed.stderr += &warning;
         }
-        // The client drops the warnings about new services.
-        if known.is_some() {
-            self.printed.stderr += &notice;
-        }
-        Ok(done)
+        Ok(id)
     }
 
-    /// Returns how to get past a service that stands in the way of `spec`. `known` is the service
-    /// that it updates.
-    fn way_out(
+    fn existing_service(&self, name: &str) -> Option<Arc<Service>> {
+        let service = self.swarm.kernel.store.service_by_name(name)?;
+        super::belongs(&service.spec.annotations.labels, self.stack).then(|| Arc::clone(service))
+    }
+
+    /// Resolves the networks and the image of a spec, and keeps what the file does not say about an
+    /// existing service. Returns the client's warning about the image, which may be empty.
+    fn complete_spec(
+        &self,
+        spec: &mut ServiceSpec,
+        existing: Option<&Service>,
+    ) -> Result<String, Refusal> {
+        let context = &self.swarm.kernel;
+        let task = Arc::make_mut(&mut spec.task);
+        network::resolve(context, &mut task.networks)?;
+
+        let mut resolves_image = self.resolve != "never";
+        if let Some(existing) = existing {
+            let old_task = &existing.spec.task;
+            let is_same_image = existing.spec.annotations.labels.get(LABEL_IMAGE)
+                == spec.annotations.labels.get(LABEL_IMAGE);
+            if is_same_image && self.resolve != "always" {
+                resolves_image = false;
+                task.container
+                    .set_reference(&old_task.container.reference());
+            }
+            task.container.pull.has_login = old_task.container.pull.has_login;
+            task.force_update = old_task.force_update;
+
+            // An import cannot tell whether these fields were set. Most likely the file is as it
+            // was, so a default that it spells out is no change.
+            let unsure_fields = context.observed.unsure.get(&existing.id);
+            for field in unsure_fields.into_iter().flatten() {
+                field.unset(spec);
+            }
+        }
+
+        let lookup = Lookup::of_client(context, spec, resolves_image, self.with_registry_auth);
+        Ok(pin(context, spec, lookup))
+    }
+
+    /// Asks the manager to create a service, or to update the existing one.
+    fn send_spec(
+        &mut self,
+        spec: &ServiceSpec,
+        form: SpecForm,
+        existing: Option<&Service>,
+    ) -> Result<ServiceId, Classified<ControlError>> {
+        self.request(&spec.annotations.name, |context| {
+            let mut spec = spec.clone();
+            let Some(existing) = existing else {
+                return control::create_service_as(context, spec, form);
+            };
+            context.override_spec(&mut spec);
+            control::update_service_as(context, existing.id, existing.meta.version, spec, form)?;
+            Ok(existing.id)
+        })
+    }
+
+    /// Returns how to get past a service that stands in the way of `spec`. `existing` is the
+    /// service that it updates.
+    fn hint_for(
         &self,
         error: &ControlError,
         spec: &ServiceSpec,
-        known: Option<&Service>,
+        existing: Option<&Service>,
         config: &StackConfig,
     ) -> Option<Message> {
         let context = &self.swarm.kernel;
-        let conflict = control::port_conflict(&context.store, &context.ids, spec, known);
-        if let Some((holder, _)) = conflict.filter(|(_, own)| own == error) {
+        let conflict = control::port_conflict(&context.store, &context.ids, spec, existing);
+        if let Some((holder, conflict_error)) = conflict
+            && conflict_error == *error
+        {
             let mut listed = config.services.iter();
             let is_unlisted = super::belongs(&holder.spec.annotations.labels, self.stack)
                 && listed.all(|it| scoped(self.stack, &it.name) != holder.name());
@@ -430,8 +472,9 @@ impl StackDeployer<'_> {
                 message::free_port(holder.name())
             });
         }
+
         let remove = CommandLine::with("docker service rm", &spec.annotations.name);
-        match (error.code, known) {
+        match (error.code, existing) {
             (GrpcCode::AlreadyExists, None) => Some(message::free_name(remove)),
             (GrpcCode::Unimplemented, Some(old))
                 if discriminant(&old.spec.mode) != discriminant(&spec.mode) =>

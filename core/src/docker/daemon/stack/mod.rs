@@ -16,7 +16,7 @@ use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::ids::NodeId;
 use crate::docker::cli::CommandOutput;
 use crate::docker::cli::network::NetworkRm;
-use crate::docker::cli::print::{self, StackRow, natural};
+use crate::docker::cli::print::{self, Format, StackRow, natural};
 use crate::docker::cli::stack::{LABEL_NAMESPACE, StackCommand, StackPs, StackServices};
 use crate::docker::compose::{self, ComposeError, Purpose};
 use crate::manager::control::{self, DataObject};
@@ -27,51 +27,52 @@ use crate::swarm::Swarm;
 /// Runs a command of `docker stack`.
 pub(super) fn run(swarm: &mut Swarm, at: NodeId, command: &StackCommand) -> Execution {
     let context = &mut swarm.kernel;
-    // Only `docker stack config` works without a swarm.
-    if let StackCommand::Config(config) = command {
-        let purpose = Purpose::Print {
-            interpolates: !config.skips_interpolation,
-        };
-        return match compose::load_files(&context.client, &config.files, purpose) {
-            Ok(loaded) => CommandOutput {
-                stdout: compose::to_yaml(&loaded),
-                stderr: loaded.notices,
-                exit_code: 0,
-                ..CommandOutput::default()
-            }
-            .into(),
-            Err(error) => refused(&error).into(),
-        };
-    }
-    if let StackCommand::Deploy(command) = command {
-        return deploy::deploy(swarm, at, command);
-    }
-    if let Some(refusal) = refuse_without_manager(context, at) {
+    // `config` works without a swarm, and `deploy` checks its files first.
+    if !matches!(command, StackCommand::Config(_) | StackCommand::Deploy(_))
+        && let Some(refusal) = refuse_without_manager(context, at)
+    {
         return refusal.into();
     }
+
     match command {
-        StackCommand::Config(_) | StackCommand::Deploy(_) => CommandOutput::default().into(),
-        StackCommand::Ls { format } => {
-            let mut counts: FlatMap<&str, u64> = FlatMap::new();
-            for service in context.store.services() {
-                let name = service.spec.annotations.labels.get(LABEL_NAMESPACE);
-                if let Some(name) = name {
-                    *counts.entry(name).or_default() += 1;
-                }
-            }
-            let rows = counts.into_iter().map(|(name, service_count)| StackRow {
-                name: name.to_owned(),
-                service_count,
-            });
-            let printed = print::stack_ls(rows.collect(), format);
-            printed
-                .map_or_else(|refusal| refusal, CommandOutput::printed)
-                .into()
+        StackCommand::Config(command) => {
+            let interpolates = !command.skips_interpolation;
+            config(context, &command.files, interpolates).into()
         }
+        StackCommand::Deploy(command) => deploy::deploy(swarm, at, command),
+        StackCommand::Ls { format } => ls(context, format).into(),
         StackCommand::Ps(command) => ps(context, at, command).into(),
         StackCommand::Rm { stacks, detach } => rm(context, at, stacks, *detach),
         StackCommand::Services(command) => services(context, command).into(),
     }
+}
+
+/// `docker stack config`
+fn config(context: &Context, files: &[String], interpolates: bool) -> CommandOutput {
+    match compose::load_files(&context.client, files, Purpose::Print { interpolates }) {
+        Ok(loaded) => CommandOutput {
+            stdout: compose::to_yaml(&loaded),
+            stderr: loaded.notices,
+            ..CommandOutput::default()
+        },
+        Err(error) => refused(&error),
+    }
+}
+
+/// `docker stack ls`
+fn ls(context: &Context, format: &Format) -> CommandOutput {
+    let mut counts: FlatMap<&str, u64> = FlatMap::new();
+    for service in context.store.services() {
+        if let Some(stack) = service.spec.annotations.labels.get(LABEL_NAMESPACE) {
+            *counts.entry(stack).or_default() += 1;
+        }
+    }
+
+    let rows = counts.into_iter().map(|(name, service_count)| StackRow {
+        name: name.to_owned(),
+        service_count,
+    });
+    print::stack_ls(rows.collect(), format).map_or_else(|refusal| refusal, CommandOutput::printed)
 }
 
 /// The error for an invalid stack file: docker's text, followed by a hint with the position and the
@@ -96,8 +97,9 @@ fn belongs(labels: &Labels, stack: &str) -> bool {
 
 /// The services of a stack, sorted by name.
 fn services_of(context: &Context, stack: &str) -> Vec<Arc<Service>> {
-    let services = context.store.services();
-    let mut services: Vec<Arc<Service>> = services
+    let mut services: Vec<Arc<Service>> = context
+        .store
+        .services()
         .filter(|service| belongs(&service.spec.annotations.labels, stack))
         .cloned()
         .collect();
@@ -112,10 +114,10 @@ fn nothing_found(stack: &str) -> CommandOutput {
 /// `docker stack services`
 fn services(context: &Context, command: &StackServices) -> CommandOutput {
     let listed = match service::listed(context, &command.filters) {
-        Ok(listed) => listed.filter(|one| belongs(&one.spec.annotations.labels, &command.stack)),
+        Ok(listed) => listed.filter(|it| belongs(&it.spec.annotations.labels, &command.stack)),
         Err(refusal) => return refusal.into(),
     };
-    let rows: Vec<_> = listed.map(|one| service::row(context, one)).collect();
+    let rows: Vec<_> = listed.map(|it| service::row(context, it)).collect();
     if rows.is_empty() {
         return nothing_found(&command.stack);
     }
@@ -129,12 +131,13 @@ fn ps(context: &Context, at: NodeId, command: &StackPs) -> CommandOutput {
         Ok(filters) => filters,
         Err(refusal) => return refusal.into(),
     };
+
     // Found by their own label, because tasks can outlive their service.
-    let tasks = context.store.tasks();
-    let listed = tasks
+    let rows: Vec<_> = context
+        .store
+        .tasks()
         .filter(|task| belongs(&task.spec.container.labels, &command.stack))
-        .filter(|task| filters.pass(context, task));
-    let rows: Vec<_> = listed
+        .filter(|task| filters.matches_except_service(context, task))
         .map(|task| task_row(context, task, &command.options))
         .collect();
     if rows.is_empty() {
@@ -147,87 +150,91 @@ fn ps(context: &Context, at: NodeId, command: &StackPs) -> CommandOutput {
 /// Without `detach`, the next stack is removed only after the wait for the tasks of this one.
 pub(super) fn rm(context: &mut Context, at: NodeId, stacks: &[String], detach: bool) -> Execution {
     let mut printed = CommandOutput::default();
-    let (mut networks, mut awaited) = (Vec::new(), Vec::new());
+    let mut networks_by_stack = Vec::new();
+    let mut awaited = Vec::new();
     let mut stacks = stacks.iter();
     for stack in stacks.by_ref() {
         let services = services_of(context, stack);
         let secrets = data_of::<Secret>(context, stack);
         let configs = data_of::<Config>(context, stack);
-        let own = network::of_swarm(context, at).into_iter();
-        let own = own.filter(|network| belongs(&network.spec.annotations.labels, stack));
-        let mut names: Vec<String> = own.map(|network| network.name().to_owned()).collect();
-        names.order_by(|a, b| natural(a, b));
-        if services.is_empty() && secrets.is_empty() && configs.is_empty() && names.is_empty() {
-            printed = join([printed, nothing_found(stack)]);
+        let networks = network_names_of(context, at, stack);
+        if services.is_empty() && secrets.is_empty() && configs.is_empty() && networks.is_empty() {
+            printed.append(&nothing_found(stack));
             continue;
         }
-        let mut has_failed = false;
+
+        let removals = join([
+            remove_services(context, &services),
+            remove_data(context, &secrets),
+            remove_data(context, &configs),
+        ]);
+        let has_failed = !removals.stderr.is_empty();
+        printed.append(&removals);
+        networks_by_stack.push((stack.clone(), networks, has_failed));
+
         if !detach {
             awaited.extend(services.iter().map(|service| service.id));
-        }
-        for service in services {
-            let removed = control::remove_service(context, service.id);
-            let id = context.ids.text(service.id);
-            let said = said(removed, "service", service.name(), &id, &mut has_failed);
-            printed = join([printed, said]);
-        }
-        let said = remove_data(context, &secrets, &mut has_failed);
-        printed = join([printed, said]);
-        let said = remove_data(context, &configs, &mut has_failed);
-        printed = join([printed, said]);
-        networks.push((stack.clone(), names, has_failed));
-        if !detach {
             break;
         }
     }
-    if networks.is_empty() {
+
+    if networks_by_stack.is_empty() {
         return printed.into();
     }
     let next = Continuation::RemoveNetworks {
-        stacks: networks,
+        stacks: networks_by_stack,
         awaited,
         later: stacks.cloned().collect(),
     };
     Execution::Then(printed, next)
 }
 
-fn data_of<T: DataObject>(context: &Context, stack: &str) -> Vec<Arc<T>> {
-    let own = T::all(&context.store);
-    let own = own.filter(|object| belongs(&object.annotations().labels, stack));
-    let mut own: Vec<Arc<T>> = own.cloned().collect();
-    own.order_by(|a, b| natural(&a.annotations().name, &b.annotations().name));
-    own
+/// The names of a stack's networks, sorted.
+fn network_names_of(context: &Context, at: NodeId, stack: &str) -> Vec<String> {
+    let mut names: Vec<String> = network::of_swarm(context, at)
+        .into_iter()
+        .filter(|network| belongs(&network.spec.annotations.labels, stack))
+        .map(|network| network.name().to_owned())
+        .collect();
+    names.order_by(|a, b| natural(a, b));
+    names
 }
 
-fn remove_data<T: DataObject>(
-    context: &mut Context,
-    objects: &[Arc<T>],
-    has_failed: &mut bool,
-) -> CommandOutput {
-    join(objects.iter().map(|object| {
-        let removed = control::remove_data::<T>(context, object.id());
-        let id = context.ids.text(object.id());
-        said(
-            removed,
-            T::WORD,
-            &object.annotations().name,
-            &id,
-            has_failed,
-        )
+/// The secrets or the configs of a stack, sorted by name.
+fn data_of<T: DataObject>(context: &Context, stack: &str) -> Vec<Arc<T>> {
+    let mut objects: Vec<Arc<T>> = T::all(&context.store)
+        .filter(|object| belongs(&object.annotations().labels, stack))
+        .cloned()
+        .collect();
+    objects.order_by(|a, b| natural(&a.annotations().name, &b.annotations().name));
+    objects
+}
+
+fn remove_services(context: &mut Context, services: &[Arc<Service>]) -> CommandOutput {
+    join(services.iter().map(|service| {
+        let removed = control::remove_service(context, service.id);
+        let id = context.ids.text(service.id);
+        removal_output(removed, "service", service.name(), &id)
     }))
 }
 
-/// The output for one removed object.
-fn said(
+fn remove_data<T: DataObject>(context: &mut Context, objects: &[Arc<T>]) -> CommandOutput {
+    join(objects.iter().map(|object| {
+        let removed = control::remove_data::<T>(context, object.id());
+        let id = context.ids.text(object.id());
+        removal_output(removed, T::WORD, &object.annotations().name, &id)
+    }))
+}
+
+/// The output for one removed object. A failure shows only on standard error.
+fn removal_output(
     removed: Result<(), control::ControlError>,
     kind: &str,
     name: &str,
     id: &str,
-    has_failed: &mut bool,
 ) -> CommandOutput {
     let mut outcome = CommandOutput::printed(format!("Removing {kind} {name}\n"));
     if let Err(error) = removed {
-        *has_failed = true;
         // The client prints no line feed here.
         outcome.stderr =
             format!("Failed to remove {kind} {id}: Error response from daemon: {error}");
@@ -246,7 +253,7 @@ pub(super) fn remove_networks(
     for (stack, names, failed_before) in stacks {
         let mut has_failed = *failed_before;
         for name in names {
-            let id = network::shown(context, at, name).map(|found| found.id);
+            let id = network::inspected(context, at, name).map(|network| network.id);
             let removal = NetworkRm {
                 networks: vec![name.clone()],
                 force: false,
@@ -260,6 +267,7 @@ pub(super) fn remove_networks(
                 let _ = write!(printed.stderr, "Failed to remove network {id}: {why}");
             }
         }
+
         if has_failed {
             let message = format!("failed to remove some resources from stack: {stack}");
             printed = join([printed, CommandOutput::refused(message)]);

@@ -16,16 +16,19 @@ const MAP_COUNT: usize = 4;
 /// Orders the services of a stack, which are given in the order of `config`.
 pub(super) fn arrange(
     context: &mut Context,
-    (config, file_count): (&StackConfig, usize),
+    config: &StackConfig,
+    file_count: usize,
     services: &mut [ConvertedService],
 ) {
     let is_realistic = context.chance.realistic.is_some();
     let (mut chooser, streams) = context.chooser();
+
     let mut draw = |order: &mut [usize]| {
         // Stored files with `ties: seeded` depend on the order of names.
         if !is_realistic {
             return;
         }
+
         // Merging files sorts the services by name, so only the last map counts then.
         let map_count = if file_count > 1 {
             1
@@ -38,11 +41,12 @@ pub(super) fn arrange(
             order.copy_from_slice(&map.range(&mut streams.ties));
         }
     };
+
     chooser.order(
         ChoiceKind::StackOrder,
         ChoiceSubject::Swarm,
         services,
         &mut draw,
-        &|_, it| it.spec.annotations.name.clone(),
+        &|_, service| service.spec.annotations.name.clone(),
     );
 }

@@ -24,17 +24,18 @@ pub(super) fn create(
     context: &mut Context,
     at: NodeId,
     create: &VolumeCreate,
-    of_cluster: &ClusterVolume,
+    options: &ClusterVolume,
 ) -> CommandOutput {
     if let Some(refusal) = refuse_without_manager(context, at) {
         return refusal.into();
     }
-    if !matches!(of_cluster.access_type.as_str(), "mount" | "block") {
+    if !matches!(options.access_type.as_str(), "mount" | "block") {
         return CommandOutput::refused_by_daemon(
             "rpc error: code = InvalidArgument desc = Volume AccessMode must specify either Mount \
              or Block access type",
         );
     }
+
     let volume = Volume {
         id: VolumeId(0),
         meta: Meta::default(),
@@ -42,36 +43,37 @@ pub(super) fn create(
             name: create.name.clone(),
             labels: create.labels.clone(),
         },
-        group: of_cluster.group.clone(),
+        group: options.group.clone(),
         driver: create.driver.clone(),
         access: VolumeAccess {
-            scope: VolumeScope::parse(&of_cluster.scope).unwrap_or_default(),
-            sharing: VolumeSharing::parse(&of_cluster.sharing).unwrap_or_default(),
+            scope: VolumeScope::parse(&options.scope).unwrap_or_default(),
+            sharing: VolumeSharing::parse(&options.sharing).unwrap_or_default(),
         },
-        availability: VolumeAvailability::parse(&of_cluster.availability).unwrap_or_default(),
+        availability: VolumeAvailability::parse(&options.availability).unwrap_or_default(),
         plugin_volume_id: String::new(),
         accessible_topology: Vec::new(),
         publish_status: Vec::new(),
-        request: of_cluster.request.clone(),
+        request: options.request.clone(),
         pending_delete: false,
     };
+
     let name = &create.name;
     match control::create_volume(context, volume) {
         Ok(_) => CommandOutput::printed(format!("{name}\n"))
-            .with_hint(no_plugin(context, &create.driver)),
+            .with_hint(missing_plugin_hint(context, &create.driver)),
         Err(error) => error.into(),
     }
 }
 
 /// A hint if no node has the plugin: the volume would stay pending forever.
-fn no_plugin(context: &Context, driver: &str) -> Option<String> {
-    let is_there = csi::is_there(&context.store, driver);
-    (!is_there).then(|| {
-        format!(
-            "no node has the storage plugin {driver}, so the volume stays pending; a scenario gives \
-             it to a node by `plugins: [CSI/{driver}]`"
-        )
-    })
+fn missing_plugin_hint(context: &Context, driver: &str) -> Option<String> {
+    if csi::is_there(&context.store, driver) {
+        return None;
+    }
+    Some(format!(
+        "no node has the storage plugin {driver}, so the volume stays pending; a scenario gives it \
+         to a node by `plugins: [CSI/{driver}]`"
+    ))
 }
 
 /// All cluster volumes. Only managers know them.
@@ -101,8 +103,9 @@ pub(super) fn update(
     volume: &Arc<Volume>,
     availability: Option<&str>,
 ) -> CommandOutput {
-    let wanted = availability.and_then(VolumeAvailability::parse);
-    let wanted = wanted.unwrap_or(volume.availability);
+    let wanted = availability
+        .and_then(VolumeAvailability::parse)
+        .unwrap_or(volume.availability);
     match control::update_volume(context, volume.id, wanted) {
         Ok(()) => CommandOutput::default(),
         Err(error) => error.into(),

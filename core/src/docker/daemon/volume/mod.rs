@@ -8,7 +8,8 @@ use std::sync::Arc;
 
 use super::container::create::is_valid_name;
 use super::inspect::{finish, look_up};
-use super::{find, is_manager, join};
+use super::{filter, find, is_manager, join};
+use crate::base::collections::BTreeMap;
 use crate::base::ids::{NodeId, engine_id};
 use crate::docker::cli::CommandOutput;
 use crate::docker::cli::print::{self, AnyVolume, VolumeRow};
@@ -29,18 +30,19 @@ pub(super) fn run(swarm: &mut Swarm, at: NodeId, command: &VolumeCommand) -> Com
     let context = &mut swarm.kernel;
     match command {
         VolumeCommand::Create(create) => match &create.cluster {
-            Some(of_cluster) => cluster::create(context, at, create, of_cluster),
-            None => create_one(context, at, create).map_or_else(CommandOutput::from, |name| {
-                CommandOutput::printed(name + "\n")
-            }),
+            Some(options) => cluster::create(context, at, create, options),
+            None => match create_one(context, at, create) {
+                Ok(name) => CommandOutput::printed(name + "\n"),
+                Err(refusal) => refusal.into(),
+            },
         },
         VolumeCommand::Inspect { names, format } => {
-            let (found, refusal) = look_up(names, |name| any(context, at, name).map(Arc::new));
-            let objects = found.iter().map(|volume| api_volume(context, volume));
-            let objects: Vec<api::Volume> = objects.collect();
+            let (volumes, refusal) =
+                look_up(names, |name| find_any(context, at, name).map(Arc::new));
+            let objects: Vec<_> = volumes.iter().map(|it| api_volume(context, it)).collect();
             finish(print::inspect(&objects, format), refusal)
         }
-        VolumeCommand::Update { name, availability } => match any(context, at, name) {
+        VolumeCommand::Update { name, availability } => match find_any(context, at, name) {
             Ok(AnyVolume::Cluster(volume)) => {
                 cluster::update(context, &volume, availability.as_deref())
             }
@@ -63,11 +65,16 @@ pub(super) fn run(swarm: &mut Swarm, at: NodeId, command: &VolumeCommand) -> Com
             print::volume_ls(listed, format, *quiet)
                 .map_or_else(|refusal| refusal, CommandOutput::printed)
         }
-        VolumeCommand::Rm { names, force } => join(names.iter().map(|name| {
-            remove(swarm, at, name, *force).map_or_else(CommandOutput::from, |()| {
-                CommandOutput::printed(format!("{name}\n"))
-            })
-        })),
+        VolumeCommand::Rm { names, force } => {
+            join(
+                names
+                    .iter()
+                    .map(|name| match remove(swarm, at, name, *force) {
+                        Ok(()) => CommandOutput::printed(format!("{name}\n")),
+                        Err(refusal) => refusal.into(),
+                    }),
+            )
+        }
     }
 }
 
@@ -79,25 +86,19 @@ pub(in crate::docker) fn listed(
     filters: &[ListFilter],
 ) -> Result<Vec<AnyVolume>, Refusal> {
     let context = &swarm.kernel;
-    let known = ["dangling", "driver", "label", "name"];
-    if let Some(unknown) = filters.iter().find(|f| !known.contains(&f.key.as_str())) {
-        return Err(Refusal::invalid(format!(
-            "invalid filter '{}'",
-            unknown.key
-        )));
-    }
+    filter::check_keys(filters, &["dangling", "driver", "label", "name"])?;
+
     let mut listed = cluster::all(context, at);
-    let rows = context
-        .volumes
-        .get(&context.machine(at).hostname)
-        .into_iter()
-        .flatten();
-    let rows = rows.map(|(name, volume)| VolumeRow {
-        name: name.clone(),
-        volume: volume.clone(),
-    });
-    let rows = rows.filter(|row| passes(swarm, at, row, filters));
-    listed.extend(rows.map(AnyVolume::Local));
+    let local_volumes = context.volumes.get(&context.machine(at).hostname);
+    for (name, volume) in local_volumes.into_iter().flatten() {
+        let row = VolumeRow {
+            name: name.clone(),
+            volume: volume.clone(),
+        };
+        if passes(swarm, at, &row, filters) {
+            listed.push(AnyVolume::Local(row));
+        }
+    }
     Ok(listed)
 }
 
@@ -109,7 +110,7 @@ pub(in crate::docker) fn api_volume(context: &Context, volume: &AnyVolume) -> ap
     }
 }
 
-fn volume(context: &Context, at: NodeId, name: &str) -> Option<VolumeRow> {
+fn find_local(context: &Context, at: NodeId, name: &str) -> Option<VolumeRow> {
     let volume = context
         .volumes
         .get(&context.machine(at).hostname)?
@@ -121,12 +122,12 @@ fn volume(context: &Context, at: NodeId, name: &str) -> Option<VolumeRow> {
 }
 
 /// Finds a local volume of the node, or else a cluster volume.
-pub(in crate::docker) fn any(
+pub(in crate::docker) fn find_any(
     context: &Context,
     at: NodeId,
     name: &str,
 ) -> Result<AnyVolume, Refusal> {
-    if let Some(row) = volume(context, at, name) {
+    if let Some(row) = find_local(context, at, name) {
         return Ok(AnyVolume::Local(row));
     }
     if is_manager(context, at) {
@@ -141,19 +142,14 @@ pub(in crate::docker) fn create_one(
     at: NodeId,
     create: &VolumeCreate,
 ) -> Result<String, Refusal> {
-    let (mut name, mut labels) = (create.name.clone(), create.labels.clone());
-    if name.is_empty() {
-        let others = context.volumes.get(&context.machine(at).hostname);
-        let mut number = others.map_or(0, crate::base::collections::BTreeMap::len);
-        while name.is_empty() || others.is_some_and(|others| others.contains_key(&name)) {
-            name = engine_id(
-                context.settings.seed,
-                &format!("volume {number} of node {}", at.0),
-            );
-            number += 1;
-        }
+    let mut labels = create.labels.clone();
+    let name = if create.name.is_empty() {
         labels.insert(ANONYMOUS.to_owned(), String::new());
-    }
+        anonymous_name(context, at)
+    } else {
+        create.name.clone()
+    };
+
     if !is_valid_name(&name) {
         return Err(Refusal::invalid(format!(
             "create {name}: {name:?} includes invalid characters for a local volume name, only \
@@ -167,6 +163,7 @@ pub(in crate::docker) fn create_one(
             "create {name}: error looking up volume plugin {driver}: plugin {driver:?} not found"
         )));
     }
+
     let volumes = context
         .volumes
         .entry(context.machine(at).hostname.clone())
@@ -180,7 +177,21 @@ pub(in crate::docker) fn create_one(
     Ok(name)
 }
 
-fn mounts(spec: &TaskSpec, name: &str) -> bool {
+/// Generates a name that no volume of the machine has.
+fn anonymous_name(context: &Context, at: NodeId) -> String {
+    let others = context.volumes.get(&context.machine(at).hostname);
+    let mut number = others.map_or(0, BTreeMap::len);
+    loop {
+        let purpose = format!("volume {number} of node {}", at.0);
+        let name = engine_id(context.settings.seed, &purpose);
+        if others.is_none_or(|others| !others.contains_key(&name)) {
+            return name;
+        }
+        number += 1;
+    }
+}
+
+fn mounts_volume(spec: &TaskSpec, name: &str) -> bool {
     spec.container
         .mounts
         .iter()
@@ -189,27 +200,21 @@ fn mounts(spec: &TaskSpec, name: &str) -> bool {
 
 /// The ids of the containers that have a volume mounted.
 pub(super) fn users(swarm: &Swarm, at: NodeId, name: &str) -> Vec<String> {
-    let users = swarm.containers(at).filter(|of| mounts(of.spec, name));
-    users
-        .map(|of| container_id(swarm.kernel.settings.seed, of.task))
+    swarm
+        .containers(at)
+        .filter(|view| mounts_volume(view.spec, name))
+        .map(|view| container_id(swarm.kernel.settings.seed, view.task))
         .collect()
 }
 
 fn passes(swarm: &Swarm, at: NodeId, row: &VolumeRow, filters: &[ListFilter]) -> bool {
-    let any = |key: &str, holds: &dyn Fn(&str) -> bool| {
-        let mut values = filters.iter().filter(|filter| filter.key == key).peekable();
-        values.peek().is_none() || values.any(|filter| holds(&filter.value))
-    };
     let is_dangling = users(swarm, at, &row.name).is_empty();
-    any("name", &|value| row.name.contains(value))
-        && any("driver", &|value| row.volume.driver == value)
-        && any("dangling", &|value| {
-            matches!(value, "1" | "true") == is_dangling
+    filter::allows(filters, "name", |part| row.name.contains(part))
+        && filter::allows(filters, "driver", |driver| row.volume.driver == driver)
+        && filter::allows(filters, "dangling", |value| {
+            filter::is_true(value) == is_dangling
         })
-        && filters
-            .iter()
-            .filter(|filter| filter.key == "label")
-            .all(|filter| find::has_label(&row.volume.labels, &filter.value))
+        && filter::allows_labels(filters, "label", Some(&row.volume.labels))
 }
 
 /// Removes a volume that is not in use. With `force`, a missing one is no error.
@@ -219,7 +224,7 @@ pub(in crate::docker) fn remove(
     name: &str,
     force: bool,
 ) -> Result<(), Refusal> {
-    match any(&swarm.kernel, at, name) {
+    match find_any(&swarm.kernel, at, name) {
         Ok(AnyVolume::Local(_)) => {}
         Ok(AnyVolume::Cluster(volume)) => {
             return Ok(control::remove_volume(&mut swarm.kernel, volume.id, force)?);
@@ -227,11 +232,13 @@ pub(in crate::docker) fn remove(
         Err(refusal) if force && refusal.is_not_found() => return Ok(()),
         Err(refusal) => return Err(refusal),
     }
+
     let users = users(swarm, at, name);
     if !users.is_empty() {
         let message = format!("remove {name}: volume is in use - [{}]", users.join(", "));
         return Err(Refusal::new(GrpcCode::AlreadyExists, message));
     }
+
     let host = swarm.kernel.machine(at).hostname.clone();
     delete(&mut swarm.kernel, &host, name);
     Ok(())
@@ -239,13 +246,15 @@ pub(in crate::docker) fn remove(
 
 /// Removes a volume if it is anonymous and no standalone container uses it.
 pub(super) fn remove_anonymous(swarm: &mut Swarm, host: &str, name: &str) {
-    let volume = swarm.kernel.volumes.get(host).and_then(|all| all.get(name));
-    if volume.is_some_and(|it| it.labels.contains_key(ANONYMOUS))
-        && !swarm
-            .standalones()
-            .iter()
-            .any(|it| mounts(&it.task.spec, name))
-    {
+    let volume = swarm.kernel.volumes.get(host).and_then(|it| it.get(name));
+    if !volume.is_some_and(|it| it.labels.contains_key(ANONYMOUS)) {
+        return;
+    }
+    let is_used = swarm
+        .standalones()
+        .iter()
+        .any(|standalone| mounts_volume(&standalone.task.spec, name));
+    if !is_used {
         delete(&mut swarm.kernel, host, name);
     }
 }
