@@ -2,21 +2,22 @@
 
 use super::Stage;
 use crate::base::kernel::World as _;
-use crate::base::time::{MINUTE, SECOND};
+use crate::base::time::{MINUTE, SECOND, SimTime};
 use crate::docker::cli::CommandOutput;
 use crate::docker::daemon::Wait;
 use crate::docker::wait_step::WaitStep;
+use crate::shell::Line;
 
 /// Longer than any command waits for managers: the engine gives up after 20 s.
-const PATIENCE_NS: u64 = 30 * SECOND;
+const MANAGER_WAIT_MAX_NS: u64 = 30 * SECOND;
 /// Longer than any network program waits.
-const REQUEST_NS: u64 = 20 * MINUTE;
+const REQUEST_WAIT_MAX_NS: u64 = 20 * MINUTE;
 
 /// What a command would print.
 pub(super) struct AskedOutput {
     pub(super) output: CommandOutput,
-    /// Why that is not what the command asks for: one of its programs could not run, or it has not
-    /// ended.
+    /// Why the output is not what the command asks for: one of its programs could not run, or it
+    /// has not ended.
     pub(super) error: Option<String>,
 }
 
@@ -24,51 +25,72 @@ impl Stage {
     /// What a command would print on a machine. None if there is no such machine.
     pub(super) fn ask(&self, on: &str, line: &str) -> Option<AskedOutput> {
         let node = self.machines.node(self.machines.find(on)?);
-        let (mut copy, line) = (self.clone(), line.into());
+        let line = Line::from(line);
+
+        let mut copy = self.clone();
         let process = copy.process_count();
-        copy.lines.ask(process);
+        copy.lines.capture(process);
         copy.type_line(on, &line);
-        let began_at = self.swarm.kernel.now;
-        let mut is_complete = false;
-        while copy.is_waiting(process) {
-            // Followed output has no end: what it shows now is the answer.
-            is_complete = copy.follows_output(process);
-            if copy.swarm.kernel.now <= began_at + REQUEST_NS && copy.answer_request(process) {
+        let follows_output = copy.await_output(process, self.swarm.kernel.now);
+
+        let mut error = copy.lines.captured_program_failure().map(|failure| {
+            let first_line = failure.stderr.lines().next();
+            first_line.unwrap_or(&failure.error).to_owned()
+        });
+        let output = if let Some(output) = copy.lines.take_captured_output() {
+            let has_run =
+                line.script().is_ok() && node.is_none_or(|node| self.swarm.has_power(node));
+            if error.is_none() && !has_run {
+                error = Some(output.error.clone());
+            }
+            output
+        } else {
+            if error.is_none() && !follows_output {
+                error = Some("the command does not end".to_owned());
+            }
+            copy.interrupt_for_output(process)
+        };
+
+        self.note_query_work(&copy);
+        Some(AskedOutput { output, error })
+    }
+
+    /// Runs until a command has ended, or until waiting is pointless. Returns whether the command
+    /// follows some output, as `docker service logs -f` does.
+    fn await_output(&mut self, process: u32, began_at: SimTime) -> bool {
+        let mut follows_output = false;
+        while self.is_waiting(process) {
+            follows_output = self.follows_output(process);
+            if self.swarm.kernel.now <= began_at + REQUEST_WAIT_MAX_NS
+                && self.answer_request(process)
+            {
                 continue;
             }
-            copy.swarm.enter_followed();
-            if is_complete
-                || copy.next_at().is_none_or(|at| at > began_at + PATIENCE_NS)
-                || !copy.step()
-            {
+
+            self.swarm.enter_followed();
+            // Followed output has no end: what it shows now is the answer.
+            if follows_output {
+                break;
+            }
+
+            let is_out_of_time = self
+                .next_at()
+                .is_none_or(|at| at > began_at + MANAGER_WAIT_MAX_NS);
+            if is_out_of_time || !self.step() {
                 break;
             }
         }
-        let mut error = copy
-            .lines
-            .captured_program_failure()
-            .map(|flaw| flaw.stderr.lines().next().unwrap_or(&flaw.error).to_owned());
-        let output = match copy.lines.answer() {
-            Some(output) => {
-                let has_run =
-                    line.script().is_ok() && node.is_none_or(|node| self.swarm.has_power(node));
-                error = error.or((!has_run).then(|| output.error.clone()));
-                output
-            }
-            None => {
-                error = error.or((!is_complete).then(|| "the command does not end".to_owned()));
-                let is_pending = copy.is_pending(process);
-                copy.interrupt(process);
-                let shown = copy
-                    .lines
-                    .answer()
-                    .filter(|_| !is_pending)
-                    .map(|it| it.with_exit_code(0));
-                shown.unwrap_or_else(|| CommandOutput::refused("the engine does not answer"))
-            }
-        };
-        self.note_query_work(&copy);
-        Some(AskedOutput { output, error })
+        follows_output
+    }
+
+    /// Sends Ctrl-C to the captured command, and returns what it has printed.
+    fn interrupt_for_output(&mut self, process: u32) -> CommandOutput {
+        let waits_for_manager = self.is_pending(process);
+        self.interrupt(process);
+        match self.lines.take_captured_output() {
+            Some(output) if !waits_for_manager => output.with_exit_code(0),
+            _ => CommandOutput::refused("the engine does not answer"),
+        }
     }
 
     /// Ends the request that a command waits for, as if nothing else happened meanwhile. False if
@@ -77,11 +99,15 @@ impl Stage {
         let is_request = self
             .terminals
             .get(&process)
-            .and_then(|it| it.waits.front())
+            .and_then(|terminal| terminal.waits.front())
             .is_some_and(Wait::is_request);
-        let Some(mut terminal) = is_request.then(|| self.hang_up(process)).flatten() else {
+        if !is_request {
+            return false;
+        }
+        let Some(mut terminal) = self.hang_up(process) else {
             return false;
         };
+
         self.swarm.enter_home(terminal.node);
         for wait in &mut terminal.waits {
             loop {
@@ -89,11 +115,15 @@ impl Stage {
                     WaitStep::At(Some(at)) if at > self.swarm.kernel.now => {
                         self.swarm.kernel.now = at;
                     }
-                    WaitStep::Answered(answer) => break terminal.printed.append(&answer),
+                    WaitStep::Answered(answer) => {
+                        terminal.printed.append(&answer);
+                        break;
+                    }
                     _ => break,
                 }
             }
         }
+
         self.end(process, &terminal.printed);
         true
     }

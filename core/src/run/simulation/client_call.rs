@@ -65,19 +65,8 @@ impl ClientCall {
                 input,
             } => {
                 let mut texts: Vec<&str> = input.as_deref().into_iter().collect();
-                for input in later.take_while(|_| command.config.attach_stdin) {
-                    match input {
-                        Input::Stdin {
-                            process: to,
-                            input: TerminalInput::Text(text),
-                        } if to == process => texts.push(text),
-                        // Without a terminal, nothing would stop the line.
-                        Input::Stdin {
-                            process: to,
-                            input: TerminalInput::Interrupt,
-                        } if to == process => drop(texts.pop()),
-                        _ => {}
-                    }
+                if command.config.attach_stdin {
+                    append_later_stdin(&mut texts, *process, later);
                 }
                 exec_line(command, &texts.concat())
             }
@@ -85,22 +74,7 @@ impl ClientCall {
                 container,
                 path,
                 tree,
-            } => {
-                let mut commands = Vec::new();
-                for (name, content) in tree {
-                    let name = format!("{STAGING}{name}");
-                    commands.push(format!("mkdir -p {}", literal(directory(&name))));
-                    if !name.ends_with('/') {
-                        commands.push(format!("{} > {}", printing(content), literal(&name)));
-                    }
-                }
-                commands.dedup();
-                let target = literal(&format!("{container}:{path}"));
-                format!(
-                    "{} && docker cp {STAGING}/. {target} && rm -r {STAGING}",
-                    commands.join(" && ")
-                )
-            }
+            } => copy_line(container, path, tree),
             Self::Fetch { port, path } => format!(
                 "curl -sS --connect-timeout 1 -m 60 {}",
                 literal(&format!("127.0.0.1:{port}{path}"))
@@ -109,38 +83,81 @@ impl ClientCall {
     }
 }
 
+/// Adds the texts that later inputs send to the standard input of a process.
+fn append_later_stdin<'t, 'i: 't>(
+    texts: &mut Vec<&'t str>,
+    receiver: u32,
+    later_inputs: impl Iterator<Item = &'i Input>,
+) {
+    for later in later_inputs {
+        if let Input::Stdin { process, input } = later
+            && *process == receiver
+        {
+            match input {
+                TerminalInput::Text(text) => texts.push(text),
+                // Without a terminal, nothing would stop the interrupted line.
+                TerminalInput::Interrupt => {
+                    texts.pop();
+                }
+                TerminalInput::End => {}
+            }
+        }
+    }
+}
+
+/// A command that writes files to [`STAGING`], and copies them from there into a container.
+fn copy_line(container: &str, path: &str, tree: &FileTree) -> String {
+    let mut commands = Vec::new();
+    for (name, content) in tree {
+        let name = format!("{STAGING}{name}");
+        commands.push(format!("mkdir -p {}", literal(directory(&name))));
+        if !name.ends_with('/') {
+            commands.push(format!("{} > {}", printf_line(content), literal(&name)));
+        }
+    }
+    commands.dedup();
+
+    let target = literal(&format!("{container}:{path}"));
+    format!(
+        "{} && docker cp {STAGING}/. {target} && rm -r {STAGING}",
+        commands.join(" && ")
+    )
+}
+
 fn exec_line(command: &ContainerExec, input: &str) -> String {
     let config = &command.config;
-    let flags = config
-        .env
-        .iter()
-        .map(|entry| ("-e", entry))
-        .chain([("-u", &config.user), ("-w", &config.working_dir)]);
-    let flags = flags
-        .filter(|(_, value)| !value.is_empty())
-        .flat_map(|(flag, value)| [flag, value]);
-    let words = flags.chain(command.detach.then_some("-d")).chain(
-        [&command.container]
-            .into_iter()
-            .chain(&config.cmd)
-            .map(String::as_str),
-    );
-    let words = words.map(literal).collect::<Vec<_>>().join(" ");
+    let env_flags = config.env.iter().map(|entry| ("-e", entry));
+    let other_flags = [("-u", &config.user), ("-w", &config.working_dir)];
+
+    let mut words = Vec::new();
+    for (flag, value) in env_flags.chain(other_flags) {
+        if !value.is_empty() {
+            words.extend([literal(flag), literal(value)]);
+        }
+    }
+    if command.detach {
+        words.push(literal("-d"));
+    }
+    words.push(literal(&command.container));
+    words.extend(config.cmd.iter().map(|word| literal(word)));
+
+    let words = words.join(" ");
     if input.is_empty() {
         format!("docker exec {words}")
     } else {
-        format!("{} | docker exec -i {words}", printing(input))
+        format!("{} | docker exec -i {words}", printf_line(input))
     }
 }
 
 /// A command that prints a text.
-fn printing(mut text: &str) -> String {
+fn printf_line(mut text: &str) -> String {
     let mut commands = Vec::new();
     while commands.is_empty() || !text.is_empty() {
-        let chunk;
-        (chunk, text) = text.split_at(text.floor_char_boundary(CHUNK_BYTES_MAX));
+        let (chunk, remainder) = text.split_at(text.floor_char_boundary(CHUNK_BYTES_MAX));
         commands.push(format!("printf %s {}", literal(chunk)));
+        text = remainder;
     }
+
     if commands.len() == 1 {
         commands.concat()
     } else {

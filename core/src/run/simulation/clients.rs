@@ -27,16 +27,19 @@ impl Simulation {
 
     /// The totals of each client if it stopped now, and waited for its open requests.
     pub(crate) fn final_sums(&self) -> Vec<Sums> {
-        let sums =
-            |run: &Self| -> Vec<Sums> { run.swarm().traffic.sums().map(|it| it.1).collect() };
-        let now = sums(self);
-        if now.iter().all(|it| it.counts.open() == 0) {
-            return now;
+        let current = self.client_sums();
+        if current.iter().all(|sums| sums.counts.open() == 0) {
+            return current;
         }
+
         let mut copy = self.changed_copy(|stage| stage.swarm.traffic.stop());
         let is_busy = |run: &mut Self| run.swarm().traffic.next_at().is_some();
         copy.run_while(RunLimit::until(SimTime::MAX), is_busy);
-        sums(&copy)
+        copy.client_sums()
+    }
+
+    fn client_sums(&self) -> Vec<Sums> {
+        self.swarm().traffic.sums().map(|(_, sums)| sums).collect()
     }
 
     fn changed_copy(&self, change: impl FnOnce(&mut Stage)) -> Self {

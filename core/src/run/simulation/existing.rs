@@ -14,57 +14,60 @@ use crate::state::api;
 use crate::state::context::Context;
 use crate::state::model::{Annotations, Config, Secret, ServiceSpec};
 
-/// Creates them all, or returns why docker refuses some of them.
+/// Creates the objects of a scenario, or returns why docker refuses some of them.
 pub(crate) fn create(context: &mut Context, existing: &Existing) -> Result<(), Diagnostics> {
     let mut problems = Diagnostics::new();
-    let mut done = |span: Span, kind: &str, name: &str, result: Result<(), String>| {
+    let mut note_refusal = |span: Span, kind: &str, name: &str, result: Result<(), String>| {
         if let Err(why) = result {
             let message = format!("docker refuses the {kind} `{name}`: {why}");
             problems.push(Diagnostic::new(Code::InvalidValue, span, message));
         }
     };
-    if existing.networks.iter().any(|placed| placed.what.ingress) {
-        // It replaces the ingress network that docker creates by default.
-        let present = context
-            .store
-            .networks()
-            .find(|network| network.spec.ingress);
-        if let Some(id) = present.map(|network| network.id) {
-            let removed = control::remove_network(context, id);
-            debug_assert!(removed.is_ok(), "nothing uses it yet");
-        }
+
+    if existing.networks.iter().any(|network| network.what.ingress) {
+        remove_default_ingress(context);
     }
-    for placed in &existing.networks {
-        let result = network(context, &placed.what);
-        done(placed.span, "network", &placed.what.name, result);
+    for network in &existing.networks {
+        let result = create_network(context, &network.what);
+        note_refusal(network.span, "network", &network.what.name, result);
     }
-    for placed in &existing.configs {
-        done(
-            placed.span,
-            "config",
-            &placed.what.name,
-            data::<Config>(context, &placed.what),
-        );
+    for config in &existing.configs {
+        let result = create_data_object::<Config>(context, &config.what);
+        note_refusal(config.span, "config", &config.what.name, result);
     }
-    for placed in &existing.secrets {
-        done(
-            placed.span,
-            "secret",
-            &placed.what.name,
-            data::<Secret>(context, &placed.what),
-        );
+    for secret in &existing.secrets {
+        let result = create_data_object::<Secret>(context, &secret.what);
+        note_refusal(secret.span, "secret", &secret.what.name, result);
     }
-    for placed in &existing.services {
-        let result = service(context, &placed.what, existing);
-        done(placed.span, "service", &placed.what.name, result);
+
+    // Services come last, because they refer to the other objects.
+    for service in &existing.services {
+        let result = create_service(context, &service.what, existing);
+        note_refusal(service.span, "service", &service.what.name, result);
     }
+
     if problems.has_errors() {
         return Err(problems);
     }
     Ok(())
 }
 
-fn data<T: DataObject>(context: &mut Context, spec: &api::DataSpec) -> Result<(), String> {
+/// Makes room for the scenario's own ingress network.
+fn remove_default_ingress(context: &mut Context) {
+    let ingress = context
+        .store
+        .networks()
+        .find(|network| network.spec.ingress);
+    if let Some(id) = ingress.map(|network| network.id) {
+        let removed = control::remove_network(context, id);
+        debug_assert!(removed.is_ok(), "nothing uses it yet");
+    }
+}
+
+fn create_data_object<T: DataObject>(
+    context: &mut Context,
+    spec: &api::DataSpec,
+) -> Result<(), String> {
     let annotations = Annotations {
         name: spec.name.clone(),
         labels: spec.labels.clone().unwrap_or_default(),
@@ -72,19 +75,19 @@ fn data<T: DataObject>(context: &mut Context, spec: &api::DataSpec) -> Result<()
     let bytes = api::from_base64(&spec.data).unwrap_or_default();
     let driver = spec.templating.as_ref().map(|driver| driver.name.clone());
     let object = T::new(annotations, bytes.into(), driver.unwrap_or_default());
+
     let created = control::create_data_of_any_size(context, object);
     created.map(|_| ()).map_err(|error| error.to_string())
 }
 
-fn network(context: &mut Context, network: &api::Network) -> Result<(), String> {
+fn create_network(context: &mut Context, network: &api::Network) -> Result<(), String> {
     let spec = network.to_model();
     check_ranges(&spec.ipam)?;
     let created = control::create_network(context, spec);
     created.map(|_| ()).map_err(|error| error.to_string())
 }
 
-/// An import with a snapshot has kept the digest of the image, if there was one.
-fn service(
+fn create_service(
     context: &mut Context,
     service: &api::ServiceSpec,
     existing: &Existing,
@@ -93,7 +96,12 @@ fn service(
     network::resolve(context, &mut Arc::make_mut(&mut spec.task).networks)
         .map_err(|refusal| format!("Error response from daemon: {}", refusal.message))?;
     look_up_references(context, &mut spec).map_err(|refusal| refusal.message)?;
-    complete_image(context, &mut spec, existing.snapshot.is_none());
+
+    // An import with a snapshot has kept the digest of the image, if there was one.
+    let resolves = existing.snapshot.is_none();
+    let login = Some(has_private_image(context, &spec));
+    pin(context, &mut spec, Lookup { resolves, login });
+
     let created = control::create_service_as(context, spec, existing.form_of(service));
     created.map(|_| ()).map_err(|error| error.to_string())
 }
@@ -101,19 +109,24 @@ fn service(
 /// An earlier spec of a service. The networks, secrets and configs that it names may be gone.
 pub(super) fn earlier_spec(context: &Context, service: &api::ServiceSpec) -> ServiceSpec {
     let mut spec = service.to_model();
-    for wish in Arc::make_mut(&mut spec.task).networks.chunks_mut(1) {
-        _ = network::resolve(context, wish);
+    for attachment in Arc::make_mut(&mut spec.task).networks.chunks_mut(1) {
+        _ = network::resolve(context, attachment);
     }
     _ = look_up_references(context, &mut spec);
-    complete_image(context, &mut spec, false);
+
+    let lookup = Lookup {
+        resolves: false,
+        login: Some(has_private_image(context, &spec)),
+    };
+    pin(context, &mut spec, lookup);
     spec
 }
 
-/// Its tag has not moved since it was deployed, and its nodes could pull it.
-fn complete_image(context: &Context, spec: &mut ServiceSpec, resolves: bool) {
+/// Whether the image needs a login. An existing service is taken to have one, since its nodes could
+/// pull the image.
+fn has_private_image(context: &Context, spec: &ServiceSpec) -> bool {
     let image = crate::state::registry::image_of(&context.settings, &spec.task);
-    let login = Some(image.is_some_and(|it| it.private));
-    pin(context, spec, Lookup { resolves, login });
+    image.is_some_and(|image| image.private)
 }
 
 #[cfg(test)]

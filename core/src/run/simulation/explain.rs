@@ -35,10 +35,13 @@ impl Simulation {
         let context = &self.swarm().kernel;
         let by_name = newest_task(&context.store, text);
         let task = by_name.or_else(|| {
-            let may_be_id = !text.is_empty() && text.len() <= ID_LENGTH;
-            let mut tasks = context.store.tasks().filter(|_| may_be_id);
+            if text.is_empty() || text.len() > ID_LENGTH {
+                return None;
+            }
+            let mut tasks = context.store.tasks();
             tasks.find(|task| context.ids.text(task.id).starts_with(text))
         })?;
+
         Some(Subject {
             task: task.id,
             name: context.store.task_name(task),
@@ -158,19 +161,24 @@ impl Simulation {
             });
             wins.count() as u64
         };
+
         let favourite = *tie
             .nodes
             .iter()
-            .max_by_key(|&&it| (win_count(it), Reverse(it)))?;
-        let most = win_count(favourite);
-        if tie.nodes.iter().all(|&it| win_count(it) == most) {
+            .max_by_key(|&&node| (win_count(node), Reverse(node)))?;
+        let favourite_wins = win_count(favourite);
+        if tie
+            .nodes
+            .iter()
+            .all(|&node| win_count(node) == favourite_wins)
+        {
             return None;
         }
 
         let node = self.swarm().kernel.store.node(favourite)?;
         Some(reason::favourite(
             node.hostname(),
-            most,
+            favourite_wins,
             orders.len() as u64,
         ))
     }

@@ -14,38 +14,33 @@ pub fn bring_files(scenario: &mut Scenario, read: impl FnMut(&str) -> Option<Str
     bring_files_of(scenario, &[], read);
 }
 
-/// The same with further lines, which are typed at the first manager after the steps.
+/// Like [`bring_files`], with further lines that are typed at the first manager after the steps.
 pub(crate) fn bring_files_of(
     scenario: &mut Scenario,
-    more: &[Line],
+    extra_lines: &[Line],
     mut read: impl FnMut(&str) -> Option<String>,
 ) {
     let mut brought = Vec::new();
-    follow(
-        scenario,
-        more,
-        &mut |name| {
-            let text = read(name)?;
-            brought.push((name.to_owned(), text.clone()));
-            Some(text)
-        },
-        &mut |_, _| {},
-    );
+    let mut read_and_keep = |name: &str| {
+        let text = read(name)?;
+        brought.push((name.to_owned(), text.clone()));
+        Some(text)
+    };
+    follow(scenario, extra_lines, &mut read_and_keep, &mut |_, _| {});
     scenario.files.extend(brought);
 }
 
 /// The files that the lines of a scenario read and that it does not provide.
 pub fn missing_files(scenario: &Scenario) -> Vec<String> {
     let mut names = Vec::new();
-    follow(
-        scenario,
-        &[],
-        &mut |name| {
-            names.extend((!name.ends_with('/')).then(|| name.to_owned()));
-            None
-        },
-        &mut |_, _| {},
-    );
+    let mut note_missing = |name: &str| {
+        let is_folder = name.ends_with('/');
+        if !is_folder {
+            names.push(name.to_owned());
+        }
+        None
+    };
+    follow(scenario, &[], &mut note_missing, &mut |_, _| {});
     names
 }
 
@@ -62,50 +57,97 @@ pub(crate) fn follow_lines(scenario: &Scenario) -> FollowedLines {
     follow_calls(scenario, &[], &mut |_, _| {})
 }
 
-/// The same with further lines. `see` gets each call of a program, and the client as that program
-/// finds it.
+/// Runs the lines of a scenario and some further ones dry. `on_call` gets each call of a program,
+/// and the client as that program finds it.
 pub(crate) fn follow_calls(
     scenario: &Scenario,
-    more: &[Line],
-    see: &mut dyn FnMut(&Call, &HostShells),
+    extra_lines: &[Line],
+    on_call: &mut dyn FnMut(&Call, &HostShells),
 ) -> FollowedLines {
-    follow(scenario, more, &mut |_| None, see)
+    follow(scenario, extra_lines, &mut |_| None, on_call)
 }
 
 /// Runs lines dry, in order, and asks once for each file that the scenario does not provide.
 fn follow(
     scenario: &Scenario,
-    more: &[Line],
+    extra_lines: &[Line],
     read: &mut dyn FnMut(&str) -> Option<String>,
-    see: &mut dyn FnMut(&Call, &HostShells),
+    on_call: &mut dyn FnMut(&Call, &HostShells),
 ) -> FollowedLines {
-    let (given, mut client) = (scenario.client(), scenario.client());
-    let (mut dry_run, mut paths) = (DryRun::after(scenario.files.keys()), BTreeSet::new());
-    let lines = scenario.steps.iter().filter_map(|step| match &step.action {
-        Action::Run { on, line } => Some((on.as_str(), Line::from(line.as_str()))),
-        _ => None,
-    });
-    let more = more.iter().map(|it| (scenario.first_manager(), it.clone()));
-    for (on, line) in lines.chain(more) {
-        client.stand_at(on);
-        // A file can name further ones, so the line runs again after each.
-        client = 'line: loop {
-            let mut after = client.clone();
-            for name in dry_run.watched_line(&line, &mut after, see) {
-                let path = absolute(WORKING_DIRECTORY, &name);
-                let is_written = client.files().read(&path).is_some();
-                // An earlier line may only have appended to a file beside the scenario.
-                let is_own = is_written && (name.starts_with('/') || name.starts_with("../"));
-                if !paths.insert(path) || is_own || given.read(&name).is_ok() {
-                    continue;
-                }
-                if let Some(text) = read(&name).filter(|_| !is_written) {
-                    client.give(&name, text);
-                    continue 'line;
-                }
-            }
-            break after;
-        };
+    let mut search = InputFileSearch {
+        provided: scenario.client(),
+        client: scenario.client(),
+        dry_run: DryRun::after(scenario.files.keys()),
+        paths: BTreeSet::new(),
+    };
+
+    for step in &scenario.steps {
+        if let Action::Run { on, line } = &step.action {
+            search.follow_line(on, &Line::from(line.as_str()), read, on_call);
+        }
     }
-    FollowedLines { client, paths }
+    for line in extra_lines {
+        search.follow_line(scenario.first_manager(), line, read, on_call);
+    }
+
+    FollowedLines {
+        client: search.client,
+        paths: search.paths,
+    }
+}
+
+/// A dry run that is looking for the files which its lines read.
+struct InputFileSearch {
+    /// The machines with only the files that the scenario provides.
+    provided: HostShells,
+    /// The machines after the lines so far.
+    client: HostShells,
+    dry_run: DryRun,
+    /// The absolute paths of the files that the lines so far read.
+    paths: BTreeSet<String>,
+}
+
+impl InputFileSearch {
+    fn follow_line(
+        &mut self,
+        on: &str,
+        line: &Line,
+        read: &mut dyn FnMut(&str) -> Option<String>,
+        on_call: &mut dyn FnMut(&Call, &HostShells),
+    ) {
+        self.client.stand_at(on);
+
+        // A file can name further ones, so the line runs again after each.
+        loop {
+            let mut after = self.client.clone();
+            let names = self.dry_run.watched_line(line, &mut after, on_call);
+            let has_new_file = names.iter().any(|name| self.bring_file(name, read));
+            if !has_new_file {
+                self.client = after;
+                return;
+            }
+        }
+    }
+
+    /// Notes that a line reads a file, and asks for it if it can be on the user's disk. Returns
+    /// whether the client has got a new file.
+    fn bring_file(&mut self, name: &str, read: &mut dyn FnMut(&str) -> Option<String>) -> bool {
+        let path = absolute(WORKING_DIRECTORY, name);
+        let is_written = self.client.files().read(&path).is_some();
+        // An earlier line may only have appended to a file beside the scenario.
+        let is_made_by_line = is_written && (name.starts_with('/') || name.starts_with("../"));
+        let is_first_read = self.paths.insert(path);
+        if !is_first_read || is_made_by_line || self.provided.read(name).is_ok() {
+            return false;
+        }
+
+        // The caller is asked even for a written file, but its text must not undo that write.
+        match read(name) {
+            Some(text) if !is_written => {
+                self.client.give(name, text);
+                true
+            }
+            _ => false,
+        }
+    }
 }

@@ -6,7 +6,7 @@ use super::existing::earlier_spec;
 use crate::base::collections::{BTreeMap, CollectTree as _};
 use crate::base::ids::{NodeId, NodeIdentity};
 use crate::base::time::{SECOND, SimTime};
-use crate::run::scenario::{Action, ImportedService, ImportedState, Scenario};
+use crate::run::scenario::{Action, Existing, ImportedService, ImportedState, Scenario};
 use crate::state::api;
 use crate::state::context::Context;
 use crate::state::engine::{Content, split_name};
@@ -29,24 +29,21 @@ pub(super) fn identities(scenario: &Scenario, snapshot: &ImportedState) -> Vec<N
         })
     };
     joined
-        .map(|it| identity(&it.name).unwrap_or_default())
+        .map(|setup| identity(&setup.name).unwrap_or_default())
         .collect()
 }
 
-/// The state of a node that the managers know to be away. Without the step that powers it off, it
-/// is back.
+/// The state of a node that the managers know to be down. Without the step that powers it off, the
+/// node is up again.
 pub(super) fn state_of(scenario: &Scenario, name: &str) -> Option<NodeState> {
-    let state = scenario
-        .existing
-        .snapshot
-        .as_ref()?
-        .nodes
-        .get(name)?
-        .state?;
-    let mut first = scenario.steps.iter().filter(|it| it.at == SimTime::ZERO);
-    first
-        .any(|it| matches!(&it.action, Action::Crash { node } if node == name))
-        .then_some(state)
+    let snapshot = scenario.existing.snapshot.as_ref()?;
+    let state = snapshot.nodes.get(name)?.state?;
+    let crashes_at_start = scenario
+        .steps
+        .iter()
+        .filter(|step| step.at == SimTime::ZERO)
+        .any(|step| matches!(&step.action, Action::Crash { node } if node == name));
+    crashes_at_start.then_some(state)
 }
 
 /// Restores the settings of the swarm.
@@ -55,6 +52,7 @@ pub(super) fn configure(cluster: &mut Cluster, snapshot: &ImportedState) {
         cluster.spec.encryption_config.auto_lock_managers = true;
         cluster.unlock_key = Some(cluster.make_secret());
     }
+
     let founding = &mut cluster.founding;
     founding.address_pools.clone_from(&snapshot.address_pools);
     founding.subnet_bits = snapshot.subnet_size.unwrap_or(founding.subnet_bits);
@@ -68,50 +66,58 @@ pub(super) fn restore(
     scenario: &Scenario,
     nodes: &[NodeId],
 ) -> Vec<OldTask> {
-    let joined = scenario.nodes.iter().filter(|one| one.joined);
-    let joined = joined.map(|setup| setup.name.as_str());
+    let hostnames = scenario
+        .nodes
+        .iter()
+        .filter(|setup| setup.joined)
+        .map(|setup| setup.name.as_str());
     let mut restorer = Restorer {
-        hosts: joined.zip(nodes.iter().copied()).collect_tree(),
+        hosts: hostnames.zip(nodes.iter().copied()).collect_tree(),
         observed: Observed::default(),
         tasks: Vec::new(),
     };
+
     let existing = &scenario.existing;
     if let Some(snapshot) = &existing.snapshot {
         restorer.observe(context, snapshot);
-        for spec in existing.services.iter().map(|it| &it.what) {
-            let Some(service) = context.store.service_by_name(&spec.name).cloned() else {
-                continue;
-            };
-            restorer.note_platforms(&service.spec.task);
-            if let Some(past) = snapshot.services.get(&spec.name) {
-                let specs = past.specs.iter().map(|patch| match patch.applied_to(spec) {
-                    Ok(earlier) => Arc::new(earlier_spec(context, &earlier)),
-                    Err(_) => Arc::clone(&service.spec),
-                });
-                let specs: Vec<_> = specs.collect();
-                restore_service(context, &service, past, &specs);
-                restorer.note_service(&service, past, &specs);
-            }
+        for service in &existing.services {
+            restorer.restore_service(context, snapshot, &service.what);
         }
     }
-    let Restorer {
-        hosts,
-        observed,
-        tasks,
-    } = restorer;
-    let ranges = existing
+    context.observed = Arc::new(Observed {
+        has_other_bridge: overlaps_default_bridge(existing),
+        ..restorer.observed
+    });
+
+    // A task of the current spec that does not run yet is the newest of its slot.
+    let (newer, mut tasks): (Vec<_>, Vec<_>) = restorer
+        .tasks
+        .into_iter()
+        .partition(|task| task.spec.is_none() && task.state < TaskState::Running);
+    tasks.extend(listed_tasks(context, existing, &restorer.hosts));
+    tasks.extend(newer);
+    tasks
+}
+
+/// Whether a network or an address pool uses addresses of Docker's default bridge.
+fn overlaps_default_bridge(existing: &Existing) -> bool {
+    let pools = existing.snapshot.iter().flat_map(|it| &it.address_pools);
+    existing
         .networks
         .iter()
-        .flat_map(|it| it.what.to_model().ipam);
-    let pools = existing.snapshot.iter().flat_map(|it| &it.address_pools);
-    let mut subnets = ranges
-        .filter_map(|it| it.subnet.parse::<Cidr>().ok())
-        .chain(pools.copied());
-    context.observed = Arc::new(Observed {
-        has_other_bridge: subnets.any(|it| it.overlaps(DEFAULT_BRIDGE)),
-        ..observed
-    });
-    let plain = existing.tasks.iter().flatten().filter_map(|task| {
+        .flat_map(|network| network.what.to_model().ipam)
+        .filter_map(|range| range.subnet.parse::<Cidr>().ok())
+        .chain(pools.copied())
+        .any(|subnet| subnet.overlaps(DEFAULT_BRIDGE))
+}
+
+/// Returns the tasks of `cluster.tasks` whose service and node exist.
+fn listed_tasks(
+    context: &Context,
+    existing: &Existing,
+    hosts: &BTreeMap<&str, NodeId>,
+) -> impl Iterator<Item = OldTask> {
+    existing.tasks.iter().flatten().filter_map(|task| {
         let service = context.store.service_by_name(&task.service)?;
         let state = if task.is_complete {
             TaskState::Complete
@@ -120,15 +126,11 @@ pub(super) fn restore(
         };
         let node = *hosts.get(task.node.as_str())?;
         Some(OldTask::new(service, task.slot, Some(node), state))
-    });
-    let (newer, older): (Vec<_>, Vec<_>) = tasks
-        .into_iter()
-        .partition(|it| it.spec.is_none() && it.state < TaskState::Running);
-    older.into_iter().chain(plain).chain(newer).collect()
+    })
 }
 
 /// Sets the previous spec, the state of the update, and the ports that the swarm has chosen.
-fn restore_service(
+fn write_service_history(
     context: &mut Context,
     service: &Service,
     past: &ImportedService,
@@ -136,20 +138,19 @@ fn restore_service(
 ) {
     let now = context.now;
     let Ok(()) = context.store.update(now, |tx| {
-        tx.update_service(service.id, |new| {
+        tx.update_service(service.id, |stored| {
             if let Some(previous) = past.previous_spec.and_then(|index| specs.get(index)) {
-                new.previous_spec = Some(Arc::clone(previous));
-                new.previous_spec_version = Some(Version::default());
-                new.spec_version = service.meta.version;
+                stored.previous_spec = Some(Arc::clone(previous));
+                stored.previous_spec_version = Some(Version::default());
+                stored.spec_version = service.meta.version;
             }
-            new.update_status = past.update.map(|state| update_status(state, now));
-            if let Some(spec) = service
-                .spec
-                .endpoint
-                .as_ref()
-                .filter(|_| !past.ports.is_empty())
+
+            stored.update_status = past.update.map(|state| update_status(state, now));
+
+            if let Some(spec) = &service.spec.endpoint
+                && !past.ports.is_empty()
             {
-                new.endpoint = Some(Arc::new(Endpoint {
+                stored.endpoint = Some(Arc::new(Endpoint {
                     spec: Arc::clone(spec),
                     ports: past.ports.iter().map(api::Port::to_model).collect(),
                     virtual_ips: Vec::new(),
@@ -161,20 +162,21 @@ fn restore_service(
 }
 
 fn update_status(state: UpdateState, now: SimTime) -> UpdateStatus {
-    let (message, is_over) = match state {
-        UpdateState::Updating => ("update in progress", false),
-        UpdateState::Paused => (
-            "update paused due to failure or early termination of a task",
-            false,
-        ),
-        UpdateState::Completed => ("update completed", true),
-        UpdateState::RollbackStarted => ("rollback in progress", false),
-        UpdateState::RollbackPaused => (
-            "rollback paused due to failure or early termination of a task",
-            false,
-        ),
-        UpdateState::RollbackCompleted => ("rollback completed", true),
+    let message = match state {
+        UpdateState::Updating => "update in progress",
+        UpdateState::Paused => "update paused due to failure or early termination of a task",
+        UpdateState::Completed => "update completed",
+        UpdateState::RollbackStarted => "rollback in progress",
+        UpdateState::RollbackPaused => {
+            "rollback paused due to failure or early termination of a task"
+        }
+        UpdateState::RollbackCompleted => "rollback completed",
     };
+    let is_over = matches!(
+        state,
+        UpdateState::Completed | UpdateState::RollbackCompleted
+    );
+
     UpdateStatus {
         state,
         started_at: Some(now),
@@ -183,6 +185,7 @@ fn update_status(state: UpdateState, now: SimTime) -> UpdateStatus {
     }
 }
 
+/// Collects the observations and the tasks of a snapshot.
 struct Restorer<'s> {
     hosts: BTreeMap<&'s str, NodeId>,
     observed: Observed,
@@ -190,6 +193,7 @@ struct Restorer<'s> {
 }
 
 impl Restorer<'_> {
+    /// Notes the facts about the snapshot itself, and gives the registry its tags.
     fn observe(&mut self, context: &mut Context, snapshot: &ImportedState) {
         let taken = snapshot.taken_at.or(snapshot.changed_at);
         self.observed = Observed {
@@ -202,6 +206,7 @@ impl Restorer<'_> {
             left_out: snapshot.left_out.clone(),
             ..Observed::default()
         };
+
         for (tag, digest) in &snapshot.tags {
             let name = familiar(tag);
             let content = Content {
@@ -213,76 +218,128 @@ impl Restorer<'_> {
         }
     }
 
+    fn restore_service(
+        &mut self,
+        context: &mut Context,
+        snapshot: &ImportedState,
+        spec: &api::ServiceSpec,
+    ) {
+        let Some(service) = context.store.service_by_name(&spec.name).cloned() else {
+            return;
+        };
+        self.note_platforms(&service.spec.task);
+        let Some(past) = snapshot.services.get(&spec.name) else {
+            return;
+        };
+
+        let earlier_specs: Vec<_> = past
+            .specs
+            .iter()
+            .map(|patch| match patch.applied_to(spec) {
+                Ok(earlier) => Arc::new(earlier_spec(context, &earlier)),
+                Err(_) => Arc::clone(&service.spec),
+            })
+            .collect();
+        write_service_history(context, &service, past, &earlier_specs);
+
+        for earlier in &earlier_specs {
+            self.note_platforms(&earlier.task);
+        }
+        if !past.unsure.is_empty() {
+            self.observed.unsure.insert(service.id, past.unsure.clone());
+        }
+        self.note_failures(&service, past, &earlier_specs);
+        self.note_tasks(&service, past, &earlier_specs);
+    }
+
+    /// Notes the platforms of an image that a spec names by its digest.
     fn note_platforms(&mut self, spec: &TaskSpec) {
-        let (name, platforms) = (
-            local_name(&spec.container.reference()),
-            &spec.placement.platforms,
-        );
+        let name = local_name(&spec.container.reference());
         if !name.contains('@') {
             return;
         }
+
         // A spec that was deployed without asking the registry has a digest and no platforms.
-        for key in [split_name(&name).0, &name] {
-            let known = self.observed.platforms.entry(key.to_owned()).or_default();
-            if known.is_empty() {
-                known.clone_from(platforms);
+        let (repository, _) = split_name(&name);
+        for key in [repository, &name] {
+            let platforms = self.observed.platforms.entry(key.to_owned()).or_default();
+            if platforms.is_empty() {
+                platforms.clone_from(&spec.placement.platforms);
             }
         }
     }
 
-    fn note_service(
+    fn node_named(&self, hostname: &str) -> Option<NodeId> {
+        self.hosts.get(hostname).copied()
+    }
+
+    fn note_failures(
         &mut self,
         service: &Service,
         past: &ImportedService,
         specs: &[Arc<ServiceSpec>],
     ) {
-        let spec_of = |index: Option<usize>| index.and_then(|index| specs.get(index));
-        for spec in specs {
-            self.note_platforms(&spec.task);
-        }
-        if !past.unsure.is_empty() {
-            self.observed.unsure.insert(service.id, past.unsure.clone());
-        }
-        let node = |name: &String| self.hosts.get(name.as_str()).copied();
         for failure in &past.failures {
-            let nodes: Vec<NodeId> = failure.nodes.iter().filter_map(node).collect();
-            if nodes.is_empty() == failure.nodes.is_empty() {
-                self.observed.failures.push(Arc::new(ObservedFailure {
-                    service: service.id,
-                    spec: Arc::clone(&spec_of(failure.spec).unwrap_or(&service.spec).task),
-                    nodes,
-                    stage: failure.stage,
-                    after_ns: failure.after.map_or(0, |it| it.0),
-                    exit_code: failure.exit_code,
-                    error: failure.error.clone(),
-                }));
+            let nodes: Vec<NodeId> = failure
+                .nodes
+                .iter()
+                .filter_map(|name| self.node_named(name))
+                .collect();
+            let are_all_nodes_gone = nodes.is_empty() && !failure.nodes.is_empty();
+            if are_all_nodes_gone {
+                continue;
             }
+
+            let earlier_spec = failure.spec.and_then(|index| specs.get(index));
+            self.observed.failures.push(Arc::new(ObservedFailure {
+                service: service.id,
+                spec: Arc::clone(&earlier_spec.unwrap_or(&service.spec).task),
+                nodes,
+                stage: failure.stage,
+                after_ns: failure.after.map_or(0, |after| after.0),
+                exit_code: failure.exit_code,
+                error: failure.error.clone(),
+            }));
         }
+    }
+
+    /// Collects the tasks of a service, and notes if it was still updating or starting tasks.
+    fn note_tasks(
+        &mut self,
+        service: &Service,
+        past: &ImportedService,
+        specs: &[Arc<ServiceSpec>],
+    ) {
         let mut is_unfinished = matches!(
             past.update,
             Some(UpdateState::Updating | UpdateState::RollbackStarted)
         );
+
         for task in &past.tasks {
-            let place = task.node.as_ref().and_then(node);
-            if place.is_none() && (task.node.is_some() || service.spec.mode.is_of_nodes()) {
+            let node = task.node.as_ref().and_then(|name| self.node_named(name));
+            let needs_node = task.node.is_some() || service.spec.mode.is_of_nodes();
+            if needs_node && node.is_none() {
                 continue;
             }
-            is_unfinished |= past.failures.is_empty()
-                && task.desired_state() <= TaskState::Complete
+
+            let is_starting = task.desired_state() <= TaskState::Complete
                 && (TaskState::Assigned..TaskState::Running).contains(&task.state);
-            let old = OldTask::new(service, task.slot, place, task.state);
+            is_unfinished |= is_starting && past.failures.is_empty();
+
+            let old = OldTask::new(service, task.slot, node, task.state);
             self.tasks.push(OldTask {
                 desired_state: match task.desired_state() {
                     TaskState::Running => old.desired_state,
                     desired => desired,
                 },
-                spec: spec_of(task.spec).cloned(),
+                spec: task.spec.and_then(|index| specs.get(index)).cloned(),
                 error: task.error.clone(),
                 exit_code: task.exit_code,
                 is_expired: task.expired,
                 ..old
             });
         }
+
         if is_unfinished {
             self.observed.unfinished.push(service.name().to_owned());
         }

@@ -25,7 +25,7 @@ pub(crate) enum HaltReason {
     Idle,
     /// The next event is after [`RunLimit::until`].
     TimeLimit,
-    /// It has reached [`RunLimit::events`], or the end of its budget.
+    /// The run has reached [`RunLimit::events`], or the end of its budget.
     EventLimit,
 }
 
@@ -40,7 +40,7 @@ impl RunLimit {
 }
 
 impl HaltReason {
-    /// Whether a limit has stopped it, so that its result is incomplete.
+    /// Whether a limit has stopped the run, so that its result is incomplete.
     pub(crate) const fn is_cut_short(self) -> bool {
         matches!(self, Self::TimeLimit | Self::EventLimit)
     }
@@ -50,7 +50,10 @@ impl HaltReason {
 pub(crate) fn excess_of(meter: &Meter) -> Option<Message> {
     Some(match meter.exceeded()? {
         BudgetPart::Work => fault::over_work(meter.budget().steps()),
-        BudgetPart::Memory => fault::over_memory(meter.budget().memory_bytes() >> 20),
+        BudgetPart::Memory => {
+            let memory_mib = meter.budget().memory_bytes() >> 20;
+            fault::over_memory(memory_mib)
+        }
     })
 }
 
@@ -75,10 +78,12 @@ impl Simulation {
         self.swarm().kernel.meter.budget()
     }
 
-    /// Makes it the run of a console, which sheds its records, so that they do not count as memory.
+    /// Turns this into the run of a console, which sheds its records, so that they do not count as
+    /// memory.
     pub(crate) fn into_session(mut self, scenario: &Scenario) -> Self {
+        let keeps_records = false;
         self.history
-            .amend(|stage| stage.account = BudgetUsage::new(&scenario.traffic, false));
+            .amend(|stage| stage.account = BudgetUsage::new(&scenario.traffic, keeps_records));
         self
     }
 
@@ -115,14 +120,18 @@ impl Simulation {
     /// over.
     pub fn run_events(&mut self, count: u64) -> Option<End> {
         let limit = self.limit_after(count);
-        let end = match self.run_while(limit, |run| run.until.is_some() || !run.is_quiet()) {
+        let halt = self.run_while(limit, |run| run.until.is_some() || !run.is_quiet());
+        let end = match halt {
             _ if self.is_over_budget() => End::TooManyEvents,
             HaltReason::EventLimit => return None,
             _ if self.until.is_some() => End::Until,
             HaltReason::TimeLimit => End::Overtime,
             HaltReason::Condition | HaltReason::Idle => End::Quiet,
         };
-        if let (End::Until, Some(until)) = (end, self.until) {
+
+        if end == End::Until
+            && let Some(until) = self.until
+        {
             self.history.run_until(until);
         }
         self.history.apply(Input::Finish);

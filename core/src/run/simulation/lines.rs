@@ -58,21 +58,34 @@ struct RunningLine {
     at: SimTime,
     on: String,
     command: String,
-    /// The position of its step in the file: line and column.
-    place: Option<(u32, u32)>,
-    is_to_fail: bool,
+    /// Where its step is in the scenario file. None for a command typed interactively.
+    position: Option<StepPosition>,
+    expects_failure: bool,
     /// The worst failure of a program so far that the exit code of the command may not show.
-    flaw: Option<Arc<CommandOutput>>,
+    program_failure: Option<Arc<CommandOutput>>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct StepPosition {
+    line: u32,
+    column: u32,
+}
+
+/// A command whose whole output is kept.
+#[derive(Clone, Debug)]
+struct CapturedLine {
+    process: u32,
+    /// None until the command has ended.
+    output: Option<CommandOutput>,
 }
 
 /// The commands of a run that are still running or have failed, and faults that had no effect.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Lines {
-    open: FlatMap<u32, RunningLine>,
+    running: FlatMap<u32, RunningLine>,
     failed: Vec<Arc<FailedLine>>,
     idle_faults: Vec<IdleFault>,
-    /// A command whose whole output is wanted, with that output.
-    asked: Option<(u32, Option<CommandOutput>)>,
+    captured: Option<CapturedLine>,
     /// Whether typed commands count as steps of the scenario, as those of a page do.
     pub(super) are_all_steps: bool,
 }
@@ -83,76 +96,94 @@ impl Lines {
         &mut self,
         process: u32,
         at: SimTime,
-        (on, command): (&str, &str),
+        on: &str,
+        command: &str,
         step: Option<&Step>,
     ) {
-        let open = RunningLine {
+        let running = RunningLine {
             at,
             on: on.to_owned(),
             command: command.to_owned(),
-            place: step.map(|step| (step.span.line, step.span.column)),
-            flaw: None,
-            is_to_fail: step.is_some_and(|step| step.fails),
+            position: step.map(|step| StepPosition {
+                line: step.span.line,
+                column: step.span.column,
+            }),
+            program_failure: None,
+            expects_failure: step.is_some_and(|step| step.fails),
         };
-        self.open.insert(process, open);
+        self.running.insert(process, running);
     }
 
     /// Stops tracking a command after Ctrl-C: its exit code is not a failure.
     pub(super) fn interrupt(&mut self, process: u32) {
-        let open = self.open.remove(&process);
-        self.failed.extend(
-            open.and_then(|open| open.line_with_program_failure())
-                .map(Arc::new),
-        );
+        if let Some(running) = self.running.remove(&process)
+            && let Some(failed) = running.line_with_program_failure()
+        {
+            self.failed.push(Arc::new(failed));
+        }
     }
 
     /// Notes that a program of a command has failed. The refusals that a user sees while typing do
     /// not count.
-    pub(super) fn note_program_failure(&mut self, process: u32, flaw: CommandOutput) {
-        let is_asked = self.is_asked(process);
-        if let Some(open) = self.open.get_mut(&process)
-            && (flaw.failure > Failure::Refused || open.place.is_some() || is_asked)
-            && open
-                .flaw
-                .as_ref()
-                .is_none_or(|known| flaw.failure > known.failure)
-        {
-            open.flaw = Some(Arc::new(flaw));
+    pub(super) fn note_program_failure(&mut self, process: u32, output: CommandOutput) {
+        let is_captured = self.is_captured(process);
+        let Some(running) = self.running.get_mut(&process) else {
+            return;
+        };
+
+        let counts = output.failure > Failure::Refused || running.position.is_some() || is_captured;
+        let is_worst = running
+            .program_failure
+            .as_ref()
+            .is_none_or(|earlier| output.failure > earlier.failure);
+        if counts && is_worst {
+            running.program_failure = Some(Arc::new(output));
         }
     }
 
     /// Returns where a running command comes from, and its text.
     pub(super) fn origin(&self, process: u32) -> Option<(StepOrigin, &str)> {
-        let open = self.open.get(&process)?;
-        let line = open.place.map_or(0, |(line, _)| line);
-        Some((StepOrigin { at: open.at, line }, &open.command))
+        let running = self.running.get(&process)?;
+        let origin = StepOrigin {
+            at: running.at,
+            line: running.position.map_or(0, |position| position.line),
+        };
+        Some((origin, &running.command))
     }
 
     /// Whether a running command is a step of the scenario.
     pub(super) fn is_step(&self, process: u32) -> bool {
-        self.are_all_steps || self.open.get(&process).is_some_and(|it| it.place.is_some())
+        self.are_all_steps
+            || self
+                .running
+                .get(&process)
+                .is_some_and(|line| line.position.is_some())
     }
 
-    /// That failure, of the command whose output is kept.
+    /// The worst failure of a program of the captured command.
     pub(super) fn captured_program_failure(&self) -> Option<Arc<CommandOutput>> {
-        self.open.get(&self.asked.as_ref()?.0)?.flaw.clone()
+        let process = self.captured.as_ref()?.process;
+        self.running.get(&process)?.program_failure.clone()
     }
 
     /// Whether the whole output of a command is kept.
-    pub(super) fn is_asked(&self, process: u32) -> bool {
-        self.asked
+    pub(super) fn is_captured(&self, process: u32) -> bool {
+        self.captured
             .as_ref()
-            .is_some_and(|(asked, _)| *asked == process)
+            .is_some_and(|captured| captured.process == process)
     }
 
     /// Keeps the whole output of a command.
-    pub(super) fn ask(&mut self, process: u32) {
-        self.asked = Some((process, None));
+    pub(super) fn capture(&mut self, process: u32) {
+        self.captured = Some(CapturedLine {
+            process,
+            output: None,
+        });
     }
 
-    /// The kept output, once the command has ended.
-    pub(super) fn answer(&mut self) -> Option<CommandOutput> {
-        self.asked.as_mut()?.1.take()
+    /// Takes the output of the captured command, once that has ended.
+    pub(super) fn take_captured_output(&mut self) -> Option<CommandOutput> {
+        self.captured.as_mut()?.output.take()
     }
 
     /// Ends a command. `missing_files` are the files that it tried to read and that do not exist.
@@ -162,31 +193,35 @@ impl Lines {
         outcome: &CommandOutput,
         missing_files: Vec<String>,
     ) {
-        if let Some((_, answer)) = self.asked.as_mut().filter(|(asked, _)| *asked == process) {
-            *answer = Some(outcome.clone());
+        if let Some(captured) = &mut self.captured
+            && captured.process == process
+        {
+            captured.output = Some(outcome.clone());
             return;
         }
-        let Some(open) = self.open.remove(&process) else {
+        let Some(mut running) = self.running.remove(&process) else {
             return;
         };
-        let flaw = open
-            .flaw
-            .clone()
-            .filter(|flaw| outcome.exit_code == 0 || flaw.failure > outcome.failure);
-        let outcome = flaw.as_deref().unwrap_or(outcome);
+
+        // The failure of an earlier program counts if the result of the last one hides it.
+        let hidden_failure = running
+            .program_failure
+            .take()
+            .filter(|earlier| outcome.exit_code == 0 || earlier.failure > outcome.failure);
+        let outcome = hidden_failure.as_deref().unwrap_or(outcome);
         let has_failed = outcome.exit_code != 0;
-        if has_failed == open.is_to_fail && !is_unanswered(outcome) {
+        if has_failed == running.expects_failure && !is_not_simulated(outcome) {
             return;
         }
-        let exit_code = Some(outcome.exit_code);
+
         let failed = if has_failed {
             FailedLine {
                 missing_files,
-                ..open.failed_with(outcome)
+                ..running.failed_with(outcome)
             }
         } else {
             let error = "it succeeded, but `fails: true` expects a failure".to_owned();
-            open.failed(exit_code, None, error)
+            running.failed(Some(outcome.exit_code), None, error)
         };
         self.failed.push(Arc::new(failed));
     }
@@ -212,43 +247,47 @@ impl Lines {
 
     /// Commands that are still running, and should fail or have made a mistake.
     pub(super) fn overdue(&self) -> impl Iterator<Item = FailedLine> {
-        self.open.values().filter_map(|open| {
-            let error = || "it is still running, but `fails: true` expects a failure".to_owned();
-            open.line_with_program_failure().or_else(|| {
-                (open.is_to_fail && open.flaw.is_none())
-                    .then(|| open.clone().failed(None, None, error()))
-            })
+        self.running.values().filter_map(|running| {
+            if running.expects_failure && running.program_failure.is_none() {
+                let error = "it is still running, but `fails: true` expects a failure".to_owned();
+                Some(running.clone().failed(None, None, error))
+            } else {
+                running.line_with_program_failure()
+            }
         })
     }
 }
 
 impl FailedLine {
-    /// Returns it for a report.
+    /// Returns a copy for a report, without the values that the mask hides.
     pub(crate) fn masked(&self, mask: &ValueMask) -> Self {
         let mut shown = self.clone();
+        mask.edit(&mut shown.command);
+        mask.edit(&mut shown.message);
         // Without a failure, the error is a remark of the simulator.
-        let error = self.failure.map(|_| &mut shown.error);
-        let texts = [&mut shown.command, &mut shown.message]
-            .into_iter()
-            .chain(error);
-        for text in texts.chain(&mut shown.hint).chain(&mut shown.missing_files) {
+        if self.failure.is_some() {
+            mask.edit(&mut shown.error);
+        }
+        for text in shown.hint.iter_mut().chain(&mut shown.missing_files) {
             mask.edit(text);
         }
         shown
     }
 }
 
-/// Whether it has failed only in the simulator. No step can expect that: a real swarm may well take
-/// the command.
-fn is_unanswered(outcome: &CommandOutput) -> bool {
+/// Whether a command has failed only in the simulator. No step can expect that: a real swarm may
+/// well take the command.
+fn is_not_simulated(outcome: &CommandOutput) -> bool {
     outcome.exit_code != 0 && outcome.failure == Failure::NotSimulated
 }
 
 impl RunningLine {
     fn line_with_program_failure(&self) -> Option<FailedLine> {
-        let flaw = self.flaw.as_ref();
-        let flaw = flaw.filter(|it| !self.is_to_fail || is_unanswered(it))?;
-        Some(self.clone().failed_with(flaw))
+        let failure = self.program_failure.as_ref()?;
+        if self.expects_failure && !is_not_simulated(failure) {
+            return None;
+        }
+        Some(self.clone().failed_with(failure))
     }
 
     fn failed_with(self, outcome: &CommandOutput) -> FailedLine {
@@ -258,14 +297,16 @@ impl RunningLine {
             ("", None) => format!("exit code {}", outcome.exit_code),
             (error, _) => error.to_owned(),
         };
+
         // Docker's errors about the values of a stack file begin with a heading, which says nothing
         // without the next line.
         if error.ends_with(':')
-            && let Some((_, rest)) = outcome.stderr.split_once(&error)
-            && let Some(next) = rest.lines().map(str::trim).find(|it| !it.is_empty())
+            && let Some((_, details)) = outcome.stderr.split_once(&error)
+            && let Some(next) = details.lines().map(str::trim).find(|it| !it.is_empty())
         {
             error = format!("{error} {next}");
         }
+
         let failure = Some(outcome.failure);
         FailedLine {
             message: outcome.stderr.trim_end().to_owned(),
@@ -275,10 +316,9 @@ impl RunningLine {
     }
 
     fn failed(self, exit_code: Option<u8>, failure: Option<Failure>, error: String) -> FailedLine {
-        let (line, column) = self.place.unzip();
         FailedLine {
-            line,
-            column,
+            line: self.position.map(|position| position.line),
+            column: self.position.map(|position| position.column),
             at_ns: self.at,
             on: self.on,
             command: self.command,

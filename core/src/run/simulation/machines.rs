@@ -20,7 +20,7 @@ use crate::state::model::{Labels, Node, NodeDescription};
 #[derive(Clone, Debug)]
 pub(super) struct Machines {
     setups: Arc<[NodeSetup]>,
-    /// The same before any engine was restarted with other labels.
+    /// The setups before any engine was restarted with other labels.
     first_setups: Arc<[NodeSetup]>,
     engine_versions: Arc<BTreeMap<String, String>>,
     by_name: Arc<BTreeMap<String, usize>>,
@@ -34,7 +34,7 @@ pub(super) struct Machine(usize);
 /// The changing state of a machine.
 #[derive(Clone, Copy, Debug, Default)]
 struct MachineState {
-    place: SwarmMembership,
+    membership: SwarmMembership,
     /// The most recent node of this machine.
     last_node: Option<NodeId>,
 }
@@ -61,13 +61,14 @@ impl Machines {
         let setups: Arc<[NodeSetup]> = scenario.nodes.as_slice().into();
         let mut nodes = nodes.into_iter();
         let states = setups.iter().map(|setup| {
-            let node = setup.joined.then(|| nodes.next()).flatten();
+            let node = if setup.joined { nodes.next() } else { None };
             MachineState {
-                place: node.map_or(SwarmMembership::Outside, SwarmMembership::Member),
+                membership: node.map_or(SwarmMembership::Outside, SwarmMembership::Member),
                 last_node: node,
             }
         });
         let names = setups.iter().map(|setup| setup.name.clone());
+
         Self {
             states: states.collect(),
             by_name: Arc::new(names.zip(0..).collect_tree()),
@@ -85,7 +86,7 @@ impl Machines {
     /// The machines that are not part of a swarm.
     pub(super) fn outsiders(&self) -> impl Iterator<Item = Machine> {
         let machines = (0..self.states.len()).map(Machine);
-        machines.filter(|&machine| self.place(machine) == SwarmMembership::Outside)
+        machines.filter(|&machine| self.membership(machine) == SwarmMembership::Outside)
     }
 
     /// Finds a machine by name or address.
@@ -123,13 +124,13 @@ impl Machines {
     }
 
     /// The membership of a machine.
-    pub(super) fn place(&self, machine: Machine) -> SwarmMembership {
-        self.states[machine.0].place
+    pub(super) fn membership(&self, machine: Machine) -> SwarmMembership {
+        self.states[machine.0].membership
     }
 
     /// The node of a machine, if it is part of the swarm.
     pub(super) fn node(&self, machine: Machine) -> Option<NodeId> {
-        match self.place(machine) {
+        match self.membership(machine) {
             SwarmMembership::Member(node) => Some(node),
             SwarmMembership::Outside | SwarmMembership::Joining { .. } => None,
         }
@@ -160,17 +161,17 @@ impl Machines {
     /// The nodes of all machines that are part of the swarm.
     pub(super) fn members(&self) -> impl Iterator<Item = NodeId> {
         let states = self.states.iter();
-        states.filter_map(|state| match state.place {
+        states.filter_map(|state| match state.membership {
             SwarmMembership::Member(node) => Some(node),
             SwarmMembership::Outside | SwarmMembership::Joining { .. } => None,
         })
     }
 
     /// Changes the membership of a machine.
-    pub(super) fn put(&mut self, machine: Machine, place: SwarmMembership) {
+    pub(super) fn set_membership(&mut self, machine: Machine, membership: SwarmMembership) {
         let state = &mut self.states[machine.0];
-        state.place = place;
-        if let SwarmMembership::Member(node) = place {
+        state.membership = membership;
+        if let SwarmMembership::Member(node) = membership {
             state.last_node = Some(node);
         }
     }

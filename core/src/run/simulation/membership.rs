@@ -10,7 +10,7 @@
 use std::sync::Arc;
 
 use super::machines::{Machine, Machines, SwarmMembership};
-use super::stage::{DeferredResult, JoinEnd, Launch, Stage};
+use super::stage::{AcceptedJoin, DeferredResult, Launch, MembershipChange, Stage};
 use super::{setup, unlock};
 use crate::base::ids::NodeId;
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
@@ -29,12 +29,14 @@ use crate::state::model::{
 };
 use crate::state::network::ipv6;
 
-const ALREADY: &str = "This node is already part of a swarm. Use \"docker swarm leave\" to leave \
-                       this swarm and join another one.";
-const NOT_PART: &str = "This node is not part of a swarm";
-const TIMEOUT: &str = "Timeout was reached before node joined. The attempt to join the swarm will \
-                       continue in the background. Use the \"docker info\" command to see the \
-                       current swarm status of your node.";
+const ALREADY_IN_SWARM: &str = "This node is already part of a swarm. Use \"docker swarm leave\" \
+                                to leave this swarm and join another one.";
+const NOT_IN_SWARM: &str = "This node is not part of a swarm";
+const JOIN_TIMED_OUT: &str = "Timeout was reached before node joined. The attempt to join the \
+                              swarm will continue in the background. Use the \"docker info\" \
+                              command to see the current swarm status of your node.";
+const INVALID_TOKEN: &str = "rpc error: code = InvalidArgument desc = A valid join token is \
+                             necessary to join this cluster";
 
 /// A refused machine tries five times, with a delay of two seconds after each attempt.
 const REFUSED_AFTER_NS: u64 = 10 * SECOND;
@@ -51,31 +53,55 @@ const LONGEST_SUBNET_BITS: u8 = 29;
 impl Stage {
     /// Runs a command or API request on a machine.
     pub(super) fn run_at(&mut self, machine: Machine, call: &ParsedCall) -> Launch {
-        let asked = match (call.membership(), call.request()) {
-            (Some(SwarmCommand::Init(init)), _) => {
-                return self.init(machine, init, call, |spec| init.settings.apply(spec));
-            }
-            (Some(SwarmCommand::Join(join)), _) => {
-                Ok(MembershipRequest::Join(Box::new(join.clone())))
-            }
-            (Some(SwarmCommand::Leave(leave)), _) => Ok(MembershipRequest::Leave(*leave)),
-            (Some(_), _) => return self.unlock_line(machine, call.input().trim()).into(),
-            (None, Some(request)) if let Some(asked) = request.membership() => asked,
-            _ => {
+        if let Some(command) = call.membership() {
+            return self.run_membership_command(machine, command, call);
+        }
+
+        match call.request().and_then(|request| request.membership()) {
+            Some(Ok(request)) => self.run_membership_request(machine, request, call),
+            Some(Err(refusal)) => Launch::Runs(reply_to(call, Err(refusal))),
+            None => {
                 let engine = engine(&self.machines, machine, self.swarm.kernel.now);
-                return Launch::Runs(call::run_at_engine(&mut self.swarm, &engine, call));
+                Launch::Runs(call::run_at_engine(&mut self.swarm, &engine, call))
             }
-        };
-        let done = match asked {
-            Err(refusal) => Err(refusal),
-            Ok(MembershipRequest::Init(init, settings)) => {
-                return self.init(machine, &init, call, |spec| settings.apply(spec));
+        }
+    }
+
+    fn run_membership_command(
+        &mut self,
+        machine: Machine,
+        command: &SwarmCommand,
+        call: &ParsedCall,
+    ) -> Launch {
+        match command {
+            SwarmCommand::Init(init) => {
+                self.init(machine, init, call, |spec| init.settings.apply(spec))
             }
-            Ok(MembershipRequest::Join(join)) => return self.join_swarm(machine, &join, call),
-            Ok(MembershipRequest::Leave(leave)) => self.leave(machine, leave),
-            Ok(MembershipRequest::Unlock(key)) => self.unlock(machine, &key).map(|()| ""),
-        };
-        Launch::Runs(ended(call, done))
+            SwarmCommand::Join(join) => self.join_swarm(machine, join, call),
+            SwarmCommand::Leave(leave) => Launch::Runs(reply_to(call, self.leave(machine, *leave))),
+            _ => self.unlock_line(machine, call.input().trim()).into(),
+        }
+    }
+
+    fn run_membership_request(
+        &mut self,
+        machine: Machine,
+        request: MembershipRequest,
+        call: &ParsedCall,
+    ) -> Launch {
+        match request {
+            MembershipRequest::Init(init, settings) => {
+                self.init(machine, &init, call, |spec| settings.apply(spec))
+            }
+            MembershipRequest::Join(join) => self.join_swarm(machine, &join, call),
+            MembershipRequest::Leave(leave) => {
+                Launch::Runs(reply_to(call, self.leave(machine, leave)))
+            }
+            MembershipRequest::Unlock(key) => {
+                let result = self.unlock(machine, &key).map(|()| "");
+                Launch::Runs(reply_to(call, result))
+            }
+        }
     }
 
     /// Whether a call is handled by the engine itself rather than by the managers: it changes the
@@ -89,25 +115,15 @@ impl Stage {
 
     /// Expands the placeholders for secrets in a command: `{token:worker}`, `{token:manager}`,
     /// `{token:worker:initial}` for the first token before any rotation, and `{unlock-key}`. None
-    /// if it has no placeholder. They are those of the swarm at the address that the command joins,
-    /// or else of the machine's own.
+    /// if it has no placeholder.
     pub(super) fn with_tokens(&self, machine: Machine, line: &str) -> Option<String> {
         if !line.contains("{token:") && !line.contains("{unlock-key}") {
             return None;
         }
+
         let seed = self.swarm.kernel.settings.seed;
+        let current = self.cluster_for_tokens(machine, line);
         let mut line = line.to_owned();
-        let words = line.split_whitespace().skip_while(|word| *word != "join");
-        let named =
-            words.filter_map(|word| self.machines.at_address(word.split([':', ';']).next()?));
-        let node = named
-            .filter(|&other| other != machine)
-            .chain([machine])
-            .find_map(|it| self.machines.node(it));
-        let current = match node {
-            Some(node) => self.swarm.cluster_of(node),
-            None => self.swarm.kernel.store.cluster(),
-        };
         for role in [NodeRole::Worker, NodeRole::Manager] {
             let first = ca::join_token(seed, &Cluster::default(), role);
             line = line.replace(&format!("{{token:{role}:initial}}"), &first);
@@ -120,6 +136,23 @@ impl Stage {
         Some(line)
     }
 
+    /// The swarm at the address that a command joins, or else that of the machine itself.
+    fn cluster_for_tokens(&self, machine: Machine, line: &str) -> &Cluster {
+        let remotes = line
+            .split_whitespace()
+            .skip_while(|word| *word != "join")
+            .filter_map(|word| self.machines.at_address(word.split([':', ';']).next()?))
+            .filter(|&remote| remote != machine);
+        let node = remotes
+            .chain([machine])
+            .find_map(|candidate| self.machines.node(candidate));
+
+        match node {
+            Some(node) => self.swarm.cluster_of(node),
+            None => self.swarm.kernel.store.cluster(),
+        }
+    }
+
     /// `docker swarm init`: creates a swarm with this machine as its first node, or with
     /// `--force-new-cluster` restarts the swarm from this manager.
     fn init(
@@ -129,23 +162,24 @@ impl Stage {
         call: &ParsedCall,
         change: impl FnOnce(&mut ClusterSpec),
     ) -> Launch {
-        let begun = match self.begin_swarm(machine, command) {
-            Ok(SwarmInitProgress::After(stop_ns)) => {
+        let first_node = match self.begin_swarm(machine, command) {
+            Ok(SwarmInitProgress::Stopping { stop_ns }) => {
                 return Launch::EndsLater(DeferredResult {
                     at: self.swarm.kernel.now + stop_ns,
-                    execution: ended(call, Err(unavailable(daemon::NO_MANAGER))),
-                    then: Some(JoinEnd::Forces(machine, call.clone())),
+                    execution: reply_to(call, Err(unavailable(daemon::NO_MANAGER))),
+                    then: Some(MembershipChange::ForcesNewCluster(machine, call.clone())),
                 });
             }
-            Ok(SwarmInitProgress::As(node)) => self.set_first_settings(change).map(|()| node),
+            Ok(SwarmInitProgress::Started(node)) => self.set_first_settings(change).map(|()| node),
             Err(refusal) => Err(refusal),
         };
-        Launch::Runs(match (begun, call.request()) {
+
+        Launch::Runs(match (first_node, call.request()) {
             (Ok(node), None) => self.initialized(machine, node).into(),
             (Ok(node), Some(_)) => {
                 call.answer(Response::json(200, &self.swarm.kernel.ids.text(node)))
             }
-            (Err(refusal), _) => ended(call, Err(refusal)),
+            (Err(refusal), _) => reply_to(call, Err(refusal)),
         })
     }
 
@@ -155,43 +189,51 @@ impl Stage {
         machine: Machine,
         command: &SwarmInit,
     ) -> Result<SwarmInitProgress, Refusal> {
-        if self.machines.place(machine) != SwarmMembership::Outside && !command.force_new_cluster {
-            return Err(unavailable(ALREADY));
+        if self.machines.membership(machine) != SwarmMembership::Outside
+            && !command.force_new_cluster
+        {
+            return Err(unavailable(ALREADY_IN_SWARM));
         }
         if self.has_other_swarm_directory(machine) {
             return Err(Refusal::not_simulated(
-                "a change of /var/lib/docker/swarm under a running engine is not simulated; `systemctl restart docker` reads it",
+                "a change of /var/lib/docker/swarm under a running engine is not simulated; \
+                 `systemctl restart docker` reads it",
             ));
         }
+
         let founding = founding(command)?;
-        let port = check_addresses(
-            &self.machines.setup(machine).address,
-            [
-                &command.listen_addr,
-                &command.advertise_addr,
-                &command.data_path_addr,
-            ],
-        )?;
-        match self.machines.place(machine) {
+        let addresses = SwarmAddresses {
+            listen: command.listen_addr.as_deref(),
+            advertise: command.advertise_addr.as_deref(),
+            data_path: command.data_path_addr.as_deref(),
+        };
+        let port = addresses.check(&self.machines.setup(machine).address)?;
+
+        match self.machines.membership(machine) {
             SwarmMembership::Outside => {
-                if self.swarm.kernel.store.node_count() > 0 {
-                    self.swarm
-                        .add_empty_plane(&self.machines.setup(machine).name);
-                }
-                if self.swarm.kernel.store.cluster().founding != founding {
-                    self.swarm
-                        .write(|tx| tx.update_cluster(|cluster| cluster.founding = founding));
-                }
+                self.prepare_new_swarm(machine, founding);
                 let node = self.become_node(machine, NodeRole::Manager, command.availability, port);
                 self.swarm.found_managers(&[node]);
-                Ok(SwarmInitProgress::As(node))
+                Ok(SwarmInitProgress::Started(node))
             }
             SwarmMembership::Member(node)
                 if port.is_some_and(|port| port != self.listen_port(node)) =>
             {
                 Err(not_yet("another port for a new cluster"))
             }
-            place => self.force_new_cluster(place),
+            membership => self.force_new_cluster(membership),
+        }
+    }
+
+    /// Provides an empty store with the initial settings, beside any swarm that exists already.
+    fn prepare_new_swarm(&mut self, founder: Machine, founding: Founding) {
+        if self.swarm.kernel.store.node_count() > 0 {
+            self.swarm
+                .add_empty_plane(&self.machines.setup(founder).name);
+        }
+        if self.swarm.kernel.store.cluster().founding != founding {
+            self.swarm
+                .write(|tx| tx.update_cluster(|cluster| cluster.founding = founding));
         }
     }
 
@@ -199,18 +241,22 @@ impl Stage {
     fn set_first_settings(&mut self, change: impl FnOnce(&mut ClusterSpec)) -> Result<(), Refusal> {
         let context = &mut self.swarm.kernel;
         let cluster = context.store.cluster();
-        let (seen, mut spec) = (cluster.meta.version, cluster.spec.clone());
+        let version = cluster.meta.version;
+
+        let mut spec = cluster.spec.clone();
         // Unlike the other settings, these are reset by `--force-new-cluster`.
         spec.encryption_config.auto_lock_managers = false;
         spec.ca_config.force_rotate = 0;
         change(&mut spec);
-        if spec != cluster.spec {
-            let set = control::update_cluster(context, seen, spec, Rotation::default());
-            self.swarm.settle();
-            if let Err(error) = set {
-                let message = format!("error updating cluster settings: {error}");
-                return Err(Refusal::new(error.code, message));
-            }
+        if spec == cluster.spec {
+            return Ok(());
+        }
+
+        let updated = control::update_cluster(context, version, spec, Rotation::default());
+        self.swarm.settle();
+        if let Err(error) = updated {
+            let message = format!("error updating cluster settings: {error}");
+            return Err(Refusal::new(error.code, message));
         }
         Ok(())
     }
@@ -225,7 +271,9 @@ impl Stage {
     fn initialized(&self, machine: Machine, node: NodeId) -> CommandOutput {
         let address = &self.machines.setup(machine).address;
         let context = &self.swarm.kernel;
-        let (seed, cluster) = (context.settings.seed, context.store.cluster());
+        let seed = context.settings.seed;
+        let cluster = context.store.cluster();
+
         let token = ca::join_token(seed, cluster, NodeRole::Worker);
         let join = print::join_command(
             NodeRole::Worker,
@@ -233,6 +281,7 @@ impl Stage {
             &format!("{address}:{}", self.listen_port(node)),
         );
         let key = cluster.unlock_key.map(|key| ca::unlock_key(seed, key));
+
         CommandOutput::printed(print::swarm_initialized(
             &context.ids.text(node),
             &join,
@@ -242,24 +291,27 @@ impl Stage {
 
     /// `docker swarm init --force-new-cluster`: makes a machine's manager the only member, once it
     /// has stopped.
-    fn force_new_cluster(&mut self, place: SwarmMembership) -> Result<SwarmInitProgress, Refusal> {
+    fn force_new_cluster(
+        &mut self,
+        membership: SwarmMembership,
+    ) -> Result<SwarmInitProgress, Refusal> {
         let raft = &self.swarm.kernel.raft;
-        let known = match place {
-            SwarmMembership::Member(node) => raft.member_on(node).map(|_| node),
-            SwarmMembership::Outside | SwarmMembership::Joining { .. } => None,
+        let is_unlocked_manager =
+            |node| raft.member_on(node).is_some() && raft.awaited_key(node).is_none();
+        let node = match membership {
+            SwarmMembership::Member(node) if is_unlocked_manager(node) => node,
+            _ => return Err(unavailable(daemon::NO_MANAGER)),
         };
-        let known = known.filter(|&node| raft.awaited_key(node).is_none());
-        let Some(node) = known else {
-            return Err(unavailable(daemon::NO_MANAGER));
-        };
+
         if !raft.is_stopping(node) {
             let stop_ns = self.swarm.stop_manager(node);
             if stop_ns > 0 {
-                return Ok(SwarmInitProgress::After(stop_ns));
+                return Ok(SwarmInitProgress::Stopping { stop_ns });
             }
         }
+
         self.swarm.force_new_cluster(node);
-        Ok(SwarmInitProgress::As(node))
+        Ok(SwarmInitProgress::Started(node))
     }
 
     /// Adds a machine to the swarm as a new node. The first one creates the swarm.
@@ -277,22 +329,20 @@ impl Stage {
             availability: availability.unwrap_or_default(),
             ..self.machines.setup(machine).clone()
         };
-        self.add_node(
-            machine,
-            Node {
-                listen_port,
-                ..self.machines.new_node(&setup)
-            },
-        )
+        let node = Node {
+            listen_port,
+            ..self.machines.new_node(&setup)
+        };
+        self.add_node(machine, node)
     }
 
     /// Creates the node object of a machine and connects the machine with it.
-    pub(super) fn add_node(&mut self, machine: Machine, node: Node) -> NodeId {
+    pub(super) fn add_node(&mut self, machine: Machine, mut node: Node) -> NodeId {
         let is_first = self.swarm.kernel.store.node_count() == 0;
         let roots = self.swarm.kernel.store.cluster().root_ca;
-        let mut node = node;
         node.certificate.issuer = roots.signing().number;
         node.certificate.trusts = roots.root.number;
+
         let id = self.swarm.kernel.store.next_node_id();
         self.swarm.set_home(id);
         let node = self.swarm.write(|tx| {
@@ -301,88 +351,110 @@ impl Stage {
             }
             tx.create_node(node)
         });
+
         let host = self.machines.host(machine);
         self.swarm.kernel.network.renumber(host, node);
-        self.machines.put(machine, SwarmMembership::Member(node));
+        self.machines
+            .set_membership(machine, SwarmMembership::Member(node));
         self.swarm.check_joining(node);
         node
     }
 
     /// `docker swarm join`.
     fn join_swarm(&mut self, machine: Machine, command: &SwarmJoin, call: &ParsedCall) -> Launch {
-        let refused = |refusal| Launch::Runs(ended(call, Err(refusal)));
-        if self.machines.place(machine) != SwarmMembership::Outside {
-            return refused(unavailable(ALREADY));
-        }
-        let addresses = check_addresses(
-            &self.machines.setup(machine).address,
-            [
-                &command.listen_addr,
-                &command.advertise_addr,
-                &command.data_path_addr,
-            ],
-        );
-        let port = match addresses {
-            Ok(port) => port,
-            Err(refusal) => return refused(refusal),
-        };
-        if ipv6::is_address(&command.remote) {
-            return refused(Refusal::not_simulated(ipv6::refusal(&command.remote)));
-        }
-        let digest = match command.token.as_str() {
-            "" => None,
-            token => match ca::digest_of_token(token) {
-                Ok(digest) => Some(digest),
-                Err(message) => return refused(Refusal::new(GrpcCode::Unknown, message)),
-            },
-        };
-        let remote = match self.manager_at(machine, &command.remote) {
-            Remote::Manager(remote) => remote,
-            Remote::Refuses(address) => {
-                let message = format!(
-                    "rpc error: code = Unavailable desc = connection error: desc = \"transport: \
-                     Error while dialing: dial tcp {address}: connect: connection refused\""
-                );
+        let join = match self.admit(machine, command) {
+            Ok(join) => join,
+            Err(JoinFailure::Invalid(refusal)) => {
+                return Launch::Runs(reply_to(call, Err(refusal)));
+            }
+            Err(JoinFailure::Refused(message)) => {
                 return self.refused_later(machine, call, message);
             }
-            Remote::Silent => return self.no_answer(machine, call),
+            Err(JoinFailure::NoAnswer) => return self.no_answer(machine, call),
         };
-        let pause_ns = if self.swarm.can_act() {
-            0
-        } else if self.has_new_manager() {
-            CONNECT_NS
+
+        let mut delay_ns = self
+            .swarm
+            .join_ns(self.machines.host(machine), join.manager);
+        if !self.swarm.can_act() {
+            // The leader has yet to reach a manager that has just joined.
+            delay_ns += CONNECT_NS;
+        }
+
+        let joined = format!("This node joined a swarm as a {}.\n", join.role);
+        let execution = reply_to(call, Ok(&joined));
+        let change = MembershipChange::Joins(join, call.clone());
+        if delay_ns == 0 {
+            Launch::Runs(self.complete_membership_change(change).unwrap_or(execution))
         } else {
-            return self.refused_later(machine, call, ControlError::no_leader().to_string());
+            self.end_later(machine, delay_ns, execution, change)
+        }
+    }
+
+    /// Decides whether a machine may join: first its own engine checks the command, then the
+    /// manager that it dials.
+    fn admit(
+        &mut self,
+        machine: Machine,
+        command: &SwarmJoin,
+    ) -> Result<AcceptedJoin, JoinFailure> {
+        let listen_port = self
+            .check_join(machine, command)
+            .map_err(JoinFailure::Invalid)?;
+        let ca_digest = ca_digest_in(&command.token).map_err(JoinFailure::Invalid)?;
+
+        let manager = self.manager_at(machine, &command.remote)?;
+        if !self.swarm.can_act() && !self.has_new_manager() {
+            return Err(JoinFailure::Refused(ControlError::no_leader().to_string()));
+        }
+        let role = self.role_for_token(&command.token, ca_digest)?;
+
+        Ok(AcceptedJoin {
+            machine,
+            manager,
+            role,
+            availability: command.availability,
+            listen_port,
+        })
+    }
+
+    /// Checks the state of the engine and the addresses of `docker swarm join`. Returns the port to
+    /// listen on, unless it is the default.
+    fn check_join(&self, machine: Machine, command: &SwarmJoin) -> Result<Option<u16>, Refusal> {
+        if self.machines.membership(machine) != SwarmMembership::Outside {
+            return Err(unavailable(ALREADY_IN_SWARM));
+        }
+
+        let addresses = SwarmAddresses {
+            listen: command.listen_addr.as_deref(),
+            advertise: command.advertise_addr.as_deref(),
+            data_path: command.data_path_addr.as_deref(),
         };
-        let (seed, cluster) = (
-            self.swarm.kernel.settings.seed,
-            self.swarm.kernel.store.cluster(),
-        );
-        if let Some(digest) = digest
+        let listen_port = addresses.check(&self.machines.setup(machine).address)?;
+        if ipv6::is_address(&command.remote) {
+            return Err(Refusal::not_simulated(ipv6::refusal(&command.remote)));
+        }
+        Ok(listen_port)
+    }
+
+    /// Returns the role that the entered swarm grants for a join token.
+    fn role_for_token(
+        &self,
+        token: &str,
+        ca_digest: Option<[u8; 32]>,
+    ) -> Result<NodeRole, JoinFailure> {
+        let seed = self.swarm.kernel.settings.seed;
+        let cluster = self.swarm.kernel.store.cluster();
+        if let Some(digest) = ca_digest
             && digest != ca::root_digest(seed, cluster.root_ca.root)
         {
             let digits = ca::digest_hex(digest);
             let message = format!("remote CA does not match fingerprint. Expected: {digits}");
-            return self.refused_later(machine, call, message);
+            return Err(JoinFailure::Refused(message));
         }
-        match ca::role_of_token(seed, cluster, &command.token) {
-            None => {
-                let message = "rpc error: code = InvalidArgument desc = A valid join token is \
-                               necessary to join this cluster";
-                self.refused_later(machine, call, message.to_owned())
-            }
-            Some(role) => {
-                let joined = format!("This node joined a swarm as a {role}.\n");
-                let execution = ended(call, Ok(&joined));
-                let settings = (role, command.availability, port);
-                let then = JoinEnd::Joins(machine, remote, settings, call.clone());
-                let way_ns = self.swarm.join_ns(self.machines.host(machine), remote);
-                match way_ns + pause_ns {
-                    0 => Launch::Runs(self.end_join(then).unwrap_or(execution)),
-                    way_ns => self.end_later(machine, way_ns, execution, then),
-                }
-            }
-        }
+
+        ca::role_of_token(seed, cluster, token)
+            .ok_or_else(|| JoinFailure::Refused(INVALID_TOKEN.to_owned()))
     }
 
     /// Whether a manager has joined at this moment. A second one counts towards the quorum before
@@ -395,31 +467,37 @@ impl Stage {
     }
 
     /// Completes a change of membership. Returns the result if it is not the one known before.
-    pub(super) fn end_join(&mut self, end: JoinEnd) -> Option<Execution> {
-        let (JoinEnd::GivesUp(machine) | JoinEnd::Joins(machine, ..) | JoinEnd::Forces(machine, _)) =
-            end;
+    pub(super) fn complete_membership_change(
+        &mut self,
+        change: MembershipChange,
+    ) -> Option<Execution> {
+        let machine = change.machine();
         if matches!(
-            self.machines.place(machine),
+            self.machines.membership(machine),
             SwarmMembership::Joining { .. }
         ) {
-            self.machines.put(machine, SwarmMembership::Outside);
+            self.machines
+                .set_membership(machine, SwarmMembership::Outside);
         }
-        match end {
-            JoinEnd::GivesUp(_) => None,
-            JoinEnd::Forces(_, call) => {
+
+        match change {
+            MembershipChange::GivesUp(_) => None,
+            MembershipChange::ForcesNewCluster(_, call) => {
                 let node = self.machines.node(machine)?;
-                let has_stopped = self.swarm.kernel.raft.is_stopping(node);
-                match has_stopped.then(|| self.run_at(machine, &call))? {
+                if !self.swarm.kernel.raft.is_stopping(node) {
+                    return None;
+                }
+                match self.run_at(machine, &call) {
                     Launch::Runs(execution) => Some(execution),
                     Launch::EndsLater(_) => None,
                 }
             }
-            JoinEnd::Joins(.., call) if !self.swarm.can_act() => {
-                Some(ended(&call, Err(ControlError::no_leader().into())))
+            MembershipChange::Joins(_, call) if !self.swarm.can_act() => {
+                Some(reply_to(&call, Err(ControlError::no_leader().into())))
             }
-            JoinEnd::Joins(_, manager, (role, availability, port), _) => {
-                self.swarm.note_join_address(manager);
-                self.become_node(machine, role, availability, port);
+            MembershipChange::Joins(join, _) => {
+                self.swarm.note_join_address(join.manager);
+                self.become_node(machine, join.role, join.availability, join.listen_port);
                 None
             }
         }
@@ -431,11 +509,11 @@ impl Stage {
         machine: Machine,
         delay_ns: u64,
         execution: Execution,
-        then: JoinEnd,
+        then: MembershipChange,
     ) -> Launch {
         let at = self.swarm.kernel.now + delay_ns;
         self.machines
-            .put(machine, SwarmMembership::Joining { gives_up_at: at });
+            .set_membership(machine, SwarmMembership::Joining { gives_up_at: at });
         Launch::EndsLater(DeferredResult {
             at,
             execution,
@@ -443,32 +521,37 @@ impl Stage {
         })
     }
 
-    /// What answers at the address that a machine wants to join. Enters the swarm there.
-    fn manager_at(&mut self, from: Machine, remote: &str) -> Remote {
+    /// The manager that answers at the address that a machine wants to join. Enters its swarm.
+    fn manager_at(&mut self, from: Machine, remote: &str) -> Result<NodeId, JoinFailure> {
         let (host, port) = match remote.rsplit_once(':') {
             Some((host, port)) if !host.is_empty() => (host, port.to_owned()),
             _ => (remote, MANAGER_PORT.to_string()),
         };
-        let Some(machine) = self.machines.at_address(host) else {
-            return Remote::Silent;
-        };
+        let machine = self
+            .machines
+            .at_address(host)
+            .ok_or(JoinFailure::NoAnswer)?;
         let node = self.machines.node(machine);
         self.enter_at(machine);
-        let hosts = [from, machine].map(|machine| self.machines.host(machine));
-        if node.is_some_and(|node| !self.swarm.is_up(node) || self.swarm.is_frozen(node))
-            || !self.swarm.kernel.network.connects(hosts[0], hosts[1])
+
+        let is_silent =
+            node.is_some_and(|node| !self.swarm.is_up(node) || self.swarm.is_frozen(node));
+        if is_silent || !self.are_connected(from, machine) {
+            return Err(JoinFailure::NoAnswer);
+        }
+
+        if let Some(node) = node.and_then(|node| self.swarm.kernel.store.node(node))
+            && node.role == NodeRole::Manager
+            && port == self.listen_port(node.id).to_string()
         {
-            return Remote::Silent;
+            return Ok(node.id);
         }
-        let node = node.and_then(|node| self.swarm.kernel.store.node(node));
-        let manager = node.filter(|node| node.role == NodeRole::Manager);
-        match manager.filter(|node| port == self.listen_port(node.id).to_string()) {
-            Some(manager) => Remote::Manager(manager.id),
-            None => {
-                let address = &self.machines.setup(machine).address;
-                Remote::Refuses(format!("{address}:{port}"))
-            }
-        }
+
+        let address = &self.machines.setup(machine).address;
+        Err(JoinFailure::Refused(format!(
+            "rpc error: code = Unavailable desc = connection error: desc = \"transport: \
+             Error while dialing: dial tcp {address}:{port}: connect: connection refused\""
+        )))
     }
 
     /// The engine retries without success, and the command ends with the last error.
@@ -476,20 +559,20 @@ impl Stage {
         self.end_later(
             machine,
             REFUSED_AFTER_NS,
-            ended(call, Err(Refusal::new(GrpcCode::Unknown, message))),
-            JoinEnd::GivesUp(machine),
+            reply_to(call, Err(Refusal::new(GrpcCode::Unknown, message))),
+            MembershipChange::GivesUp(machine),
         )
     }
 
-    /// There is no answer. The command times out before the engine gives up.
+    /// Lets a join go unanswered. The command times out before the engine gives up.
     fn no_answer(&mut self, machine: Machine, call: &ParsedCall) -> Launch {
         let now = self.swarm.kernel.now;
         let gives_up_at = now + NO_ANSWER_AFTER_NS;
         self.machines
-            .put(machine, SwarmMembership::Joining { gives_up_at });
+            .set_membership(machine, SwarmMembership::Joining { gives_up_at });
         Launch::EndsLater(DeferredResult {
             at: now + JOIN_TIMEOUT_NS,
-            execution: ended(call, Err(unavailable(TIMEOUT))),
+            execution: reply_to(call, Err(unavailable(JOIN_TIMED_OUT))),
             then: None,
         })
     }
@@ -497,46 +580,58 @@ impl Stage {
     /// `docker swarm leave`.
     fn leave(&mut self, machine: Machine, command: SwarmLeave) -> Result<&'static str, Refusal> {
         const LEFT: &str = "Node left the swarm.\n";
-        let node = match self.machines.place(machine) {
-            SwarmMembership::Outside => return Err(unavailable(NOT_PART)),
+        let node = match self.machines.membership(machine) {
+            SwarmMembership::Outside => return Err(unavailable(NOT_IN_SWARM)),
             SwarmMembership::Joining { .. } => {
-                self.machines.put(machine, SwarmMembership::Outside);
+                self.machines
+                    .set_membership(machine, SwarmMembership::Outside);
                 return Ok(LEFT);
             }
             SwarmMembership::Member(node) => node,
         };
-        // What counts is whether a manager is running, which is not yet so on a freshly promoted
-        // node.
-        let (raft, known) = (&self.swarm.kernel.raft, self.swarm.kernel.store.node(node));
-        let is_manager = if raft.is_empty() {
-            known.is_some_and(|node| node.role == NodeRole::Manager)
-        } else {
-            raft.member_on(node).is_some()
-        };
-        let is_manager = is_manager && !self.swarm.kernel.expired.contains_key(&node);
+
+        let raft = &self.swarm.kernel.raft;
         if !command.force && raft.awaited_key(node).is_some() {
             return Err(unavailable(unlock::LEAVE_LOCKED));
         }
-        if !command.force && is_manager {
+        if !command.force && self.runs_manager(node) {
             let managers = raft.member_counts(node, self.swarm.kernel.now);
             return Err(unavailable(print::leave_warning(managers)));
         }
+
         self.swarm.leave(node);
         self.remove_from_swarm(machine);
         Ok(LEFT)
     }
 
+    /// Whether a manager is running on a node, which is not yet so on a freshly promoted one.
+    fn runs_manager(&self, node: NodeId) -> bool {
+        let context = &self.swarm.kernel;
+        let is_manager = if context.raft.is_empty() {
+            context
+                .store
+                .node(node)
+                .is_some_and(|node| node.role == NodeRole::Manager)
+        } else {
+            context.raft.member_on(node).is_some()
+        };
+        is_manager && !context.expired.contains_key(&node)
+    }
+
     /// Removes a machine from the swarm.
     pub(super) fn remove_from_swarm(&mut self, machine: Machine) {
-        self.machines.put(machine, SwarmMembership::Outside);
+        self.machines
+            .set_membership(machine, SwarmMembership::Outside);
         self.clear_swarm_directory(machine);
+
         // Without any manager left, the swarm is gone.
-        let managers = self
+        let has_manager = self
             .machines
             .members()
-            .filter(|&node| self.swarm.is_home(node));
-        let mut managers = managers.filter_map(|node| self.swarm.kernel.store.node(node));
-        if !managers.any(|node| node.role == NodeRole::Manager) {
+            .filter(|&node| self.swarm.is_home(node))
+            .filter_map(|node| self.swarm.kernel.store.node(node))
+            .any(|node| node.role == NodeRole::Manager);
+        if !has_manager {
             self.swarm.erase();
         }
     }
@@ -546,7 +641,7 @@ impl Stage {
 fn engine(machines: &Machines, machine: Machine, now: SimTime) -> EngineHandle {
     let setup = machines.setup(machine);
     let description = machines.description(machine);
-    match machines.place(machine) {
+    match machines.membership(machine) {
         SwarmMembership::Member(node) => EngineHandle::member(node, description, &setup.address),
         SwarmMembership::Outside => EngineHandle::outside(description),
         SwarmMembership::Joining { gives_up_at } => {
@@ -560,13 +655,16 @@ fn engine(machines: &Machines, machine: Machine, now: SimTime) -> EngineHandle {
 fn founding(command: &SwarmInit) -> Result<Founding, Refusal> {
     let mut founding = Founding::default();
     if !command.address_pools.is_empty() {
-        let bits = command.mask_length.filter(|&bits| bits != 0);
-        let bits = bits.unwrap_or(founding.subnet_bits.into());
+        let bits = match command.mask_length {
+            None | Some(0) => founding.subnet_bits.into(),
+            Some(bits) => bits,
+        };
         founding.subnet_bits = u8::try_from(bits)
             .ok()
             .filter(|&bits| bits <= LONGEST_SUBNET_BITS)
             .ok_or_else(|| Refusal::invalid(format!("subnet size is out of range: {bits}")))?;
     }
+
     for text in &command.address_pools {
         let pool: Cidr = text
             .parse()
@@ -579,6 +677,7 @@ fn founding(command: &SwarmInit) -> Result<Founding, Refusal> {
         }
         founding.address_pools.push(pool);
     }
+
     match u16::try_from(command.data_path_port) {
         Ok(0) => {}
         Ok(port @ 1024..=49151) => founding.data_path_port = port,
@@ -595,19 +694,29 @@ fn founding(command: &SwarmInit) -> Result<Founding, Refusal> {
 /// How far `docker swarm init` has come.
 enum SwarmInitProgress {
     /// The swarm runs, with the machine as this node.
-    As(NodeId),
-    /// The old manager stops first, which takes this many nanoseconds.
-    After(u64),
+    Started(NodeId),
+    /// The old manager stops first.
+    Stopping { stop_ns: u64 },
 }
 
-/// What answers at an address.
-enum Remote {
-    /// A manager of the swarm.
-    Manager(NodeId),
-    /// A machine that has no manager listening on that port.
-    Refuses(String),
-    /// Nothing.
-    Silent,
+/// Why `docker swarm join` fails.
+enum JoinFailure {
+    /// The machine's own engine refuses the command at once.
+    Invalid(Refusal),
+    /// The remote machine refuses each attempt with this error.
+    Refused(String),
+    /// Nothing answers at the remote address.
+    NoAnswer,
+}
+
+/// The digest of the root CA that a join token contains. None if no token is given.
+fn ca_digest_in(token: &str) -> Result<Option<[u8; 32]>, Refusal> {
+    if token.is_empty() {
+        return Ok(None);
+    }
+    ca::digest_of_token(token)
+        .map(Some)
+        .map_err(|message| Refusal::new(GrpcCode::Unknown, message))
 }
 
 fn not_yet(what: &str) -> Refusal {
@@ -620,8 +729,8 @@ fn unavailable(message: impl Into<String>) -> Refusal {
 }
 
 /// The result of a command or request, in the form that its caller expects.
-fn ended(call: &ParsedCall, done: Result<&str, Refusal>) -> Execution {
-    match (call.request(), done) {
+fn reply_to(call: &ParsedCall, result: Result<&str, Refusal>) -> Execution {
+    match (call.request(), result) {
         (None, Ok(printed)) => CommandOutput::printed(printed).into(),
         (None, Err(refusal)) => refusal.into(),
         (Some(_), Ok(_)) => call.answer(Response::plain(200, "")),
@@ -629,34 +738,56 @@ fn ended(call: &ParsedCall, done: Result<&str, Refusal>) -> Execution {
     }
 }
 
-/// Rejects addresses other than the machine's own. A machine has one interface besides loopback,
-/// and a swarm that is created on loopback can still be reached at the machine's address.
-/// Returns the port to listen on, unless it is the default.
-fn check_addresses(own: &str, addresses: [&Option<String>; 3]) -> Result<Option<u16>, Refusal> {
-    let [listen, advertise, data_path] = addresses.map(Option::as_deref);
-    let mut given = [listen, advertise, data_path].into_iter().flatten();
-    if let Some(address) = given.find(|text| ipv6::is_address(text)) {
-        return Err(Refusal::not_simulated(ipv6::refusal(address)));
+/// The address flags of `docker swarm init` and `docker swarm join`.
+struct SwarmAddresses<'c> {
+    listen: Option<&'c str>,
+    advertise: Option<&'c str>,
+    data_path: Option<&'c str>,
+}
+
+impl SwarmAddresses<'_> {
+    /// Rejects addresses other than the machine's own. A machine has one interface besides
+    /// loopback, and a swarm that is created on loopback can still be reached at the machine's
+    /// address. Returns the port to listen on, unless it is the default.
+    fn check(&self, machine_address: &str) -> Result<Option<u16>, Refusal> {
+        let mut given = [self.listen, self.advertise, self.data_path]
+            .into_iter()
+            .flatten();
+        if let Some(address) = given.find(|address| ipv6::is_address(address)) {
+            return Err(Refusal::not_simulated(ipv6::refusal(address)));
+        }
+
+        let port = self.custom_listen_port();
+        let port_suffix = format!(":{}", port.unwrap_or(MANAGER_PORT));
+        let local_hosts = [machine_address, "eth0", "lo", "localhost", "127.0.0.1"];
+
+        for address in [self.advertise, self.data_path].into_iter().flatten() {
+            let host = address.strip_suffix(&port_suffix).unwrap_or(address);
+            if !local_hosts.contains(&host) {
+                return Err(not_yet(&format!(
+                    "another address than that of the machine ({machine_address}), \
+                     such as {address},"
+                )));
+            }
+        }
+
+        if let Some(address) = self.listen {
+            let host = address.strip_suffix(&port_suffix).unwrap_or(address);
+            if !local_hosts.contains(&host) && host != "0.0.0.0" {
+                return Err(not_yet(&format!(
+                    "listening elsewhere than at the address of the machine ({machine_address}), \
+                     such as {address},"
+                )));
+            }
+        }
+        Ok(port)
     }
-    let number = listen.and_then(|text| text.rsplit_once(':')?.1.parse().ok());
-    let number = number.filter(|number| ![0, MANAGER_PORT].contains(number));
-    let port = format!(":{}", number.unwrap_or(MANAGER_PORT));
-    let host = |text: &str| text.strip_suffix(&port).unwrap_or(text).to_owned();
-    let is_own = |text: &str| {
-        let host = host(text);
-        host == own || matches!(host.as_str(), "eth0" | "lo" | "localhost" | "127.0.0.1")
-    };
-    let mut known = [advertise, data_path].into_iter().flatten();
-    if let Some(advertise) = known.find(|text| !is_own(text)) {
-        return Err(not_yet(&format!(
-            "another address than that of the machine ({own}), such as {advertise},"
-        )));
-    }
-    let listens = |text: &&str| !is_own(text) && host(text) != "0.0.0.0";
-    match listen.filter(listens) {
-        None => Ok(number),
-        Some(listen) => Err(not_yet(&format!(
-            "listening elsewhere than at the address of the machine ({own}), such as {listen},"
-        ))),
+
+    fn custom_listen_port(&self) -> Option<u16> {
+        let (_, port) = self.listen?.rsplit_once(':')?;
+        match port.parse().ok()? {
+            0 | MANAGER_PORT => None,
+            port => Some(port),
+        }
     }
 }

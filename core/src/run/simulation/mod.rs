@@ -44,6 +44,7 @@ mod setup;
 mod stage;
 mod unlock;
 
+use std::borrow::Cow;
 use std::sync::Arc;
 
 use serde::Serialize;
@@ -63,7 +64,6 @@ use crate::state::engine::ENGINE_CONFIG;
 use crate::state::facts::{HasStateFacts, StateFacts};
 use crate::state::model::SpecEdit;
 use crate::swarm::Swarm;
-use std::borrow::Cow;
 
 pub use crate::base::budget::Budget;
 pub use client_call::{ClientCall, TerminalInput};
@@ -137,7 +137,7 @@ impl Simulation {
         Self::explored(scenario, prepared, options, None)
     }
 
-    /// The same for a run whose choices a search may make. It cannot seek.
+    /// Starts a run whose choices a search may make. Such a run cannot seek.
     pub(crate) fn explored(
         scenario: &ParsedScenario,
         prepared: &Prepared,
@@ -234,8 +234,8 @@ impl Simulation {
         expectations::holds(self.history.world(), claim)
     }
 
-    /// Stops watching the expectations with this claim, and counts them as holding. It must not
-    /// seek afterwards.
+    /// Stops watching the expectations with this claim, and counts them as holding. The run must
+    /// not seek afterwards.
     pub(crate) fn withdraw(&mut self, claim: &Claim) {
         self.history.world_mut().expectations.withdraw(claim);
     }
@@ -295,7 +295,7 @@ impl Simulation {
         }
     }
 
-    /// What reports about it hide.
+    /// The values that reports about this run hide.
     pub(crate) fn mask(&self) -> &ValueMask {
         &self.swarm().kernel.mask
     }
@@ -347,37 +347,13 @@ impl Simulation {
 
     /// The commands and faults applied from outside so far, with their times.
     pub fn inputs(&self) -> impl Iterator<Item = (SimTime, Action)> {
-        let inputs = self.history.inputs().iter();
+        let inputs = self.history.inputs();
         inputs
+            .iter()
             .enumerate()
-            .filter_map(|(index, (moment, input))| match input {
-                Input::Client { on, call } => {
-                    let later = self.history.inputs()[index..]
-                        .iter()
-                        .map(|(_, input)| input);
-                    Some((
-                        moment.time,
-                        Action::Run {
-                            on: on.clone(),
-                            line: call.to_line(later),
-                        },
-                    ))
-                }
-                Input::Act(action) => Some((moment.time, action.clone())),
-                Input::Type { on, line } => {
-                    let (on, line) = (on.clone(), line.text().to_string());
-                    Some((moment.time, Action::Run { on, line }))
-                }
-                // Scenario files contain a request as the equivalent command.
-                Input::Ask { on, request } => {
-                    let (on, line) = (on.clone(), request.to_line());
-                    Some((moment.time, Action::Run { on, line }))
-                }
-                Input::Stdin { .. }
-                | Input::Interrupt { .. }
-                | Input::Add(_)
-                | Input::Choose { .. }
-                | Input::Finish => None,
+            .filter_map(move |(index, (moment, input))| {
+                let later_inputs = inputs[index..].iter().map(|(_, later)| later);
+                Some((moment.time, input.to_action(later_inputs)?))
             })
     }
 
@@ -438,26 +414,24 @@ impl Simulation {
 
     /// Whether a restart changes anything on a machine outside of a swarm.
     pub(crate) fn needs_restart(&self, name: &str) -> bool {
-        let (stage, machine) = (
-            self.history.world(),
-            self.history.world().machines.find(name),
-        );
+        let stage = self.history.world();
+        let machine = stage.machines.find(name);
         let context = &self.swarm().kernel;
+
         self.swarm().standalones().iter().any(|it| it.host == name)
             || context.client.files_at(name).exists(ENGINE_CONFIG)
             || context.hosts.descriptions.contains_key(name)
-            || machine
-                .is_some_and(|it| !stage.has_engine(it) || stage.has_other_swarm_directory(it))
+            || machine.is_some_and(|machine| {
+                !stage.has_engine(machine) || stage.has_other_swarm_directory(machine)
+            })
     }
 
     /// Whether the containers of a machine still stop or start after `systemctl`.
     pub(crate) fn is_restarting(&self, machine: &str) -> bool {
         let mut containers = self.swarm().standalones().iter();
         let now = Some(self.moment().time);
-        self.history
-            .world()
-            .supervisor
-            .is_restarting(self.swarm(), machine)
+        let supervisor = &self.history.world().supervisor;
+        supervisor.is_restarting(self.swarm(), machine)
             || containers.any(|it| it.host == machine && it.container.started_at > now)
     }
 
@@ -479,17 +453,18 @@ impl Simulation {
     /// The swarm as the engine of a machine sees it, and the machine's node. None if no engine runs
     /// there.
     pub(crate) fn swarm_at(&self, machine: &str) -> Option<(Cow<'_, Swarm>, NodeId)> {
-        let (machines, mut swarm) = (&self.history.world().machines, Cow::Borrowed(self.swarm()));
-        let machine = machines.find(machine)?;
-        let node = machines.node(machine).unwrap_or(NO_NODE);
+        let stage = self.history.world();
+        let machine = stage.machines.find(machine)?;
+        let node = stage.machines.node(machine).unwrap_or(NO_NODE);
+
+        let mut swarm = Cow::Borrowed(self.swarm());
         if !swarm.is_home(node) || swarm.kernel.store.node(node).is_none() {
-            swarm.to_mut().enter_home(node);
-            swarm.to_mut().kernel.hosts.current = machines.description(machine).into();
+            let copy = swarm.to_mut();
+            copy.enter_home(node);
+            copy.kernel.hosts.current = stage.machines.description(machine).into();
         }
-        self.history
-            .world()
-            .has_engine(machine)
-            .then_some((swarm, node))
+
+        stage.has_engine(machine).then_some((swarm, node))
     }
 
     /// The process number of the next command.
@@ -522,7 +497,7 @@ impl Simulation {
         self.enter(on, line.into())
     }
 
-    /// The same for a command that is already parsed.
+    /// Runs a command that is already parsed on a machine, and returns its process number.
     pub(crate) fn enter(&mut self, on: &str, line: Line) -> u32 {
         let process = self.history.world().process_count();
         let on = on.to_owned();
@@ -654,6 +629,29 @@ pub enum Input {
         /// The seed of the others.
         seed: Option<u64>,
     },
+}
+
+impl Input {
+    /// Returns the action that repeats this input in a scenario file, if there is one. The standard
+    /// input of a client's program is taken from `later_inputs`.
+    fn to_action<'i>(&self, later_inputs: impl Iterator<Item = &'i Self>) -> Option<Action> {
+        let (on, line) = match self {
+            Self::Act(action) => return Some(action.clone()),
+            Self::Type { on, line } => (on, line.text().to_string()),
+            Self::Client { on, call } => (on, call.to_line(later_inputs)),
+            // Scenario files contain a request as the equivalent command.
+            Self::Ask { on, request } => (on, request.to_line()),
+            Self::Stdin { .. }
+            | Self::Interrupt { .. }
+            | Self::Add(_)
+            | Self::Choose { .. }
+            | Self::Finish => return None,
+        };
+        Some(Action::Run {
+            on: on.clone(),
+            line,
+        })
+    }
 }
 
 pub use crate::compat::in_run_simulation::*;

@@ -77,9 +77,9 @@ impl ParsedScenario {
 
     /// A copy with the seed, the ties and the end of some options.
     pub(crate) fn with_options(&self, options: &RunOptions) -> Self {
-        self.edited(|it| {
-            it.override_with(options);
-            it.fixes_ties = options.fixes_ties_of(it);
+        self.edited(|scenario| {
+            scenario.override_with(options);
+            scenario.fixes_ties = options.fixes_ties_of(scenario);
         })
     }
 }

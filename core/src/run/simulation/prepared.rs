@@ -22,7 +22,7 @@ impl Prepared {
         Self {
             steps: scenario.steps.iter().cloned().map(Into::into).collect(),
             nodes: joined
-                .map(|it| setup::node(it, &scenario.engine_versions))
+                .map(|machine| setup::node(machine, &scenario.engine_versions))
                 .collect(),
         }
     }
@@ -55,11 +55,13 @@ impl StagedStep {
     /// As [`ParsedCall::of`]. Forks and other seeds reuse the parsed command if it expands to the
     /// same words.
     pub(super) fn call(&self, program: shell::Call) -> ParsedCall {
-        if let Some(ParsedCall::Docker(command, known)) = self.first_call.get()
-            && (known.program, &known.words) == (program.program, &program.words)
+        if let Some(ParsedCall::Docker(command, first)) = self.first_call.get()
+            && first.program == program.program
+            && first.words == program.words
         {
             return ParsedCall::Docker(Arc::clone(command), Arc::new(program));
         }
+
         let call = ParsedCall::of(program);
         self.first_call.get_or_init(|| call.clone());
         call

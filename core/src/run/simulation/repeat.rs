@@ -2,6 +2,7 @@
 
 use super::{RunLimit, Simulation};
 use crate::base::diagnostic::Diagnostics;
+use crate::base::kernel::Moment;
 use crate::run::scenario::ParsedScenario;
 
 impl Simulation {
@@ -11,23 +12,25 @@ impl Simulation {
         if self.history.world().lines.are_all_steps {
             copy.treat_lines_as_steps();
         }
-        let inputs = self
-            .history
-            .inputs()
-            .iter()
-            .map(|(moment, input)| (*moment, Some(input)));
-        for (moment, input) in inputs.chain([(self.moment(), None)]) {
-            let (until, events) = (moment.time, moment.events);
-            // An input can lie between two events of the same time.
-            copy.run_while(RunLimit { until, events }, |_| true);
-            if copy.moment().time < until {
-                copy.run_until(until);
-            }
-            copy.renew_budget();
-            if let Some(input) = input {
-                copy.apply(input.clone());
-            }
+
+        for (moment, input) in self.history.inputs() {
+            copy.catch_up_with(*moment);
+            copy.apply(input.clone());
         }
+        copy.catch_up_with(self.moment());
         Ok(copy)
+    }
+
+    /// Runs to a moment of the original session, which can lie between two events of the same time.
+    fn catch_up_with(&mut self, moment: Moment) {
+        let limit = RunLimit {
+            until: moment.time,
+            events: moment.events,
+        };
+        self.run_while(limit, |_| true);
+        if self.moment().time < moment.time {
+            self.run_until(moment.time);
+        }
+        self.renew_budget();
     }
 }

@@ -8,7 +8,7 @@ use super::stage::BudgetUsage;
 use super::{RunOptions, Stage, existing, imported};
 use crate::base::budget::Meter;
 use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _, StableSort as _};
-use crate::base::diagnostic::{Code, Diagnostic, Diagnostics};
+use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, Span};
 use crate::base::ids::NodeId;
 use crate::base::units::Duration;
 use crate::run::scenario::{NodeSetup, ParsedScenario, Scenario};
@@ -17,8 +17,8 @@ use crate::state::chance::{Explorer, JoinOrder, TieRule};
 use crate::state::context::{Components, Settings};
 use crate::state::engine::EngineTiming;
 use crate::state::model::{
-    Annotations, Engine, Meta, Network, NetworkSpec, Node, NodeCsiInfo, NodeDescription, NodeRole,
-    NodeSpec, NodeState, NodeStatus, OVERLAY, PREDEFINED_LABEL, Plugin, Resources,
+    Annotations, Cluster, Engine, Meta, Network, NetworkSpec, Node, NodeCsiInfo, NodeDescription,
+    NodeRole, NodeSpec, NodeState, NodeStatus, OVERLAY, PREDEFINED_LABEL, Plugin, Resources,
 };
 use crate::state::registry::image_key;
 use crate::state::store::Transaction;
@@ -65,6 +65,33 @@ pub(super) fn stage(
     if problems.has_errors() {
         return Err(problems);
     }
+
+    let mut swarm = Swarm::new(settings(scenario, options));
+    configure_choices(&mut swarm, scenario, options);
+    swarm.kernel.chance.explore(explorer);
+    configure_edits(&mut swarm, scenario);
+    swarm.kernel.meter = Meter::new(options.budget);
+    configure_hosts(&mut swarm, scenario);
+
+    let nodes = create_cluster(&mut swarm, scenario, prepared);
+    configure_ties(&mut swarm, scenario, options);
+    start_managers(&mut swarm, &nodes);
+    restore_existing(&mut swarm, scenario, &nodes)?;
+    swarm.kernel.hosts.machines = scenario
+        .nodes
+        .iter()
+        .map(|setup| (setup.name.clone(), setup.address.clone()))
+        .collect();
+
+    let machines = Machines::new(scenario, nodes);
+    let mut stage = Stage::new(swarm, machines, scenario, steps);
+    stage.account = BudgetUsage::new(&scenario.traffic, !options.forget_past);
+    stage.supervise();
+    stage.swarm.close_moment();
+    Ok(stage)
+}
+
+fn settings(scenario: &ParsedScenario, options: &RunOptions) -> Settings {
     let settings = Settings {
         seed: options.seed.unwrap_or(scenario.seed),
         ties: options.tie_rule_of(scenario).into(),
@@ -84,11 +111,11 @@ pub(super) fn stage(
         keep_records: !options.forget_past || options.hand_over_records,
         is_traced: !options.untraced,
     };
-    let mut swarm = Swarm::new(settings.with_well_known_images(scenario.has_real_images()));
-    configure_choices(&mut swarm, scenario, options);
-    swarm.kernel.chance.explore(explorer);
-    configure_edits(&mut swarm, scenario);
-    swarm.kernel.meter = Meter::new(options.budget);
+    settings.with_well_known_images(scenario.has_real_images())
+}
+
+/// Gives the machines their network, their files, and the ports that other programs have taken.
+fn configure_hosts(swarm: &mut Swarm, scenario: &ParsedScenario) {
     if let Some(latency) = scenario.timing.network_latency {
         swarm.kernel.network = crate::state::network::HostNetwork::new(latency.0);
     }
@@ -98,30 +125,26 @@ pub(super) fn stage(
             swarm.kernel.ports.take(&setup.name, port);
         }
     }
-    let snapshot = scenario.existing.snapshot.as_ref();
-    if let Some(snapshot) = snapshot {
-        swarm
-            .kernel
-            .ids
-            .name_nodes(imported::identities(scenario, snapshot));
+}
+
+/// Writes the settings, the default networks and the nodes in one transaction. Returns the nodes.
+fn create_cluster(
+    swarm: &mut Swarm,
+    scenario: &ParsedScenario,
+    prepared: &Prepared,
+) -> Vec<NodeId> {
+    if let Some(snapshot) = &scenario.existing.snapshot {
+        let identities = imported::identities(scenario, snapshot);
+        swarm.kernel.ids.name_nodes(identities);
     }
+
     let now = swarm.kernel.now;
     let Ok(nodes) = swarm.kernel.store.update(now, |tx| {
-        tx.update_cluster(|cluster| {
-            if let Some(snapshot) = snapshot {
-                imported::configure(cluster, snapshot);
-            }
-            if let Some(limit) = scenario.task_history_limit {
-                cluster.spec.orchestration.task_history_retention_limit = limit;
-            }
-            if let Some(period) = scenario.timing.heartbeat_period {
-                cluster.spec.dispatcher.heartbeat_period_ns =
-                    i64::try_from(period.0).unwrap_or(i64::MAX);
-            }
-        });
+        tx.update_cluster(|cluster| configure_cluster(cluster, scenario));
         if !prepared.nodes.is_empty() {
             create_networks(tx);
         }
+
         let nodes = prepared.nodes.iter().cloned().map(|mut node| {
             if let Some(state) = imported::state_of(scenario, node.hostname()) {
                 node.status.state = state;
@@ -130,43 +153,64 @@ pub(super) fn stage(
         });
         Ok::<Vec<NodeId>, std::convert::Infallible>(nodes.collect())
     });
+
     swarm.settle();
+    nodes
+}
+
+fn configure_cluster(cluster: &mut Cluster, scenario: &Scenario) {
+    if let Some(snapshot) = &scenario.existing.snapshot {
+        imported::configure(cluster, snapshot);
+    }
+    if let Some(limit) = scenario.task_history_limit {
+        cluster.spec.orchestration.task_history_retention_limit = limit;
+    }
+    if let Some(period) = scenario.timing.heartbeat_period {
+        cluster.spec.dispatcher.heartbeat_period_ns = i64::try_from(period.0).unwrap_or(i64::MAX);
+    }
+}
+
+fn configure_ties(swarm: &mut Swarm, scenario: &ParsedScenario, options: &RunOptions) {
     let join_order = scenario.join_order_or_default();
     swarm.kernel.chance.is_join_order_unknown = join_order == JoinOrder::Unknown;
     if options.tie_rule_of(scenario) == TieRule::Realistic {
         swarm.use_realistic_ties(join_order);
     }
+}
+
+fn start_managers(swarm: &mut Swarm, nodes: &[NodeId]) {
     let is_manager = |node: &&NodeId| {
         let node = swarm.kernel.store.node(**node);
         node.is_some_and(|node| node.role == NodeRole::Manager)
     };
     let managers: Vec<NodeId> = nodes.iter().filter(is_manager).copied().collect();
     swarm.found_managers(&managers);
+}
+
+/// Creates the objects that the scenario starts with, and the tasks that they already have.
+fn restore_existing(
+    swarm: &mut Swarm,
+    scenario: &ParsedScenario,
+    nodes: &[NodeId],
+) -> Result<(), Diagnostics> {
     existing::create(&mut swarm.kernel, &scenario.existing)?;
-    let tasks = imported::restore(&mut swarm.kernel, scenario, &nodes);
-    if tasks.is_empty() && snapshot.is_none() {
+
+    let tasks = imported::restore(&mut swarm.kernel, scenario, nodes);
+    if tasks.is_empty() && scenario.existing.snapshot.is_none() {
         swarm.settle();
     } else {
         swarm.adopt(&tasks);
     }
-    let addresses = scenario.nodes.iter();
-    let addresses = addresses.map(|it| (it.name.clone(), it.address.clone()));
-    swarm.kernel.hosts.machines = addresses.collect();
-    let machines = Machines::new(scenario, nodes);
-    let mut stage = Stage::new(swarm, machines, scenario, steps);
-    stage.account = BudgetUsage::new(&scenario.traffic, !options.forget_past);
-    stage.supervise();
-    stage.swarm.close_moment();
-    Ok(stage)
+    Ok(())
 }
 
 /// Gives the swarm the choices that are decided in advance, and tells it whether to keep those that
 /// it makes.
 fn configure_choices(swarm: &mut Swarm, scenario: &ParsedScenario, options: &RunOptions) {
     if !scenario.choices.is_empty() {
-        let own = scenario.choices.entries().iter().cloned();
+        let listed = scenario.choices.entries().iter().cloned();
         let recorded = options.choices.iter().flat_map(|it| it.listed());
-        swarm.kernel.chance.follow(own.chain(recorded).collect());
+        swarm.kernel.chance.follow(listed.chain(recorded).collect());
     }
     if options.notes_choices {
         swarm.kernel.chance.write_down();
@@ -227,24 +271,15 @@ pub(super) fn description(
     setup: &NodeSetup,
     engine_versions: &BTreeMap<String, String>,
 ) -> NodeDescription {
-    let built_in = BUILT_IN.iter().flat_map(|&(kind, names)| {
-        names.iter().map(move |&name| Plugin {
-            kind: kind.to_owned(),
-            name: name.to_owned(),
-        })
-    });
-    let (storage, own): (Vec<&Plugin>, Vec<&Plugin>) =
-        setup.plugins.iter().partition(|one| one.kind == STORAGE);
-    let csi_info = storage.into_iter().map(|plugin| {
+    let storage_plugins = setup.plugins.iter().filter(|it| it.kind == STORAGE);
+    let csi_info = storage_plugins.map(|plugin| {
         let accessible_topology = Some(setup.labels.clone());
         let info = NodeCsiInfo {
             accessible_topology,
         };
         (plugin.name.clone(), info)
     });
-    let mut plugins: Vec<Plugin> = built_in.chain(own.into_iter().cloned()).collect();
-    plugins.order_by(|a, b| (&a.kind, &a.name).cmp(&(&b.kind, &b.name)));
-    plugins.dedup();
+
     NodeDescription {
         hostname: setup.name.clone(),
         platform: Some(setup.platform.clone()),
@@ -259,10 +294,26 @@ pub(super) fn description(
                 .map_or(ENGINE_VERSION, String::as_str)
                 .to_owned(),
             labels: setup.engine_labels.clone(),
-            plugins,
+            plugins: engine_plugins(setup),
         }),
         csi_info: csi_info.collect_tree(),
     }
+}
+
+/// The built-in and the installed plugins of an engine, in order, without cluster volume drivers.
+fn engine_plugins(setup: &NodeSetup) -> Vec<Plugin> {
+    let built_in = BUILT_IN.iter().flat_map(|&(kind, names)| {
+        names.iter().map(move |&name| Plugin {
+            kind: kind.to_owned(),
+            name: name.to_owned(),
+        })
+    });
+    let installed = setup.plugins.iter().filter(|it| it.kind != STORAGE);
+
+    let mut plugins: Vec<Plugin> = built_in.chain(installed.cloned()).collect();
+    plugins.order_by(|a, b| (&a.kind, &a.name).cmp(&(&b.kind, &b.name)));
+    plugins.dedup();
+    plugins
 }
 
 /// The node object of a machine.
@@ -291,7 +342,7 @@ pub(super) fn node(setup: &NodeSetup, engine_versions: &BTreeMap<String, String>
     }
 }
 
-/// What a remedy or a what-if changes, and which what-ifs are left out.
+/// Tells the swarm what a remedy or a what-if changes, and which what-ifs are left out.
 fn configure_edits(swarm: &mut Swarm, scenario: &ParsedScenario) {
     swarm.kernel.edits = scenario.edits.as_slice().into();
     swarm.kernel.mask = scenario.mask.clone();
@@ -306,17 +357,18 @@ fn configure_edits(swarm: &mut Swarm, scenario: &ParsedScenario) {
 
 fn timing(scenario: &Scenario) -> EngineTiming {
     let default = EngineTiming::default();
-    let set = &scenario.timing;
-    let or = |set: Option<Duration>, default_ns| set.map_or(default_ns, |set| set.0);
+    let given = &scenario.timing;
+    let ns_or = |given: Option<Duration>, default_ns| given.map_or(default_ns, |given| given.0);
+
     EngineTiming {
-        container_create_ns: or(set.container_create, default.container_create_ns),
-        container_start_ns: or(set.container_start, default.container_start_ns),
-        container_stop_ns: or(set.container_stop, default.container_stop_ns),
-        image_pull_latency_ns: or(set.image_pull_latency, default.image_pull_latency_ns),
-        image_pull_bytes_per_second: set
+        container_create_ns: ns_or(given.container_create, default.container_create_ns),
+        container_start_ns: ns_or(given.container_start, default.container_start_ns),
+        container_stop_ns: ns_or(given.container_stop, default.container_stop_ns),
+        image_pull_latency_ns: ns_or(given.image_pull_latency, default.image_pull_latency_ns),
+        image_pull_bytes_per_second: given
             .image_pull_bandwidth
             .map_or(default.image_pull_bytes_per_second, |bandwidth| bandwidth.0),
-        node_boot_ns: or(set.node_boot, default.node_boot_ns),
+        node_boot_ns: ns_or(given.node_boot, default.node_boot_ns),
         ..default
     }
 }
@@ -324,20 +376,19 @@ fn timing(scenario: &Scenario) -> EngineTiming {
 /// Features of the scenario that cannot be simulated.
 fn problems(scenario: &Scenario, steps: &[StagedStep]) -> Diagnostics {
     let mut problems = Diagnostics::new();
-    let mut refuse = |span, what: &str| {
-        let message = format!("{what} cannot be simulated yet");
-        problems.push(Diagnostic::new(Code::NotSimulated, span, message));
-    };
-    let start = crate::base::diagnostic::Span {
-        start: 0,
-        end: 0,
-        line: 1,
-        column: 1,
-    };
-    let timing = &scenario.timing;
-    if timing.heartbeat_period.is_some_and(|period| period.0 == 0) {
-        refuse(start, "a heartbeat period of 0 (`timing`)");
+
+    let heartbeat_period = scenario.timing.heartbeat_period;
+    if heartbeat_period.is_some_and(|period| period.0 == 0) {
+        let file_start = Span {
+            start: 0,
+            end: 0,
+            line: 1,
+            column: 1,
+        };
+        let message = "a heartbeat period of 0 (`timing`) cannot be simulated yet".to_owned();
+        problems.push(Diagnostic::new(Code::NotSimulated, file_start, message));
     }
+
     for StagedStep { step, line, .. } in steps {
         if let Some(Err(error)) = line.as_ref().map(Line::script) {
             let message = format!("this line cannot be read: {error}");

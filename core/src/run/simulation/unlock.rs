@@ -16,9 +16,10 @@ const KEY_LENGTH: usize = 52;
 impl Stage {
     /// `docker swarm unlock`. The client checks the state of the engine first.
     pub(super) fn unlock_line(&mut self, machine: Machine, key: &str) -> CommandOutput {
-        if self.machines.place(machine) == SwarmMembership::Outside {
+        if self.machines.membership(machine) == SwarmMembership::Outside {
             return CommandOutput::refused("Error: This node is not part of a swarm");
         }
+
         match self.unlock(machine, key) {
             Ok(()) => CommandOutput::default(),
             Err(refusal) if refusal.code == GrpcCode::AlreadyExists => {
@@ -34,7 +35,7 @@ impl Stage {
 
     /// Unlocks the manager of a machine.
     pub(super) fn unlock(&mut self, machine: Machine, key: &str) -> Result<(), Refusal> {
-        let node = match self.machines.place(machine) {
+        let node = match self.machines.membership(machine) {
             SwarmMembership::Outside => {
                 let message = "This node is not part of a swarm";
                 return Err(Refusal::new(GrpcCode::Unavailable, message));
@@ -42,11 +43,13 @@ impl Stage {
             SwarmMembership::Joining { .. } => None,
             SwarmMembership::Member(node) => Some(node),
         };
+
         let context = &self.swarm.kernel;
-        let awaited = node.and_then(|node| Some((node, context.raft.awaited_key(node)?)));
-        let Some((node, awaited)) = awaited else {
+        let awaited = node.and_then(|node| context.raft.awaited_key(node));
+        let (Some(node), Some(awaited)) = (node, awaited) else {
             return Err(Refusal::new(GrpcCode::AlreadyExists, "swarm is not locked"));
         };
+
         if !key.starts_with("SWMKEY-1-") || key.len() != KEY_LENGTH {
             return Err(Refusal::invalid("invalid key string"));
         }
@@ -54,6 +57,7 @@ impl Stage {
             let message = "swarm could not be unlocked: invalid key provided";
             return Err(Refusal::new(GrpcCode::Unauthenticated, message));
         }
+
         self.swarm.unlock(node);
         Ok(())
     }

@@ -6,9 +6,10 @@ use super::serving::ServingCount;
 use super::tally::PlacementTally;
 use crate::base::collections::{BTreeSet, CollectTree as _};
 use crate::base::units::{Bytes, Cpus, Duration};
-use crate::docker::cli::Failure;
+use crate::docker::cli::{CommandOutput, Failure};
 use crate::run::scenario::{
-    Claim, Count, Membership, NodeClaim, PageClaim, ServiceClaim, TaskTotals, TrafficClaim,
+    Claim, Count, Membership, NodeClaim, OutputClaim, PageClaim, ServiceClaim, TaskClaim,
+    TaskTotals, TrafficClaim,
 };
 use crate::run::simulation::ask::AskedOutput;
 use crate::run::simulation::stage::Stage;
@@ -28,7 +29,7 @@ pub(in crate::run::simulation) fn holds(stage: &Stage, claim: &Claim) -> bool {
 }
 
 /// Whether a claim holds now, and the observed values.
-pub(super) fn look(stage: &Stage, claim: &Claim) -> (bool, Message) {
+pub(super) fn observe(stage: &Stage, claim: &Claim) -> (bool, Message) {
     let mut report = ClaimReport::with_values();
     compare(stage, claim, &mut report);
     (report.holds, report.into_message())
@@ -40,8 +41,10 @@ fn evaluate_totals<'t, I: Iterator<Item = &'t Arc<Task>>>(
     wanted: &TaskTotals,
     report: &mut ClaimReport,
 ) {
-    let count = |counts: &dyn Fn(&Task) -> bool| tasks().filter(|task| counts(task)).count() as u64;
+    let count =
+        |is_counted: &dyn Fn(&Task) -> bool| tasks().filter(|task| is_counted(task)).count() as u64;
     let is_desired = |task: &Task| task.desired_state <= TaskState::Running;
+
     report.count("running", wanted.running, || {
         count(&|task| task.status.state == TaskState::Running)
     });
@@ -62,10 +65,15 @@ fn evaluate_serving<'t>(
 ) {
     // A search requires one serving task of every service, and asks at each change of any of its
     // tasks.
-    let enough = wanted.enough().filter(|_| !report.has_values());
+    let enough = if report.has_values() {
+        None
+    } else {
+        wanted.enough()
+    };
+
     let mut count = ServingCount::default();
     for task in tasks {
-        if enough.is_some_and(|it| count.available >= it as u64) {
+        if enough.is_some_and(|enough| count.available >= enough as u64) {
             break;
         }
         count.add(&stage.swarm, stage.serving_rule, task);
@@ -78,84 +86,104 @@ fn compare(stage: &Stage, claim: &Claim, report: &mut ClaimReport) {
     let swarm = &stage.swarm;
     let store = &swarm.kernel.store;
     match claim {
-        Claim::Service(claim) => {
-            let Some(service) = store.service_by_name(&claim.service) else {
-                return report.value(claim.exists == Some(false), || {
-                    message::no_service(&claim.service)
-                });
-            };
-            let node = claim.node.as_deref();
-            let tasks = || {
-                let tasks = store.tasks_of_service(service.id);
-                tasks.filter(|task| node.is_none_or(|name| is_on(store, task, name)))
-            };
-            evaluate_totals(stage, tasks, &claim.totals(), report);
-            if claim.has_properties() {
-                evaluate_properties(store, service, claim, report);
-            }
-        }
-        Claim::Tolerant(it) => compare(stage, &it.claim, report),
+        Claim::Service(claim) => evaluate_service(stage, claim, report),
+        Claim::Tolerant(tolerant) => compare(stage, &tolerant.claim, report),
         Claim::Placement(claim) => {
             PlacementTally::new(stage, Arc::new(claim.clone())).compare(stage, report);
         }
         Claim::Quorum(wanted) => {
-            let has = !swarm.kernel.raft.is_empty() && swarm.has_leader();
-            report.value(has == *wanted, || Claim::Quorum(has).message());
+            let has_quorum = !swarm.kernel.raft.is_empty() && swarm.has_leader();
+            report.value(has_quorum == *wanted, || {
+                Claim::Quorum(has_quorum).message()
+            });
         }
         Claim::Node(claim) => evaluate_node(store, claim, report),
         Claim::Page(claim) => evaluate_page(stage, claim, report),
-        Claim::Task(claim) => {
-            let Some(task) = newest_task(store, &claim.task) else {
-                return report.missing(|| message::no_task(&claim.task));
-            };
-            report.word("state", claim.state, &task.status.state);
-            if let Some(name) = &claim.node {
-                let node = task.node_id.and_then(|id| store.node(id));
-                let seen = node.map_or("", |node| node.hostname());
-                report.text("node", seen == name, seen);
-            }
-            if let Some(error) = &claim.error {
-                report.text("error", error.holds(&task.status.err), &task.status.err);
-            }
-        }
-        Claim::Output(claim) => {
-            let Some(AskedOutput {
-                output: outcome,
-                error,
-            }) = stage.ask(&claim.on, &claim.line)
-            else {
-                return report.missing(|| message::no_node(&claim.on));
-            };
-            let text = format!("{}{}", outcome.stdout, outcome.stderr);
-            // What a command lacks says nothing if it could not run, unless the claim is about its
-            // error.
-            let mut named = claim
-                .contains
-                .iter()
-                .chain(&claim.equals)
-                .filter(|it| !it.trim_end().is_empty());
-            let is_refused = outcome.exit_code != 0 && outcome.failure == Failure::Refused;
-            // The exit code of what is not simulated says nothing about a real swarm.
-            let is_simulated = outcome.failure != Failure::NotSimulated;
-            let expects_error = is_simulated && claim.exit_code.is_some_and(|code| code != 0)
-                || named.any(|it| {
-                    is_refused
-                        || outcome.stderr.contains(it.trim_end())
-                        || error.as_ref().is_some_and(|error| error.contains(it))
-                });
-            if let Some(error) = error.filter(|_| !expects_error) {
-                return report.text("error", false, &error);
-            }
-            report.output(&text, [&claim.contains, &claim.lacks, &claim.equals]);
-            if let Some(code) = claim.exit_code {
-                let seen = outcome.exit_code;
-                report.text("exit code", seen == code, &seen.to_string());
-            }
-        }
+        Claim::Task(claim) => evaluate_task(store, claim, report),
+        Claim::Output(claim) => evaluate_output(stage, claim, report),
         Claim::Traffic(claim) => evaluate_traffic(swarm, claim, report),
     }
 }
 
+fn evaluate_task(store: &Store, claim: &TaskClaim, report: &mut ClaimReport) {
+    let Some(task) = newest_task(store, &claim.task) else {
+        return report.missing(|| message::no_task(&claim.task));
+    };
+
+    report.word("state", claim.state, &task.status.state);
+    if let Some(name) = &claim.node {
+        let node = task.node_id.and_then(|id| store.node(id));
+        let seen = node.map_or("", |node| node.hostname());
+        report.text("node", seen == name, seen);
+    }
+    if let Some(error) = &claim.error {
+        report.text("error", error.holds(&task.status.err), &task.status.err);
+    }
+}
+
+fn evaluate_output(stage: &Stage, claim: &OutputClaim, report: &mut ClaimReport) {
+    let Some(AskedOutput { output, error }) = stage.ask(&claim.on, &claim.line) else {
+        return report.missing(|| message::no_node(&claim.on));
+    };
+
+    // What a command lacks says nothing if it could not run, unless the claim is about its error.
+    if let Some(error) = error
+        && !expects_error(claim, &output, &error)
+    {
+        return report.text("error", false, &error);
+    }
+
+    let text = format!("{}{}", output.stdout, output.stderr);
+    report.output(
+        &text,
+        claim.contains.as_deref(),
+        claim.lacks.as_deref(),
+        claim.equals.as_deref(),
+    );
+    if let Some(code) = claim.exit_code {
+        let seen = output.exit_code;
+        report.text("exit code", seen == code, &seen.to_string());
+    }
+}
+
+/// Whether a claim is about the error of a command that could not run.
+fn expects_error(claim: &OutputClaim, output: &CommandOutput, error: &str) -> bool {
+    // The exit code of what is not simulated says nothing about a real swarm.
+    let is_simulated = output.failure != Failure::NotSimulated;
+    if is_simulated && claim.exit_code.is_some_and(|code| code != 0) {
+        return true;
+    }
+
+    let is_refused = output.exit_code != 0 && output.failure == Failure::Refused;
+    let mut wanted_texts = claim
+        .contains
+        .iter()
+        .chain(&claim.equals)
+        .filter(|text| !text.trim_end().is_empty());
+    wanted_texts
+        .any(|text| is_refused || output.stderr.contains(text.trim_end()) || error.contains(text))
+}
+
+fn evaluate_service(stage: &Stage, claim: &ServiceClaim, report: &mut ClaimReport) {
+    let store = &stage.swarm.kernel.store;
+    let Some(service) = store.service_by_name(&claim.service) else {
+        let expects_absence = claim.exists == Some(false);
+        return report.value(expects_absence, || message::no_service(&claim.service));
+    };
+
+    let node = claim.node.as_deref();
+    let tasks = || {
+        store
+            .tasks_of_service(service.id)
+            .filter(|task| node.is_none_or(|name| is_on(store, task, name)))
+    };
+    evaluate_totals(stage, tasks, &claim.totals(), report);
+    if claim.has_properties() {
+        evaluate_properties(store, service, claim, report);
+    }
+}
+
+/// Compares the parts of a claim about a service that are no numbers of tasks.
 fn evaluate_properties(
     store: &Store,
     service: &Service,
@@ -165,29 +193,16 @@ fn evaluate_properties(
     if let Some(exists) = claim.exists {
         report.value(exists, message::exists);
     }
+
     if let Some(image) = &claim.image {
         let node = claim.node.as_deref();
         let running = store.tasks_of_service(service.id).filter(|task| {
             task.status.state == TaskState::Running
                 && node.is_none_or(|name| is_on(store, task, name))
         });
-        // A digest only counts if the claim has one.
-        let name = |reference: &str| match reference.split_once('@') {
-            Some((_, digest)) if image.contains('@') => format!("{}@{digest}", familiar(reference)),
-            _ => familiar(reference),
-        };
-        let seen: BTreeSet<String> = running
-            .map(|task| name(&task.spec.container.image))
-            .collect_tree();
-        let seen: Vec<String> = seen.into_iter().collect();
-        let wanted = name(image);
-        let is_it = |seen: &String| match wanted.strip_suffix('*') {
-            Some(start) => seen.starts_with(start),
-            None => *seen == wanted,
-        };
-        let holds = !seen.is_empty() && seen.iter().all(is_it);
-        report.text("image", holds, &seen.join(" "));
+        evaluate_image(running, image, report);
     }
+
     if claim.update.is_some() {
         let seen = service.update_status.as_ref().map(|status| status.state);
         report.text(
@@ -196,37 +211,68 @@ fn evaluate_properties(
             seen.map_or("", |state| state.as_str()),
         );
     }
+
     let spec = &service.spec.task;
     let reserved = &spec.resources.reservations;
-    report.word(
-        "reserved CPUs",
-        claim.reserves.cpus,
-        &Cpus(reserved.cpu_nano),
-    );
+    let cpus = Cpus(reserved.cpu_nano);
+    report.word("reserved CPUs", claim.reserves.cpus, &cpus);
     let memory = Bytes(u64::try_from(reserved.memory_bytes).unwrap_or(0));
     report.word("reserved memory", claim.reserves.memory, &memory);
+
     if !claim.mounts.is_empty() {
-        let mounts = &spec.container.mounts;
-        let pair = |mount: &Mount| format!("{}:{}", mount.source, mount.target);
-        let seen: Vec<String> = mounts.iter().map(pair).collect();
-        let has = |wanted: &String| {
-            seen.contains(wanted) || mounts.iter().any(|mount| mount.target == *wanted)
-        };
-        report.text("mounts", claim.mounts.iter().all(has), &seen.join(" "));
+        evaluate_mounts(&spec.container.mounts, &claim.mounts, report);
     }
+}
+
+/// Requires that there are tasks, and that all have the image. A final `*` matches any ending.
+fn evaluate_image<'t>(
+    tasks: impl Iterator<Item = &'t Arc<Task>>,
+    image: &str,
+    report: &mut ClaimReport,
+) {
+    // A digest only counts if the claim has one.
+    let normalized = |reference: &str| match reference.split_once('@') {
+        Some((_, digest)) if image.contains('@') => format!("{}@{digest}", familiar(reference)),
+        _ => familiar(reference),
+    };
+    let distinct: BTreeSet<String> = tasks
+        .map(|task| normalized(&task.spec.container.image))
+        .collect_tree();
+    let seen: Vec<String> = distinct.into_iter().collect();
+
+    let wanted = normalized(image);
+    let is_wanted = |seen: &String| match wanted.strip_suffix('*') {
+        Some(prefix) => seen.starts_with(prefix),
+        None => *seen == wanted,
+    };
+    let holds = !seen.is_empty() && seen.iter().all(is_wanted);
+    report.text("image", holds, &seen.join(" "));
+}
+
+/// Requires each wanted mount, which is written as `SOURCE:TARGET` or as `TARGET`.
+fn evaluate_mounts(mounts: &[Mount], wanted: &[String], report: &mut ClaimReport) {
+    let seen: Vec<String> = mounts
+        .iter()
+        .map(|mount| format!("{}:{}", mount.source, mount.target))
+        .collect();
+    let is_mounted = |wanted: &String| {
+        seen.contains(wanted) || mounts.iter().any(|mount| mount.target == *wanted)
+    };
+    report.text("mounts", wanted.iter().all(is_mounted), &seen.join(" "));
 }
 
 fn evaluate_node(store: &Store, claim: &NodeClaim, report: &mut ClaimReport) {
     // A machine that left and rejoined has several nodes; the newest one counts.
-    let found = store.nodes().rfind(|node| node.hostname() == claim.node);
+    let newest = store.nodes().rfind(|node| node.hostname() == claim.node);
     if let Some(roles) = &claim.role {
-        let seen = Membership::from(found.map(|node| node.role));
+        let seen = Membership::from(newest.map(|node| node.role));
         report.text("role", roles.0.contains(&seen), seen.as_str());
         if claim.tasks.is_none() && claim.state.is_none() && claim.availability.is_none() {
             return;
         }
     }
-    let Some(node) = found else {
+
+    let Some(node) = newest else {
         return report.missing(|| message::no_node(&claim.node));
     };
     report.count("tasks", claim.tasks, || {
@@ -240,50 +286,67 @@ fn evaluate_node(store: &Store, claim: &NodeClaim, report: &mut ClaimReport) {
 
 fn evaluate_page(stage: &Stage, claim: &PageClaim, report: &mut ClaimReport) {
     let host = claim.address.split('/').next().unwrap_or_default();
-    let address = match host.parse::<u32>() {
-        Ok(_) => format!("127.0.0.1:{}", claim.address),
-        Err(_) => claim.address.clone(),
+    let is_bare_port = host.parse::<u32>().is_ok();
+    let address = if is_bare_port {
+        format!("127.0.0.1:{}", claim.address)
+    } else {
+        claim.address.clone()
     };
+
     let line = format!("curl --silent --show-error --fail {}", quoted(&address));
-    let Some(AskedOutput {
-        output: outcome, ..
-    }) = stage.ask(&claim.on, &line)
-    else {
+    let Some(AskedOutput { output, .. }) = stage.ask(&claim.on, &line) else {
         return report.missing(|| message::no_node(&claim.on));
     };
-    if outcome.exit_code != 0 {
-        return report.text("error", false, outcome.stderr.trim_end());
+    if output.exit_code != 0 {
+        return report.text("error", false, output.stderr.trim_end());
     }
+
     report.value(true, message::answers);
     report.output(
-        &outcome.stdout,
-        [&claim.contains, &claim.lacks, &claim.equals],
+        &output.stdout,
+        claim.contains.as_deref(),
+        claim.lacks.as_deref(),
+        claim.equals.as_deref(),
     );
 }
 
+/// Returns those totals of a client that a claim needs. All but the counts take long to add up.
+fn traffic_sums(swarm: &Swarm, claim: &TrafficClaim) -> Option<Sums> {
+    let limits_latency = claim
+        .percentiles()
+        .iter()
+        .any(|(_, _, limit)| limit.is_some());
+    if claim.node.is_some() || limits_latency {
+        return swarm.traffic.sums_of(&claim.client);
+    }
+
+    let (_, counts) = swarm
+        .traffic
+        .counts()
+        .find(|(client, _)| client.name == claim.client)?;
+    Some(Sums {
+        counts,
+        ..Sums::default()
+    })
+}
+
 fn evaluate_traffic(swarm: &Swarm, claim: &TrafficClaim, report: &mut ClaimReport) {
-    // All but the counts take long to add up.
-    let sums = if claim.node.is_none() && claim.percentiles().into_iter().all(|it| it.2.is_none()) {
-        let own = swarm.traffic.counts().find(|it| it.0.name == claim.client);
-        own.map(|(_, counts)| Sums {
-            counts,
-            ..Sums::default()
-        })
-    } else {
-        swarm.traffic.sums_of(&claim.client)
-    };
-    let Some(sums) = sums else {
+    let Some(sums) = traffic_sums(swarm, claim) else {
         return report.text("client", false, "");
     };
+
     let counts = &sums.counts;
     let ok = match &claim.node {
         Some(name) => {
             let nodes = swarm.kernel.store.nodes();
-            let nodes = nodes.filter(|node| node.hostname() == name);
-            nodes.map(|node| sums.answered_on(node.id)).sum()
+            nodes
+                .filter(|node| node.hostname() == name)
+                .map(|node| sums.answered_on(node.id))
+                .sum()
         }
         None => counts.ok,
     };
+    // The order is that of `TrafficClaim::counts`.
     let seen = [
         counts.sent,
         ok,
@@ -296,6 +359,7 @@ fn evaluate_traffic(swarm: &Swarm, claim: &TrafficClaim, report: &mut ClaimRepor
     for ((what, wanted), seen) in claim.counts().into_iter().zip(seen) {
         report.count(what, wanted, || seen);
     }
+
     for (what, permille, limit) in claim.percentiles() {
         if let Some(limit) = limit {
             let seen = sums.latencies.permille_ns(permille);
@@ -382,13 +446,19 @@ impl ClaimReport {
     }
 
     /// Compares a text with what it should contain, lack and be.
-    fn output(&mut self, text: &str, [contains, lacks, equals]: [&Option<String>; 3]) {
+    fn output(
+        &mut self,
+        text: &str,
+        contains: Option<&str>,
+        lacks: Option<&str>,
+        equals: Option<&str>,
+    ) {
         let shown = text.trim_end();
         if let Some(part) = contains {
-            self.text("output", text.contains(part.as_str()), shown);
+            self.text("output", text.contains(part), shown);
         }
         if let Some(part) = lacks {
-            self.text("output", !text.contains(part.as_str()), shown);
+            self.text("output", !text.contains(part), shown);
         }
         if let Some(whole) = equals {
             self.text("output", shown == whole.trim_end(), shown);
@@ -402,6 +472,7 @@ impl ClaimReport {
         });
     }
 
+    /// Adds one part of the claim: whether it holds, and what was observed.
     pub(super) fn value(&mut self, holds: bool, seen: impl FnOnce() -> Message) {
         self.holds &= holds;
         if let Some(values) = &mut self.seen {

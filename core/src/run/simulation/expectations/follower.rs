@@ -26,9 +26,8 @@ pub(super) struct PlacementFollower {
     /// changes.
     tallies: FlatMap<usize, Arc<PlacementTally>>,
     is_started: bool,
-    /// What any task's availability depends on, as of the last call. None if nothing is known about
-    /// the swarm.
-    pub(super) reach: Option<(u64, bool)>,
+    /// The state of the network at the last update. None if nothing is known about the swarm.
+    pub(super) reach: Option<NetworkReach>,
     /// When containers next change by themselves.
     due: CopyOnWrite<BTreeSet<(SimTime, TaskId)>>,
     unpowered: FlatSet<NodeId>,
@@ -37,24 +36,36 @@ pub(super) struct PlacementFollower {
     booted: Vec<NodeId>,
 }
 
+/// What the availability of any task depends on. If it changes, all tasks are counted again.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct NetworkReach {
+    change_count: u64,
+    has_intact_node: bool,
+}
+
 impl PlacementFollower {
     /// Brings the first places of slots and all counts up to date. Returns the services whose
     /// containers were touched.
     pub(super) fn follow(stage: &mut Stage) -> Vec<ServiceId> {
-        let own = &mut stage.expectations.follower;
-        if !own.is_started && stage.homes.is_empty() {
+        let follower = &mut stage.expectations.follower;
+        if !follower.is_started && stage.initial_placements.is_empty() {
             return Vec::new();
         }
+
         let swarm = &mut stage.swarm;
         let touched = swarm.take_touched_tasks();
         let tasks = touched.iter().filter_map(|&it| swarm.kernel.store.task(it));
         let services = tasks.filter_map(|it| it.service_id).collect();
-        let mut changed = own.take_changes(swarm, touched);
+
+        let mut changed = follower.take_changes(swarm, touched);
         if changed.as_ref().is_some_and(ChangedObjects::is_empty) {
             return services;
         }
-        let mut tallies = std::mem::take(&mut own.tallies);
-        stage.homes.note(&stage.swarm, changed.as_mut());
+
+        let mut tallies = std::mem::take(&mut follower.tallies);
+        stage
+            .initial_placements
+            .note(&stage.swarm, changed.as_mut());
         for tally in tallies.values_mut() {
             match &changed {
                 Some(changed) => Arc::make_mut(tally).update(stage, changed),
@@ -73,6 +84,7 @@ impl PlacementFollower {
             self.tallies.insert(index, Arc::new(tally));
             self.is_started = true;
         }
+
         let mut report = ClaimReport::default();
         self.tallies.get(&index)?.compare(stage, &mut report);
         Some(report.holds)
@@ -84,50 +96,74 @@ impl PlacementFollower {
     }
 
     pub(super) fn note_booted(&mut self, node: NodeId) {
-        self.booted.extend(self.reach.map(|_| node));
+        if self.reach.is_some() {
+            self.booted.push(node);
+        }
     }
 
     /// Returns what has changed since the last call, or `None` if anything may have.
     fn take_changes(&mut self, swarm: &mut Swarm, touched: Vec<TaskId>) -> Option<ChangedObjects> {
-        let (written, recounted) = (
-            swarm.kernel.changed.take_objects(),
-            swarm.take_recounted_tasks(),
-        );
-        let (store, now) = (&swarm.kernel.store, swarm.kernel.now);
-        let reach = Some((swarm.kernel.network.changes(), swarm.has_intact_node()));
-        let is_known = std::mem::replace(&mut self.reach, reach) == reach;
-        let mut suspects = std::mem::take(&mut self.booted);
-        if std::mem::take(&mut self.doubts_power) || !is_known || written.is_none() {
-            suspects.extend(store.nodes().map(|it| it.id));
+        let written = swarm.kernel.changed.take_objects();
+        let recounted = swarm.take_recounted_tasks();
+        let store = &swarm.kernel.store;
+
+        let reach = NetworkReach {
+            change_count: swarm.kernel.network.changes(),
+            has_intact_node: swarm.has_intact_node(),
+        };
+        let has_same_reach = self.reach.replace(reach) == Some(reach);
+        let known_changes = if has_same_reach { written } else { None };
+
+        self.doubts_power |= known_changes.is_none();
+        let switched_nodes = self.take_power_changes(swarm);
+        let Some(mut changed) = known_changes else {
+            for task in store.tasks() {
+                self.await_change(swarm, task);
+            }
+            return None;
+        };
+
+        changed.nodes.extend(switched_nodes);
+        order_hot(&mut changed.nodes);
+        changed.nodes.dedup();
+
+        let on_changed_nodes = changed
+            .nodes
+            .iter()
+            .flat_map(|&node| store.tasks_of_node(node));
+        changed.tasks.extend(on_changed_nodes.map(|task| task.id));
+        changed.tasks.extend(touched.into_iter().chain(recounted));
+        while let Some(&(due_at, task)) = self.due.first()
+            && due_at <= swarm.kernel.now
+        {
+            self.due.pop_first();
+            changed.tasks.push(task);
         }
-        suspects.retain(|&node| {
+        order_hot(&mut changed.tasks);
+        changed.tasks.dedup();
+
+        for task in changed.tasks.iter().filter_map(|&id| store.task(id)) {
+            self.await_change(swarm, task);
+        }
+        Some(changed)
+    }
+
+    /// Returns the nodes that have lost or regained power since the last call.
+    fn take_power_changes(&mut self, swarm: &Swarm) -> Vec<NodeId> {
+        let mut nodes = std::mem::take(&mut self.booted);
+        if std::mem::take(&mut self.doubts_power) {
+            nodes.extend(swarm.kernel.store.nodes().map(|node| node.id));
+        }
+
+        // A node has changed if its entry in `unpowered` had to be corrected.
+        nodes.retain(|&node| {
             if swarm.has_power(node) {
                 self.unpowered.remove(&node)
             } else {
                 self.unpowered.insert(node)
             }
         });
-        let Some(mut changed) = written.filter(|_| is_known) else {
-            for task in store.tasks() {
-                self.await_change(swarm, task);
-            }
-            return None;
-        };
-        changed.nodes.extend(suspects);
-        order_hot(&mut changed.nodes);
-        changed.nodes.dedup();
-        let of_nodes = changed.nodes.iter().flat_map(|&it| store.tasks_of_node(it));
-        changed.tasks.extend(of_nodes.map(|it| it.id));
-        changed.tasks.extend(touched.into_iter().chain(recounted));
-        while self.due.first().is_some_and(|it| it.0 <= now) {
-            changed.tasks.extend(self.due.pop_first().map(|it| it.1));
-        }
-        order_hot(&mut changed.tasks);
-        changed.tasks.dedup();
-        for task in changed.tasks.iter().filter_map(|&it| store.task(it)) {
-            self.await_change(swarm, task);
-        }
-        Some(changed)
+        nodes
     }
 
     /// Notes when a task has to be counted again without any event.
@@ -154,18 +190,22 @@ fn followed_claim(store: &Store, claim: &Claim) -> Option<PlacementClaim> {
         Claim::Service(claim) if claim.node.is_none() && !claim.has_properties() => claim,
         _ => return None,
     };
+
     // Counting stops at the first tasks that meet a lower bound.
     let is_quick = claim.serving.is_none_or(|it| it.enough().is_some())
-        && [claim.running, claim.desired, claim.pending] == [None; 3];
-    let is_large = || {
-        let count = match store.service_by_name(&claim.service).map(|it| it.spec.mode) {
-            Some(ServiceMode::Replicated { replicas }) => replicas,
-            Some(ServiceMode::Global) => store.node_count() as u64,
-            _ => 0,
-        };
-        count >= FOLLOWED_TASK_COUNT_MIN
+        && claim.running.is_none()
+        && claim.desired.is_none()
+        && claim.pending.is_none();
+    if is_quick {
+        return None;
+    }
+
+    let task_count = match store.service_by_name(&claim.service)?.spec.mode {
+        ServiceMode::Replicated { replicas } => replicas,
+        ServiceMode::Global => store.node_count() as u64,
+        _ => 0,
     };
-    (!is_quick && is_large()).then(|| PlacementClaim {
+    (task_count >= FOLLOWED_TASK_COUNT_MIN).then(|| PlacementClaim {
         service: claim.service.clone(),
         total: Some(Box::new(claim.totals())),
         ..PlacementClaim::default()

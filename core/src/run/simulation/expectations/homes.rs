@@ -10,6 +10,7 @@ use crate::run::scenario::{Claim, PlacementClaim, Scenario, SelectorIndex};
 use crate::state::context::ChangedObjects;
 use crate::state::facts::{HasStateFacts, StateFacts};
 use crate::state::model::{SlotKey, Task, TaskState};
+use crate::state::store::Store;
 use crate::swarm::Swarm;
 
 type ServiceSlot = (ServiceId, SlotKey);
@@ -25,34 +26,38 @@ struct ClaimInitialPlacement {
 
 /// The first places for each claim of a scenario that has `stays`.
 #[derive(Clone, Debug)]
-pub(in crate::run::simulation) struct InitialPlacements(Vec<ClaimInitialPlacement>);
+pub(in crate::run::simulation) struct InitialPlacements {
+    claims: Vec<ClaimInitialPlacement>,
+}
 
 impl InitialPlacements {
     pub(in crate::run::simulation) fn new(scenario: &Scenario, swarm: &Swarm) -> Self {
-        let claims = scenario
-            .expectations
-            .iter()
-            .filter_map(|it| match it.claim.strict() {
+        let claims = scenario.expectations.iter().filter_map(|expectation| {
+            match expectation.claim.strict() {
                 Claim::Placement(claim) if claim.stays => Some(ClaimInitialPlacement {
                     claim: Arc::new(claim.clone()),
                     services: Arc::new(SelectorIndex::new(claim.service_terms())),
                     places: FlatMap::new(),
                 }),
                 _ => None,
-            });
-        let mut homes = Self(claims.collect());
+            }
+        });
+
+        let mut placements = Self {
+            claims: claims.collect(),
+        };
         // The tasks of a snapshot run before the first event.
-        homes.note(swarm, None);
-        homes
+        placements.note(swarm, None);
+        placements
     }
 
     pub(super) const fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.claims.is_empty()
     }
 
     /// Returns the position of a claim among those with `stays`.
     pub(super) fn index_of(&self, claim: &PlacementClaim) -> Option<usize> {
-        self.0.iter().position(|it| *it.claim == *claim)
+        self.claims.iter().position(|it| *it.claim == *claim)
     }
 
     /// Looks at the slots of what has changed, or else at all. The tasks of a slot that gets or
@@ -61,59 +66,80 @@ impl InitialPlacements {
         if self.is_empty() {
             return;
         }
+
         let store = &swarm.kernel.store;
-        let slot_of = |task: &Arc<Task>| Some((task.service_id?, task.slot_key()));
-        let mut slots: Vec<ServiceSlot> = if let Some(changed) = &changed {
-            let tasks = changed.tasks.iter().filter_map(|&it| store.task(it));
-            let services = changed.services.iter();
-            let tasks = tasks.chain(services.flat_map(|&it| store.tasks_of_service(it)));
-            let deleted = changed.slots_of_deleted.iter().copied();
-            tasks.filter_map(slot_of).chain(deleted).collect()
-        } else {
-            let known = self.0.iter().flat_map(|it| it.places.keys()).copied();
-            store.tasks().filter_map(slot_of).chain(known).collect()
-        };
-        slots.order();
-        slots.dedup();
-        for homes in &mut self.0 {
-            for &slot in &slots {
-                if homes.note(swarm, slot)
+        let slots = self.slots_to_check(store, changed.as_deref());
+        for placement in &mut self.claims {
+            for &(service, slot) in &slots {
+                if placement.note(swarm, service, slot)
                     && let Some(changed) = &mut changed
                 {
-                    let tasks = store.tasks_of_slot(slot.0, slot.1);
-                    changed.tasks.extend(tasks.map(|it| it.id));
+                    let tasks = store.tasks_of_slot(service, slot);
+                    changed.tasks.extend(tasks.map(|task| task.id));
                 }
             }
         }
+    }
+
+    /// Returns the slots of what has changed, or else all slots, in order.
+    fn slots_to_check(&self, store: &Store, changed: Option<&ChangedObjects>) -> Vec<ServiceSlot> {
+        let slot_of = |task: &Arc<Task>| Some((task.service_id?, task.slot_key()));
+        let mut slots: Vec<ServiceSlot> = if let Some(changed) = changed {
+            let changed_tasks = changed.tasks.iter().filter_map(|&id| store.task(id));
+            let of_changed_services = changed
+                .services
+                .iter()
+                .flat_map(|&service| store.tasks_of_service(service));
+            changed_tasks
+                .chain(of_changed_services)
+                .filter_map(slot_of)
+                .chain(changed.slots_of_deleted.iter().copied())
+                .collect()
+        } else {
+            let placed = self.claims.iter().flat_map(|it| it.places.keys()).copied();
+            store.tasks().filter_map(slot_of).chain(placed).collect()
+        };
+
+        slots.order();
+        slots.dedup();
+        slots
     }
 
     /// Returns where the first task of a task's slot ran, and where this one runs, if that is
     /// elsewhere.
     pub(super) fn moved(&self, swarm: &Swarm, index: usize, task: &Task) -> Option<(&str, String)> {
         // A removed task may still be stopping when a new replica gets the number of its slot.
-        let homes = (self.0.get(index)).filter(|_| task.desired_state != TaskState::Remove)?;
-        let first = homes.places.get(&(task.service_id?, task.slot_key()))?;
-        let place = running_place(swarm, &homes.claim, task).filter(|it| **it != **first)?;
-        Some((first, place))
+        if task.desired_state == TaskState::Remove {
+            return None;
+        }
+
+        let placement = self.claims.get(index)?;
+        let first: &str = placement.places.get(&(task.service_id?, task.slot_key()))?;
+        let place = running_place(swarm, &placement.claim, task)?;
+        (place != first).then_some((first, place))
     }
 }
 
 impl ClaimInitialPlacement {
     /// Adds a slot that has begun to run, or forgets one that scaling down has removed. Returns
     /// whether it did either.
-    fn note(&mut self, swarm: &Swarm, key @ (service, slot): ServiceSlot) -> bool {
+    fn note(&mut self, swarm: &Swarm, service: ServiceId, slot: SlotKey) -> bool {
+        let key = (service, slot);
         let store = &swarm.kernel.store;
         let tasks = || store.tasks_of_slot(service, slot);
-        let is_removed =
-            (tasks().max_by_key(|it| it.id)).is_none_or(|it| it.desired_state == TaskState::Remove);
+
+        let newest = tasks().max_by_key(|task| task.id);
+        let is_removed = newest.is_none_or(|task| task.desired_state == TaskState::Remove);
         let is_forgotten = is_removed && self.places.remove(&key).is_some();
+
         // The task of a global service belongs to its node, and cannot move.
         if matches!(slot, SlotKey::Slot(_))
             && !self.places.contains_key(&key)
             && let Some(place) = tasks()
-                .filter(|it| it.is_wanted())
-                .find_map(|it| running_place(swarm, &self.claim, it))
-            && (store.service(service)).is_some_and(|it| self.services.selects(it))
+                .filter(|task| task.is_wanted())
+                .find_map(|task| running_place(swarm, &self.claim, task))
+            && let Some(service) = store.service(service)
+            && self.services.selects(service)
         {
             self.places.insert(key, place.into());
             return true;
@@ -126,24 +152,23 @@ impl ClaimInitialPlacement {
 /// of its own.
 fn running_place(swarm: &Swarm, claim: &PlacementClaim, task: &Task) -> Option<String> {
     let node = swarm.kernel.store.node(task.node_id?)?;
-    let runs = swarm
-        .cluster()
-        .container_of(task)?
-        .runs_at(swarm.kernel.now);
-    (runs && swarm.has_power(node.id)).then(|| {
-        let group = claim.grouping().group_of(node, &swarm.kernel.ids);
-        match (&claim.label, group) {
-            (Some(key), Some(value)) => format!("{key}={value}"),
-            _ => node.hostname().to_owned(),
-        }
+    let container = swarm.cluster().container_of(task)?;
+    if !container.runs_at(swarm.kernel.now) || !swarm.has_power(node.id) {
+        return None;
+    }
+
+    let group = claim.grouping().group_of(node, &swarm.kernel.ids);
+    Some(match (&claim.label, group) {
+        (Some(key), Some(value)) => format!("{key}={value}"),
+        _ => node.hostname().to_owned(),
     })
 }
 
 impl HasStateFacts for InitialPlacements {
     fn add_facts(&self, facts: &mut StateFacts<'_>) {
-        let Self(claims) = self;
-        for (index, homes) in claims.iter().enumerate() {
-            for (&(service, slot), place) in &homes.places {
+        let Self { claims } = self;
+        for (index, placement) in claims.iter().enumerate() {
+            for (&(service, slot), place) in &placement.places {
                 facts.of_slot(service, slot, "first place", (index, place));
             }
         }

@@ -2,11 +2,11 @@
 
 use super::claims::ClaimReport;
 use super::sums::TaskFact;
-use super::tally::PlacementTally;
+use super::tally::{NodeTally, PlacementTally};
 use crate::base::ids::NodeId;
-use crate::run::scenario::{Count, Percent};
+use crate::run::scenario::{Count, Percent, ReservedShares};
 use crate::state::message::expect as message;
-use crate::state::model::{Availability, NodeState};
+use crate::state::model::{Availability, Node, NodeState};
 use crate::swarm::Swarm;
 
 /// The observed values name at most this many nodes.
@@ -19,14 +19,20 @@ pub(super) fn compare(swarm: &Swarm, tally: &PlacementTally, report: &mut ClaimR
     if !report.has_values() {
         return;
     }
-    let newest = tally
+
+    // Of several nodes with one hostname, the newest counts.
+    let shown: Vec<(&str, NodeId)> = tally
         .groups()
-        .filter_map(|(name, group)| Some((name, group.members.last_key_value()?)));
-    let shown: Vec<_> = newest.filter(|(_, (_, it))| **it == holds).collect();
-    for &(name, (&node, _)) in shown.iter().take(NODES_SHOWN) {
+        .filter_map(|(name, group)| {
+            let (&newest, &is_within_limits) = group.members.last_key_value()?;
+            (is_within_limits == holds).then_some((name, newest))
+        })
+        .collect();
+
+    for &(name, node) in shown.iter().take(NODES_SHOWN) {
         report.value(holds, || {
-            let own = look(swarm, tally, node, ClaimReport::with_values());
-            message::of_node(name, own.into_message())
+            let node_report = compare_node(swarm, tally, node, ClaimReport::with_values());
+            message::of_node(name, node_report.into_message())
         });
     }
     if shown.len() > NODES_SHOWN {
@@ -37,7 +43,7 @@ pub(super) fn compare(swarm: &Swarm, tally: &PlacementTally, report: &mut ClaimR
 }
 
 /// Adds to `report` how one node compares with the limits.
-pub(super) fn look(
+pub(super) fn compare_node(
     swarm: &Swarm,
     tally: &PlacementTally,
     id: NodeId,
@@ -50,35 +56,66 @@ pub(super) fn look(
     ) else {
         return report;
     };
+
     let takes_tasks = node.spec.availability == Availability::Active
         && node.status.state == NodeState::Ready
         && swarm.has_power(node.id);
     // A pattern or a label also matches drained managers and lost nodes, which are not expected to
     // have tasks.
-    let wanted = limits.tasks.map(|count| match count {
-        _ if takes_tasks || tally.selected_nodes.index.has_name(node.hostname()) => count,
-        Count::Exactly(most) => Count::Between {
-            at_least: None,
-            at_most: Some(most),
-        },
-        Count::Between { at_most, .. } => Count::Between {
-            at_least: None,
-            at_most,
-        },
+    let wanted = limits.tasks.map(|count| {
+        if takes_tasks || tally.selected_nodes.index.has_name(node.hostname()) {
+            count
+        } else {
+            upper_bound(count)
+        }
     });
     report.count("tasks", wanted, || load.sums.count(TaskFact::Running));
-    let offered = node
-        .description
-        .as_ref()
-        .and_then(|it| it.resources.as_ref());
-    let offered = offered.map_or([0; 2], |it| [it.cpu_nano, it.memory_bytes]);
-    let shares = limits.max_reserved.named().into_iter();
-    for (((what, most), reserved), offered) in shares.zip(load.reserved).zip(offered) {
-        let Some(most) = most else { continue };
-        let share = Percent::of(i64::try_from(reserved).unwrap_or(i64::MAX), offered);
-        report.value(share <= most, || message::value(what, &share.to_string()));
-    }
+
+    compare_reservations(node, load, limits.max_reserved, &mut report);
+
     report.word("state", limits.state, &node.status.state);
     report.word("availability", limits.availability, &node.spec.availability);
     report
+}
+
+/// Returns a count without its lower bound.
+fn upper_bound(count: Count) -> Count {
+    let at_most = match count {
+        Count::Exactly(exact) => Some(exact),
+        Count::Between { at_most, .. } => at_most,
+    };
+    Count::Between {
+        at_least: None,
+        at_most,
+    }
+}
+
+/// Compares the shares of a node's CPUs and memory that its tasks reserve with their limits.
+fn compare_reservations(
+    node: &Node,
+    load: &NodeTally,
+    limits: ReservedShares,
+    report: &mut ClaimReport,
+) {
+    let resources = node
+        .description
+        .as_ref()
+        .and_then(|description| description.resources.as_ref());
+    let cpu_nano = resources.map_or(0, |it| it.cpu_nano);
+    let memory_bytes = resources.map_or(0, |it| it.memory_bytes);
+
+    let mut compare_share = |name: &str, limit: Option<Percent>, reserved: i128, capacity| {
+        if let Some(limit) = limit {
+            let share = Percent::of(i64::try_from(reserved).unwrap_or(i64::MAX), capacity);
+            report.value(share <= limit, || message::value(name, &share.to_string()));
+        }
+    };
+    let [(cpu_name, cpu_limit), (memory_name, memory_limit)] = limits.named();
+    compare_share(cpu_name, cpu_limit, load.reserved_cpu_nano, cpu_nano);
+    compare_share(
+        memory_name,
+        memory_limit,
+        load.reserved_memory_bytes,
+        memory_bytes,
+    );
 }

@@ -14,18 +14,18 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use claims::look;
+use claims::observe;
 pub(super) use claims::{holds, newest_task};
 use follower::PlacementFollower;
 pub(super) use homes::InitialPlacements;
 pub(super) use serving::ServingRule;
 
-use super::stage::Stage;
+use super::stage::{Stage, earlier};
 use crate::base::collections::{CopyOnWrite, FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::ServiceId;
 use crate::base::time::SimTime;
 use crate::manager::dispatcher::REPORT_BATCH_INTERVAL_NS;
-use crate::run::scenario::{Claim, Expectation, When};
+use crate::run::scenario::{Claim, Count, Expectation, When};
 use crate::state::context::{Event, RecordKind};
 use crate::state::message::{Message, expect as message};
 use crate::state::model::Version;
@@ -82,14 +82,12 @@ pub(super) struct Expectations {
     judgements: CopyOnWrite<Vec<Judgement>>,
     /// Times at which expectations are evaluated, with their index; the next one is last.
     due: Vec<(SimTime, usize)>,
-    /// The store version for which watched expectations were last evaluated, and whether a leader
-    /// could act then. One that steps down writes nothing.
-    seen: Option<(Version, bool)>,
+    /// The state in which watched expectations were last evaluated. None requests an evaluation.
+    evaluated: Option<EvaluatedState>,
     /// For `always` expectations that currently do not hold: since when, by index.
     failing: FlatMap<usize, SimTime>,
-    /// The same for those that are still within their tolerance, with the term of the leader that
-    /// could act then.
-    lapses: FlatMap<usize, (SimTime, Option<u64>)>,
+    /// The `always` expectations that do not hold but are still within their tolerance, by index.
+    tolerated: FlatMap<usize, ToleratedViolation>,
     /// The indexes of the expectations whose tolerance was enough in this run, but may not be in
     /// one that is much alike.
     pub(super) doubts: FlatSet<(usize, ToleranceDoubt)>,
@@ -97,15 +95,30 @@ pub(super) struct Expectations {
     follower: PlacementFollower,
 }
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct EvaluatedState {
+    store_version: Version,
+    /// Whether a leader could act. One that steps down writes nothing.
+    has_leader: bool,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct ToleratedViolation {
+    since: SimTime,
+    /// The term of the leader that could act when the violation began.
+    leader_term: Option<u64>,
+}
+
 /// The `always` and `eventually` expectations by what can change their result, so that a change
 /// only costs an evaluation of those that it concerns.
 #[derive(Clone, Debug, Default)]
 struct WatchedExpectations {
-    /// To be evaluated at the next change, in any order and possibly repeated.
+    /// The indexes to evaluate at the next change, in any order and possibly repeated.
     open: Vec<usize>,
-    /// Those whose result only depends on one service, with the time until which it is known.
+    /// The expectations whose result only depends on one service.
     by_service: FlatMap<ServiceId, ServiceWatch>,
-    /// When a container of the service next changes its state by itself.
+    /// When a container of an expectation's service next changes its state by itself, with the
+    /// index of that expectation.
     expiring: FlatSet<(SimTime, usize)>,
     /// The names of services for which `by_service` is valid.
     names: Option<Stamp>,
@@ -123,7 +136,7 @@ struct WatchedExpectations {
 #[derive(Clone, Debug, Default)]
 struct ServiceWatch {
     indexes: FlatSet<usize>,
-    /// The stamp of its tasks when the first of them was evaluated.
+    /// The stamp of the service's tasks when the first of these expectations was evaluated.
     tasks: Option<Stamp>,
 }
 
@@ -153,6 +166,7 @@ impl WatchedExpectations {
         if self.compared.replace(store.version()) == Some(store.version()) {
             return;
         }
+
         for (&service, watch) in &mut self.by_service {
             if watch.tasks != Some(store.tasks_stamp(service)) {
                 watch.open_into(&mut self.open);
@@ -164,7 +178,8 @@ impl WatchedExpectations {
     fn take_open(&mut self, swarm: &mut Swarm) -> Vec<usize> {
         let touched = swarm.take_touched_tasks().into_iter();
         self.suspects
-            .extend(touched.filter_map(|it| swarm.kernel.store.task(it)?.service_id));
+            .extend(touched.filter_map(|task| swarm.kernel.store.task(task)?.service_id));
+
         let names = Some(swarm.kernel.store.names_stamp());
         if self.names != names {
             self.names = names;
@@ -173,18 +188,21 @@ impl WatchedExpectations {
         if std::mem::take(&mut self.is_in_doubt) {
             self.find_changed_services(&swarm.kernel.store);
         }
+
         for service in self.touched.drain(..) {
             self.suspects.remove(&service);
             if let Some(watch) = self.by_service.get_mut(&service) {
                 watch.open_into(&mut self.open);
             }
         }
+
         while let Some(&(until, index)) = self.expiring.first()
             && until <= swarm.kernel.now
         {
             self.expiring.pop_first();
             self.open.push(index);
         }
+
         self.open.order();
         self.open.dedup();
         std::mem::take(&mut self.open)
@@ -201,29 +219,49 @@ impl WatchedExpectations {
                 return;
             }
         };
+
         // A service that does not exist can only be created, which changes the names.
         let service = store.service_by_name(&claim.service);
         let service = service.map_or(NO_SERVICE, |service| service.id);
         let watch = self.by_service.entry(service).or_default();
         watch.indexes.insert(index);
         watch.tasks.get_or_insert(store.tasks_stamp(service));
-        let Some(serving) = claim.serving else {
-            return;
-        };
-        let (mut missing, mut until) = (serving.enough(), None);
-        for task in store.tasks_of_service(service) {
-            // While enough of the earlier tasks serve, the others cannot matter.
-            if missing == Some(0) {
-                break;
-            }
-            missing = missing
-                .map(|it| it - usize::from(swarm.is_healthy(task) && swarm.is_available(task)));
-            let container = swarm.cluster().container_of(task);
-            let next = container.and_then(|it| it.next_state_at(swarm.kernel.now));
-            until = until.min(next).or(until).or(next);
+
+        if let Some(serving) = claim.serving
+            && let Some(at) = next_serving_change(swarm, service, serving)
+        {
+            self.expiring.insert((at, index));
         }
-        self.expiring.extend(until.map(|until| (until, index)));
     }
+}
+
+/// When a container that matters for a count of serving tasks next changes its state by itself.
+fn next_serving_change(swarm: &Swarm, service: ServiceId, serving: Count) -> Option<SimTime> {
+    let mut missing_count = serving.enough();
+    let mut change_at = None;
+    for task in swarm.kernel.store.tasks_of_service(service) {
+        // While enough of the earlier tasks serve, the others cannot matter.
+        if missing_count == Some(0) {
+            break;
+        }
+        if let Some(count) = &mut missing_count
+            && swarm.is_healthy(task)
+            && swarm.is_available(task)
+        {
+            *count -= 1;
+        }
+
+        if let Some(container) = swarm.cluster().container_of(task) {
+            change_at = earlier(change_at, container.next_state_at(swarm.kernel.now));
+        }
+    }
+    change_at
+}
+
+/// The term of the leader, if there is one that can act.
+fn acting_leader_term(swarm: &Swarm) -> Option<u64> {
+    let term = swarm.kernel.raft.leader_term()?;
+    swarm.has_leader().then_some(term)
 }
 
 /// Debug builds compare the followed counts with fresh ones while the swarm has at most this many
@@ -242,25 +280,29 @@ impl Expectations {
             observed: message::seen(Vec::new()),
             failing_ns: 0,
         };
+
         let mut due: Vec<(SimTime, usize)> = Vec::new();
         for (index, expectation) in expectations.iter().enumerate() {
             match expectation.when {
                 When::At(at) | When::Eventually(at) => due.push((at, index)),
                 When::Always { from, to } | When::Within { from, to } => {
                     due.push((from, index));
-                    due.extend(to.map(|to| (to, index)));
+                    if let Some(to) = to {
+                        due.push((to, index));
+                    }
                 }
                 When::End => {}
             }
         }
         due.order_by(|a, b| b.cmp(a));
+
         Self {
             judgements: vec![open; expectations.len()].into(),
             list: expectations.into(),
             due,
-            seen: None,
+            evaluated: None,
             failing: FlatMap::new(),
-            lapses: FlatMap::new(),
+            tolerated: FlatMap::new(),
             doubts: FlatSet::new(),
             follower: PlacementFollower::default(),
             watched: WatchedExpectations {
@@ -289,20 +331,28 @@ impl Expectations {
         };
         if self.judgements[index].outcome != ExpectationOutcome::Open {
             // Already failed; only the time during which it fails was still being counted.
-            return self.count_failing(index, at, true);
+            return self.stop_failing(index, at);
         }
+
         match self.list[index].when {
             When::At(_) | When::Eventually(_) | When::End => self.settle(stage, index),
-            when @ (When::Always { to, .. } | When::Within { to, .. }) => {
-                let decisive = matches!(when, When::Within { .. });
-                if to == Some(at)
-                    || self.tolerate(index, at, holds(stage, &self.list[index].claim), stage)
-                        == decisive
-                {
+            When::Always { to, .. } | When::Within { to, .. } => {
+                let is_period_over = to == Some(at);
+                if is_period_over || self.is_decided_early(stage, index, at) {
                     self.settle(stage, index);
                 }
                 self.watched.open.push(index);
             }
+        }
+    }
+
+    /// Whether an `always` fails or a `within` holds, before the end of its period.
+    fn is_decided_early(&mut self, stage: &Stage, index: usize, now: SimTime) -> bool {
+        let claim_holds = holds(stage, &self.list[index].claim);
+        let counts_as_holding = self.tolerate(index, now, claim_holds, stage);
+        match self.list[index].when {
+            When::Within { .. } => counts_as_holding,
+            _ => !counts_as_holding,
         }
     }
 
@@ -311,75 +361,85 @@ impl Expectations {
         if stage.expectations.list.is_empty() {
             return Vec::new();
         }
+
         let touched = PlacementFollower::follow(stage);
-        let (own, swarm) = (&mut stage.expectations, &mut stage.swarm);
-        own.watched.suspects.extend(touched);
+        let expectations = &mut stage.expectations;
+        let swarm = &mut stage.swarm;
+        expectations.watched.suspects.extend(touched);
         let recounted = swarm.take_recounted_services();
         if !recounted.is_empty() {
-            own.invalidate_services(recounted.into_iter());
+            expectations.invalidate_services(recounted.into_iter());
         }
-        let state = (swarm.kernel.store.version(), swarm.has_leader());
-        if own.seen.replace(state) == Some(state) {
+
+        let state = EvaluatedState {
+            store_version: swarm.kernel.store.version(),
+            has_leader: swarm.has_leader(),
+        };
+        if expectations.evaluated.replace(state) == Some(state) {
             return Vec::new();
         }
-        own.watched.take_open(swarm)
+        expectations.watched.take_open(swarm)
     }
 
     /// Evaluates the expectations from [`Self::take_invalidated`].
     pub(super) fn watch(&mut self, stage: &mut Stage, concerned: &[usize]) {
-        let now = stage.swarm.kernel.now;
-        let expectations = Arc::clone(&self.list);
         for &index in concerned {
-            let expectation = &expectations[index];
-            let outcome = self.judgements[index].outcome;
-            let (from, to) = match (expectation.when, outcome) {
-                (When::Always { to, .. }, ExpectationOutcome::Fails) => (None, to),
-                (When::Eventually(by), ExpectationOutcome::Open) => (None, Some(by)),
-                // At `from` itself, the claim is evaluated after all events of that moment.
-                (
-                    When::Always { from, to } | When::Within { from, to },
-                    ExpectationOutcome::Open,
-                ) => (Some(from), to),
-                _ => {
-                    self.follower.forget(index);
-                    continue;
-                }
-            };
-            if to.is_some_and(|to| now > to) {
-                self.follower.forget(index);
-                continue;
+            self.watch_one(stage, index);
+        }
+    }
+
+    /// Evaluates an expectation if its period is under way, and decides it if possible.
+    fn watch_one(&mut self, stage: &mut Stage, index: usize) {
+        use ExpectationOutcome::{Fails, Open};
+
+        let now = stage.swarm.kernel.now;
+        let when = self.list[index].when;
+        let outcome = self.judgements[index].outcome;
+        let (from, to) = match (when, outcome) {
+            // A failed `always` is still watched, to add up how long its claim is false.
+            (When::Always { to, .. }, Fails) => (None, to),
+            (When::Eventually(by), Open) => (None, Some(by)),
+            (When::Always { from, to } | When::Within { from, to }, Open) => (Some(from), to),
+            _ => return self.follower.forget(index),
+        };
+
+        if to.is_some_and(|to| now > to) {
+            return self.follower.forget(index);
+        }
+        if from.is_some_and(|from| now < from) {
+            // `judge` has it watched again when its period begins.
+            return;
+        }
+        if from == Some(now) {
+            // At `from` itself, the claim is evaluated after all events of that moment.
+            self.watched.open.push(index);
+            return;
+        }
+
+        let holds = self.holds_watched(stage, index);
+        match (when, outcome) {
+            (_, Fails) if holds => self.stop_failing(index, now),
+            (_, Fails) => self.start_failing(index, now),
+            (When::Eventually(_) | When::Within { .. }, _) if holds => self.settle(stage, index),
+            (When::Always { .. }, _) if !self.tolerate(index, now, holds, stage) => {
+                self.settle(stage, index);
             }
-            if let Some(from) = from.filter(|&from| now <= from) {
-                // Before that moment, `judge` adds it when its time has come.
-                if now == from {
-                    self.watched.open.push(index);
-                }
-                continue;
-            }
-            let holds = self.holds_watched(stage, index);
-            match (expectation.when, outcome) {
-                (_, ExpectationOutcome::Fails) => self.count_failing(index, now, holds),
-                (When::Eventually(_) | When::Within { .. }, _) if holds => {
-                    self.settle(stage, index);
-                }
-                (When::Always { .. }, _) if !self.tolerate(index, now, holds, stage) => {
-                    self.settle(stage, index);
-                }
-                _ => {}
-            }
+            _ => {}
         }
     }
 
     /// Whether the claim of a watched expectation holds. Also notes when it has to be evaluated
     /// again.
     fn holds_watched(&mut self, stage: &Stage, index: usize) -> bool {
-        let (expectation, kernel) = (&self.list[index], &stage.swarm.kernel);
+        let expectation = &self.list[index];
         let claim = &expectation.claim;
         let Some(is_met) = self.follower.holds(stage, index, claim) else {
             self.watched.note(&stage.swarm, index, claim);
             return holds(stage, claim);
         };
         self.watched.open.push(index);
+
+        let kernel = &stage.swarm.kernel;
         debug_assert!(
             kernel.store.task_count() > CHECKED_TASK_COUNT_MAX
                 || kernel.queue.next_at() == Some(kernel.now)
@@ -387,6 +447,7 @@ impl Expectations {
             "at {}, the counts for expectation {index} have missed a change",
             kernel.now
         );
+
         let is_decisive = match (expectation.when, claim) {
             _ if self.judgements[index].outcome != ExpectationOutcome::Open => false,
             (When::Always { .. }, Claim::Tolerant(_)) => false,
@@ -425,20 +486,21 @@ impl Expectations {
     /// Requests an evaluation after something that the store does not show: a finished request, a
     /// container that ended, a node that lost power.
     pub(super) fn invalidate(&mut self) {
-        self.seen = None;
+        self.evaluated = None;
         self.invalidate_all();
     }
 
-    /// The same after the store may have been exchanged for that of another swarm, whose stamps say
-    /// nothing.
+    /// Requests an evaluation of everything, because the store may have been exchanged for that of
+    /// another swarm, whose stamps say nothing.
     pub(super) fn invalidate_store(&mut self) {
-        (self.seen, self.follower.reach) = (None, None);
+        self.evaluated = None;
+        self.follower.reach = None;
         self.watched.open_all();
     }
 
-    /// The same, for changes that only affect containers of these services.
+    /// Requests an evaluation after changes that only affect containers of these services.
     pub(super) fn invalidate_services(&mut self, services: impl Iterator<Item = ServiceId>) {
-        self.seen = None;
+        self.evaluated = None;
         self.watched.touched.extend(services);
     }
 
@@ -452,7 +514,7 @@ impl Expectations {
         self.watched.is_in_doubt = true;
         self.follower.doubts_power = true;
         // A tolerance runs out without any change.
-        self.watched.open.extend(self.lapses.keys());
+        self.watched.open.extend(self.tolerated.keys());
     }
 
     /// Ends the run: evaluates everything that is still open.
@@ -461,74 +523,89 @@ impl Expectations {
             if self.judgements[index].outcome == ExpectationOutcome::Open {
                 self.settle(stage, index);
             }
-            self.count_failing(index, stage.swarm.kernel.now, true);
+            self.stop_failing(index, stage.swarm.kernel.now);
         }
         self.due.clear();
     }
 
     /// Whether a claim is false now, and may still recover in time.
     pub(super) fn has_tolerated_violation(&self) -> bool {
-        !self.lapses.is_empty()
+        !self.tolerated.is_empty()
     }
 
     /// When a claim that is false since a moment has been so for too long.
     fn deadline(&self, index: usize, since: SimTime) -> Option<SimTime> {
         match &self.list[index] {
             Expectation {
-                claim: Claim::Tolerant(it),
+                claim: Claim::Tolerant(claim),
                 when: When::Always { .. },
                 ..
-            } => Some(since + it.tolerance_ns + 1),
+            } => Some(since + claim.tolerance_ns + 1),
             _ => None,
         }
     }
 
     /// Whether an expectation counts as holding, given whether its claim does.
     fn tolerate(&mut self, index: usize, now: SimTime, holds: bool, stage: &Stage) -> bool {
-        let raft = &stage.swarm.kernel.raft;
-        let term = || raft.leader_term().filter(|_| stage.swarm.has_leader());
-        if let Some(&(_, before)) = self.lapses.get(&index)
-            && (before.is_none() || before != term())
-            && raft.hosts().count() > 1
-        {
-            self.doubts.insert((index, ToleranceDoubt::Election));
-        }
+        self.note_election_doubt(index, &stage.swarm);
+
         if holds {
             let deadline = self
                 .end_tolerated_violation(index)
-                .and_then(|it| self.deadline(index, it));
+                .and_then(|since| self.deadline(index, since));
             if deadline.is_some_and(|it| it <= now + REPORT_BATCH_INTERVAL_NS) {
                 self.doubts.insert((index, ToleranceDoubt::Margin));
             }
             return true;
         }
-        let since = self.lapses.get(&index).map(|it| it.0);
+
+        let since = self.tolerated.get(&index).map(|violation| violation.since);
         let Some(deadline) = self.deadline(index, since.unwrap_or(now)) else {
             return false;
         };
         if since.is_none() {
-            self.lapses.insert(index, (now, term()));
-            let place = self.due.partition_point(|due| *due > (deadline, index));
-            self.due.insert(place, (deadline, index));
+            // The violation is new, and is evaluated again when its tolerance runs out.
+            let violation = ToleratedViolation {
+                since: now,
+                leader_term: acting_leader_term(&stage.swarm),
+            };
+            self.tolerated.insert(index, violation);
+            let position = self.due.partition_point(|due| *due > (deadline, index));
+            self.due.insert(position, (deadline, index));
         }
         now < deadline
     }
 
+    /// Notes a doubt if several managers have lacked or changed their leader during a violation.
+    fn note_election_doubt(&mut self, index: usize, swarm: &Swarm) {
+        let Some(violation) = self.tolerated.get(&index) else {
+            return;
+        };
+        let has_same_leader =
+            violation.leader_term.is_some() && violation.leader_term == acting_leader_term(swarm);
+        if !has_same_leader && swarm.kernel.raft.hosts().count() > 1 {
+            self.doubts.insert((index, ToleranceDoubt::Election));
+        }
+    }
+
     /// Forgets that a claim is false, and returns since when it was.
     fn end_tolerated_violation(&mut self, index: usize) -> Option<SimTime> {
-        let (since, _) = self.lapses.remove(&index)?;
+        let since = self.tolerated.remove(&index)?.since;
         let due = (self.deadline(index, since)?, index);
-        if let Some(place) = self.due.iter().position(|it| *it == due) {
-            self.due.remove(place);
+        if let Some(position) = self.due.iter().position(|it| *it == due) {
+            self.due.remove(position);
         }
         Some(since)
     }
 
-    /// Adds up the time during which an `always` expectation does not hold.
-    fn count_failing(&mut self, index: usize, now: SimTime, holds: bool) {
-        if !holds {
-            self.failing.entry(index).or_insert(now);
-        } else if let Some(since) = self.failing.remove(&index) {
+    /// Starts a period in which an `always` expectation does not hold, unless one is under way.
+    fn start_failing(&mut self, index: usize, since: SimTime) {
+        self.failing.entry(index).or_insert(since);
+    }
+
+    /// Ends the period in which an `always` expectation does not hold, and adds it to the total.
+    fn stop_failing(&mut self, index: usize, now: SimTime) {
+        if let Some(since) = self.failing.remove(&index) {
             self.judgements[index].failing_ns += now.since(since);
         }
     }
@@ -537,23 +614,19 @@ impl Expectations {
     fn settle(&mut self, stage: &mut Stage, index: usize) {
         let now = stage.swarm.kernel.now;
         let claim = &self.list[index].claim;
-        let is_told = !stage.swarm.kernel.trace.is_off();
-        // A run that was stopped has not shown that anything holds.
-        let (holds, seen) = if let Some((_, why)) = stage.excess() {
-            (false, why)
-        } else if !is_told && holds(stage, claim) {
-            // A search settles hundreds of these in each run, and reads none of their values.
-            self.end_tolerated_violation(index);
-            let judgement = &mut self.judgements[index];
-            (judgement.outcome, judgement.at) = (ExpectationOutcome::Holds, Some(now));
-            return stage.swarm.kernel.trace.count_unrecorded();
-        } else {
-            look(stage, claim)
+        let is_traced = !stage.swarm.kernel.trace.is_off();
+        let (holds, seen) = match stage.excess() {
+            // A run that was stopped has not shown that anything holds.
+            Some((_, why)) => (false, why),
+            None if !is_traced && holds(stage, claim) => return self.pass_unrecorded(stage, index),
+            None => observe(stage, claim),
         };
+
         // A tolerance that outlasts the period must not hide a misspelt selector.
         let has_unmatched_selector = !holds && placement::has_unmatched_selector(stage, claim);
         let holds = self.tolerate(index, now, holds, stage) && !has_unmatched_selector;
         let since = self.end_tolerated_violation(index).unwrap_or(now);
+
         let outcome = if holds {
             ExpectationOutcome::Holds
         } else {
@@ -567,10 +640,21 @@ impl Expectations {
             failing_ns: 0,
         };
         if !holds && matches!(self.list[index].when, When::Always { .. }) {
-            self.count_failing(index, since, false);
+            self.start_failing(index, since);
         }
+
         let index = u32::try_from(index).expect("the number of expectations is limited");
         let trace = &mut stage.swarm.kernel.trace;
         trace.record(now, RecordKind::Expectation { index, holds, seen });
+    }
+
+    /// Decides that an expectation holds, without its observed values. A search settles hundreds of
+    /// expectations in each run, and reads none of those.
+    fn pass_unrecorded(&mut self, stage: &mut Stage, index: usize) {
+        self.end_tolerated_violation(index);
+        let judgement = &mut self.judgements[index];
+        judgement.outcome = ExpectationOutcome::Holds;
+        judgement.at = Some(stage.swarm.kernel.now);
+        stage.swarm.kernel.trace.count_unrecorded();
     }
 }

@@ -9,6 +9,7 @@ use super::tally::{GroupTally, PlacementTally};
 use crate::run::scenario::{Claim, SelectorTerm, TaskTotals};
 use crate::run::simulation::stage::Stage;
 use crate::state::message::{Message, expect as message};
+use crate::state::store::Store;
 
 /// The observed values name at most this many services whose tasks wait.
 const WAITING_SHOWN: usize = 4;
@@ -30,14 +31,17 @@ impl PlacementTally {
         if self.lacks_subject() {
             return report.value(false, || self.missing_subject());
         }
-        for (name, id) in [&claim.together_with, &claim.apart_from]
-            .into_iter()
-            .zip(self.others)
+        if let Some(name) = &claim.together_with
+            && self.related.together_with.is_none()
         {
-            if let (Some(name), None) = (name, id) {
-                return report.value(false, || message::no_service(name));
-            }
+            return report.value(false, || message::no_service(name));
         }
+        if let Some(name) = &claim.apart_from
+            && self.related.apart_from.is_none()
+        {
+            return report.value(false, || message::no_service(name));
+        }
+
         if claim.each_node.is_some() {
             load::compare(&stage.swarm, self, report);
         } else if let Some(total) = &claim.total {
@@ -45,6 +49,7 @@ impl PlacementTally {
         } else {
             self.compare_groups(report);
         }
+
         if claim.stays {
             let has_stayed = self.summary.total.count(TaskFact::Moved) == 0;
             report.value(has_stayed, || {
@@ -66,40 +71,51 @@ impl PlacementTally {
     /// Names the first label or term that matches nothing.
     fn missing_subject(&self) -> Message {
         let claim = &self.claim;
-        let service = (self.services.unmatched_term()).and_then(|it| claim.service_terms().nth(it));
-        let node = (self.selected_nodes.unmatched_term()).and_then(|it| claim.node_terms().nth(it));
-        match (
-            service.filter(|_| !self.lacks_label()),
-            node.filter(|_| !self.lacks_label()),
-        ) {
+        let no_label = || message::no_label(claim.label.as_deref().unwrap_or_default());
+        if self.lacks_label() {
+            return no_label();
+        }
+
+        let service_term = self
+            .services
+            .unmatched_term()
+            .and_then(|index| claim.service_terms().nth(index));
+        let node_term = self
+            .selected_nodes
+            .unmatched_term()
+            .and_then(|index| claim.node_terms().nth(index));
+        match (service_term, node_term) {
             (Some(SelectorTerm::Name(name)), _) => message::no_service(name),
             (Some(term), _) => message::no_service_matches(&term.to_string()),
             (None, Some(SelectorTerm::Name(name))) => message::no_node(name),
             (None, Some(term)) => message::no_node_matches(&term.to_string()),
-            (None, None) => message::no_label(claim.label.as_deref().unwrap_or_default()),
+            (None, None) => no_label(),
         }
     }
 
     fn compare_totals(&self, stage: &Stage, wanted: &TaskTotals, report: &mut ClaimReport) {
-        let (store, total) = (&stage.swarm.kernel.store, &self.summary.total);
+        let total = &self.summary.total;
         report.count("running", wanted.running, || total.count(TaskFact::Running));
         if let Some(serving) = wanted.serving {
             report.serving(serving, total.serving());
         }
         report.count("desired", wanted.desired, || total.count(TaskFact::Desired));
         report.count("pending", wanted.pending, || total.count(TaskFact::Pending));
-        if report.holds
-            || !report.has_values()
-            || wanted.pending.is_none()
-            || self.claim.services.is_none()
-        {
-            return;
+
+        // A total over several services does not show whose tasks wait for a node.
+        let sums_pending_tasks = wanted.pending.is_some() && self.claim.services.is_some();
+        if sums_pending_tasks && !report.holds && report.has_values() {
+            self.report_waiting_services(&stage.swarm.kernel.store, report);
         }
-        // A total does not show whose tasks wait for a node.
+    }
+
+    fn report_waiting_services(&self, store: &Store, report: &mut ClaimReport) {
         let waiting = self.services.ids().filter_map(|id| {
             let count = self.tasks_with(store, id, TaskFact::Pending).count() as u64;
-            Some((store.service(id).filter(|_| count > 0)?.name(), count))
+            let name = store.service(id)?.name();
+            (count > 0).then_some((name, count))
         });
+
         for (name, count) in waiting.take(WAITING_SHOWN) {
             report.value(false, || {
                 message::claim(
@@ -110,22 +126,35 @@ impl PlacementTally {
         }
     }
 
-    fn compare_groups(&self, report: &mut ClaimReport) {
-        let (claim, summary) = (&self.claim, &self.summary);
-        let sizes = || summary.sizes.keys();
-        let skew = sizes().next_back().unwrap_or(&0) - sizes().next().unwrap_or(&0);
-        let holds = summary.broken_count == 0
+    /// Whether the groups meet the claim, each by itself and all together.
+    fn groups_meet_claim(&self) -> bool {
+        let claim = &self.claim;
+        let summary = &self.summary;
+        let smallest = summary.sizes.keys().next().unwrap_or(&0);
+        let largest = summary.sizes.keys().next_back().unwrap_or(&0);
+        let skew = largest - smallest;
+        let has_groups = !summary.sizes.is_empty();
+
+        summary.broken_count == 0
             && claim.distinct.is_none_or(|it| summary.places.meets(it))
-            && claim.max_skew.is_none_or(|most| skew <= most)
-            && (!summary.sizes.is_empty() || claim.serving.is_none_or(|it| it.holds(0)));
+            && claim.max_skew.is_none_or(|max_skew| skew <= max_skew)
+            && (has_groups || claim.serving.is_none_or(|it| it.holds(0)))
+    }
+
+    fn compare_groups(&self, report: &mut ClaimReport) {
+        let claim = &self.claim;
+        let holds = self.groups_meet_claim();
+
         report.value(holds, || {
             // The count of the claim decides which of the two numbers of a group is shown.
             let wanted = claim.serving.or(claim.distinct);
             self.spread(&claim.service_text(), &|group| {
                 let count = group.sums.serving();
-                (group.counts()).then(|| wanted.map_or(count.healthy, |it| count.seen_by(it)))
+                let shown = wanted.map_or(count.healthy, |wanted| count.seen_by(wanted));
+                group.counts().then_some(shown)
             })
         });
+
         for (name, fact) in [
             (&claim.together_with, TaskFact::Companion),
             (&claim.apart_from, TaskFact::Rival),
@@ -133,7 +162,8 @@ impl PlacementTally {
             let Some(name) = name else { continue };
             report.value(holds, || {
                 self.spread(name, &|group| {
-                    Some(group.sums.count(fact)).filter(|&it| it > 0)
+                    let count = group.sums.count(fact);
+                    (count > 0).then_some(count)
                 })
             });
         }
@@ -157,7 +187,10 @@ impl PlacementTally {
         let store = &stage.swarm.kernel.store;
         self.services.ids().find_map(|id| {
             let task = self.tasks_with(store, id, TaskFact::Moved).next()?;
-            let (first, place) = stage.homes.moved(&stage.swarm, self.home_index?, task)?;
+            let (first, place) =
+                stage
+                    .initial_placements
+                    .moved(&stage.swarm, self.stays_index?, task)?;
             let name = store.service(id)?.name();
             Some(message::has_moved(name, task.slot, first, &place))
         })

@@ -31,9 +31,12 @@ impl<Id: Copy + Ord> SelectedObjects<Id> {
     /// Notes which terms match an object now.
     pub(super) fn set(&mut self, id: Id, terms: Vec<usize>) {
         for &term in &terms {
-            self.unmatched_count -= usize::from(self.counts[term] == 0);
+            if self.counts[term] == 0 {
+                self.unmatched_count -= 1;
+            }
             self.counts[term] += 1;
         }
+
         let before = if terms.is_empty() {
             self.terms.remove(&id)
         } else {
@@ -41,7 +44,9 @@ impl<Id: Copy + Ord> SelectedObjects<Id> {
         };
         for term in before.into_iter().flatten() {
             self.counts[term] -= 1;
-            self.unmatched_count += usize::from(self.counts[term] == 0);
+            if self.counts[term] == 0 {
+                self.unmatched_count += 1;
+            }
         }
     }
 

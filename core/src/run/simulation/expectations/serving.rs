@@ -12,7 +12,7 @@ use crate::swarm::Swarm;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(in crate::run::simulation) enum ServingRule {
     Available,
-    /// It needs nothing more. Lessons count this way, so that work which was handed in keeps its
+    /// Being healthy is enough. Lessons count this way, so that work which was handed in keeps its
     /// mark.
     Healthy,
 }
@@ -38,7 +38,9 @@ impl ServingCount {
     pub(super) fn add(&mut self, swarm: &Swarm, rule: ServingRule, task: &Task) {
         if swarm.is_healthy(task) {
             self.healthy += 1;
-            self.available += u64::from(rule == ServingRule::Healthy || swarm.is_available(task));
+            if rule == ServingRule::Healthy || swarm.is_available(task) {
+                self.available += 1;
+            }
         }
     }
 

@@ -31,8 +31,8 @@ const FACT_COUNT: usize = TaskFact::Rival as usize + 1;
 pub(super) struct TaskShare {
     pub(super) node: Option<NodeId>,
     facts: [bool; FACT_COUNT],
-    /// CPU and memory.
-    pub(super) reserved: [i64; 2],
+    pub(super) reserved_cpu_nano: i64,
+    pub(super) reserved_memory_bytes: i64,
 }
 
 impl TaskShare {
@@ -45,7 +45,9 @@ impl TaskShare {
     }
 
     pub(super) fn is_empty(&self) -> bool {
-        !self.facts.contains(&true) && self.reserved == [0; 2]
+        !self.facts.contains(&true)
+            && self.reserved_cpu_nano == 0
+            && self.reserved_memory_bytes == 0
     }
 }
 
@@ -61,6 +63,13 @@ impl SumChange {
         match self {
             Self::Add => *sum += amount,
             Self::Remove => *sum -= amount,
+        }
+    }
+
+    pub(super) fn apply_signed(self, sum: &mut i128, amount: i64) {
+        match self {
+            Self::Add => *sum += i128::from(amount),
+            Self::Remove => *sum -= i128::from(amount),
         }
     }
 }

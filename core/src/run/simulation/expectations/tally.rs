@@ -18,6 +18,7 @@ use crate::run::simulation::stage::Stage;
 use crate::state::context::ChangedObjects;
 use crate::state::model::{Node, Task, TaskState};
 use crate::state::store::Store;
+use crate::swarm::Swarm;
 
 /// The counts that decide a claim about placement.
 #[derive(Clone, Debug)]
@@ -25,10 +26,9 @@ pub(super) struct PlacementTally {
     pub(super) claim: Arc<PlacementClaim>,
     pub(super) services: SelectedObjects<ServiceId>,
     pub(super) selected_nodes: SelectedObjects<NodeId>,
-    /// The services of `together_with` and `apart_from`, if they exist.
-    pub(super) others: [Option<ServiceId>; 2],
+    pub(super) related: RelatedServices,
     /// The position of the claim among those with `stays`.
-    pub(super) home_index: Option<usize>,
+    pub(super) stays_index: Option<usize>,
     /// The constraints of each selected service, if groups count that could take a task.
     constraints: FlatMap<ServiceId, Vec<String>>,
     /// The services that have each list of constraints. One of them stands for all.
@@ -42,11 +42,18 @@ pub(super) struct PlacementTally {
     pub(super) summary: GroupSummary,
 }
 
+/// The services that a claim compares its own with, if they exist.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct RelatedServices {
+    pub(super) together_with: Option<ServiceId>,
+    pub(super) apart_from: Option<ServiceId>,
+}
+
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct NodeTally {
     pub(super) sums: TaskSums,
-    /// CPU and memory.
-    pub(super) reserved: [i128; 2],
+    pub(super) reserved_cpu_nano: i128,
+    pub(super) reserved_memory_bytes: i128,
     /// None for a node without the label, and for one that was removed.
     group: Option<usize>,
     is_selected: bool,
@@ -78,6 +85,28 @@ pub(super) struct GroupSummary {
     pub(super) broken_count: u64,
 }
 
+impl RelatedServices {
+    fn new(store: &Store, claim: &PlacementClaim) -> Self {
+        let id_of = |name: &str| store.service_by_name(name).map(|service| service.id);
+        Self {
+            together_with: claim.together_with.as_deref().and_then(id_of),
+            apart_from: claim.apart_from.as_deref().and_then(id_of),
+        }
+    }
+
+    fn ids(self) -> impl Iterator<Item = ServiceId> {
+        self.together_with.into_iter().chain(self.apart_from)
+    }
+}
+
+impl NodeTally {
+    fn change(&mut self, how: SumChange, share: &TaskShare) {
+        self.sums.change(how, &TaskSums::of(share));
+        how.apply_signed(&mut self.reserved_cpu_nano, share.reserved_cpu_nano);
+        how.apply_signed(&mut self.reserved_memory_bytes, share.reserved_memory_bytes);
+    }
+}
+
 impl GroupTally {
     /// Whether the group has a task or could take one.
     pub(super) const fn counts(&self) -> bool {
@@ -86,19 +115,31 @@ impl GroupTally {
 
     fn is_broken(&self, claim: &PlacementClaim) -> bool {
         let has = |fact| self.sums.count(fact) > 0;
-        self.counts() && (claim.serving).is_some_and(|it| !self.sums.serving().meets(it))
-            || has(TaskFact::NeedsCompany) && !has(TaskFact::Companion)
-            || has(TaskFact::NeedsDistance) && has(TaskFact::Rival)
-            || self.members.values().next_back() == Some(&false)
+        let misses_count = self.counts()
+            && claim
+                .serving
+                .is_some_and(|wanted| !self.sums.serving().meets(wanted));
+        let lacks_companion = has(TaskFact::NeedsCompany) && !has(TaskFact::Companion);
+        let has_rival = has(TaskFact::NeedsDistance) && has(TaskFact::Rival);
+        let breaks_node_limits = self.members.values().next_back() == Some(&false);
+
+        misses_count || lacks_companion || has_rival || breaks_node_limits
     }
 }
 
 impl GroupSummary {
     fn change(&mut self, how: SumChange, group: &GroupTally, claim: &PlacementClaim) {
         let ServingCount { available, healthy } = group.sums.serving();
-        how.apply(&mut self.places.available, available.min(1));
-        how.apply(&mut self.places.healthy, healthy.min(1));
-        how.apply(&mut self.broken_count, group.is_broken(claim).into());
+        if available > 0 {
+            how.apply(&mut self.places.available, 1);
+        }
+        if healthy > 0 {
+            how.apply(&mut self.places.healthy, 1);
+        }
+        if group.is_broken(claim) {
+            how.apply(&mut self.broken_count, 1);
+        }
+
         if group.counts() {
             let count = self.sizes.entry(healthy).or_default();
             how.apply(count, 1);
@@ -116,8 +157,8 @@ impl PlacementTally {
         let mut tally = Self {
             services: SelectedObjects::new(claim.service_terms()),
             selected_nodes: SelectedObjects::new(claim.node_terms()),
-            others: other_services(store, &claim),
-            home_index: stage.homes.index_of(&claim),
+            related: RelatedServices::new(store, &claim),
+            stays_index: stage.initial_placements.index_of(&claim),
             constraints: FlatMap::new(),
             constrained: FlatMap::new(),
             tasks: BTreeMap::new(),
@@ -127,18 +168,24 @@ impl PlacementTally {
             summary: GroupSummary::default(),
             claim,
         };
+
         for service in tally.claim.selected_services(store) {
             tally.observe_service(store, service.id);
         }
         for node in store.nodes() {
             tally.observe_node(stage, node.id);
         }
+
         let tasks: Vec<TaskId> = if tally.claim.each_node.is_some() {
             store.tasks().map(|it| it.id).collect()
         } else {
-            let services = (tally.services.ids()).chain(tally.others.into_iter().flatten());
-            let tasks = services.flat_map(|it| store.tasks_of_service(it));
-            tasks.map(|it| it.id).collect()
+            tally
+                .services
+                .ids()
+                .chain(tally.related.ids())
+                .flat_map(|service| store.tasks_of_service(service))
+                .map(|task| task.id)
+                .collect()
         };
         for task in tasks {
             tally.observe_task(stage, task);
@@ -149,30 +196,47 @@ impl PlacementTally {
     /// Counts again what has changed.
     pub(super) fn update(&mut self, stage: &Stage, changed: &ChangedObjects) {
         let store = &stage.swarm.kernel.store;
-        let (mut has_new_constraints, mut recounted) = (false, Vec::new());
+
+        // All tasks of a service are counted again if its part in the claim has changed.
+        let mut recounted_services = Vec::new();
+        let mut has_new_constraints = false;
         for &service in &changed.services {
             let was_selected = self.services.contains(service);
             has_new_constraints |= self.observe_service(store, service);
-            recounted.extend((was_selected != self.services.contains(service)).then_some(service));
+            if was_selected != self.services.contains(service) {
+                recounted_services.push(service);
+            }
         }
-        let before = std::mem::replace(&mut self.others, other_services(store, &self.claim));
-        if before != self.others {
-            recounted.extend(before.into_iter().chain(self.others).flatten());
+        let related = RelatedServices::new(store, &self.claim);
+        if related != self.related {
+            recounted_services.extend(self.related.ids().chain(related.ids()));
+            self.related = related;
         }
-        let all = has_new_constraints.then(|| store.nodes().map(|it| it.id));
-        for node in (changed.nodes.iter().copied()).chain(all.into_iter().flatten()) {
+
+        for &node in &changed.nodes {
             self.observe_node(stage, node);
         }
-        let more = recounted.iter().flat_map(|&it| store.tasks_of_service(it));
-        for task in changed.tasks.iter().copied().chain(more.map(|it| it.id)) {
+        if has_new_constraints {
+            for node in store.nodes() {
+                self.observe_node(stage, node.id);
+            }
+        }
+
+        for &task in &changed.tasks {
             self.observe_task(stage, task);
+        }
+        for service in recounted_services {
+            for task in store.tasks_of_service(service) {
+                self.observe_task(stage, task.id);
+            }
         }
     }
 
     /// Returns the groups in the order of their names.
     pub(super) fn groups(&self) -> impl Iterator<Item = (&str, &GroupTally)> {
-        let all = self.group_indexes.iter();
-        all.map(|(name, &index)| (name.as_str(), &self.groups[index]))
+        self.group_indexes
+            .iter()
+            .map(|(name, &index)| (name.as_str(), &self.groups[index]))
     }
 
     /// Returns the tasks of a service on the selected nodes of which a fact is true.
@@ -197,12 +261,18 @@ impl PlacementTally {
         let service = store.service(id);
         let terms = service.map(|it| self.services.index.terms_of_service(it));
         self.services.set(id, terms.unwrap_or_default());
-        let new = service
-            .filter(|_| self.services.contains(id) && self.claim.counts_empty_groups())
-            .map(|it| &it.spec.task.placement.constraints);
+
+        let new = match service {
+            Some(service) if self.services.contains(id) && self.claim.counts_empty_groups() => {
+                Some(&service.spec.task.placement.constraints)
+            }
+            _ => None,
+        };
         if new == self.constraints.get(&id) {
             return false;
         }
+
+        // Only the first and the last user of a list of constraints change what is eligible.
         let mut has_changed = false;
         if let Some(old) = self.constraints.remove(&id)
             && let Some(users) = self.constrained.get_mut(&old)
@@ -221,19 +291,26 @@ impl PlacementTally {
     }
 
     fn observe_node(&mut self, stage: &Stage, id: NodeId) {
-        let (swarm, store) = (&stage.swarm, &stage.swarm.kernel.store);
-        let node = store.node(id);
+        let swarm = &stage.swarm;
+        let node = swarm.kernel.store.node(id);
         let terms = node.map(|it| self.selected_nodes.index.terms_of_node(it));
         self.selected_nodes.set(id, terms.unwrap_or_default());
+
         let group = node.and_then(|it| self.group_of(it, &swarm.kernel.ids));
-        let is_eligible = node.filter(|_| self.covers(Some(id))).is_some_and(|node| {
-            let mut services =
-                (self.constrained.values()).filter_map(|it| store.service(*it.first()?));
-            services.any(|it| swarm.is_eligible(node, it))
+        let is_eligible =
+            node.is_some_and(|node| self.covers(Some(id)) && self.could_take_task(swarm, node));
+        self.change_node(stage, Some(id), &|tally| {
+            tally.group = group;
+            tally.is_eligible = is_eligible;
         });
-        self.change_node(stage, Some(id), &|it| {
-            (it.group, it.is_eligible) = (group, is_eligible);
-        });
+    }
+
+    /// Whether a node is eligible for any of the selected services.
+    fn could_take_task(&self, swarm: &Swarm, node: &Node) -> bool {
+        self.constrained
+            .values()
+            .filter_map(|services| swarm.kernel.store.service(*services.first()?))
+            .any(|service| swarm.is_eligible(node, service))
     }
 
     /// Returns the position of a node's group. A node without the label is in no group.
@@ -249,7 +326,9 @@ impl PlacementTally {
 
     fn observe_task(&mut self, stage: &Stage, id: TaskId) {
         let task = stage.swarm.kernel.store.task(id);
-        let new = (task.map(|it| self.share_of(stage, it))).filter(|it| !it.is_empty());
+        let new = task
+            .map(|task| self.share_of(stage, task))
+            .filter(|share| !share.is_empty());
         let old = match new {
             Some(new) => self.tasks.insert(id, new),
             None => self.tasks.remove(&id),
@@ -257,62 +336,70 @@ impl PlacementTally {
         if old == new {
             return;
         }
-        for (share, how, sign) in [(old, SumChange::Remove, -1), (new, SumChange::Add, 1)] {
-            let Some(share) = share else { continue };
-            self.change_node(stage, share.node, &|node| {
-                node.sums.change(how, &TaskSums::of(&share));
-                for (sum, amount) in node.reserved.iter_mut().zip(share.reserved) {
-                    *sum += sign * i128::from(amount);
-                }
+
+        if let Some(old) = old {
+            self.change_node(stage, old.node, &|node| {
+                node.change(SumChange::Remove, &old)
             });
+        }
+        if let Some(new) = new {
+            self.change_node(stage, new.node, &|node| node.change(SumChange::Add, &new));
         }
     }
 
+    /// Returns what a task adds to the sums of its node.
     fn share_of(&self, stage: &Stage, task: &Task) -> TaskShare {
-        let (claim, state) = (&self.claim, task.status.state);
+        let claim = &self.claim;
+        if claim.each_node.is_some() {
+            return load_share(task);
+        }
+
         let mut share = TaskShare::default();
         share.node = task.node_id;
-        if claim.each_node.is_some() {
-            share.set(TaskFact::Running, state == TaskState::Running);
-            // A pending task of a global service has a node, but no room on it yet.
-            if (TaskState::Assigned..=TaskState::Running).contains(&state) {
-                let reserved = &task.spec.resources.reservations;
-                share.reserved = [reserved.cpu_nano, reserved.memory_bytes];
-            }
+        let Some(service) = task.service_id else {
+            return share;
+        };
+        let is_selected = self.services.contains(service);
+        let is_companion = self.related.together_with == Some(service);
+        let is_rival = self.related.apart_from == Some(service);
+        if !is_selected && !is_companion && !is_rival {
             return share;
         }
-        let is_own = task.service_id.is_some_and(|it| self.services.contains(it));
-        let is_other = self.others.map(|it| it.is_some() && it == task.service_id);
-        if !is_own && is_other == [false; 2] {
-            return share;
-        }
+
         let mut serving = ServingCount::default();
         serving.add(&stage.swarm, stage.serving_rule, task);
         let is_healthy = serving.healthy > 0;
-        share.set(TaskFact::Companion, is_healthy && is_other[0]);
-        share.set(TaskFact::Rival, is_healthy && is_other[1]);
-        if is_own {
-            let is_desired = task.desired_state <= TaskState::Running;
-            share.set(TaskFact::Running, state == TaskState::Running);
-            share.set(TaskFact::Desired, is_desired);
-            share.set(TaskFact::Pending, is_desired && state <= TaskState::Pending);
-            share.set(TaskFact::Healthy, is_healthy);
-            share.set(TaskFact::Available, serving.available > 0);
-            let moved = (self.home_index).and_then(|it| stage.homes.moved(&stage.swarm, it, task));
-            share.set(TaskFact::Moved, moved.is_some());
-            // A selector such as `*` matches the other service too, which is not compared with
-            // itself.
-            let [company, distance] =
-                is_other.map(|it| is_healthy && !(it && claim.services.is_some()));
-            share.set(
-                TaskFact::NeedsCompany,
-                company && claim.together_with.is_some(),
-            );
-            share.set(TaskFact::NeedsDistance, distance);
+        share.set(TaskFact::Companion, is_healthy && is_companion);
+        share.set(TaskFact::Rival, is_healthy && is_rival);
+        if !is_selected {
+            return share;
         }
+
+        let state = task.status.state;
+        let is_desired = task.desired_state <= TaskState::Running;
+        share.set(TaskFact::Running, state == TaskState::Running);
+        share.set(TaskFact::Desired, is_desired);
+        share.set(TaskFact::Pending, is_desired && state <= TaskState::Pending);
+        share.set(TaskFact::Healthy, is_healthy);
+        share.set(TaskFact::Available, serving.available > 0);
+        share.set(TaskFact::Moved, self.has_moved(stage, task));
+
+        // A selector such as `*` matches the other service too, which is not compared with itself.
+        let has_selector = claim.services.is_some();
+        let needs_company = claim.together_with.is_some() && !(has_selector && is_companion);
+        let needs_distance = !(has_selector && is_rival);
+        share.set(TaskFact::NeedsCompany, is_healthy && needs_company);
+        share.set(TaskFact::NeedsDistance, is_healthy && needs_distance);
         share
     }
 
+    fn has_moved(&self, stage: &Stage, task: &Task) -> bool {
+        self.stays_index
+            .and_then(|index| stage.initial_placements.moved(&stage.swarm, index, task))
+            .is_some()
+    }
+
+    /// Edits the counts of a node, and brings its group and the summary up to date.
     fn change_node(&mut self, stage: &Stage, id: Option<NodeId>, edit: &dyn Fn(&mut NodeTally)) {
         let is_selected = self.covers(id);
         let node = self.nodes.entry(id).or_default();
@@ -320,35 +407,57 @@ impl PlacementTally {
         node.is_selected = is_selected;
         edit(node);
         let new = *node;
-        for (node, how) in [(old, SumChange::Remove), (new, SumChange::Add)] {
-            let sums = if node.is_selected {
-                node.sums
-            } else {
-                node.sums.of_other_services()
-            };
-            self.summary.total.change(how, &sums);
-            let (Some(id), Some(index)) = (id, node.group) else {
-                continue;
-            };
-            how.apply(&mut self.summary.grouped_node_count, 1);
-            let is_member =
-                matches!(how, SumChange::Add) && is_selected && self.claim.each_node.is_some();
-            let is_within =
-                is_member.then(|| load::look(&stage.swarm, self, id, ClaimReport::default()).holds);
-            let group = &mut self.groups[index];
-            self.summary.change(SumChange::Remove, group, &self.claim);
-            group.sums.change(how, &sums);
-            how.apply(&mut group.eligible_count, node.is_eligible.into());
-            match is_within {
-                Some(is_within) => group.members.insert(id, is_within),
-                None => group.members.remove(&id),
-            };
-            self.summary.change(SumChange::Add, group, &self.claim);
+
+        self.count_node(stage, id, &old, SumChange::Remove);
+        self.count_node(stage, id, &new, SumChange::Add);
+    }
+
+    /// Adds the counts of a node to its group and the summary, or takes them out.
+    fn count_node(&mut self, stage: &Stage, id: Option<NodeId>, node: &NodeTally, how: SumChange) {
+        let sums = if node.is_selected {
+            node.sums
+        } else {
+            node.sums.of_other_services()
+        };
+        self.summary.total.change(how, &sums);
+
+        let (Some(id), Some(index)) = (id, node.group) else {
+            return;
+        };
+        how.apply(&mut self.summary.grouped_node_count, 1);
+        let is_member =
+            matches!(how, SumChange::Add) && node.is_selected && self.claim.each_node.is_some();
+        let is_within_limits =
+            is_member && load::compare_node(&stage.swarm, self, id, ClaimReport::default()).holds;
+
+        // The group leaves the summary while it changes.
+        let group = &mut self.groups[index];
+        self.summary.change(SumChange::Remove, group, &self.claim);
+        group.sums.change(how, &sums);
+        if node.is_eligible {
+            how.apply(&mut group.eligible_count, 1);
         }
+        if is_member {
+            group.members.insert(id, is_within_limits);
+        } else {
+            group.members.remove(&id);
+        }
+        self.summary.change(SumChange::Add, group, &self.claim);
     }
 }
 
-fn other_services(store: &Store, claim: &PlacementClaim) -> [Option<ServiceId>; 2] {
-    [&claim.together_with, &claim.apart_from]
-        .map(|name| Some(store.service_by_name(name.as_ref()?)?.id))
+/// Returns what a task adds to the load of its node, for a claim about each node.
+fn load_share(task: &Task) -> TaskShare {
+    let state = task.status.state;
+    let mut share = TaskShare::default();
+    share.node = task.node_id;
+    share.set(TaskFact::Running, state == TaskState::Running);
+
+    // A pending task of a global service has a node, but no room on it yet.
+    if (TaskState::Assigned..=TaskState::Running).contains(&state) {
+        let reserved = &task.spec.resources.reservations;
+        share.reserved_cpu_nano = reserved.cpu_nano;
+        share.reserved_memory_bytes = reserved.memory_bytes;
+    }
+    share
 }

@@ -25,6 +25,8 @@ const CALL_STEPS: u64 = 20;
 const OBJECTS_PER_STEP: u64 = 64;
 /// A request is as much work as this many bytes of text.
 const REQUEST_BYTES: u64 = 2;
+/// Hashing is this many times faster than other work on a text.
+const HASHING_SPEEDUP: u64 = 8;
 
 /// How much of the budget has been used so far.
 #[derive(Clone, Debug, Default)]
@@ -34,16 +36,19 @@ pub(in crate::run::simulation) struct BudgetUsage {
     keeps_records: bool,
     record_count: u64,
     record_bytes: u64,
+    /// The requests of the clients are paid for up to this time.
     requests_until: SimTime,
-    asked: QueryWork,
+    query_work: QueryWork,
     /// When the budget was exceeded.
     stopped_at: Option<SimTime>,
 }
 
-/// The work of commands that have run on copies of the stage, in bytes. Expectations only borrow
-/// the stage.
+/// The work of commands that have run on copies of the stage.
 #[derive(Debug, Default)]
-struct QueryWork(AtomicU64);
+struct QueryWork {
+    /// Atomic, because expectations only borrow the stage.
+    bytes: AtomicU64,
+}
 
 impl Clone for QueryWork {
     fn clone(&self) -> Self {
@@ -70,38 +75,40 @@ impl Stage {
     /// When the budget was exceeded, and which part of it.
     pub(in crate::run::simulation) fn excess(&self) -> Option<(SimTime, Message)> {
         let message = excess_of(&self.swarm.kernel.meter)?;
-        Some((
-            self.account.stopped_at.unwrap_or(self.swarm.kernel.now),
-            message,
-        ))
+        let stopped_at = self.account.stopped_at.unwrap_or(self.swarm.kernel.now);
+        Some((stopped_at, message))
     }
 
     /// Pays for some steps, and for what the swarm has recorded and holds by now.
     pub(in crate::run::simulation) fn pay(&mut self, steps: u64) {
-        let (weight, context) = (self.swarm.weight(), &mut self.swarm.kernel);
-        let (count, bytes) = (context.trace.count(), context.trace.size_bytes());
+        let weight = self.swarm.weight();
+        let context = &mut self.swarm.kernel;
         let account = &mut self.account;
-        let (new, new_bytes) = (
-            count.saturating_sub(account.record_count),
-            bytes.saturating_sub(account.record_bytes),
-        );
-        let mut expense = Expense::steps(steps + new);
-        // Hashing is faster than other work on a text.
-        expense.add(Expense::work(new_bytes / 8));
+
+        let record_count = context.trace.count();
+        let record_bytes = context.trace.size_bytes();
+        let new_count = record_count.saturating_sub(account.record_count);
+        let new_bytes = record_bytes.saturating_sub(account.record_bytes);
+        account.record_count = record_count;
+        account.record_bytes = record_bytes;
+
+        let mut expense = Expense::steps(steps + new_count);
+        expense.add(Expense::work(new_bytes / HASHING_SPEEDUP));
         // A large record is about a large object, such as a config.
-        expense.add(Expense::memory(
-            new_bytes.saturating_sub(new * OBJECT_BYTES),
-        ));
-        (account.record_count, account.record_bytes) = (count, bytes);
-        let objects = weight + context.store.service_count() as u64;
-        let records = if self.lines.are_all_steps {
-            count * PAGE_RECORD_BYTES
+        let oversize_bytes = new_bytes.saturating_sub(new_count * OBJECT_BYTES);
+        expense.add(Expense::memory(oversize_bytes));
+
+        let object_count = weight + context.store.service_count() as u64;
+        let history_bytes = if self.lines.are_all_steps {
+            record_count * PAGE_RECORD_BYTES
         } else if account.keeps_records {
-            count * RECORD_BYTES
+            record_count * RECORD_BYTES
         } else {
             0
         };
-        context.meter.hold(objects * OBJECT_BYTES + records);
+        context
+            .meter
+            .hold(object_count * OBJECT_BYTES + history_bytes);
         context.meter.spend(expense);
     }
 
@@ -120,61 +127,57 @@ impl Stage {
     /// Charges the budget for a docker command or a request before it runs. The error is why it
     /// cannot.
     pub(super) fn charge_call(&mut self, call: &ParsedCall) -> Result<(), &'static str> {
-        let (weight, context) = (self.swarm.weight(), &mut self.swarm.kernel);
-        let mut expense = Expense::steps(CALL_STEPS + weight / OBJECTS_PER_STEP);
+        let weight = self.swarm.weight();
+        let context = &mut self.swarm.kernel;
         let mut words: Vec<&str> = match call {
             ParsedCall::Docker(_, program) => program.words.iter().map(String::as_str).collect(),
-            _ => call
-                .request()
-                .map(|it| it.body.as_str())
-                .into_iter()
-                .collect(),
+            _ if let Some(request) = call.request() => vec![request.body.as_str()],
+            _ => Vec::new(),
         };
+
+        let mut expense = Expense::steps(CALL_STEPS + weight / OBJECTS_PER_STEP);
         if call.is_read_only() {
             // An object is printed as often as it is named.
             let count = words.len();
             words.order();
             words.dedup();
+            let repeat_count = (count - words.len()) as u64;
             let each_bytes = OBJECT_BYTES + context.trace.largest_bytes() + weight;
-            expense.add(Expense::passing((count - words.len()) as u64 * each_bytes));
+            expense.add(Expense::passing(repeat_count * each_bytes));
         } else {
             let texts = words.into_iter().chain([call.input()]);
             expense.add(Expense::kept(texts.map(|it| it.len() as u64).sum()));
         }
+
         context.meter.spend(expense);
-        context
-            .meter
-            .exceeded()
-            .map_or(Ok(()), |part| Err(part.reason()))
+        match context.meter.exceeded() {
+            Some(part) => Err(part.reason()),
+            None => Ok(()),
+        }
     }
 
     /// Puts other clients in the place of the present ones.
     pub(in crate::run::simulation) fn replace_clients(&mut self, clients: &[ClientSetup]) {
         let context = &self.swarm.kernel;
-        (self.swarm.traffic).replace(clients, context.settings.seed, context.now);
-        (self.account.clients, self.account.requests_until) = (clients.into(), context.now);
+        self.swarm
+            .traffic
+            .replace(clients, context.settings.seed, context.now);
+        self.account.clients = clients.into();
+        self.account.requests_until = context.now;
     }
 
     /// Plays the requests of the clients up to a moment, if the budget allows it. They are paid for
     /// first: one second can have any number of them.
     pub(super) fn play_traffic(&mut self, to: SimTime) -> bool {
-        let (from, meter) = (self.account.requests_until, &mut self.swarm.kernel.meter);
+        let from = self.account.requests_until;
         self.account.requests_until = from.max(to);
+
+        let meter = &mut self.swarm.kernel.meter;
         for client in self.account.clients.iter() {
-            let count_at = |at: SimTime| {
-                let ns = at.min(client.until).0.saturating_sub(client.from.0);
-                let scaled = u128::from(client.rate.0) * u128::from(ns);
-                // This is done for each client at each event, and a wide division is slow.
-                let requests = match u64::try_from(scaled) {
-                    Ok(scaled) => scaled / (1000 * SECOND),
-                    Err(_) => u64::try_from(scaled / u128::from(1000 * SECOND)).unwrap_or(u64::MAX),
-                };
-                let checks = client.check_every.and_then(|every| ns.checked_div(every.0));
-                requests.saturating_add(checks.unwrap_or(0))
-            };
-            let count = count_at(to).saturating_sub(count_at(from));
+            let count = request_count(client, to).saturating_sub(request_count(client, from));
             meter.spend(Expense::work(count.saturating_mul(REQUEST_BYTES)));
         }
+
         let is_paid = !self.is_over_budget();
         if is_paid {
             self.swarm.play_traffic(to);
@@ -184,23 +187,39 @@ impl Stage {
 
     /// Notes what a command has used on a copy of this stage.
     pub(in crate::run::simulation) fn note_query_work(&self, copy: &Self) {
-        let work_bytes = copy
-            .swarm
-            .kernel
-            .meter
-            .work_bytes_since(self.swarm.kernel.meter.spent());
+        let spent_before = self.swarm.kernel.meter.spent();
+        let work_bytes = copy.swarm.kernel.meter.work_bytes_since(spent_before);
         self.account
-            .asked
-            .0
+            .query_work
+            .bytes
             .fetch_add(work_bytes, Ordering::Relaxed);
     }
 
     /// Charges the budget for the commands that `ask` runs on copies of the stage.
     pub(super) fn charge_queries(&mut self, ask: impl FnOnce(&mut Self)) {
         // Others may have asked in between, in any order.
-        self.account.asked = QueryWork::default();
+        self.account.query_work = QueryWork::default();
         ask(self);
-        let work_bytes = *self.account.asked.0.get_mut();
+        let work_bytes = *self.account.query_work.bytes.get_mut();
         self.swarm.kernel.meter.spend(Expense::work(work_bytes));
     }
+}
+
+/// The number of requests and checks that a client sends up to a time.
+fn request_count(client: &ClientSetup, until: SimTime) -> u64 {
+    /// A rate is the number of requests in this time.
+    const RATE_PERIOD_NS: u64 = 1000 * SECOND;
+
+    let active_ns = until.min(client.until).0.saturating_sub(client.from.0);
+    let scaled = u128::from(client.rate.0) * u128::from(active_ns);
+    // This is done for each client at each event, and a wide division is slow.
+    let requests = match u64::try_from(scaled) {
+        Ok(scaled) => scaled / RATE_PERIOD_NS,
+        Err(_) => u64::try_from(scaled / u128::from(RATE_PERIOD_NS)).unwrap_or(u64::MAX),
+    };
+
+    let checks = client
+        .check_every
+        .and_then(|interval| active_ns.checked_div(interval.0));
+    requests.saturating_add(checks.unwrap_or(0))
 }

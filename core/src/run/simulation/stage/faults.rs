@@ -14,8 +14,8 @@ use crate::swarm::cause_log::{CauseEntry, ContainerSetback, NodeSetback};
 
 impl Stage {
     /// Executes a step of the scenario.
-    pub(super) fn execute_step(&mut self, StagedStep { step, line, .. }: &StagedStep) {
-        match (&step.action, line) {
+    pub(super) fn execute_step(&mut self, staged: &StagedStep) {
+        match (&staged.step.action, &staged.line) {
             (Action::Run { on, .. }, Some(line)) if self.machines.find(on).is_some() => {
                 self.type_line(on, line);
             }
@@ -106,9 +106,13 @@ impl Stage {
     }
 
     /// The services whose containers a step of the scenario changes at once. None if it can be any.
-    pub(super) fn services_of_fault(&self, step: usize) -> Option<Vec<ServiceId>> {
-        let later = || self.later_steps.get(step - self.steps.len());
-        match &self.steps.get(step).or_else(later)?.step.action {
+    pub(super) fn services_of_fault(&self, index: usize) -> Option<Vec<ServiceId>> {
+        let staged = match self.steps.get(index) {
+            Some(staged) => staged,
+            None => self.later_steps.get(index - self.steps.len())?,
+        };
+
+        match &staged.step.action {
             action if !self.is_resolved(action) => None,
             Action::Crash { node }
             | Action::Recover { node }
@@ -118,9 +122,10 @@ impl Stage {
             | Action::Stall { node }
             | Action::Thaw { node } => Some(self.services_on(&self.nodes_of(node))),
             Action::Kill { task } | Action::Unhealthy { task } => {
-                let task = self.running_task(task);
-                let task = task.and_then(|(_, task)| self.swarm.kernel.store.task(task));
-                Some(task.and_then(|task| task.service_id).into_iter().collect())
+                let service = self
+                    .running_task(task)
+                    .and_then(|(_, task)| self.swarm.kernel.store.task(task)?.service_id);
+                Some(service.into_iter().collect())
             }
             Action::Partition { .. }
             | Action::Slow { .. }
@@ -155,6 +160,7 @@ impl Stage {
         if nodes.is_empty() {
             return self.note_idle_fault(fault::unknown_node(operand));
         }
+
         for node in nodes {
             let name = self.hostname(node, operand);
             if self.swarm.crash(node) {
@@ -170,7 +176,7 @@ impl Stage {
         let Some(machine) = self.machines.find(name) else {
             return self.note_idle_fault(fault::unknown_machine(name));
         };
-        if self.machines.place(machine) != SwarmMembership::Outside {
+        if self.machines.membership(machine) != SwarmMembership::Outside {
             return self.note_idle_fault(fault::joined_already(name));
         }
         if !self.swarm.can_act() {
@@ -179,23 +185,23 @@ impl Stage {
         if self.swarm.kernel.store.node_count() == 0 {
             return self.note_idle_fault(fault::no_swarm_to_join(name));
         }
+
         self.supervisor.set_stopped(name, false);
         let node = self.machines.new_node(self.machines.setup(machine));
         self.add_node(machine, node);
     }
 
     fn push(&mut self, image: &str) {
-        let (context, name) = (
-            &mut self.swarm.kernel,
-            crate::state::registry::familiar(image),
-        );
+        let name = crate::state::registry::familiar(image);
+        let context = &mut self.swarm.kernel;
         context.images.rebuild(&name, context.now);
         self.note_fault(fault::image_pushed(&name));
     }
 
     fn kill(&mut self, name: &str) {
-        let found = self.running_task(name);
-        if found.is_some_and(|(node, task)| self.swarm.kill(node, task)) {
+        if let Some((node, task)) = self.running_task(name)
+            && self.swarm.kill(node, task)
+        {
             self.note_fault(fault::container_killed(name));
         } else {
             self.note_idle_fault(fault::no_container(name));
@@ -203,10 +209,13 @@ impl Stage {
     }
 
     fn end_engine(&mut self, name: &str, how: EngineEnd) {
-        let node = self.node_by_name(name);
-        let Some(node) = node.filter(|&node| self.swarm.end_engine(node, how)) else {
+        let Some(node) = self.node_by_name(name) else {
             return self.note_idle_fault(fault::no_engine_to_end(name));
         };
+        if !self.swarm.end_engine(node, how) {
+            return self.note_idle_fault(fault::no_engine_to_end(name));
+        }
+
         if let Some(machine) = self.machines.find(name) {
             self.write_swarm_directory(machine);
         }
@@ -222,6 +231,7 @@ impl Stage {
         if nodes.is_empty() {
             return self.note_idle_fault(fault::not_crashed(operand));
         }
+
         for node in nodes {
             let name = self.hostname(node, operand);
             if let Err(why) = self.start_engine(node, &name) {
@@ -232,17 +242,20 @@ impl Stage {
         }
     }
 
-    /// The error says which of its files keep it from starting.
+    /// Starts the engine of a node. The error says which of its files keep it from starting.
     fn start_engine(&mut self, node: NodeId, name: &str) -> Result<(), Message> {
         let has_power = self.swarm.has_power(node);
-        if let Some(machine) = self.machines.find(name).filter(|&it| !self.has_engine(it)) {
-            if let Some(unknown) = self.configure_engine(machine)? {
-                self.note_fault(unknown);
+        if let Some(machine) = self.machines.find(name)
+            && !self.has_engine(machine)
+        {
+            if let Some(ignored_settings) = self.configure_engine(machine)? {
+                self.note_fault(ignored_settings);
             }
             if self.has_other_swarm_directory(machine) {
                 return self.start_with_swarm_directory(machine);
             }
         }
+
         if !self.swarm.recover(node) {
             self.note_idle_fault(fault::not_crashed(name));
         } else if has_power {
@@ -254,8 +267,9 @@ impl Stage {
     }
 
     fn freeze(&mut self, name: &str) {
-        let node = self.node_by_name(name);
-        if let Some(node) = node.filter(|&node| self.swarm.freeze(node)) {
+        if let Some(node) = self.node_by_name(name)
+            && self.swarm.freeze(node)
+        {
             self.swarm.note_setback(node, NodeSetback::Frozen);
             self.note_fault(fault::engine_frozen(name));
         } else {
@@ -264,8 +278,9 @@ impl Stage {
     }
 
     fn stall(&mut self, name: &str) {
-        let node = self.node_by_name(name);
-        if let Some(node) = node.filter(|&node| self.swarm.stall(node)) {
+        if let Some(node) = self.node_by_name(name)
+            && self.swarm.stall(node)
+        {
             self.swarm.note_setback(node, NodeSetback::Stalled);
             self.note_fault(fault::agent_stalled(name));
         } else {
@@ -274,8 +289,9 @@ impl Stage {
     }
 
     fn thaw(&mut self, name: &str) {
-        let node = self.node_by_name(name);
-        if node.is_some_and(|node| self.swarm.thaw(node)) {
+        if let Some(node) = self.node_by_name(name)
+            && self.swarm.thaw(node)
+        {
             self.note_fault(fault::engine_resumed(name));
         } else {
             self.note_idle_fault(fault::not_frozen(name));
@@ -292,14 +308,16 @@ impl Stage {
             to: None,
             is_both_ways: !one_way,
         };
+
         for &node in &partition.from {
             self.swarm.note_setback(node, NodeSetback::CutOff);
         }
-        let side = names.join(", ");
         let context = &mut self.swarm.kernel;
         context
             .network
             .partition_at(names.join(" "), partition, context.now);
+
+        let side = names.join(", ");
         self.note_fault(if one_way {
             fault::muted(&side)
         } else {
@@ -313,6 +331,7 @@ impl Stage {
         if hosts.is_empty() {
             return self.note_idle_fault(fault::unknown_node(&names.join(", ")));
         }
+
         for &host in &hosts {
             self.swarm.note_setback(host, NodeSetback::DataBlocked);
         }
@@ -327,6 +346,7 @@ impl Stage {
         if hosts.is_empty() {
             return self.note_idle_fault(fault::unknown_node(&names.join(", ")));
         }
+
         for host in hosts {
             self.swarm.note_setback(host, NodeSetback::GossipBlocked);
             let context = &mut self.swarm.kernel;
@@ -336,11 +356,11 @@ impl Stage {
     }
 
     fn make_unhealthy(&mut self, name: &str) {
-        let found = self.running_task(name);
-        let make_unhealthy = |&(node, task): &_| {
-            (self.swarm).with_agent(node, |context, agent| agent.make_unhealthy(context, task))
-        };
-        if let Some((_, task)) = found.filter(make_unhealthy) {
+        if let Some((node, task)) = self.running_task(name)
+            && self
+                .swarm
+                .with_agent(node, |context, agent| agent.make_unhealthy(context, task))
+        {
             self.swarm.note_struck(task, ContainerSetback::FailsChecks);
             self.note_fault(fault::check_fails(name));
         } else {
@@ -349,12 +369,15 @@ impl Stage {
     }
 
     fn slow_down(&mut self, name: &str, other: &str, latency_ns: Option<u64>) {
-        let ends = [name, other].map(|name| self.machines.find(name));
-        let [Some(a), Some(b)] = ends else {
+        let host_named = |name| Some(self.machines.host(self.machines.find(name)?));
+        let (Some(host), Some(other_host)) = (host_named(name), host_named(other)) else {
             return self.note_idle_fault(fault::no_link(name, other));
         };
-        let [a, b] = [a, b].map(|machine| self.machines.host(machine));
-        self.swarm.kernel.network.slow_down(a, b, latency_ns);
+        self.swarm
+            .kernel
+            .network
+            .slow_down(host, other_host, latency_ns);
+
         self.note_fault(match latency_ns {
             Some(ns) => fault::slow_link(name, other, Duration(ns)),
             None => fault::usual_link(name, other),
@@ -367,13 +390,17 @@ impl Stage {
         let Some(machine) = self.machines.find(name) else {
             return self.note_idle_fault(fault::unknown_machine(name));
         };
+
         self.swarm.kernel.images.wipe(name);
         self.supervisor.set_stopped(name, false);
         self.clear_swarm_directory(machine);
+
         let Some(node) = self.machines.node(machine) else {
-            self.machines.put(machine, SwarmMembership::Outside);
+            self.machines
+                .set_membership(machine, SwarmMembership::Outside);
             return self.note_fault(fault::disk_empty(name));
         };
+
         self.note_loss(fault::disk_lost(name), Some(node));
         self.lose_lines(node);
         self.swarm.wipe(node);
@@ -381,10 +408,9 @@ impl Stage {
     }
 
     fn heal(&mut self) {
-        if self.swarm.kernel.network.heal_all_at(self.swarm.kernel.now) {
-            self.swarm
-                .causes
-                .note(self.swarm.kernel.now, CauseEntry::Healed);
+        let now = self.swarm.kernel.now;
+        if self.swarm.kernel.network.heal_all_at(now) {
+            self.swarm.causes.note(now, CauseEntry::Healed);
             self.note_fault(fault::network_healed());
             self.swarm.on_network();
         } else {

@@ -19,16 +19,21 @@ use crate::docker::server::MembershipRequest;
 impl Stage {
     /// Whether an engine has to finish other calls before it takes up this one.
     pub(super) fn waits_for_lock(&self, node: NodeId, call: &ParsedCall) -> bool {
-        let calls = self.pending_lines.values().chain(self.abandoned.values());
-        let mut calls = calls.filter(|it| it.node == node).peekable();
-        if calls.peek().is_none() {
+        let mut other_calls = self
+            .pending_lines
+            .values()
+            .chain(self.abandoned.values())
+            .filter(|other| other.node == node)
+            .peekable();
+        if other_calls.peek().is_none() {
             return false;
         }
+
         if is_forcing(call) {
-            return calls.any(|it| it.is_handled(self.swarm.kernel.now));
+            return other_calls.any(|other| other.is_handled(self.swarm.kernel.now));
         }
-        (call.needs() != Needs::Nothing || self.is_about_machines(node, call))
-            && calls.any(|it| is_forcing(&it.call))
+        let needs_lock = call.needs() != Needs::Nothing || self.is_about_machines(node, call);
+        needs_lock && other_calls.any(|other| is_forcing(&other.call))
     }
 
     /// Remembers a call whose client is gone, if its engine is busy with it.
@@ -41,48 +46,64 @@ impl Stage {
 
     /// Ends the calls without a client that wait no longer, and starts what waited for them.
     pub(super) fn poll_handlers(&mut self) {
-        let is_queued = |it: &PendingLine| it.is_unread && is_forcing(&it.call);
-        if self.abandoned.is_empty() && !self.pending_lines.values().any(is_queued) {
+        if self.abandoned.is_empty() && !self.pending_lines.values().any(is_queued_forcing) {
             return;
         }
+
         let plane = self.swarm.plane();
         let (forcing, others): (Vec<_>, Vec<_>) = std::mem::take(&mut self.abandoned)
             .into_iter()
-            .partition(|(_, it)| is_queued(it));
+            .partition(|(_, pending)| is_queued_forcing(pending));
+
+        // An abandoned call holds the lock only while the managers keep it waiting.
         for (process, pending) in others {
             self.swarm.enter_home(pending.node);
             if pending.is_handled(self.swarm.kernel.now) && self.hangs(&pending) {
                 self.abandoned.insert(process, pending);
             }
         }
+
+        // With the lock free, a new cluster is forced although its client is gone.
         for (process, pending) in forcing {
             self.swarm.enter_home(pending.node);
-            if self.reads(pending.node, &pending.call) {
+            if self.accepts_call(pending.node, &pending.call) {
                 self.force_unattended(process, &pending);
             } else {
                 self.abandoned.insert(process, pending);
             }
         }
-        let unread = self.pending_lines.iter().filter(|(_, it)| it.is_unread);
-        let unread: Vec<u32> = unread.map(|(&process, _)| process).collect();
+
+        // The calls that still have a client may have queued up behind those.
+        let unread: Vec<u32> = self
+            .pending_lines
+            .iter()
+            .filter(|(_, pending)| pending.is_unread)
+            .map(|(&process, _)| process)
+            .collect();
         for process in unread {
             self.poll_line(process);
         }
         self.swarm.enter(plane);
     }
 
+    /// Runs a `--force-new-cluster` whose client is gone.
     fn force_unattended(&mut self, process: u32, pending: &PendingLine) {
         let Some(machine) = self.machines.of_node(pending.node) else {
             return;
         };
-        if let Launch::EndsLater(ending) = self.run_at(machine, &pending.call)
-            && let Some(end) = ending.then
+        if let Launch::EndsLater(deferred) = self.run_at(machine, &pending.call)
+            && let Some(change) = deferred.then
         {
-            self.unattended.insert(process, end);
-            self.look_at(process, ending.at);
+            self.unattended.insert(process, change);
+            self.schedule_poll(process, deferred.at);
         }
         self.swarm.settle();
     }
+}
+
+/// Whether a call asks for a new cluster, and its engine has not taken it up yet.
+fn is_queued_forcing(pending: &PendingLine) -> bool {
+    pending.is_unread && is_forcing(&pending.call)
 }
 
 /// Whether a call asks for a new cluster.
@@ -90,6 +111,6 @@ fn is_forcing(call: &ParsedCall) -> bool {
     if let Some(SwarmCommand::Init(init)) = call.membership() {
         return init.force_new_cluster;
     }
-    let asked = call.request().and_then(|request| request.membership());
-    matches!(asked, Some(Ok(MembershipRequest::Init(init, _))) if init.force_new_cluster)
+    let requested = call.request().and_then(|request| request.membership());
+    matches!(requested, Some(Ok(MembershipRequest::Init(init, _))) if init.force_new_cluster)
 }

@@ -12,13 +12,13 @@ use crate::shell::{Files, SOUGHT_FILES_MAX, absolute};
 pub(super) struct LateFiles {
     /// The number of calls and pauses.
     step_count: usize,
-    /// The number of files since the last of them.
+    /// The number of files since the last call or pause.
     file_count: usize,
     /// The missing files that the dry run has looked for.
-    known: Arc<FlatSet<String>>,
-    /// The first other missing file.
+    searched: Arc<FlatSet<String>>,
+    /// The first missing file that the dry run has not looked for.
     late: Option<String>,
-    is_told: bool,
+    has_warned: bool,
 }
 
 impl LateFiles {
@@ -39,36 +39,43 @@ impl LateFiles {
                 self.observe_missing_file(name, is_late);
             }
         }
+
         if is_complete {
-            (self.step_count, self.file_count) = (self.step_count + 1, 0);
+            self.step_count += 1;
+            self.file_count = 0;
         }
     }
 
     /// Takes the files that the last call has missed.
     pub(super) fn observe_call(&mut self, missing: &[String]) {
+        let is_late = self.step_count > DryRun::STEPS_MAX;
         for name in missing {
-            self.observe_missing_file(name.clone(), self.step_count > DryRun::STEPS_MAX);
+            self.observe_missing_file(name.clone(), is_late);
         }
     }
 
     fn observe_missing_file(&mut self, name: String, is_late: bool) {
-        if self.late.is_some() || self.known.contains(&name) {
+        if self.late.is_some() || self.searched.contains(&name) {
             return;
         }
         if is_late {
             self.late = Some(name);
         } else {
-            Arc::make_mut(&mut self.known).insert(name);
+            Arc::make_mut(&mut self.searched).insert(name);
         }
     }
 
     /// The warning, once for a line.
     pub(super) fn take_warning(&mut self) -> Option<String> {
-        let name = self.late.as_ref().filter(|_| !self.is_told)?;
-        self.is_told = true;
+        if self.has_warned {
+            return None;
+        }
+
+        let name = self.late.as_ref()?;
+        self.has_warned = true;
         Some(format!(
-            "({name} was not looked for on your disk: the limit is the first {} calls and pauses of a line, \
-             and {SOUGHT_FILES_MAX} files between two; split the line)\n",
+            "({name} was not looked for on your disk: the limit is the first {} calls and pauses \
+             of a line, and {SOUGHT_FILES_MAX} files between two; split the line)\n",
             DryRun::STEPS_MAX
         ))
     }

@@ -13,9 +13,9 @@ use crate::shell::{BuiltPipeline, Call, Line, name_of, quoted};
 /// How the script goes on that has called such a program.
 pub(super) enum MachineReply {
     Ended(CommandOutput),
-    /// It waits until the engine of its machine has started.
+    /// The script waits until the engine of its machine has started.
     AwaitsEngine,
-    /// It waits for a line in another shell.
+    /// The script waits for a line in another shell.
     Runs {
         machine: Machine,
         line: Line,
@@ -50,6 +50,7 @@ impl Stage {
         Some(reply.unwrap_or_else(MachineReply::Ended))
     }
 
+    /// Runs `systemctl` or `reboot` as the faults and repairs that have the same effect.
     fn control_engine(&mut self, machine: Machine, control: EngineControl) -> MachineReply {
         let is_running = self.has_engine(machine);
         if control == EngineControl::Status {
@@ -77,6 +78,7 @@ impl Stage {
         }
 
         let starts = matches!(actions.last(), Some(Action::Recover { .. }));
+        // The first of these actions that had no effect makes the program fail.
         match self.lines.idle_faults().get(idle_count) {
             Some(refusal) => MachineReply::Ended(CommandOutput::refused(refusal.why.clone())),
             None if starts && !self.has_engine(machine) => MachineReply::AwaitsEngine,

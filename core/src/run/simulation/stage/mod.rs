@@ -28,8 +28,7 @@ use crate::base::ids::{NodeId, ServiceId};
 use crate::base::kernel::{ReservedPositions, World};
 use crate::base::time::SimTime;
 use crate::docker::call::ParsedCall;
-use crate::docker::cli::CommandOutput;
-use crate::docker::cli::Failure;
+use crate::docker::cli::{CommandOutput, Failure};
 use crate::docker::daemon::runner::ContainerSite;
 use crate::docker::daemon::{self, Execution, NO_NODE, Wait};
 use crate::docker::http::{Request, Response};
@@ -38,16 +37,16 @@ use crate::run::scenario::{Scenario, Step};
 use crate::shell::Line;
 use crate::state::context::{Event, Record, RecordKind};
 use crate::state::message::Message;
-use crate::state::model::Version;
 use crate::swarm::Swarm;
 pub(super) use account::BudgetUsage;
-use pending_lines::PendingLine;
+use origins::RefusalCause;
+use pending_lines::{LostCall, PendingLine};
 pub use scripts::ContainerShell;
 use scripts::RunningScript;
 pub(crate) use swarm_directory::{SWARM_DIRECTORY, names_swarm_directory};
 pub(crate) use terminals::LiveOutput;
 use terminals::Terminal;
-pub(super) use terminals::{DeferredResult, JoinEnd, Launch};
+pub(super) use terminals::{AcceptedJoin, DeferredResult, Launch, MembershipChange};
 
 /// Terminal width. Docker draws progress bars only on wider terminals.
 const TERMINAL_COLUMNS: u16 = 100;
@@ -59,8 +58,8 @@ const LATER_STEP_COUNT: u32 = 1 << 16;
 const ANSWERS_MAX: u32 = 16;
 
 /// The client's error if no engine is running.
-const NO_ENGINE: &str = "Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the \
-                         docker daemon running?";
+const NO_ENGINE: &str = "Cannot connect to the Docker daemon at unix:///var/run/docker.sock. \
+                         Is the docker daemon running?";
 
 /// A swarm and the scenario running on it.
 #[derive(Clone, Debug)]
@@ -69,7 +68,8 @@ pub struct Stage {
     steps: Arc<[StagedStep]>,
     /// Steps added later. Their numbers continue those of the scenario.
     later_steps: Vec<StagedStep>,
-    room: ReservedPositions,
+    /// The positions in the event queue that are kept free for those steps.
+    later_positions: ReservedPositions,
     pub(super) machines: Machines,
     directories: swarm_directory::SwarmDirectories,
     pub(super) expectations: Expectations,
@@ -89,11 +89,11 @@ pub struct Stage {
     /// Calls that wait for a manager.
     pending_lines: FlatMap<u32, PendingLine>,
     /// Calls that were reported as failed but may still be committed.
-    lost_lines: FlatMap<u32, (NodeId, ParsedCall)>,
+    lost_lines: FlatMap<u32, LostCall>,
     /// Calls whose client is gone while their engine still waits.
     abandoned: FlatMap<u32, PendingLine>,
     /// Changes of membership that an engine completes although their command was interrupted.
-    unattended: FlatMap<u32, JoinEnd>,
+    unattended: FlatMap<u32, MembershipChange>,
     /// The most recent API responses, by process number.
     answers: FlatMap<u32, Arc<Response>>,
     /// The number of commands so far.
@@ -106,7 +106,7 @@ pub struct Stage {
     struck: FlatMap<String, Vec<Machine>>,
     pub(super) account: BudgetUsage,
     pub(super) serving_rule: ServingRule,
-    pub(super) homes: InitialPlacements,
+    pub(super) initial_placements: InitialPlacements,
 }
 
 impl Stage {
@@ -123,15 +123,16 @@ impl Stage {
                 .queue
                 .push(step.at, Event::ScenarioStep { index });
         }
-        let room = swarm.kernel.queue.leave_room(LATER_STEP_COUNT);
+        let later_positions = swarm.kernel.queue.leave_room(LATER_STEP_COUNT);
         swarm.traffic = Traffic::new(&scenario.traffic, swarm.kernel.settings.seed);
+
         Self {
-            homes: InitialPlacements::new(scenario, &swarm),
+            initial_placements: InitialPlacements::new(scenario, &swarm),
             swarm,
             steps,
             later_steps: Vec::new(),
             struck: FlatMap::new(),
-            room,
+            later_positions,
             machines,
             directories: swarm_directory::SwarmDirectories::default(),
             expectations: Expectations::new(&scenario.expectations),
@@ -203,6 +204,7 @@ impl Stage {
         let Some(terminal) = self.terminals.get(&process) else {
             return String::new();
         };
+
         let mut text = terminal.printed.stdout.clone();
         text.push_str(&terminal.printed.stderr);
         if let Some(wait) = terminal.waits.front() {
@@ -213,13 +215,17 @@ impl Stage {
 
     /// The last moment with a step, request or expectation.
     pub(super) fn last_moment(&self) -> SimTime {
-        let steps = self.steps.last().into_iter().chain(&self.later_steps);
-        let last_step = steps
+        let last_step_at = self
+            .steps
+            .last()
+            .into_iter()
+            .chain(&self.later_steps)
             .map(|staged| staged.step.at)
             .max()
             .unwrap_or(SimTime::ZERO);
-        let last = last_step.max(self.expectations.last_moment());
-        last.max(self.swarm.traffic.ends_at())
+        last_step_at
+            .max(self.expectations.last_moment())
+            .max(self.swarm.traffic.ends_at())
     }
 
     /// Whether only background events are left, and every task that is going to listen does.
@@ -243,7 +249,7 @@ impl Stage {
             self.swarm
                 .kernel
                 .queue
-                .push_into(&mut self.room, step.at, event);
+                .push_into(&mut self.later_positions, step.at, event);
             self.later_steps.push(step.into());
         }
     }
@@ -269,8 +275,10 @@ impl Stage {
 
     /// Records a fault that had no effect, with the reason.
     fn note_idle_fault(&mut self, what: Message) {
-        let step = self.step.and_then(|index| self.steps.get(index));
-        let step = step.map(|staged| &staged.step);
+        let step = self
+            .step
+            .and_then(|index| self.steps.get(index))
+            .map(|staged| &staged.step);
         let now = self.swarm.kernel.now;
         self.lines.note_idle_fault(now, step, &what.to_string());
         self.note_fault(what);
@@ -281,7 +289,8 @@ impl Stage {
         let now = self.swarm.kernel.now;
         let fault = RecordKind::Fault { what, lost };
         self.swarm.kernel.trace.record(now, fault);
-        // What it changes has been noted before.
+        // The services that the fault changes have been noted before. This only requests the
+        // evaluation.
         self.expectations.invalidate_services(std::iter::empty());
     }
 
@@ -311,10 +320,13 @@ impl Stage {
         self.process_count += 1;
         let machine = self.machines.find(on);
         let node = machine.and_then(|machine| self.machines.node(machine));
+
         let now = self.swarm.kernel.now;
-        let step = self.step.and_then(|index| self.steps.get(index));
-        let step = step.map(|staged| &staged.step);
-        self.lines.begin(process, now, (on, line), step);
+        let step = self
+            .step
+            .and_then(|index| self.steps.get(index))
+            .map(|staged| &staged.step);
+        self.lines.begin(process, now, on, line, step);
         let command = RecordKind::Command {
             process,
             node,
@@ -322,17 +334,16 @@ impl Stage {
             line: line.to_owned(),
         };
         self.swarm.kernel.trace.record(now, command);
+
         let Some(machine) = machine else {
             let refusal = CommandOutput::refused(format!("there is no node called {on}"));
             self.end(process, &refusal.as_mistake());
             return None;
         };
         if node.is_some_and(|node| !self.swarm.has_power(node)) {
-            self.note_refusal(process, node, false);
-            self.end(
-                process,
-                &CommandOutput::refused(format!("{on} is switched off")),
-            );
+            self.note_refusal(process, node, RefusalCause::NoEngine);
+            let refusal = CommandOutput::refused(format!("{on} is switched off"));
+            self.end(process, &refusal);
             return None;
         }
         Some((process, machine))
@@ -345,20 +356,22 @@ impl Stage {
         if let Err(why) = self.charge_call(call) {
             return self.end(process, &CommandOutput::not_simulated(why));
         }
+
         // The machine may have left or rejoined since the command started.
         let node = self.machines.node(machine);
+        if !self.has_engine(machine) && !matches!(call, ParsedCall::Refused(_)) {
+            self.note_refusal(process, node, RefusalCause::NoEngine);
+            return self.end(process, &CommandOutput::refused(NO_ENGINE));
+        }
+
         match node {
-            _ if !self.has_engine(machine) && !matches!(call, ParsedCall::Refused(_)) => {
-                self.note_refusal(process, node, false);
-                self.end(process, &CommandOutput::refused(NO_ENGINE));
-            }
             // Managers answer when they can, a frozen engine when it is resumed.
-            Some(node) if !self.reads(node, call) || !self.is_about_machines(node, call) => {
+            Some(node) if !self.accepts_call(node, call) || !self.is_about_machines(node, call) => {
                 self.try_line(process, node, line, call);
             }
             _ => {
-                let typed = self.run_at(machine, call);
-                self.continue_command(process, node.unwrap_or(NO_NODE), line, typed);
+                let launch = self.run_at(machine, call);
+                self.continue_command(process, node.unwrap_or(NO_NODE), line, launch);
             }
         }
     }
@@ -398,55 +411,37 @@ impl Stage {
     }
 
     /// Continues a command after its program has started: ends it or lets it wait.
-    fn continue_command(&mut self, process: u32, node: NodeId, line: &Arc<str>, typed: Launch) {
-        let now = self.swarm.kernel.now;
+    fn continue_command(&mut self, process: u32, node: NodeId, line: &Arc<str>, launch: Launch) {
         self.swarm.settle();
-        let (printed, waits, ending) = match typed {
-            Launch::Runs(Execution::Ended(outcome)) => return self.end(process, &outcome),
+
+        match launch {
+            Launch::Runs(Execution::Ended(outcome)) => self.end(process, &outcome),
             Launch::Runs(Execution::Process(started)) => {
-                return self.enter_container(process, node, *started);
+                self.enter_container(process, node, *started);
             }
             Launch::Runs(Execution::Answered(answer, printed)) => {
-                let sent_at = answer.sent_at.filter(|&at| at > now);
+                let sent_later_at = answer.sent_at.filter(|&at| at > self.swarm.kernel.now);
                 let execution = Execution::Answered(answer, printed);
-                let Some(at) = sent_at else {
+                if let Some(at) = sent_later_at {
+                    self.defer_result(process, node, line, DeferredResult::new(at, execution));
+                } else {
                     let outcome = self.outcome_of(process, execution);
-                    return self.end(process, &outcome);
-                };
-                let ending = DeferredResult {
-                    at,
-                    execution,
-                    then: None,
-                };
-                (CommandOutput::default(), Vec::new(), Some(ending))
+                    self.end(process, &outcome);
+                }
             }
             Launch::Runs(Execution::Then(printed, next)) => {
                 let (printed, waits) = daemon::go_on(&mut self.swarm.kernel, node, printed, &next);
                 self.swarm.settle();
                 if waits.is_empty() {
-                    return self.end(process, &printed);
+                    self.end(process, &printed);
+                } else {
+                    self.start_waiting(process, node, line, printed, waits);
                 }
-                (printed, waits, None)
             }
-            Launch::Runs(Execution::Waits(printed, waits)) => (printed, waits, None),
-            Launch::EndsLater(ending) => (CommandOutput::default(), Vec::new(), Some(ending)),
-        };
-        let mut terminal = Terminal {
-            node,
-            line: Arc::clone(line),
-            started_at: now,
-            waits: waits.into(),
-            printed,
-            told_bytes: 0,
-            seen: Version::default(),
-            alarm: None,
-            ending,
-        };
-        let ends_at = terminal.ending.as_ref().map(|ending| ending.at);
-        terminal.reschedule_poll(&mut self.swarm.kernel, process, ends_at, false);
-        self.terminals.insert(process, terminal);
-        if ends_at.is_none() {
-            self.poll(process);
+            Launch::Runs(Execution::Waits(printed, waits)) => {
+                self.start_waiting(process, node, line, printed, waits);
+            }
+            Launch::EndsLater(deferred) => self.defer_result(process, node, line, deferred),
         }
     }
 
@@ -457,6 +452,7 @@ impl Stage {
     /// Re-evaluates expectations that an event can affect without writing to the store.
     fn invalidate_expectations_after(&mut self, event: &Event) {
         self.expectations.note_power_changes(event);
+
         let store = &self.swarm.kernel.store;
         let services = match *event {
             Event::AgentStep { task, .. } => {
@@ -480,13 +476,14 @@ impl Stage {
     }
 
     /// Processes the next event. At equal times, requests come first, then events, then
-    /// expectations.
+    /// expectations. Returns false if nothing is left.
     fn process_next(&mut self) -> bool {
         let traffic_at = self.swarm.traffic.next_at();
         if self.swarm.traffic.has_clients()
             && let Some(at) = self.next_at()
         {
             if !self.play_traffic(at) {
+                // The requests have used up the budget.
                 return true;
             }
             if traffic_at == Some(at) {
@@ -496,6 +493,7 @@ impl Stage {
                 return true;
             }
         }
+
         let event_at = self.swarm.kernel.queue.next_at();
         if let Some(at) = self.expectations.next_at()
             && event_at.is_none_or(|event_at| event_at > at)
@@ -504,14 +502,22 @@ impl Stage {
             self.judge(|expectations, stage| expectations.judge(stage, at));
             return true;
         }
+
         if self.swarm.has_others() {
             self.swarm.enter_for_next_event();
         }
         let Some((at, event)) = self.swarm.kernel.queue.pop() else {
             return false;
         };
+
         // A copy on which an expectation runs its command may be ahead of its events.
         self.swarm.kernel.now = self.swarm.kernel.now.max(at);
+        self.process_event(event);
+        self.after_step();
+        true
+    }
+
+    fn process_event(&mut self, event: Event) {
         self.swarm.refresh_proxies(self.swarm.kernel.now);
         if event.touches_containers() {
             self.swarm.traffic.note_change();
@@ -519,26 +525,10 @@ impl Stage {
                 !matches!(event, Event::ContainerStep | Event::PollProcess { .. });
             self.invalidate_expectations_after(&event);
         }
+
         match event {
-            Event::ScenarioStep { index } => {
-                let (steps, index) = (Arc::clone(&self.steps), index as usize);
-                if let Some(step) = steps.get(index) {
-                    self.step = Some(index);
-                    self.execute_step(step);
-                    self.step = None;
-                } else if let Some(step) = self.later_steps.get(index - steps.len()).cloned() {
-                    self.execute_step(&step);
-                }
-            }
-            Event::PollProcess { process } => {
-                self.time_out_curl(process);
-                if let Some(terminal) = self.terminals.get_mut(&process) {
-                    terminal.alarm = None;
-                    self.poll(process);
-                } else if let Some(end) = self.unattended.remove(&process) {
-                    self.end_join(end);
-                }
-            }
+            Event::ScenarioStep { index } => self.execute_step_at(index as usize),
+            Event::PollProcess { process } => self.on_poll_due(process),
             // `after_step` does what is due.
             Event::ContainerStep => {}
             Event::NodeBooted { .. } => {
@@ -547,10 +537,31 @@ impl Stage {
             }
             event => self.swarm.process(event),
         }
-        self.after_step();
-        true
     }
 
+    /// Executes a step of the scenario, or one that was added later.
+    fn execute_step_at(&mut self, index: usize) {
+        let steps = Arc::clone(&self.steps);
+        if let Some(step) = steps.get(index) {
+            self.step = Some(index);
+            self.execute_step(step);
+            self.step = None;
+        } else if let Some(step) = self.later_steps.get(index - steps.len()).cloned() {
+            self.execute_step(&step);
+        }
+    }
+
+    fn on_poll_due(&mut self, process: u32) {
+        self.time_out_curl(process);
+        if let Some(terminal) = self.terminals.get_mut(&process) {
+            terminal.next_poll = None;
+            self.poll(process);
+        } else if let Some(change) = self.unattended.remove(&process) {
+            self.complete_membership_change(change);
+        }
+    }
+
+    /// Lets the swarm, the running commands and the expectations react to an event or an input.
     fn after_step(&mut self) {
         if self.swarm.has_others() {
             self.settle_planes();
@@ -560,6 +571,7 @@ impl Stage {
         self.poll_handlers();
         self.supervise();
         self.end_orphaned_execs();
+
         let (services, concerns_all) = self.swarm.kernel.changed.take_services();
         self.expectations.note_written(&services);
         self.wake_terminals(services, concerns_all);
@@ -567,24 +579,40 @@ impl Stage {
         if !assigned.is_empty() {
             self.expectations.invalidate_services(assigned.into_iter());
         }
+
         self.swarm.causes.step = None;
         self.swarm.close_moment();
         self.watch_expectations();
     }
 
+    /// Whether the availability of a task changes at a time without an event or a request.
+    fn is_only_availability_change(&self, at: SimTime) -> bool {
+        self.swarm.next_availability_change() == Some(at)
+            && self.swarm.kernel.queue.next_at() != Some(at)
+            && self.swarm.traffic.next_at() != Some(at)
+    }
+
     /// Goes to a moment at which only the availability of a task changes.
-    fn reach_availability_change(&mut self, at: SimTime) -> bool {
+    fn reach_availability_change(&mut self, at: SimTime) {
         if !self.swarm.traffic.has_clients() || self.play_traffic(at) {
             self.swarm.kernel.now = self.swarm.kernel.now.max(at);
             self.watch_expectations();
         }
-        true
     }
 }
 
+/// The earlier of two times, where `None` means never.
+pub(super) fn earlier(a: Option<SimTime>, b: Option<SimTime>) -> Option<SimTime> {
+    match (a, b) {
+        (Some(a), Some(b)) => Some(a.min(b)),
+        _ => a.or(b),
+    }
+}
+
+/// Stores a response, and drops those that are no longer recent.
 fn keep_answer(answers: &mut FlatMap<u32, Arc<Response>>, process: u32, response: Response) {
-    let last = process.saturating_sub(ANSWERS_MAX);
-    answers.retain(|&process, _| process > last);
+    let last_dropped = process.saturating_sub(ANSWERS_MAX);
+    answers.retain(|&process, _| process > last_dropped);
     answers.insert(process, Arc::new(response));
 }
 
@@ -600,29 +628,29 @@ impl World for Stage {
         if self.is_over_budget() {
             return None;
         }
-        let event = self.swarm.kernel.queue.next_at();
-        let traffic = self.swarm.traffic.next_at();
-        let earlier = |a: Option<SimTime>, b: Option<SimTime>| a.min(b).or(a).or(b);
-        let own = earlier(
+
+        let activity_at = earlier(
+            self.swarm.kernel.queue.next_at(),
+            self.swarm.traffic.next_at(),
+        );
+        let evaluation_at = earlier(
             self.expectations.next_at(),
             self.swarm.next_availability_change(),
         );
-        earlier(earlier(event, traffic), own)
+        earlier(activity_at, evaluation_at)
     }
 
     fn step(&mut self) -> bool {
         let next_at = self.next_at();
-        let change_at = self.swarm.next_availability_change().filter(|&at| {
-            let others = [
-                self.swarm.kernel.queue.next_at(),
-                self.swarm.traffic.next_at(),
-            ];
-            next_at == Some(at) && !others.contains(&next_at)
-        });
+        let change_at = next_at.filter(|&at| self.is_only_availability_change(at));
         self.swarm
             .advance_degraded_periods(next_at.unwrap_or_default());
+
         let has_stepped = match change_at {
-            Some(at) => self.reach_availability_change(at),
+            Some(at) => {
+                self.reach_availability_change(at);
+                true
+            }
             None => !self.is_over_budget() && self.process_next(),
         };
         if has_stepped {
@@ -642,6 +670,7 @@ impl World for Stage {
             self.swarm.traffic.note_change();
             self.expectations.invalidate_all();
         }
+
         match input {
             Input::Act(action) => {
                 self.swarm.kernel.container_news.has_network_changed = true;
@@ -676,6 +705,7 @@ impl World for Stage {
                 self.judge(Expectations::finish);
             }
         }
+
         self.charge_event();
     }
 

@@ -13,6 +13,7 @@
 
 use std::sync::Arc;
 
+use super::origins::RefusalCause;
 use super::{DeferredResult, Launch, Stage};
 use crate::base::ids::NodeId;
 use crate::base::time::{SECOND, SimTime};
@@ -43,28 +44,57 @@ pub(super) struct PendingLine {
     stuck_at: Option<MemberId>,
     /// The node of the leader that it was forwarded to.
     sent_to: Option<NodeId>,
-    looks_at: Option<SimTime>,
+    /// When its manager next checks for a leader, if that is scheduled.
+    leader_poll_at: Option<SimTime>,
     /// When it reaches the leader, if it is in transit.
     arrives_at: Option<SimTime>,
     /// The engine has not taken it up yet: it is frozen, or something else comes first.
     pub(super) is_unread: bool,
 }
 
+/// A call whose command has ended, although the leader may still commit its write.
+#[derive(Clone, Debug)]
+pub(super) struct LostCall {
+    node: NodeId,
+    call: ParsedCall,
+}
+
 /// How a call can be handled now.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Route {
-    /// It can run.
+    /// The call can run.
     Run,
-    /// A stale leader answers it from its snapshot.
+    /// A stale leader answers the call from its snapshot.
     RunOnCopy(MemberId),
-    /// It is refused: the swarm has no leader.
+    /// The call is refused, because the swarm has no leader.
     NoLeader,
-    /// It is refused: the manager is stopping.
+    /// The call is refused, because the manager is stopping.
     Stopping,
-    /// It waits until this leader can commit writes.
+    /// The call waits until this leader can commit writes.
     Stuck(MemberId),
-    /// It waits for a leader.
+    /// The call waits for a leader.
     Wait,
+}
+
+/// Only a new call is refused for lack of a leader. One that already waits goes on waiting.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum RoutingAttempt {
+    First,
+    Retry,
+}
+
+/// What a slow link adds to a call to the leader.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct LeaderLatency {
+    request_ns: u64,
+    response_ns: u64,
+}
+
+impl LeaderLatency {
+    const NONE: Self = Self {
+        request_ns: 0,
+        response_ns: 0,
+    };
 }
 
 impl PendingLine {
@@ -76,13 +106,13 @@ impl PendingLine {
             started_at,
             stuck_at: None,
             sent_to: None,
-            looks_at: None,
+            leader_poll_at: None,
             arrives_at: None,
             is_unread: false,
         }
     }
 
-    /// Whether the engine has taken it up, and its time is not over.
+    /// Whether the engine has taken up the call, and the call has not timed out.
     pub(super) fn is_handled(&self, now: SimTime) -> bool {
         !self.is_unread && now.since(self.started_at) < CALL_TIMEOUT_NS
     }
@@ -102,11 +132,14 @@ impl Stage {
             .filter(|&node| self.swarm.is_home(node))?;
         let call = ParsedCall::Request(Arc::new(request.clone()));
         let pending = PendingLine::new(node, &"".into(), &call, self.swarm.kernel.now);
+
         let is_up = self.swarm.is_up(node)
             && self.swarm.takes_lines(node)
             && !self.waits_for_lock(node, &call);
-        let is_near = || self.leader_latencies_ns(&pending) == [0; 2];
-        (is_up && is_near() && self.route(&pending, true) == Route::Run).then_some(node)
+        let is_immediate = is_up
+            && self.leader_latency(&pending) == LeaderLatency::NONE
+            && self.route(&pending, RoutingAttempt::First) == Route::Run;
+        is_immediate.then_some(node)
     }
 
     /// Runs a call as soon as possible.
@@ -119,31 +152,34 @@ impl Stage {
     ) {
         let started_at = self.swarm.kernel.now;
         let mut pending = PendingLine::new(node, line, call, started_at);
-        pending.is_unread = !self.reads(node, call);
+        pending.is_unread = !self.accepts_call(node, call);
         if pending.is_unread {
             self.pending_lines.insert(process, pending);
             return;
         }
+
         pending.sent_to = self.swarm.kernel.raft.leader_known_at(node);
-        let route = self.route(&pending, true);
-        let way_ns = self.leader_latencies_ns(&pending)[0];
-        if way_ns > 0 && matches!(route, Route::Run | Route::Stuck(_)) {
-            pending.arrives_at = Some(started_at + way_ns);
-            self.look_at(process, started_at + way_ns);
+        let route = self.route(&pending, RoutingAttempt::First);
+        let latency_ns = self.leader_latency(&pending).request_ns;
+        if latency_ns > 0 && matches!(route, Route::Run | Route::Stuck(_)) {
+            pending.arrives_at = Some(started_at + latency_ns);
+            self.schedule_poll(process, started_at + latency_ns);
         } else if !matches!(route, Route::Stuck(_) | Route::Wait) {
             return self.finish_line(process, &pending, &route);
         }
+
+        // The call is in transit, or waits for a leader or a quorum.
         self.pending_lines.insert(process, pending);
-        self.look_at(process, started_at + CALL_TIMEOUT_NS);
+        self.schedule_poll(process, started_at + CALL_TIMEOUT_NS);
         if let Route::Stuck(leader) = route
-            && way_ns == 0
+            && latency_ns == 0
         {
-            self.get_stuck(process, leader);
+            self.await_commit(process, leader);
         }
     }
 
     /// Whether an engine takes up a call now. Changes of its membership wait for each other.
-    pub(super) fn reads(&self, node: NodeId, call: &ParsedCall) -> bool {
+    pub(super) fn accepts_call(&self, node: NodeId, call: &ParsedCall) -> bool {
         self.swarm.takes_lines(node)
             && !(self.swarm.kernel.raft.is_stopping(node) && self.is_about_machines(node, call))
             && !self.waits_for_lock(node, call)
@@ -151,89 +187,109 @@ impl Stage {
 
     /// Whether the managers still keep a call waiting.
     pub(super) fn hangs(&self, pending: &PendingLine) -> bool {
-        let is_silent = |leader| self.swarm.is_silent(pending.node, leader);
-        pending.sent_to.is_some_and(is_silent)
-            || matches!(self.route(pending, false), Route::Wait | Route::Stuck(_))
+        self.is_sent_to_silent_leader(pending)
+            || matches!(
+                self.route(pending, RoutingAttempt::Retry),
+                Route::Wait | Route::Stuck(_)
+            )
     }
 
-    /// Schedules another check.
-    pub(super) fn look_at(&mut self, process: u32, at: SimTime) {
+    fn is_sent_to_silent_leader(&self, pending: &PendingLine) -> bool {
+        pending
+            .sent_to
+            .is_some_and(|leader| self.swarm.is_silent(pending.node, leader))
+    }
+
+    /// Schedules another check of a command.
+    pub(super) fn schedule_poll(&mut self, process: u32, at: SimTime) {
         let event = Event::PollProcess { process };
         self.swarm.kernel.queue.push(at, event);
     }
 
     /// Queues a call that writes, at its leader.
-    fn get_stuck(&mut self, process: u32, leader: MemberId) {
+    fn await_commit(&mut self, process: u32, leader: MemberId) {
         if let Some(pending) = self.pending_lines.get_mut(&process) {
             pending.stuck_at = Some(leader);
         }
         self.swarm.await_line(leader, u64::from(process));
     }
 
-    /// The extra latency of a call to the leader and of its answer.
-    fn leader_latencies_ns(&self, pending: &PendingLine) -> [u64; 2] {
+    fn leader_latency(&self, pending: &PendingLine) -> LeaderLatency {
         let context = &self.swarm.kernel;
         let leader = self.swarm.acting().and_then(|id| context.raft.seat_of(id));
         let Some(leader) = leader.map(|seat| seat.host) else {
-            return [0; 2];
+            return LeaderLatency::NONE;
         };
-        let is_asked = context.network.is_slow(pending.node, leader)
+
+        let uses_slow_link = context.network.is_slow(pending.node, leader)
             && context.raft.member_on(pending.node).is_some()
             && pending.call.needs() != Needs::Nothing;
-        let ways = [(pending.node, leader), (leader, pending.node)];
-        ways.map(|(from, to)| {
-            if is_asked {
-                context.network.extra_ns(from, to)
-            } else {
-                0
-            }
-        })
+        if !uses_slow_link {
+            return LeaderLatency::NONE;
+        }
+
+        LeaderLatency {
+            request_ns: context.network.extra_ns(pending.node, leader),
+            response_ns: context.network.extra_ns(leader, pending.node),
+        }
     }
 
-    fn route(&self, pending: &PendingLine, is_first: bool) -> Route {
+    /// Decides whether a call runs now, waits or is refused.
+    fn route(&self, pending: &PendingLine, attempt: RoutingAttempt) -> Route {
         let context = &self.swarm.kernel;
         let raft = &context.raft;
         if !self.swarm.takes_lines(pending.node) {
             return Route::Wait;
         }
-        // A locked engine answers by itself.
+
+        // An engine answers by itself if it is locked or expired, or is asked about membership.
         if raft.awaited_key(pending.node).is_some()
             || context.expired.contains_key(&pending.node)
             || self.is_about_machines(pending.node, &pending.call)
         {
             return Route::Run;
         }
+
         let needs = pending.call.needs();
-        let own = match raft.member_on(pending.node) {
-            Some(own) if needs != Needs::Nothing => own,
+        let member = match raft.member_on(pending.node) {
+            Some(member) if needs != Needs::Nothing => member,
             _ => return Route::Run,
         };
         if raft.is_stopping(pending.node) {
             return Route::Stopping;
         }
-        let Some(seat) = raft.seat_of(own) else {
+        let Some(seat) = raft.seat_of(member) else {
             return Route::Run;
         };
-        let leader = seat.member.leader.filter(|&leader| {
-            let seat = raft.seat_of(leader);
-            seat.is_some_and(|seat| {
-                seat.process == ProcessState::Runs
-                    && seat.member.role == Role::Leader
-                    && (leader == own || raft.connects(own, leader))
-            })
-        });
-        let Some(leader) = leader else {
-            let now = context.now;
-            return if is_first && raft.has_lost_quorum(own, now) {
+
+        match seat.member.leader {
+            Some(leader) if self.reaches_leader(member, leader) => {
+                self.route_at_leader(leader, needs)
+            }
+            _ if attempt == RoutingAttempt::First && raft.has_lost_quorum(member, context.now) => {
                 Route::NoLeader
-            } else {
-                Route::Wait
-            };
-        };
+            }
+            _ => Route::Wait,
+        }
+    }
+
+    /// Whether the member that a manager takes for the leader runs, leads, and can be reached.
+    fn reaches_leader(&self, member: MemberId, leader: MemberId) -> bool {
+        let raft = &self.swarm.kernel.raft;
+        raft.seat_of(leader).is_some_and(|seat| {
+            seat.process == ProcessState::Runs
+                && seat.member.role == Role::Leader
+                && (leader == member || raft.connects(member, leader))
+        })
+    }
+
+    /// Decides how a leader handles a call. The leader may be stale, or lack a quorum.
+    fn route_at_leader(&self, leader: MemberId, needs: Needs) -> Route {
         let is_acting = self.swarm.acting() == Some(leader);
         if is_acting && self.swarm.writes_at_once() {
             return Route::Run;
         }
+
         match needs {
             _ if !is_acting && self.swarm.copy_of(leader).is_none() => Route::Wait,
             Needs::Answer if is_acting => Route::Run,
@@ -242,60 +298,64 @@ impl Stage {
         }
     }
 
+    /// Runs or refuses a call that waits no longer.
     fn finish_line(&mut self, process: u32, pending: &PendingLine, route: &Route) {
         match *route {
-            Route::RunOnCopy(member) => {
-                let Some(mut copy) = self.swarm.copy_of(member).cloned() else {
-                    return;
-                };
-                std::mem::swap(&mut self.swarm.kernel.store, &mut copy);
-                self.swarm.kernel.raft.ask(Some(member));
-                let execution = pending.call.run(&mut self.swarm, pending.node);
-                self.swarm.kernel.raft.ask(None);
-                std::mem::swap(&mut self.swarm.kernel.store, &mut copy);
-                let outcome = self.outcome_of(process, execution);
-                self.end(process, &outcome);
-            }
-            Route::NoLeader | Route::Stopping => {
-                let error = match route {
-                    Route::Stopping => ControlError {
-                        code: GrpcCode::Unavailable,
-                        message: STOPPING.to_owned(),
-                    },
-                    _ => ControlError::no_leader(),
+            Route::RunOnCopy(member) => self.run_at_stale_leader(process, pending, member),
+            Route::NoLeader => self.refuse(process, pending, ControlError::no_leader()),
+            Route::Stopping => {
+                let error = ControlError {
+                    code: GrpcCode::Unavailable,
+                    message: STOPPING.to_owned(),
                 };
                 self.refuse(process, pending, error);
             }
-            Route::Run | Route::Stuck(_) | Route::Wait => self.run_held(process, pending),
+            Route::Run | Route::Stuck(_) | Route::Wait => self.run_at_leader(process, pending),
         }
     }
 
+    /// Runs a call while the snapshot of a stale leader stands in for the store.
+    fn run_at_stale_leader(&mut self, process: u32, pending: &PendingLine, leader: MemberId) {
+        let Some(mut copy) = self.swarm.copy_of(leader).cloned() else {
+            return;
+        };
+
+        std::mem::swap(&mut self.swarm.kernel.store, &mut copy);
+        self.swarm.kernel.raft.ask(Some(leader));
+        let execution = pending.call.run(&mut self.swarm, pending.node);
+        self.swarm.kernel.raft.ask(None);
+        std::mem::swap(&mut self.swarm.kernel.store, &mut copy);
+
+        let outcome = self.outcome_of(process, execution);
+        self.end(process, &outcome);
+    }
+
     /// Runs a call at the leader. On a slow link the answer arrives later.
-    fn run_held(&mut self, process: u32, pending: &PendingLine) {
+    fn run_at_leader(&mut self, process: u32, pending: &PendingLine) {
         self.attribute_to_command(process);
         if self.is_about_machines(pending.node, &pending.call)
             && let Some(machine) = self.machines.of_node(pending.node)
         {
-            let typed = self.run_at(machine, &pending.call);
-            return self.continue_command(process, pending.node, &pending.line, typed);
+            let launch = self.run_at(machine, &pending.call);
+            return self.continue_command(process, pending.node, &pending.line, launch);
         }
+
+        // Without a trace, nobody reads what reaches the terminal, unless it is captured.
         self.swarm.kernel.discards_output = self.swarm.kernel.trace.is_off()
             && self.shows_output(process)
-            && !self.lines.is_asked(process);
+            && !self.lines.is_captured(process);
         let execution = pending.call.run(&mut self.swarm, pending.node);
         self.swarm.kernel.discards_output = false;
-        let way_ns = self.leader_latencies_ns(pending)[1];
-        let typed = match execution {
-            Execution::Ended(_) | Execution::Answered(..) if way_ns > 0 => {
-                Launch::EndsLater(DeferredResult {
-                    at: self.swarm.kernel.now + way_ns,
-                    execution,
-                    then: None,
-                })
+
+        let latency_ns = self.leader_latency(pending).response_ns;
+        let launch = match execution {
+            Execution::Ended(_) | Execution::Answered(..) if latency_ns > 0 => {
+                let at = self.swarm.kernel.now + latency_ns;
+                Launch::EndsLater(DeferredResult::new(at, execution))
             }
             execution => Launch::Runs(execution),
         };
-        self.continue_command(process, pending.node, &pending.line, typed);
+        self.continue_command(process, pending.node, &pending.line, launch);
     }
 
     /// Checks all commands that wait for a manager.
@@ -304,21 +364,14 @@ impl Stage {
         if written.is_empty() && self.pending_lines.is_empty() {
             return;
         }
+
         // A command that goes on can enter another swarm.
         let plane = self.swarm.plane();
         for number in written {
             self.swarm.enter(plane);
-            // A write is applied even if its command has already timed out.
-            let process = u32::try_from(number).unwrap_or(u32::MAX);
-            if let Some(pending) = self.pending_lines.remove(&process) {
-                self.lost_lines.remove(&process);
-                self.run_held(process, &pending);
-            } else if let Some((node, line)) = self.lost_lines.remove(&process) {
-                self.attribute_to_command(process);
-                line.run(&mut self.swarm, node);
-                self.swarm.settle();
-            }
+            self.apply_committed_call(u32::try_from(number).unwrap_or(u32::MAX));
         }
+
         let waiting: Vec<u32> = self.pending_lines.keys().copied().collect();
         for process in waiting {
             self.poll_line(process);
@@ -326,63 +379,92 @@ impl Stage {
         self.swarm.enter(plane);
     }
 
+    /// Runs a call whose write the leader has committed, even if its command has already timed out.
+    fn apply_committed_call(&mut self, process: u32) {
+        if let Some(pending) = self.pending_lines.remove(&process) {
+            self.lost_lines.remove(&process);
+            self.run_at_leader(process, &pending);
+        } else if let Some(lost) = self.lost_lines.remove(&process) {
+            self.attribute_to_command(process);
+            lost.call.run(&mut self.swarm, lost.node);
+            self.swarm.settle();
+        }
+    }
+
+    /// Checks whether one waiting call can go on, or has timed out.
     pub(super) fn poll_line(&mut self, process: u32) {
         let Some(pending) = self.pending_lines.get(&process).cloned() else {
             return;
         };
         let now = self.swarm.kernel.now;
         self.swarm.enter_home(pending.node);
-        let takes_lines = self.swarm.takes_lines(pending.node);
+
         if pending.is_unread {
-            if self.reads(pending.node, &pending.call) {
+            if self.accepts_call(pending.node, &pending.call) {
                 self.pending_lines.remove(&process);
                 self.try_line(process, pending.node, &pending.line, &pending.call);
             }
             return;
         }
-        if now.since(pending.started_at) >= CALL_TIMEOUT_NS && takes_lines {
+
+        let has_timed_out = now.since(pending.started_at) >= CALL_TIMEOUT_NS;
+        if has_timed_out && self.swarm.takes_lines(pending.node) {
             return self.give_up(process, &pending, ControlError::timeout());
         }
-        let is_silent = |leader| self.swarm.is_silent(pending.node, leader);
-        if pending.sent_to.is_some_and(is_silent) {
+        let is_in_transit = pending.arrives_at.is_some_and(|at| at > now);
+        if self.is_sent_to_silent_leader(&pending) || is_in_transit {
             return;
         }
-        let has_arrived = pending.arrives_at.is_some_and(|at| at <= now);
-        if pending.arrives_at.is_some() && !has_arrived {
-            return;
+
+        let route = self.route(&pending, RoutingAttempt::Retry);
+        match pending.stuck_at {
+            Some(leader) => self.poll_uncommitted(process, &pending, leader, &route),
+            None if route == Route::Wait => {}
+            None => self.forward(process, &pending, &route),
         }
-        let route = self.route(&pending, false);
-        if let Some(member) = pending.stuck_at {
-            let seat = self.swarm.kernel.raft.seat_of(member);
-            let leads = seat.is_some_and(|seat| seat.member.role == Role::Leader);
-            if !leads {
-                return self.give_up(process, &pending, ControlError::lost_leader());
-            }
-            if route == Route::Run {
-                self.pending_lines.remove(&process);
-                self.finish_line(process, &pending, &route);
-            }
-            return;
+    }
+
+    /// Checks a call that waits for its leader to commit it.
+    fn poll_uncommitted(
+        &mut self,
+        process: u32,
+        pending: &PendingLine,
+        leader: MemberId,
+        route: &Route,
+    ) {
+        let seat = self.swarm.kernel.raft.seat_of(leader);
+        let still_leads = seat.is_some_and(|seat| seat.member.role == Role::Leader);
+        if !still_leads {
+            self.give_up(process, pending, ControlError::lost_leader());
+        } else if *route == Route::Run {
+            self.pending_lines.remove(&process);
+            self.finish_line(process, pending, route);
         }
-        if route == Route::Wait {
-            return;
+    }
+
+    /// Goes on with a call that has arrived over a slow link, or no longer waits for a leader.
+    fn forward(&mut self, process: u32, pending: &PendingLine, route: &Route) {
+        // A manager notices a new leader only at its next check.
+        let elapsed_ns = self.swarm.kernel.now.since(pending.started_at);
+        if pending.arrives_at.is_none() && !elapsed_ns.is_multiple_of(LEADER_POLL_NS) {
+            let at = pending.started_at + elapsed_ns.next_multiple_of(LEADER_POLL_NS);
+            return self.schedule_leader_poll(process, at);
         }
-        let elapsed_ns = now.since(pending.started_at);
-        if !has_arrived && !elapsed_ns.is_multiple_of(LEADER_POLL_NS) {
-            let at = pending.started_at + elapsed_ns.div_ceil(LEADER_POLL_NS) * LEADER_POLL_NS;
-            if pending.looks_at != Some(at) {
-                if let Some(pending) = self.pending_lines.get_mut(&process) {
-                    pending.looks_at = Some(at);
-                }
-                self.look_at(process, at);
-            }
-            return;
-        }
-        if let Route::Stuck(leader) = route {
-            return self.get_stuck(process, leader);
+
+        if let Route::Stuck(leader) = *route {
+            return self.await_commit(process, leader);
         }
         self.pending_lines.remove(&process);
-        self.finish_line(process, &pending, &route);
+        self.finish_line(process, pending, route);
+    }
+
+    fn schedule_leader_poll(&mut self, process: u32, at: SimTime) {
+        if let Some(pending) = self.pending_lines.get_mut(&process)
+            && pending.leader_poll_at != Some(at)
+        {
+            pending.leader_poll_at = Some(at);
+            self.schedule_poll(process, at);
+        }
     }
 
     /// Drops a call whose client is gone. A write that has reached the leader may still be
@@ -392,8 +474,11 @@ impl Stage {
             return;
         };
         if pending.stuck_at.is_some() {
-            self.lost_lines
-                .insert(process, (pending.node, pending.call.clone()));
+            let lost = LostCall {
+                node: pending.node,
+                call: pending.call.clone(),
+            };
+            self.lost_lines.insert(process, lost);
         }
         self.keep_handler(process, pending);
     }
@@ -410,7 +495,7 @@ impl Stage {
         let execution = pending.call.unavailable(&self.swarm, pending.node, error);
         let outcome = self.outcome_of(process, execution);
         if outcome.exit_code != 0 {
-            self.note_refusal(process, Some(pending.node), true);
+            self.note_refusal(process, Some(pending.node), RefusalCause::NoLeader);
         }
         self.end(process, &outcome);
     }
@@ -418,18 +503,23 @@ impl Stage {
     /// Ends all commands on a machine that lost power.
     pub(super) fn lose_lines(&mut self, node: NodeId) {
         self.abandoned.retain(|_, pending| pending.node != node);
+
         let pending = self
             .pending_lines
             .iter()
-            .filter(|(_, pending)| pending.node == node);
-        let mut lost: Vec<u32> = pending.map(|(&process, _)| process).collect();
-        let terminals = self.terminals.iter();
-        let terminals = terminals.filter(|(_, terminal)| terminal.node == node);
-        lost.extend(terminals.map(|(&process, _)| process));
+            .filter(|(_, pending)| pending.node == node)
+            .map(|(&process, _)| process);
+        let waiting = self
+            .terminals
+            .iter()
+            .filter(|(_, terminal)| terminal.node == node)
+            .map(|(&process, _)| process);
+        let lost: Vec<u32> = pending.chain(waiting).collect();
+
         for process in lost {
             self.pending_lines.remove(&process);
             self.terminals.remove(&process);
-            self.note_refusal(process, Some(node), false);
+            self.note_refusal(process, Some(node), RefusalCause::NoEngine);
             self.abort_script(process);
         }
     }

@@ -8,7 +8,7 @@ impl HasStateFacts for Stage {
         let Self {
             swarm,
             expectations,
-            homes,
+            initial_placements,
             scripts,
             pending_lines,
             lost_lines,
@@ -20,7 +20,7 @@ impl HasStateFacts for Stage {
             // At rest, all steps are done. The store shows which machines have joined.
             steps: _,
             later_steps: _,
-            room: _,
+            later_positions: _,
             step: _,
             struck: _,
             machines: _,
@@ -36,13 +36,15 @@ impl HasStateFacts for Stage {
             process_count: _,
             lines: _,
             account: _,
-            // It never changes.
+            // The rule never changes.
             serving_rule: _,
         } = self;
+
         facts.require(!expectations.has_tolerated_violation() && scripts.is_empty());
         facts.require(pending_lines.is_empty() && lost_lines.is_empty());
         facts.require(abandoned.is_empty() && unattended.is_empty());
-        homes.add_facts(facts);
+
+        initial_placements.add_facts(facts);
         swarm.add_facts(facts);
     }
 }

@@ -12,7 +12,7 @@ use crate::base::budget::Expense;
 use crate::base::collections::FlatMap;
 use crate::base::kernel::World as _;
 use crate::run::simulation::machines::{Machine, SwarmMembership};
-use crate::shell::{HostShells, below};
+use crate::shell::{Files, HostShells, below};
 use crate::state::context::GapKind;
 use crate::state::message::{Message, fault};
 use crate::swarm::NodeBackup;
@@ -21,29 +21,39 @@ pub(crate) const SWARM_DIRECTORY: &str = "/var/lib/docker/swarm";
 /// Stands for the rest of what an engine keeps.
 const IMAGE_DIRECTORY: &str = "/var/lib/docker/image";
 
-/// The first two make a machine a node. Only a manager has the last.
-const FILES: [&str; 7] = [
+/// The files of every node. The first two make a machine a node.
+const NODE_FILES: [&str; 6] = [
     "docker-state.json",
     "certificates/swarm-node.crt",
     "certificates/swarm-node.key",
     "certificates/swarm-root-ca.crt",
     "state.json",
     "worker/tasks.db",
-    "raft/wal-v3-encrypted/0000000000000000-0000000000000000.wal",
 ];
+/// The file that only a manager has.
+const RAFT_LOG: &str = "raft/wal-v3-encrypted/0000000000000000-0000000000000000.wal";
+/// The content of each file, up to the number of the backup.
 const CONTENT: &str = "the content is not simulated; it stands for swarm state ";
 /// How far into a command the name of a script is looked for.
 const WORD_COUNT_MAX: usize = 16;
+/// How many scripts of a command are searched for the directory.
+const SCRIPT_COUNT_MAX: usize = 2;
 /// What a backup keeps alive for each task and node.
 const OBJECT_BYTES: u64 = 64;
 
 /// What the engines have written.
 #[derive(Clone, Debug, Default)]
 pub(super) struct SwarmDirectories {
-    /// All that a file may stand for.
-    backups: Vec<(Machine, Arc<NodeBackup>)>,
-    /// For the machines that have the files: the number of the last one.
+    /// The backups that a file may stand for, by number.
+    backups: Vec<MachineBackup>,
+    /// For the machines that have the directory: what their engine wrote last.
     written: FlatMap<Machine, DirectoryContent>,
+}
+
+#[derive(Clone, Debug)]
+struct MachineBackup {
+    owner: Machine,
+    backup: Arc<NodeBackup>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -56,81 +66,111 @@ enum DirectoryContent {
 
 /// Whether a command, or a file that it names, may name the directory or one above it.
 pub(crate) fn names_swarm_directory(command: &str, host: &HostShells) -> bool {
-    let words = command.split([' ', ';', '\n']).take(WORD_COUNT_MAX);
-    let scripts = words.filter_map(|word| host.files().read(&host.path(word)));
     // The files of a docker command, such as a stack file, are no scripts.
-    let scripts = scripts.take(if command.starts_with("docker ") { 0 } else { 2 });
-    scripts.map(|it| &**it).chain([command]).any(is_named_in)
+    if command.starts_with("docker ") {
+        return is_named_in(command);
+    }
+
+    let mut scripts = command
+        .split([' ', ';', '\n'])
+        .take(WORD_COUNT_MAX)
+        .filter_map(|word| host.files().read(&host.path(word)))
+        .take(SCRIPT_COUNT_MAX);
+    scripts.any(|script| is_named_in(script)) || is_named_in(command)
 }
 
 fn is_named_in(text: &str) -> bool {
-    let is_beside = |rest: &str| rest.starts_with("/volumes") || rest.starts_with("/containers");
-    text.split("/var/lib")
-        .skip(1)
-        .any(|rest| match rest.strip_prefix("/docker") {
-            Some(rest) => !is_beside(rest),
-            None => !rest
-                .trim_start_matches('/')
-                .starts_with(char::is_alphanumeric),
-        })
+    text.split("/var/lib").skip(1).any(|suffix| {
+        if let Some(in_docker) = suffix.strip_prefix("/docker") {
+            return !in_docker.starts_with("/volumes") && !in_docker.starts_with("/containers");
+        }
+        let names_other_directory = suffix
+            .trim_start_matches('/')
+            .starts_with(char::is_alphanumeric);
+        !names_other_directory
+    })
+}
+
+/// The number of the backup that the content of a file stands for.
+fn backup_number(content: &str) -> Option<usize> {
+    content.strip_prefix(CONTENT)?.trim_end().parse().ok()
+}
+
+/// Writes the files that stand for the backup with this number.
+fn write_backup_files(files: &mut Files, backup: &NodeBackup, number: usize) {
+    files.remove(&format!("{SWARM_DIRECTORY}/raft"));
+
+    let mut write = |name: &str| {
+        files.write(
+            format!("{SWARM_DIRECTORY}/{name}"),
+            format!("{CONTENT}{number}\n"),
+        );
+    };
+    for name in NODE_FILES {
+        write(name);
+    }
+    if backup.is_of_manager() {
+        write(RAFT_LOG);
+    }
 }
 
 impl Stage {
+    fn files_of(&self, machine: Machine) -> &Files {
+        let name = &self.machines.setup(machine).name;
+        self.swarm.kernel.client.files_at(name)
+    }
+
+    fn files_of_mut(&mut self, machine: Machine) -> &mut Files {
+        let name = &self.machines.setup(machine).name;
+        self.swarm.kernel.client.files_at_mut(name)
+    }
+
     fn read_swarm_directory(&self, machine: Machine) -> DirectoryContent {
-        let files = self
-            .swarm
-            .kernel
-            .client
-            .files_at(&self.machines.setup(machine).name);
-        let texts = FILES.map(|name| files.read(&format!("{SWARM_DIRECTORY}/{name}")));
-        let [Some(first), Some(_), .., log] = texts else {
+        let files = self.files_of(machine);
+        let read = |name: &str| files.read(&format!("{SWARM_DIRECTORY}/{name}"));
+        let contents = NODE_FILES.map(read);
+        let [Some(state), Some(_certificate), ..] = contents else {
             return DirectoryContent::Empty;
         };
-        let number = first
-            .strip_prefix(CONTENT)
-            .and_then(|it| it.trim_end().parse().ok());
-        let is_whole = |&number: &usize| {
-            self.directories
-                .backups
-                .get(number)
-                .is_some_and(|(_, backup)| {
-                    texts[..FILES.len() - 1].iter().all(|it| *it == Some(first))
-                        && (!backup.is_of_manager() || log == Some(first))
-                })
-        };
-        number
-            .filter(is_whole)
-            .map_or(DirectoryContent::Damaged, DirectoryContent::Backup)
+
+        // All files have to stand for the same backup.
+        if let Some(number) = backup_number(state)
+            && let Some(MachineBackup { backup, .. }) = self.directories.backups.get(number)
+            && contents.iter().all(|content| *content == Some(state))
+            && (!backup.is_of_manager() || read(RAFT_LOG) == Some(state))
+        {
+            DirectoryContent::Backup(number)
+        } else {
+            DirectoryContent::Damaged
+        }
     }
 
     /// Whether all of `/var/lib/docker` was removed.
     fn is_wiped(&self, machine: Machine) -> bool {
-        let files = self
-            .swarm
-            .kernel
-            .client
-            .files_at(&self.machines.setup(machine).name);
-        !files.is_directory(IMAGE_DIRECTORY)
+        !self.files_of(machine).is_directory(IMAGE_DIRECTORY)
     }
 
     /// Whether commands have changed the directory since the engine wrote it.
     pub(in crate::run::simulation) fn has_other_swarm_directory(&self, machine: Machine) -> bool {
-        let written = self.directories.written.get(&machine);
-        written
-            .is_some_and(|it| *it != self.read_swarm_directory(machine) || self.is_wiped(machine))
+        let Some(&written) = self.directories.written.get(&machine) else {
+            return false;
+        };
+        written != self.read_swarm_directory(machine) || self.is_wiped(machine)
     }
 
     /// Gives a machine the directory if a command there may need it.
     pub(super) fn open_swarm_directory(&mut self, machine: Machine, command: &str) {
-        let client = &mut self.swarm.kernel.client;
+        if self.directories.written.contains_key(&machine) {
+            return;
+        }
+
+        let client = &self.swarm.kernel.client;
         // An archive of another machine can be unpacked without naming its files.
-        let is_needed = || {
-            !self.directories.backups.is_empty()
-                || below(client.directory(), "/var").is_some()
-                || names_swarm_directory(command, client)
-        };
-        if !self.directories.written.contains_key(&machine) && is_needed() {
-            let files = client.files_at_mut(&self.machines.setup(machine).name);
+        let is_needed = !self.directories.backups.is_empty()
+            || below(client.directory(), "/var").is_some()
+            || names_swarm_directory(command, client);
+        if is_needed {
+            let files = self.files_of_mut(machine);
             files.make_directory(IMAGE_DIRECTORY);
             files.make_directory(SWARM_DIRECTORY);
             self.directories
@@ -139,34 +179,36 @@ impl Stage {
         }
     }
 
-    /// Brings its files up to date, unless others have been put there.
+    /// Brings the directory of a machine up to date, unless other files have been put there.
     pub(super) fn write_swarm_directory(&mut self, machine: Machine) {
-        if !self.directories.written.contains_key(&machine) {
-            return;
-        }
-        let host = &self.machines.setup(machine).name;
-        let node = self.machines.node(machine);
-        let Some(node) = node.filter(|_| !self.has_other_swarm_directory(machine)) else {
+        let Some(&written) = self.directories.written.get(&machine) else {
             return;
         };
+        let Some(node) = self.machines.node(machine) else {
+            return;
+        };
+        if self.has_other_swarm_directory(machine) {
+            return;
+        }
+
         self.swarm.enter_home(node);
-        let (backup, SwarmDirectories { backups, written }) =
-            (self.swarm.back_up(node), &mut self.directories);
-        if let Some(&DirectoryContent::Backup(last)) = written.get(&machine)
-            && backups[last].1.is_same(&backup)
+        let backup = self.swarm.back_up(node);
+        if let DirectoryContent::Backup(last) = written
+            && self.directories.backups[last].backup.is_same(&backup)
         {
             return;
         }
-        let files = self.swarm.kernel.client.files_at_mut(host);
-        files.remove(&format!("{SWARM_DIRECTORY}/raft"));
-        for name in &FILES[..FILES.len() - usize::from(!backup.is_of_manager())] {
-            files.write(
-                format!("{SWARM_DIRECTORY}/{name}"),
-                format!("{CONTENT}{}\n", backups.len()),
-            );
-        }
-        written.insert(machine, DirectoryContent::Backup(backups.len()));
-        backups.push((machine, Arc::new(backup)));
+
+        let number = self.directories.backups.len();
+        write_backup_files(self.files_of_mut(machine), &backup, number);
+        self.directories
+            .written
+            .insert(machine, DirectoryContent::Backup(number));
+        self.directories.backups.push(MachineBackup {
+            owner: machine,
+            backup: Arc::new(backup),
+        });
+
         let expense = Expense::memory(OBJECT_BYTES * self.swarm.weight());
         self.swarm.kernel.meter.spend(expense);
     }
@@ -175,11 +217,7 @@ impl Stage {
     pub(in crate::run::simulation) fn clear_swarm_directory(&mut self, machine: Machine) {
         if let Some(written) = self.directories.written.get_mut(&machine) {
             *written = DirectoryContent::Empty;
-            let files = self
-                .swarm
-                .kernel
-                .client
-                .files_at_mut(&self.machines.setup(machine).name);
+            let files = self.files_of_mut(machine);
             files.remove(SWARM_DIRECTORY);
             files.make_directory(SWARM_DIRECTORY);
             files.make_directory(IMAGE_DIRECTORY);
@@ -195,12 +233,13 @@ impl Stage {
                 .gaps
                 .note(context.now, GapKind::Engine, &name, &why.to_string());
         })?;
+
+        // Leaving the swarm creates the directories again, so look first.
         let is_wiped = self.is_wiped(machine);
-        let (before, after) = (
-            self.machines.node(machine),
-            backup.as_ref().map(|it| it.node),
-        );
-        if let Some(node) = before.filter(|_| before != after) {
+        let restored_node = backup.as_ref().map(|backup| backup.node);
+        if let Some(node) = self.machines.node(machine)
+            && restored_node != Some(node)
+        {
             self.swarm.leave(node);
             self.remove_from_swarm(machine);
         }
@@ -210,36 +249,47 @@ impl Stage {
         }
         self.clear_swarm_directory(machine);
         self.expectations.invalidate_all();
-        let Some(backup) = backup else {
+
+        if let Some(backup) = backup {
+            self.note_fault(fault::swarm_state_restored(&name));
+            self.restore_node(machine, &backup);
+        } else {
             self.note_fault(fault::swarm_state_gone(&name));
-            return Ok(());
-        };
-        self.note_fault(fault::swarm_state_restored(&name));
+        }
+        Ok(())
+    }
+
+    /// Makes a machine the node of a backup again, and starts it.
+    fn restore_node(&mut self, machine: Machine, backup: &NodeBackup) {
         let host = self.machines.host(machine);
         if host != backup.node {
             self.swarm.kernel.network.renumber(host, backup.node);
         }
         self.machines
-            .put(machine, SwarmMembership::Member(backup.node));
-        self.swarm.restore(&backup);
+            .set_membership(machine, SwarmMembership::Member(backup.node));
+
+        self.swarm.restore(backup);
         self.swarm.recover(backup.node);
         self.write_swarm_directory(machine);
-        Ok(())
     }
 
+    /// The backup in the directory of a machine, if there is one. The error says why the engine
+    /// cannot start from it.
     fn usable_backup(&mut self, machine: Machine) -> Result<Option<Arc<NodeBackup>>, Message> {
         let name = &self.machines.setup(machine).name;
-        let (owner, backup) = match self.read_swarm_directory(machine) {
+        let MachineBackup { owner, backup } = match self.read_swarm_directory(machine) {
             DirectoryContent::Empty => return Ok(None),
             DirectoryContent::Damaged => return Err(fault::swarm_state_damaged(name)),
             DirectoryContent::Backup(number) => &self.directories.backups[number],
         };
+
         if *owner != machine {
             return Err(fault::swarm_state_foreign(
                 name,
                 &self.machines.setup(*owner).name,
             ));
         }
+
         match self.swarm.rival_of(backup) {
             Some(rival) => Err(fault::swarm_state_outdated(
                 name,

@@ -63,17 +63,11 @@ impl Stage {
 
         // The nodes of a partition stay in one action, because they still reach each other.
         if action.verb().map(|verb| verb.operand) == Some(Operand::NodesOrLabels) {
-            let terms: Vec<_> = words.iter().flat_map(|word| self.terms(word)).collect();
-            let mut side = Vec::new();
-            for term in terms {
-                match term.kind {
-                    NodeTermKind::Label => side.push(term.text.to_owned()),
-                    _ => side.extend(self.strike(term.text, usage)?),
-                }
-            }
+            let side = self.resolve_side(&words, usage)?;
             return Ok(action.with_node_words(side).into_iter().collect());
         }
 
+        // Any other action is repeated for each machine, or for each pair at the ends of a link.
         let mut operands = Vec::new();
         for name in self.strike(&words[0], usage)? {
             match words.get(1) {
@@ -93,6 +87,19 @@ impl Stage {
             [end, other_end] if actions.is_empty() => Err(fault::no_link(end, other_end)),
             _ => Ok(actions),
         }
+    }
+
+    /// Returns the labels and the names of the machines on one side of a partition.
+    fn resolve_side(&mut self, words: &[String], usage: TargetUse) -> Result<Vec<String>, Message> {
+        let terms: Vec<_> = words.iter().flat_map(|word| self.terms(word)).collect();
+        let mut side = Vec::new();
+        for term in terms {
+            match term.kind {
+                NodeTermKind::Label => side.push(term.text.to_owned()),
+                _ => side.extend(self.strike(term.text, usage)?),
+            }
+        }
+        Ok(side)
     }
 
     /// Returns the names of the machines that a word means, and remembers those of a failure for

@@ -29,14 +29,20 @@ pub(in crate::run::simulation) struct Terminal {
     pub(in crate::run::simulation) waits: VecDeque<Wait>,
     /// What it has printed.
     pub(in crate::run::simulation) printed: CommandOutput,
-    /// How many bytes of that are already in the trace.
-    pub(in crate::run::simulation) told_bytes: usize,
+    /// How many bytes of its standard output are already in the trace.
+    recorded_bytes: usize,
     /// The store version at its last check.
-    pub(in crate::run::simulation) seen: Version,
-    /// The time of its next check.
-    pub(in crate::run::simulation) alarm: Option<(SimTime, Timer)>,
+    seen_version: Version,
+    /// Its next check, if one is scheduled.
+    pub(super) next_poll: Option<ScheduledPoll>,
     /// Its result, if that is known already.
-    pub(in crate::run::simulation) ending: Option<DeferredResult>,
+    deferred: Option<DeferredResult>,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct ScheduledPoll {
+    at: SimTime,
+    timer: Timer,
 }
 
 /// A result that is known before its time.
@@ -47,32 +53,58 @@ pub(in crate::run::simulation) struct DeferredResult {
     /// The result.
     pub(in crate::run::simulation) execution: Execution,
     /// What happens to a machine that is changing its membership.
-    pub(in crate::run::simulation) then: Option<JoinEnd>,
+    pub(in crate::run::simulation) then: Option<MembershipChange>,
+}
+
+impl DeferredResult {
+    /// A result that changes no membership.
+    pub(super) fn new(at: SimTime, execution: Execution) -> Self {
+        Self {
+            at,
+            execution,
+            then: None,
+        }
+    }
 }
 
 /// How a change of membership ends that takes time.
 #[derive(Clone, Debug)]
-pub(in crate::run::simulation) enum JoinEnd {
-    /// It gives up.
+pub(in crate::run::simulation) enum MembershipChange {
+    /// The machine stops trying to join.
     GivesUp(Machine),
-    /// The machine becomes a node through a manager, with a role, an availability and a port. If
-    /// that fails, the call returns the error instead.
-    Joins(
-        Machine,
-        NodeId,
-        (NodeRole, Option<Availability>, Option<u16>),
-        ParsedCall,
-    ),
-    /// Its manager has stopped, and starts a new cluster as the call asks.
-    Forces(Machine, ParsedCall),
+    /// The machine becomes a node. If that fails, the call returns the error instead.
+    Joins(AcceptedJoin, ParsedCall),
+    /// The machine's manager has stopped, and starts a new cluster as the call asks.
+    ForcesNewCluster(Machine, ParsedCall),
+}
+
+impl MembershipChange {
+    pub(in crate::run::simulation) const fn machine(&self) -> Machine {
+        match self {
+            Self::GivesUp(machine) | Self::ForcesNewCluster(machine, _) => *machine,
+            Self::Joins(join, _) => join.machine,
+        }
+    }
+}
+
+/// A `docker swarm join` whose token a manager has accepted.
+#[derive(Clone, Debug)]
+pub(in crate::run::simulation) struct AcceptedJoin {
+    pub(in crate::run::simulation) machine: Machine,
+    /// The manager that the machine has dialled.
+    pub(in crate::run::simulation) manager: NodeId,
+    pub(in crate::run::simulation) role: NodeRole,
+    pub(in crate::run::simulation) availability: Option<Availability>,
+    /// None for the default port.
+    pub(in crate::run::simulation) listen_port: Option<u16>,
 }
 
 /// How a command continues after it has been entered.
 #[derive(Clone, Debug)]
 pub(in crate::run::simulation) enum Launch {
-    /// It runs.
+    /// The command runs.
     Runs(Execution),
-    /// Its result is known but arrives later.
+    /// The result is known but arrives later.
     EndsLater(DeferredResult),
 }
 
@@ -81,7 +113,7 @@ pub(in crate::run::simulation) enum Launch {
 pub(crate) enum LiveOutput {
     /// Each output follows the one before.
     Lines,
-    /// Each replaces the one before, as with `watch`.
+    /// Each output replaces the one before, as with `watch`.
     Screens,
     /// Lines behind `grep` or the like, which runs only after Ctrl-C.
     Filtered,
@@ -94,141 +126,221 @@ impl From<CommandOutput> for Launch {
 }
 
 impl Terminal {
+    fn new(node: NodeId, line: &Arc<str>, started_at: SimTime) -> Self {
+        Self {
+            node,
+            line: Arc::clone(line),
+            started_at,
+            waits: VecDeque::new(),
+            printed: CommandOutput::default(),
+            recorded_bytes: 0,
+            seen_version: Version::default(),
+            next_poll: None,
+            deferred: None,
+        }
+    }
+
     /// The output that is not in the trace yet.
     pub(in crate::run::simulation) fn into_shown(mut self) -> CommandOutput {
         if let Some(wait) = self.waits.front() {
             self.printed.stdout.push_str(&wait.text(TERMINAL_COLUMNS));
         }
-        self.printed.stdout.drain(..self.told_bytes);
+        self.printed.stdout.drain(..self.recorded_bytes);
         self.printed
     }
 
+    fn cancel_poll(&mut self, context: &mut Context) {
+        if let Some(poll) = self.next_poll.take() {
+            context.queue.cancel(poll.timer);
+        }
+    }
+
     /// Replaces the time of the next check.
-    pub(in crate::run::simulation) fn reschedule_poll(
+    fn reschedule_poll(&mut self, context: &mut Context, process: u32, at: Option<SimTime>) {
+        self.cancel_poll(context);
+        if let Some(at) = at {
+            let timer = context.queue.push(at, Event::PollProcess { process });
+            self.next_poll = Some(ScheduledPoll { at, timer });
+        }
+    }
+
+    /// Replaces the next check with one that does not keep the run from ending.
+    fn reschedule_background_poll(
         &mut self,
         context: &mut Context,
         process: u32,
         at: Option<SimTime>,
-        in_background: bool,
     ) {
-        if let Some((_, timer)) = self.alarm.take() {
-            context.queue.cancel(timer);
+        self.cancel_poll(context);
+        if let Some(at) = at {
+            let timer = context
+                .queue
+                .push_background(at, Event::PollProcess { process });
+            self.next_poll = Some(ScheduledPoll { at, timer });
         }
-        let event = Event::PollProcess { process };
-        self.alarm = at.map(|at| {
-            let timer = if in_background {
-                context.queue.push_background(at, event)
-            } else {
-                context.queue.push(at, event)
+    }
+
+    /// The first time at or after `at` at which the client polls.
+    fn poll_time_from(&self, at: SimTime) -> SimTime {
+        self.started_at + at.since(self.started_at).next_multiple_of(POLL_INTERVAL_NS)
+    }
+
+    /// Records the standard output that is not in the trace yet.
+    fn record_new_output(&mut self, context: &mut Context, process: u32) {
+        if let Some(text) = self.printed.stdout.get(self.recorded_bytes..)
+            && !text.is_empty()
+        {
+            let output = RecordKind::Output {
+                process,
+                is_error: false,
+                text: text.to_owned(),
             };
-            (at, timer)
-        });
+            self.recorded_bytes = self.printed.stdout.len();
+            context.trace.record(context.now, output);
+        }
     }
 }
 
 impl Stage {
-    /// None if a command waits for something in the swarm, or if its output does not reach the
-    /// terminal.
+    /// Lets a program wait for some conditions, one after the other, and checks the first at once.
+    pub(super) fn start_waiting(
+        &mut self,
+        process: u32,
+        node: NodeId,
+        line: &Arc<str>,
+        printed: CommandOutput,
+        waits: Vec<Wait>,
+    ) {
+        let terminal = Terminal {
+            waits: waits.into(),
+            printed,
+            ..Terminal::new(node, line, self.swarm.kernel.now)
+        };
+        self.terminals.insert(process, terminal);
+        self.poll(process);
+    }
+
+    /// Lets a program wait for the time of a result that is known already.
+    pub(super) fn defer_result(
+        &mut self,
+        process: u32,
+        node: NodeId,
+        line: &Arc<str>,
+        deferred: DeferredResult,
+    ) {
+        let mut terminal = Terminal::new(node, line, self.swarm.kernel.now);
+        terminal.reschedule_poll(&mut self.swarm.kernel, process, Some(deferred.at));
+        terminal.deferred = Some(deferred);
+        self.terminals.insert(process, terminal);
+    }
+
+    /// How a terminal can follow a command. None if the command waits for something in the swarm,
+    /// or if its output does not reach the terminal.
     pub(in crate::run::simulation) fn live_output(&self, process: u32) -> Option<LiveOutput> {
         match self.terminals.get(&process)?.waits.front()? {
             wait if wait.is_next_round() => Some(LiveOutput::Screens),
             wait if wait.hopes() => None,
             _ if self.shows_output(process) => Some(LiveOutput::Lines),
-            wait => (!wait.ends_with_summary() && self.filters_output(process))
-                .then_some(LiveOutput::Filtered),
+            wait if !wait.ends_with_summary() && self.filters_output(process) => {
+                Some(LiveOutput::Filtered)
+            }
+            _ => None,
         }
     }
 
     /// Ends a command whose result was already known.
-    fn end_with_deferred_result(&mut self, process: u32, ending: DeferredResult) {
+    fn end_with_deferred_result(&mut self, process: u32, deferred: DeferredResult) {
         self.terminals.remove(&process);
-        let refusal = ending.then.and_then(|then| self.end_join(then));
-        let outcome = self.outcome_of(process, refusal.unwrap_or(ending.execution));
+        let refusal = deferred
+            .then
+            .and_then(|then| self.complete_membership_change(then));
+        let outcome = self.outcome_of(process, refusal.unwrap_or(deferred.execution));
         self.end(process, &outcome);
     }
 
     /// Lets a waiting program check its condition.
     pub(super) fn poll(&mut self, process: u32) {
         self.attribute_to_command(process);
-        let is_seen = self.shows_output(process);
         let Some(terminal) = self.terminals.get_mut(&process) else {
             return;
         };
-        if let Some(ending) = terminal.ending.clone() {
+
+        if let Some(deferred) = terminal.deferred.clone() {
             // An earlier call of the same command may have left its timeout in the queue.
-            if ending.at <= self.swarm.kernel.now {
-                self.end_with_deferred_result(process, ending);
+            if deferred.at <= self.swarm.kernel.now {
+                self.end_with_deferred_result(process, deferred);
             }
             return;
         }
+
         self.swarm.enter_home(terminal.node);
-        terminal.seen = self.swarm.kernel.store.version();
+        terminal.seen_version = self.swarm.kernel.store.version();
+        if self.poll_waits(process)
+            && let Some(mut terminal) = self.terminals.remove(&process)
+        {
+            terminal.cancel_poll(&mut self.swarm.kernel);
+            self.end(process, &terminal.into_shown());
+        }
+    }
+
+    /// Polls the waits of a program in order, up to the first that is not over, and schedules the
+    /// next check of that one. Returns whether all are over.
+    fn poll_waits(&mut self, process: u32) -> bool {
+        let is_shown = self.shows_output(process);
+        let Some(terminal) = self.terminals.get_mut(&process) else {
+            return false;
+        };
+
         while let Some(wait) = terminal.waits.front_mut() {
             let step = wait.poll(&mut self.swarm);
             let watchers = self.watchers.entry(wait.service()).or_default();
             watchers.insert(process);
+
             let context = &mut self.swarm.kernel;
-            terminal.printed.stdout.push_str(&wait.take_printed());
-            match wait.take_errors() {
-                text if is_seen && !text.is_empty() => {
-                    let output = RecordKind::Output {
-                        process,
-                        is_error: true,
-                        text,
-                    };
-                    context.trace.record(context.now, output);
-                }
-                text => terminal.printed.stderr += &text,
+            let printed = &mut terminal.printed;
+            printed.stdout += &wait.take_printed();
+            if is_shown {
+                record_errors(context, process, wait.take_errors());
+            } else {
+                printed.stderr += &wait.take_errors();
             }
+
             match step {
                 WaitStep::Again(at) => {
-                    let at = at.map(|at| next_poll(terminal.started_at, at));
-                    return terminal.reschedule_poll(context, process, at, false);
+                    let at = at.map(|at| terminal.poll_time_from(at));
+                    terminal.reschedule_poll(context, process, at);
+                    return false;
                 }
-                WaitStep::At(at) => return terminal.reschedule_poll(context, process, at, false),
+                WaitStep::At(at) => {
+                    terminal.reschedule_poll(context, process, at);
+                    return false;
+                }
+                WaitStep::Background(at) => {
+                    terminal.reschedule_background_poll(context, process, at);
+                    // Followed output is recorded as it arrives.
+                    if is_shown {
+                        terminal.record_new_output(context, process);
+                    }
+                    return false;
+                }
                 WaitStep::Answered(outcome) => {
-                    if let Some(page) = wait
-                        .take_page()
-                        .filter(|_| !self.scripts.contains_key(&process))
+                    // Without a script, a real client has asked for the page.
+                    if let Some(page) = wait.take_page()
+                        && !self.scripts.contains_key(&process)
                     {
                         keep_answer(&mut self.answers, process, page);
                     }
-                    terminal.printed.append(&outcome);
+                    printed.append(&outcome);
                 }
-                WaitStep::Background(at) => {
-                    terminal.reschedule_poll(context, process, at, true);
-                    // Followed output is recorded as it arrives.
-                    let text = terminal.printed.stdout.get(terminal.told_bytes..);
-                    if let Some(text) = text.filter(|text| is_seen && !text.is_empty()) {
-                        let output = RecordKind::Output {
-                            process,
-                            is_error: false,
-                            text: text.to_owned(),
-                        };
-                        terminal.told_bytes = terminal.printed.stdout.len();
-                        context.trace.record(context.now, output);
-                    }
-                    return;
-                }
-                WaitStep::Done => terminal
-                    .printed
-                    .stdout
-                    .push_str(&wait.text(TERMINAL_COLUMNS)),
+                WaitStep::Done => printed.stdout += &wait.text(TERMINAL_COLUMNS),
                 WaitStep::Failed(error) => {
-                    terminal
-                        .printed
-                        .stdout
-                        .push_str(&wait.text(TERMINAL_COLUMNS));
-                    terminal.printed.append(&CommandOutput::refused(error));
+                    printed.stdout += &wait.text(TERMINAL_COLUMNS);
+                    printed.append(&CommandOutput::refused(error));
                 }
             }
             terminal.waits.pop_front();
         }
-        if let Some(mut terminal) = self.terminals.remove(&process) {
-            terminal.reschedule_poll(&mut self.swarm.kernel, process, None, false);
-            terminal.printed.stdout.drain(..terminal.told_bytes);
-            self.end(process, &terminal.printed);
-        }
+        true
     }
 
     /// Sends Ctrl-C to the newest running command on a node.
@@ -237,21 +349,24 @@ impl Stage {
         let blocked = self
             .terminals
             .iter()
-            .map(|(&process, it)| (process, it.node));
+            .map(|(&process, terminal)| (process, terminal.node));
         let pending = self
             .pending_lines
             .iter()
-            .map(|(&process, it)| (process, it.node));
+            .map(|(&process, pending)| (process, pending.node));
+
         // A command may wait at the engine of another machine.
-        let typed_at = |process: u32| {
-            self.scripts
-                .get(&process)
-                .map(|it| self.machines.setup(it.typed_at()).name == name)
+        let is_typed_here = |process: u32, waits_at: NodeId| match self.scripts.get(&process) {
+            Some(script) => self.machines.setup(script.typed_at()).name == name,
+            None => waits_at == node,
         };
-        let own = blocked
+        let newest = blocked
             .chain(pending)
-            .filter(|&(process, at)| typed_at(process).unwrap_or(at == node));
-        match own.map(|(process, _)| process).max() {
+            .filter(|&(process, waits_at)| is_typed_here(process, waits_at))
+            .map(|(process, _)| process)
+            .max();
+
+        match newest {
             Some(process) => self.interrupt(process),
             None => self.note_fault(message::fault::no_line_waits(name)),
         }
@@ -262,13 +377,13 @@ impl Stage {
         if !self.is_waiting(process) {
             return;
         }
+
         self.lines.interrupt(process);
         let Some(mut terminal) = self.hang_up(process) else {
-            return self.interrupt_line(
-                process,
-                &CommandOutput::default().with_exit_code(INTERRUPTED),
-            );
+            let outcome = CommandOutput::default().with_exit_code(INTERRUPTED);
+            return self.interrupt_line(process, &outcome);
         };
+
         if let Some(wait) = terminal.waits.front_mut() {
             terminal.printed.exit_code = wait.interrupt();
             wait.forward_interrupt(&mut self.swarm);
@@ -281,9 +396,11 @@ impl Stage {
     pub(in crate::run::simulation) fn hang_up(&mut self, process: u32) -> Option<Terminal> {
         self.abandon_call(process);
         let mut terminal = self.terminals.remove(&process)?;
-        match terminal.ending.take().and_then(|ending| ending.then) {
-            Some(end) => drop(self.unattended.insert(process, end)),
-            None => terminal.reschedule_poll(&mut self.swarm.kernel, process, None, false),
+        if let Some(change) = terminal.deferred.take().and_then(|deferred| deferred.then) {
+            // The poll stays in the queue, and completes the change.
+            self.unattended.insert(process, change);
+        } else {
+            terminal.cancel_poll(&mut self.swarm.kernel);
         }
         Some(terminal)
     }
@@ -299,11 +416,12 @@ impl Stage {
         } else {
             self.swarm.kernel.container_news.written.clear();
         }
+
         if std::mem::take(&mut self.swarm.standalones_mut().has_changed) {
             let now = self.swarm.kernel.now;
             for (&process, terminal) in &mut self.terminals {
                 if terminal.waits.front().is_some_and(Wait::watches_containers) {
-                    terminal.reschedule_poll(&mut self.swarm.kernel, process, Some(now), false);
+                    terminal.reschedule_poll(&mut self.swarm.kernel, process, Some(now));
                 }
             }
         }
@@ -318,7 +436,7 @@ impl Stage {
             }
             return;
         }
-        let version = self.swarm.kernel.store.version();
+
         let mut woken: BTreeSet<u32> = BTreeSet::new();
         if concerns_all {
             woken.extend(self.terminals.keys());
@@ -330,28 +448,42 @@ impl Stage {
                 }
             }
         }
+
         for process in woken {
-            let Some(terminal) = self.terminals.get_mut(&process) else {
-                continue;
-            };
-            if terminal.seen == version
-                || terminal.ending.is_some()
-                || !self.swarm.is_home(terminal.node)
-            {
-                continue;
-            }
-            terminal.seen = version;
-            let context = &mut self.swarm.kernel;
-            let at = next_poll(terminal.started_at, context.now + 1);
-            if terminal.alarm.is_none_or(|(alarm_at, _)| at < alarm_at) {
-                terminal.reschedule_poll(context, process, Some(at), false);
-            }
+            self.wake_terminal(process);
+        }
+    }
+
+    /// Lets a program check again at its next polling time, if the store of its swarm has changed.
+    fn wake_terminal(&mut self, process: u32) {
+        let version = self.swarm.kernel.store.version();
+        let Some(terminal) = self.terminals.get_mut(&process) else {
+            return;
+        };
+        if terminal.seen_version == version
+            || terminal.deferred.is_some()
+            || !self.swarm.is_home(terminal.node)
+        {
+            return;
+        }
+
+        terminal.seen_version = version;
+        let context = &mut self.swarm.kernel;
+        let at = terminal.poll_time_from(context.now + 1);
+        if terminal.next_poll.is_none_or(|poll| at < poll.at) {
+            terminal.reschedule_poll(context, process, Some(at));
         }
     }
 }
 
-/// The first time at or after `at` at which the client polls.
-pub(super) fn next_poll(started_at: SimTime, at: SimTime) -> SimTime {
-    let elapsed_ns = at.since(started_at);
-    started_at + elapsed_ns.div_ceil(POLL_INTERVAL_NS) * POLL_INTERVAL_NS
+/// Records what a waiting program has printed on its standard error output, if anything.
+fn record_errors(context: &mut Context, process: u32, text: String) {
+    if !text.is_empty() {
+        let output = RecordKind::Output {
+            process,
+            is_error: true,
+            text,
+        };
+        context.trace.record(context.now, output);
+    }
 }

@@ -23,10 +23,14 @@ use crate::run::simulation::TerminalInput;
 use crate::run::simulation::machines::Machine;
 use crate::shell::syntax::Script;
 use crate::shell::{self, Line, Printed, Process, ProcessStep, Shell, Snag};
-use crate::state::context::{Event, RecordKind};
+use crate::state::context::{Context, RecordKind};
 
 /// The exit code of a program that ends with its container.
 const KILLED: u8 = 137;
+/// The exit code of a script whose machine is gone.
+const CONNECTION_LOST: u8 = 255;
+/// The exit code of a shell that cannot parse its script.
+const SYNTAX_ERROR: u8 = 2;
 
 /// A running script.
 #[derive(Clone, Debug)]
@@ -42,9 +46,9 @@ pub(super) struct RunningScript {
     late_files: LateFiles,
     /// The last program that was called.
     called: Option<ParsedCall>,
-    /// When that was.
+    /// When the last program was called.
     called_at: SimTime,
-    /// The revision of the swarm right before that.
+    /// The revision of the swarm right before the last program was called.
     called_revision: u64,
     /// The result of the last program, if the shell has not processed it yet.
     returned: Option<CommandOutput>,
@@ -113,7 +117,7 @@ impl RunningShell {
 }
 
 impl RunningScript {
-    /// The machine at which it was typed.
+    /// The machine at which the script was typed.
     pub(super) fn typed_at(&self) -> Machine {
         self.shells
             .iter()
@@ -121,10 +125,10 @@ impl RunningScript {
             .unwrap_or(self.machine)
     }
 
-    /// Whether the output of the first `shells` shells reaches the terminal instead of a pipe or a
-    /// file.
-    fn is_seen(&self, shells: usize) -> bool {
-        let mut shells = self.shells.iter().take(shells);
+    /// Whether the output of the first `shell_count` shells reaches the terminal instead of a pipe
+    /// or a file.
+    fn reaches_terminal(&self, shell_count: usize) -> bool {
+        let mut shells = self.shells.iter().take(shell_count);
         shells.all(|shell| shell.process.shows_output())
     }
 }
@@ -137,9 +141,10 @@ impl Stage {
             Err(refusal) => return self.end(process, &refusal),
         };
         self.begin_script(process, machine, line.text(), script);
-        self.go_on(process);
+        self.resume_script(process);
     }
 
+    /// Registers a script with a copy of the machine's shell, without running it yet.
     pub(super) fn begin_script(
         &mut self,
         process: u32,
@@ -150,7 +155,8 @@ impl Stage {
         let client = &mut self.swarm.kernel.client;
         client.stand_at(&self.machines.setup(machine).name);
         let shell = RunningShell::on_machine(Process::new(script, client.shell().clone()), None);
-        let line = RunningScript {
+
+        let running = RunningScript {
             machine,
             text: Arc::clone(text),
             began_with: client.shell().clone(),
@@ -167,7 +173,8 @@ impl Stage {
             has_written: false,
             printed: CommandOutput::default(),
         };
-        self.scripts.insert(process, line);
+
+        self.scripts.insert(process, running);
         self.open_swarm_directory(machine, text);
     }
 
@@ -176,16 +183,16 @@ impl Stage {
         // The next program must see what this one has done to containers.
         self.supervise();
         match self.scripts.get_mut(&process) {
-            Some(line) => {
-                line.returned = Some(outcome.clone());
-                line.awaited_engine = None;
-                if !line.is_busy {
-                    self.go_on(process);
+            Some(script) => {
+                script.returned = Some(outcome.clone());
+                script.awaited_engine = None;
+                if !script.is_busy {
+                    self.resume_script(process);
                 }
             }
             None => {
-                self.print(process, false, &outcome.stdout);
-                self.print(process, true, &outcome.stderr);
+                self.print_stdout(process, &outcome.stdout);
+                self.print_stderr(process, &outcome.stderr);
                 self.exit(process, outcome, Vec::new());
             }
         }
@@ -194,17 +201,14 @@ impl Stage {
     /// Ends a script because its machine is gone.
     pub(super) fn abort_script(&mut self, process: u32) {
         self.scripts.remove(&process);
-        self.exit(
-            process,
-            &CommandOutput::default().with_exit_code(255),
-            Vec::new(),
-        );
+        let outcome = CommandOutput::default().with_exit_code(CONNECTION_LOST);
+        self.exit(process, &outcome, Vec::new());
     }
 
     /// Ctrl-C: the running program ends with this result, and no further one is started.
     pub(super) fn interrupt_line(&mut self, process: u32, outcome: &CommandOutput) {
-        if let Some(line) = self.scripts.get_mut(&process) {
-            for shell in &mut line.shells {
+        if let Some(script) = self.scripts.get_mut(&process) {
+            for shell in &mut script.shells {
                 shell.process.interrupt(outcome.exit_code);
             }
         }
@@ -213,20 +217,21 @@ impl Stage {
 
     /// Whether the output of the current program is shown as it arrives.
     pub(super) fn shows_output(&self, process: u32) -> bool {
-        let line = self.scripts.get(&process);
-        line.is_none_or(|line| line.is_seen(line.shells.len()))
+        let script = self.scripts.get(&process);
+        script.is_none_or(|script| script.reaches_terminal(script.shells.len()))
     }
 
-    /// Whether it would be shown as it arrives, if the programs of a pipeline ran side by side.
+    /// Whether the output of the current program would be shown as it arrives, if the programs of a
+    /// pipeline ran side by side.
     pub(super) fn filters_output(&self, process: u32) -> bool {
-        self.scripts.get(&process).is_some_and(|line| {
-            let mut shells = line.shells.iter().map(|it| &it.process);
-            shells.all(|it| it.shows_output() || it.feeds_line_filters())
+        self.scripts.get(&process).is_some_and(|script| {
+            let mut shells = script.shells.iter().map(|shell| &shell.process);
+            shells.all(|shell| shell.shows_output() || shell.feeds_line_filters())
         })
     }
 
     /// Runs a script until it has to wait or ends.
-    fn go_on(&mut self, process: u32) {
+    fn resume_script(&mut self, process: u32) {
         while let Some((step, container)) = self.advance_shell(process) {
             self.attribute_to_command(process);
             let now = self.swarm.kernel.now;
@@ -235,30 +240,34 @@ impl Stage {
                 Ok(ProcessStep::Run(program)) => self.run_program(process, container, program),
                 Ok(ProcessStep::Sleep(ns)) => {
                     self.swarm.kernel.edit_count += 1;
-                    self.hold(process, Wait::sleep(ns.map(|ns| now + ns)));
+                    self.suspend_script(process, Wait::sleep(ns.map(|ns| now + ns)));
                 }
-                Ok(ProcessStep::Watch(ns)) => self.hold(process, Wait::next_round(now + ns)),
-                Err(Snag::Input) => self.hold(process, Wait::sleep(None)),
+                Ok(ProcessStep::Watch(ns)) => {
+                    self.suspend_script(process, Wait::next_round(now + ns))
+                }
+                Err(Snag::Input) => self.suspend_script(process, Wait::sleep(None)),
                 Err(_) => continue,
             }
-            if let Some(line) = self
-                .scripts
-                .get_mut(&process)
-                .filter(|line| line.returned.is_none())
+
+            // Without a result, the script waits until `end` resumes it.
+            if let Some(script) = self.scripts.get_mut(&process)
+                && script.returned.is_none()
             {
-                line.is_busy = false;
+                script.is_busy = false;
                 return;
             }
         }
     }
 
-    /// Runs the innermost shell of a script up to its next call, pause or snag.
+    /// Runs the innermost shell of a script up to its next call, pause or snag. Returns that, and
+    /// the container of the shell. None if the script has ended.
     fn advance_shell(
         &mut self,
         process: u32,
     ) -> Option<(Result<ProcessStep, Snag>, Option<ContainerSite>)> {
-        let line = self.scripts.get(&process)?;
-        let (container, machine) = (line.shells.last()?.container, line.machine);
+        let script = self.scripts.get(&process)?;
+        let container = script.shells.last()?.container;
+        let machine = script.machine;
         self.write_swarm_directory(machine);
         match container {
             Some(site) => self.swarm.enter_home(site.node),
@@ -266,132 +275,117 @@ impl Stage {
         }
         // One event can have any number of commands.
         self.pay(0);
+
         let returned = self.take_result(process);
-        let line = self.scripts.get_mut(&process)?;
-        let shell = &mut line.shells.last_mut()?.process;
+        let script = self.scripts.get_mut(&process)?;
+        let shell = &mut script.shells.last_mut()?.process;
         let step = if let Some(site) = container {
             advance_in(&mut self.swarm, site, shell, returned.as_ref())
         } else {
             let context = &mut self.swarm.kernel;
-            context
-                .client
-                .stand_at(&self.machines.setup(line.machine).name);
-            let mut files = context.client.files().clone();
-            if let Some(it) = returned {
-                shell.resume(&mut files, &it.stdout, &it.stderr, it.exit_code);
-            }
-            let step = shell.advance(&mut files, context.now.0, &mut context.meter);
-            line.late_files
-                .observe_step(shell.take_sought(), &files, step.is_ok());
-            if !files.is_same(context.client.files()) {
-                context.edit_count += 1;
-                context.client.set_files(files);
-            }
-            step
+            context.client.stand_at(&self.machines.setup(machine).name);
+            advance_on_machine(context, shell, returned.as_ref(), &mut script.late_files)
         };
-        (line.is_busy, line.awaits_input) = (true, matches!(step, Err(Snag::Input)));
-        if let Some(flaw) = step
-            .as_ref()
-            .err()
-            .and_then(|it| program_failure_of(it, shell, container.is_some()))
+        script.is_busy = true;
+        script.awaits_input = matches!(step, Err(Snag::Input));
+
+        if let Err(snag) = &step
+            && let Some(failure) = program_failure_of(snag, shell, container.is_some())
         {
-            self.lines
-                .note_program_failure(process, flaw.with_exit_code(shell.shell().status));
+            let failure = failure.with_exit_code(shell.shell().status);
+            self.lines.note_program_failure(process, failure);
         }
         if shell.is_mistaken() && step.is_ok() {
-            line.printed.failure = Failure::Mistake;
-            line.printed.error.clear();
+            script.printed.failure = Failure::Mistake;
+            script.printed.error.clear();
         }
-        let (printed, late) = (shell.take_printed(), line.late_files.take_warning());
-        if line.is_seen(line.shells.len() - 1) {
+
+        let printed = shell.take_printed();
+        self.pass_on_output(process, printed);
+        Some((step, container))
+    }
+
+    /// Prints the output of the innermost shell, or keeps it for a caller that has redirected it.
+    fn pass_on_output(&mut self, process: u32, printed: Printed) {
+        let Some(script) = self.scripts.get_mut(&process) else {
+            return;
+        };
+        let warning = script.late_files.take_warning();
+
+        let caller_count = script.shells.len() - 1;
+        if script.reaches_terminal(caller_count) {
             for (is_error, text) in printed {
                 self.print(process, is_error, &text);
             }
-        } else {
-            line.shells.last_mut()?.keep(printed);
+        } else if let Some(shell) = script.shells.last_mut() {
+            shell.keep(printed);
         }
-        if let Some(warning) = late {
-            self.print(process, true, &warning);
+
+        if let Some(warning) = warning {
+            self.print_stderr(process, &warning);
         }
-        Some((step, container))
     }
 
     /// Takes the result of the last program of a script, and keeps what is reported about it.
     fn take_result(&mut self, process: u32) -> Option<CommandOutput> {
-        let line = self.scripts.get_mut(&process)?;
-        let (outcome, called) = (line.returned.take()?, line.called.take());
+        let script = self.scripts.get_mut(&process)?;
+        let outcome = script.returned.take()?;
+        let called = script.called.take();
+
         // A command that fails may have done a part of its work.
         let had_effect = outcome.exit_code == 0
             || !outcome.stdout.is_empty()
-            || line.called_revision != self.swarm.revision();
+            || script.called_revision != self.swarm.revision();
         let writes = called.as_ref().is_some_and(|it| !it.is_read_only());
-        self.swarm.kernel.edit_count += u64::from(had_effect && writes);
-        line.has_written |= writes;
-        if let Some(call) = called.filter(|_| outcome.exit_code != 0) {
+        if had_effect && writes {
+            self.swarm.kernel.edit_count += 1;
+        }
+        script.has_written |= writes;
+
+        if outcome.exit_code != 0
+            && let Some(call) = called
+        {
             if outcome.failure == Failure::Mistake {
-                let hostname = &self.machines.setup(line.machine).name;
+                let hostname = &self.machines.setup(script.machine).name;
                 let missing = call.missing_files(&self.swarm.kernel.client, hostname);
-                line.late_files.observe_call(&missing);
-                line.missing_files.extend(missing);
+                script.late_files.observe_call(&missing);
+                script.missing_files.extend(missing);
             }
+
             // `|| true` covers for the state of the cluster, but not for a command that is wrong
             // anywhere.
             let is_invalid =
                 outcome.failure == Failure::NotSimulated || matches!(call, ParsedCall::Refused(_));
             let is_error = matches!(call, ParsedCall::Docker(..)) && !outcome.error.is_empty();
-            if is_invalid || is_error && !line.shells.last()?.process.handles_failure() {
+            if is_invalid || (is_error && !script.shells.last()?.process.handles_failure()) {
                 self.lines.note_program_failure(process, outcome.clone());
             }
         }
+
         // The failure reason of the last program becomes that of the whole command.
-        line.printed.failure = outcome.failure;
-        line.printed.error.clone_from(&outcome.error);
-        line.printed.hint.clone_from(&outcome.hint);
+        script.printed.failure = outcome.failure;
+        script.printed.error.clone_from(&outcome.error);
+        script.printed.hint.clone_from(&outcome.hint);
         Some(outcome)
     }
 
-    /// The innermost shell of a script has ended.
+    /// Returns from the innermost shell of a script to its caller, or else ends the script.
     fn shell_ends(&mut self, process: u32) {
-        let Some(line) = self.scripts.get_mut(&process) else {
+        let Some(script) = self.scripts.get_mut(&process) else {
             return;
         };
-        let Some(ended) = line.shells.pop() else {
+        let Some(ended) = script.shells.pop() else {
             return;
         };
-        let shell = ended.process.shell().clone();
-        let exit_code = shell.status;
-        if line.shells.is_empty() {
-            let printed = std::mem::take(&mut line.printed);
-            let mut missing_files = std::mem::take(&mut line.missing_files);
-            let client = &mut self.swarm.kernel.client;
-            let read_files = ended.process.read_files().iter();
-            missing_files.extend(
-                read_files
-                    .filter(|name| client.read(name).is_err())
-                    .cloned(),
-            );
-            let shell = client.shell().with_changes(&line.began_with, shell);
-            self.swarm.kernel.edit_count += u64::from(!client.shell().has_same_state(&shell));
-            client.keep_shell(shell);
-            if !line.has_written
-                && exit_code == 0
-                && let Some((step, _)) = self
-                    .lines
-                    .origin(process)
-                    .filter(|_| self.lines.is_step(process))
-            {
-                let (now, command) = (self.swarm.kernel.now, Arc::clone(&line.text));
-                self.swarm
-                    .causes
-                    .note_reading(now, step, command, &printed.stdout);
-            }
-            self.scripts.remove(&process);
-            return self.exit(process, &printed.with_exit_code(exit_code), missing_files);
+        if script.shells.is_empty() {
+            return self.finish_script(process, &ended.process);
         }
-        line.machine = ended.caller.unwrap_or(line.machine);
-        line.returned = Some(CommandOutput {
-            exit_code,
-            failure: line.printed.failure,
+
+        let shell = ended.process.shell().clone();
+        script.machine = ended.caller.unwrap_or(script.machine);
+        script.returned = Some(CommandOutput {
+            exit_code: shell.status,
+            failure: script.printed.failure,
             ..ended.printed
         });
         self.container_shell = ended.container.map(|site| ContainerShell {
@@ -401,6 +395,46 @@ impl Stage {
             is_interactive: ended.is_interactive,
             is_main: ended.is_main,
         });
+    }
+
+    /// Ends a command whose outermost shell has ended.
+    fn finish_script(&mut self, process: u32, ended: &Process) {
+        let Some(script) = self.scripts.remove(&process) else {
+            return;
+        };
+        let exit_code = ended.shell().status;
+        let client = &mut self.swarm.kernel.client;
+
+        let mut missing_files = script.missing_files;
+        for name in ended.read_files() {
+            if client.read(name).is_err() {
+                missing_files.push(name.clone());
+            }
+        }
+
+        // Other commands may have changed the machine's shell meanwhile, so it gets only what this
+        // script has changed.
+        let shell = client
+            .shell()
+            .with_changes(&script.began_with, ended.shell().clone());
+        if !client.shell().has_same_state(&shell) {
+            self.swarm.kernel.edit_count += 1;
+        }
+        client.keep_shell(shell);
+
+        let has_only_read = !script.has_written && exit_code == 0;
+        if has_only_read
+            && let Some((step, _)) = self.lines.origin(process)
+            && self.lines.is_step(process)
+        {
+            let now = self.swarm.kernel.now;
+            self.swarm
+                .causes
+                .note_reading(now, step, script.text, &script.printed.stdout);
+        }
+
+        let outcome = script.printed.with_exit_code(exit_code);
+        self.exit(process, &outcome, missing_files);
     }
 
     /// The last shell that ended in a container.
@@ -415,16 +449,20 @@ impl Stage {
         container: Option<ContainerSite>,
         mut program: shell::Call,
     ) {
-        let Some(line) = self.scripts.get(&process) else {
+        let Some(script) = self.scripts.get(&process) else {
             return;
         };
-        let (machine, text) = (line.machine, Arc::clone(&line.text));
+        let machine = script.machine;
+        let text = Arc::clone(&script.text);
+
         if container.is_none()
             && program.program.is_none()
             && let Some(reply) = self.run_machine_program(machine, &program)
         {
             return self.follow_reply(process, &program, reply);
         }
+
+        // The docker client may address the engine of another machine.
         let is_client = container.is_none() && program.program == Some(shell::Outside::Docker);
         let engine = if is_client {
             self.engine_for(machine, &program)
@@ -434,16 +472,8 @@ impl Stage {
         if engine != Ok(machine) {
             program.shell.client_host = Some(self.machines.setup(machine).name.as_str().into());
         }
-        let call = match self.step.and_then(|index| self.steps.get(index)) {
-            Some(step) => step.call(program),
-            None => ParsedCall::of(program),
-        };
-        if let Some(line) = self.scripts.get_mut(&process) {
-            line.called = Some(call.clone());
-            line.called_revision = self.swarm.revision();
-            line.called_at = self.swarm.kernel.now;
-        }
-        match call {
+
+        match self.begin_call(process, program) {
             // There is no engine in a container.
             ParsedCall::Docker(_, program) | ParsedCall::Program(program)
                 if let Some(ContainerSite { id, node }) = container =>
@@ -453,8 +483,8 @@ impl Stage {
             }
             call @ ParsedCall::Program(_) => {
                 let node = self.machines.node(machine).unwrap_or(NO_NODE);
-                let typed = self.run_at(machine, &call);
-                self.continue_command(process, node, &text, typed);
+                let launch = self.run_at(machine, &call);
+                self.continue_command(process, node, &text, launch);
             }
             call @ ParsedCall::Refused(_) => self.call(process, machine, &text, &call),
             call => match engine {
@@ -462,20 +492,32 @@ impl Stage {
                 Err(refusal) => self.end(process, &refusal),
             },
         }
+
         if let Some(at) = self.curl_deadline(process) {
-            self.swarm
-                .kernel
-                .queue
-                .push(at, Event::PollProcess { process });
+            self.schedule_poll(process, at);
         }
+    }
+
+    /// Parses the call of a program, and notes it as the last one of its script.
+    fn begin_call(&mut self, process: u32, program: shell::Call) -> ParsedCall {
+        let call = match self.step.and_then(|index| self.steps.get(index)) {
+            Some(step) => step.call(program),
+            None => ParsedCall::of(program),
+        };
+        if let Some(script) = self.scripts.get_mut(&process) {
+            script.called = Some(call.clone());
+            script.called_revision = self.swarm.revision();
+            script.called_at = self.swarm.kernel.now;
+        }
+        call
     }
 
     /// When the `curl` of a script stops waiting for the engine.
     fn curl_deadline(&self, process: u32) -> Option<SimTime> {
-        let line = self.scripts.get(&process)?;
-        match &line.called {
+        let script = self.scripts.get(&process)?;
+        match &script.called {
             Some(ParsedCall::SocketCurl(curl)) if self.is_waiting(process) => {
-                Some(line.called_at + curl.timeout_ns()?)
+                Some(script.called_at + curl.timeout_ns()?)
             }
             _ => None,
         }
@@ -500,21 +542,23 @@ impl Stage {
         process: u32,
         response: Option<&Response>,
     ) -> Option<CommandOutput> {
-        let line = self.scripts.get(&process)?;
-        let (Some(ParsedCall::SocketCurl(curl)), Some(caller)) = (&line.called, line.shells.last())
-        else {
+        let script = self.scripts.get(&process)?;
+        let Some(ParsedCall::SocketCurl(curl)) = &script.called else {
             return None;
         };
+        let caller = script.shells.last()?;
+
         let asker = Asker {
-            node: self.machines.node(line.machine).unwrap_or(NO_NODE),
+            node: self.machines.node(script.machine).unwrap_or(NO_NODE),
             container: caller.container.map(|site| site.id),
         };
+
         let context = &mut self.swarm.kernel;
         context.client.stand_in(
-            &self.machines.setup(line.machine).name,
+            &self.machines.setup(script.machine).name,
             caller.process.shell(),
         );
-        let elapsed_ns = context.now.since(line.called_at);
+        let elapsed_ns = context.now.since(script.called_at);
         Some(curl.finish(&mut self.swarm, asker, response, elapsed_ns))
     }
 
@@ -533,39 +577,48 @@ impl Stage {
             self.supervisor.detach(&self.swarm, site, started.process);
             return self.end(process, &CommandOutput::default());
         }
-        if let Some(line) = self.scripts.get_mut(&process) {
-            self.execs.insert(process, site);
-            line.shells.push(RunningShell {
-                process: started.process,
-                caller: None,
-                container: Some(site),
-                container_name: started.container,
-                is_interactive: started.is_interactive,
-                is_main: started.is_main,
-                printed: CommandOutput::default(),
-            });
-            // Lets the new shell start immediately.
-            line.returned = Some(CommandOutput::default());
-            if !line.is_busy {
-                self.go_on(process);
-            }
+
+        let Some(script) = self.scripts.get_mut(&process) else {
+            return;
+        };
+        self.execs.insert(process, site);
+        script.shells.push(RunningShell {
+            process: started.process,
+            caller: None,
+            container: Some(site),
+            container_name: started.container,
+            is_interactive: started.is_interactive,
+            is_main: started.is_main,
+            printed: CommandOutput::default(),
+        });
+
+        // Lets the new shell start immediately.
+        script.returned = Some(CommandOutput::default());
+        if !script.is_busy {
+            self.resume_script(process);
         }
     }
 
     /// Passes standard input to a program in a container.
-    pub(super) fn send_input(&mut self, process: u32, input: &TerminalInput) -> Option<()> {
-        let line = self.scripts.get_mut(&process)?;
-        let shell = &mut line.shells.last_mut()?.process;
+    pub(super) fn send_input(&mut self, process: u32, input: &TerminalInput) {
+        let Some(script) = self.scripts.get_mut(&process) else {
+            return;
+        };
+        let Some(innermost) = script.shells.last_mut() else {
+            return;
+        };
+
+        let shell = &mut innermost.process;
         match input {
             TerminalInput::Text(text) => shell.send_input(text, false),
             TerminalInput::End => shell.send_input("", true),
             TerminalInput::Interrupt => shell.cancel_command(),
         }
-        if line.awaits_input || *input == TerminalInput::Interrupt {
+
+        if script.awaits_input || *input == TerminalInput::Interrupt {
             self.hang_up(process);
-            self.go_on(process);
+            self.resume_script(process);
         }
-        Some(())
     }
 
     /// Kills the programs of `docker exec` whose containers have ended.
@@ -574,10 +627,11 @@ impl Stage {
             let shell = self
                 .scripts
                 .get_mut(&process)
-                .and_then(|line| line.shells.last_mut());
+                .and_then(|script| script.shells.last_mut());
             let Some(shell) = shell.filter(|it| it.container.is_some()) else {
                 continue;
             };
+
             if site.runs(&self.swarm) {
                 self.execs.insert(process, site);
             } else {
@@ -591,27 +645,36 @@ impl Stage {
         }
     }
 
-    fn hold(&mut self, process: u32, wait: Wait) {
-        let Some(line) = self.scripts.get(&process) else {
+    fn suspend_script(&mut self, process: u32, wait: Wait) {
+        let Some(script) = self.scripts.get(&process) else {
             return;
         };
-        let text = Arc::clone(&line.text);
-        let node = self.machines.node(line.machine).unwrap_or(NO_NODE);
+        let text = Arc::clone(&script.text);
+        let node = self.machines.node(script.machine).unwrap_or(NO_NODE);
         let execution = Execution::Waits(CommandOutput::default(), vec![wait]);
         self.continue_command(process, node, &text, Launch::Runs(execution));
+    }
+
+    fn print_stdout(&mut self, process: u32, text: &str) {
+        self.print(process, false, text);
+    }
+
+    fn print_stderr(&mut self, process: u32, text: &str) {
+        self.print(process, true, text);
     }
 
     fn print(&mut self, process: u32, is_error: bool, text: &str) {
         if text.is_empty() {
             return;
         }
+
         let output = RecordKind::Output {
             process,
             is_error,
             text: text.to_owned(),
         };
-        if let Some(line) = self.scripts.get_mut(&process) {
-            line.printed.push(is_error, text);
+        if let Some(script) = self.scripts.get_mut(&process) {
+            script.printed.push(is_error, text);
         }
         let now = self.swarm.kernel.now;
         self.swarm.kernel.trace.record(now, output);
@@ -629,11 +692,33 @@ impl Stage {
     }
 }
 
+/// Runs a shell with the files of the machine at which the client stands. `returned` is the result
+/// of the program that the shell has called last.
+fn advance_on_machine(
+    context: &mut Context,
+    shell: &mut Process,
+    returned: Option<&CommandOutput>,
+    late_files: &mut LateFiles,
+) -> Result<ProcessStep, Snag> {
+    let mut files = context.client.files().clone();
+    if let Some(output) = returned {
+        shell.resume(&mut files, &output.stdout, &output.stderr, output.exit_code);
+    }
+    let step = shell.advance(&mut files, context.now.0, &mut context.meter);
+    late_files.observe_step(shell.take_sought(), &files, step.is_ok());
+
+    if !files.is_same(context.client.files()) {
+        context.edit_count += 1;
+        context.client.set_files(files);
+    }
+    step
+}
+
 /// Returns the script of a line, or what a shell prints if it cannot read the line.
 fn script_of(line: &Line) -> Result<Arc<Script>, CommandOutput> {
     line.parsed().cloned().map_err(|error| {
         CommandOutput::from(error.clone().after("sh"))
-            .with_exit_code(2)
+            .with_exit_code(SYNTAX_ERROR)
             .as_mistake()
     })
 }
@@ -644,16 +729,16 @@ fn program_failure_of(
     shell: &Process,
     is_in_container: bool,
 ) -> Option<CommandOutput> {
-    let text = match snag {
-        Snag::Unsupported(why) => return Some(CommandOutput::not_simulated(why)),
-        Snag::Limit(why) => return Some(CommandOutput::not_simulated(why)),
-        Snag::Syntax(why) => return Some(CommandOutput::from(why.clone()).as_mistake()),
+    match snag {
+        Snag::Unsupported(why) => Some(CommandOutput::not_simulated(why)),
+        Snag::Limit(why) => Some(CommandOutput::not_simulated(why)),
+        Snag::Syntax(why) => Some(CommandOutput::from(why.clone()).as_mistake()),
         Snag::MissingFile(path) | Snag::MissingScript(path)
             if !is_in_container && shell.is_mistaken() && !shell.handles_failure() =>
         {
-            format!("{path}: No such file or directory")
+            let error = format!("{path}: No such file or directory");
+            Some(CommandOutput::refused(error).as_mistake())
         }
-        _ => return None,
-    };
-    Some(CommandOutput::refused(text).as_mistake())
+        _ => None,
+    }
 }

@@ -25,7 +25,7 @@ impl Stage {
             }
             MachineReply::AwaitsEngine => {
                 script.awaited_engine = Some(script.machine);
-                self.hold(process, Wait::sleep(None));
+                self.suspend_script(process, Wait::sleep(None));
             }
             MachineReply::Runs { .. } if script.shells.len() > SshCall::DEPTH_MAX => {
                 self.end(process, &no_connection("too many connections are open"));
