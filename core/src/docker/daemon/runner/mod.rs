@@ -36,7 +36,7 @@ use crate::swarm::Swarm;
 const SPIN_NS: u64 = SECOND;
 /// The files of a container are put together from layers, and taken apart again. So many of them
 /// cost one step of the budget.
-const FILES_PER_STEP: usize = 4;
+const FILES_PER_STEP: u64 = 4;
 
 /// A process in a container.
 #[derive(Clone, Debug)]
