@@ -37,11 +37,8 @@ impl OddsMeter {
 
             if broken_by_seed.len() == odds.runs {
                 let seed = runner.seed().wrapping_add(odds.runs as u64);
-                broken_by_seed.push(
-                    runner
-                        .repeat(recipe, seed, RepetitionScope::Requirements)
-                        .broken,
-                );
+                let repetition = runner.repeat(recipe, seed, RepetitionScope::Requirements);
+                broken_by_seed.push(repetition.broken);
             }
             if broken_by_seed[odds.runs].contains(&requirement) {
                 odds.broken += 1;

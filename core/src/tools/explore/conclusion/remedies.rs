@@ -306,6 +306,7 @@ impl<'s> SearchedCluster<'s> {
             return None;
         }
 
+        // Postpone the failures and operations until the command has had time to finish.
         let at = next_second(&self.settled);
         let since = (at + PATIENCE_NS).max(kept.steps[first_added].at);
         let delay_ns = since.since(kept.steps[first_added].at) + SECOND;

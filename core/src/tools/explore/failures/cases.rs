@@ -124,12 +124,9 @@ impl SingleFaults {
 
             let mut has_spared = false;
             for candidate in fault_candidates(scenario, domains, moment) {
+                let is_busy = candidate.nodes.iter().any(|it| busy_nodes.contains(&it));
                 let mut faults = candidate.faults(moment.at, search);
-                if !candidate
-                    .nodes
-                    .iter()
-                    .any(|node| busy_nodes.contains(&node))
-                {
+                if !is_busy {
                     listed.faults.extend(faults);
                 } else if faults.next().is_some() {
                     spared_subjects.insert(candidate.subject);

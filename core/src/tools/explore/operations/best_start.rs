@@ -6,7 +6,7 @@
 
 use super::branch::SequenceBranch;
 use super::derive::replicas;
-use super::space::SearchSpace;
+use super::space::{ChoiceRecording, SearchSpace};
 use crate::run::scenario::{Claim, Count};
 use crate::state::model::Service;
 use crate::swarm::{ServiceStatus, Swarm};
@@ -89,7 +89,7 @@ impl SearchSpace {
 
         let seed = self.scenario.seed;
         let mut play = |_, tape| {
-            let mut branch = self.start_with_choices(seed, tape, false);
+            let mut branch = self.start_with_choices(seed, tape, ChoiceRecording::Off);
             if branch.has_settled {
                 for service in &mut services {
                     service.note_outcome(branch.run.swarm());

@@ -390,7 +390,6 @@ impl BusyBranch<'_> {
         if let Some(explorer) = self.branch.run.explorer() {
             explorer.awaits_fault = awaits_fault;
         }
-        true
     }
 
     /// Decides whether to delay a failure from `at`, at most until just before the cluster next

@@ -6,7 +6,7 @@ use std::cell::OnceCell;
 
 use super::branch::{FaultSource, SequenceBranch};
 use super::derive::replicas;
-use super::space::SearchSpace;
+use super::space::{ChoiceRecording, SearchSpace};
 use crate::base::collections::FlatSet;
 use crate::run::report::verdict::AssumptionKind;
 use crate::run::scenario::{Claim, Count, NodeGrouping, Operation, OperationKind, Scenario};
@@ -271,7 +271,8 @@ impl SearchSpace {
     /// Returns the cluster after the set-up. If a machine can join first, also returns it after
     /// that, since a task may only then have another place to go.
     fn trial_starts(&self) -> Vec<SequenceBranch> {
-        let start = self.start_with_choices(self.scenario.seed, Tape::default(), false);
+        let start =
+            self.start_with_choices(self.scenario.seed, Tape::default(), ChoiceRecording::Off);
         let is_join = |operation: &&Operation| operation.kind == OperationKind::Join;
         if self.search.depth > 1
             && let Some(join) = self.operations.iter().find(is_join)

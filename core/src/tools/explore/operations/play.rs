@@ -4,7 +4,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::branch::{FaultSource, SequenceBranch};
-use super::space::SearchSpace;
+use super::space::{ChoiceRecording, SearchSpace};
 use super::tree::{TreeRun, narrow_index};
 use crate::base::collections::{FlatSet, StableSort as _};
 use crate::run::report::finding::{SwarmFinding, SwarmObserver};
@@ -228,7 +228,7 @@ impl SequencePlayer {
         self.random_start.take_if(|(seed, _)| *seed != recipe.seed);
         let (_, start) = self
             .random_start
-            .get_or_insert_with(|| (recipe.seed, space.start_of(recipe, false)));
+            .get_or_insert_with(|| (recipe.seed, space.start_of(recipe, ChoiceRecording::Off)));
         start
     }
 }
@@ -243,7 +243,7 @@ impl SearchSpace {
         tape: Tape,
     ) -> SequenceBranch {
         let Some(from) = from else {
-            return self.start_with_choices(seed, tape, false);
+            return self.start_with_choices(seed, tape, ChoiceRecording::Off);
         };
         let mut branch = from.clone();
         branch.begin(tape);
@@ -251,8 +251,12 @@ impl SearchSpace {
     }
 
     /// Returns the cluster after the set-up of a recipe that is not directed.
-    pub(crate) fn start_of(&self, recipe: &RunRecipe, notes_choices: bool) -> SequenceBranch {
-        self.start_edited(recipe.seed, notes_choices, |it| recipe.apply_choices_to(it))
+    pub(crate) fn start_of(
+        &self,
+        recipe: &RunRecipe,
+        recording: ChoiceRecording,
+    ) -> SequenceBranch {
+        self.start_edited(recipe.seed, recording, |it| recipe.apply_choices_to(it))
     }
 
     /// Does the operations of a recipe to a cluster, and lets its failures strike.

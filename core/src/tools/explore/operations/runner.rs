@@ -2,7 +2,7 @@
 
 use super::branch::{FaultSource, SequenceBranch};
 use super::play::SequencePlayer;
-use super::space::SearchSpace;
+use super::space::{ChoiceRecording, SearchSpace};
 use super::tree::SequenceTree;
 use crate::base::collections::FlatMap;
 use crate::base::rng::Stream;
@@ -48,11 +48,11 @@ impl<'s> SequenceRunner<'s> {
     fn start(&mut self, recipe: &RunRecipe) -> SequenceBranch {
         let space = self.space;
         if !recipe.choices.is_empty() {
-            return space.start_of(recipe, false);
+            return space.start_of(recipe, ChoiceRecording::Off);
         }
         let cached = self.starts.entry((recipe.seed, recipe.draw.clone()));
         cached
-            .or_insert_with(|| space.start_of(recipe, false))
+            .or_insert_with(|| space.start_of(recipe, ChoiceRecording::Off))
             .clone()
     }
 
@@ -87,7 +87,10 @@ impl<'s> SequenceRunner<'s> {
         tape_of: &dyn Fn(usize) -> Tape,
         source: FaultSource<'_>,
     ) -> Vec<SequenceBranch> {
-        let mut branches = vec![self.space.start_with_choices(recipe.seed, tape_of(0), true)];
+        let start = self
+            .space
+            .start_with_choices(recipe.seed, tape_of(0), ChoiceRecording::On);
+        let mut branches = vec![start];
         for (step, operation) in recipe.steps().enumerate() {
             let mut branch = branches[step].clone();
             if step > 0 {
@@ -163,7 +166,10 @@ impl RecipeRunner for SequenceRunner<'_> {
     fn choices(&mut self, recipe: &RunRecipe) -> Vec<Choice> {
         let ended = match recipe.draw {
             RecipeDraw::Directed(_) => self.branches(recipe).pop(),
-            _ => Some(self.space.follow(self.space.start_of(recipe, true), recipe)),
+            _ => {
+                let start = self.space.start_of(recipe, ChoiceRecording::On);
+                Some(self.space.follow(start, recipe))
+            }
         };
         ended.map(|it| choices_of(&it.run)).unwrap_or_default()
     }

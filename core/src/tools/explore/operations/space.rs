@@ -52,6 +52,13 @@ const NUMBERED_REPLICA_COUNT: u64 = 4;
 /// Nodes that are so many times as large have room for the tasks of any other.
 const LARGE_NODE_FACTOR: i64 = 1024;
 
+/// Whether a run records its choices of ties and timing, which a counterexample needs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum ChoiceRecording {
+    Off,
+    On,
+}
+
 #[derive(Clone, Debug)]
 pub(crate) struct SearchSpace {
     /// The scenario, with clients that keep sending requests and a spare machine that can join.
@@ -493,13 +500,12 @@ impl SearchSpace {
         self.start_as(&self.played, &self.options(seed), None)
     }
 
-    /// Like [`Self::start`], but the [`Tape`] decides ties and timing. With `notes_choices`, they
-    /// are recorded for a counterexample.
+    /// Like [`Self::start`], but the [`Tape`] decides ties and timing.
     pub(crate) fn start_with_choices(
         &self,
         seed: u64,
         tape: Tape,
-        notes_choices: bool,
+        recording: ChoiceRecording,
     ) -> SequenceBranch {
         let Some(symmetry) = &self.symmetry else {
             let mut branch = self.start(seed);
@@ -508,7 +514,7 @@ impl SearchSpace {
         };
 
         let options = RunOptions {
-            notes_choices,
+            notes_choices: recording == ChoiceRecording::On,
             ..self.options(seed)
         };
         self.start_as(
@@ -523,11 +529,11 @@ impl SearchSpace {
     pub(crate) fn start_edited(
         &self,
         seed: u64,
-        notes_choices: bool,
+        recording: ChoiceRecording,
         edit: impl FnOnce(&mut ParsedScenario),
     ) -> SequenceBranch {
         let options = RunOptions {
-            notes_choices,
+            notes_choices: recording == ChoiceRecording::On,
             ..self.options(seed)
         };
         self.start_as(&self.played.edited(edit), &options, None)

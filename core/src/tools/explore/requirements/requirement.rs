@@ -296,27 +296,29 @@ pub(crate) fn serving_requirements(
     is_single: bool,
 ) -> Vec<MonitoredRequirement> {
     let name = || service.to_owned();
-    let serving = |when, requirement, count| {
-        let claim = ServiceClaim {
-            service: name(),
-            serving: Some(count),
-            ..ServiceClaim::default()
-        };
-        monitored(requirement, when, Claim::Service(claim))
-    };
     let always = |from| When::Always { from, to: None };
 
     let served = Requirement::Served { service: name() };
     let recovers = Requirement::Recovers { service: name() };
     let mut requirements = vec![
-        serving(always(available_from), served, at_least(1)),
-        serving(When::End, recovers, last),
+        serving_count(always(available_from), served, at_least(1)),
+        serving_count(When::End, recovers, last),
     ];
     if is_single {
         let alone = Requirement::Alone { service: name() };
-        requirements.push(serving(always(runs_from), alone, at_most(1)));
+        requirements.push(serving_count(always(runs_from), alone, at_most(1)));
     }
     requirements
+}
+
+/// Monitors a requirement by the number of available tasks of its service.
+fn serving_count(when: When, requirement: Requirement, count: Count) -> MonitoredRequirement {
+    let claim = ServiceClaim {
+        service: requirement.subject().to_owned(),
+        serving: Some(count),
+        ..ServiceClaim::default()
+    };
+    monitored(requirement, when, Claim::Service(claim))
 }
 
 pub(crate) const fn at_least(count: u64) -> Count {

@@ -635,13 +635,8 @@ impl Finding {
     pub fn rows(&self) -> Vec<FindingRow> {
         let mut groups: Vec<Vec<usize>> = Vec::new();
         for (number, way) in self.ways.iter().enumerate() {
-            let is_alike = |group: &&mut Vec<usize>| match (
-                &way.mishaps[..],
-                &self.ways[group[0]].mishaps[..],
-            ) {
-                ([failure], [of_group]) => failure.kind == of_group.kind,
-                _ => false,
-            };
+            let is_alike =
+                |group: &&mut Vec<usize>| differ_only_in_target(way, &self.ways[group[0]]);
             // Look only at the first groups. Only single faults are merged, and they come right
             // after the run without faults.
             match groups.iter_mut().take(1 + Kind::ALL.len()).find(is_alike) {
@@ -670,6 +665,14 @@ impl Finding {
             messages,
             way: group[0],
         }
+    }
+}
+
+/// Whether two sets of faults each have a single fault, and these are of the same kind.
+fn differ_only_in_target(one: &Way, other: &Way) -> bool {
+    match (&one.mishaps[..], &other.mishaps[..]) {
+        ([one], [other]) => one.kind == other.kind,
+        _ => false,
     }
 }
 

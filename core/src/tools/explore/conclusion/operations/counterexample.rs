@@ -79,14 +79,16 @@ impl SearchSpace {
     /// Returns a counterexample that only names the operations and failures of a [`RunRecipe`]. It
     /// simulates nothing.
     pub(crate) fn outline(&self, recipe: &RunRecipe) -> Counterexample {
-        let steps = recipe.steps().map(|index| StoryStep {
-            operation: index.map(|it| self.operations[it].masked(&self.scenario.mask)),
-            faults: Vec::new(),
-            placement: BTreeMap::new(),
-            placed_at: SimTime::ZERO,
-            inputs: 0..0,
-        });
-        let steps: Vec<StoryStep> = steps.collect();
+        let steps: Vec<StoryStep> = recipe
+            .steps()
+            .map(|index| StoryStep {
+                operation: index.map(|it| self.operations[it].masked(&self.scenario.mask)),
+                faults: Vec::new(),
+                placement: BTreeMap::new(),
+                placed_at: SimTime::ZERO,
+                inputs: 0..0,
+            })
+            .collect();
 
         let mut words = Vec::new();
         for (index, step) in steps.iter().enumerate() {
