@@ -23,7 +23,7 @@ pub(crate) use gossip::{
     BackendCandidate, GossipDelays, GossipSilence, GossipUpdate, candidates_of, gossip_max_ns,
     gossip_updates, rejoined_services,
 };
-pub(crate) use names::{find_service, networks_of};
+pub(crate) use names::{NamedService, find_service, networks_of};
 pub use table::BackendTable;
 pub(crate) use trail::{Hops, RequestTrail, TrailEnd};
 

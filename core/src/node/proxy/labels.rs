@@ -24,7 +24,7 @@ pub(super) struct TraefikLabels {
     pub(super) routers: FlatMap<String, TraefikKeys>,
     pub(super) services: FlatMap<String, TraefikKeys>,
     pub(super) middlewares: FlatMap<String, TraefikKeys>,
-    /// For the version that has asked first; most clusters have one.
+    /// Cached for the version of Traefik that has asked first; most clusters have only one.
     odd: OnceLock<(TraefikVersion, OddLabels)>,
 }
 
@@ -38,31 +38,46 @@ fn keys_of<'l>(labels: impl Iterator<Item = (&'l String, &'l String)>) -> Traefi
     keys
 }
 
+/// Adds what Traefik assumes if labels do not say it: a router for the only service that they
+/// define, and for each router that service and a rule with the name of the swarm service.
+fn fill_router_defaults(
+    routers: &mut FlatMap<String, TraefikKeys>,
+    swarm_service: &str,
+    only_service: Option<&str>,
+) {
+    let name = swarm_service.replace(|c: char| !c.is_alphanumeric(), "-");
+    if routers.is_empty() && only_service.is_some() {
+        routers.insert(name.clone(), TraefikKeys::default());
+    }
+
+    for router in routers.values_mut() {
+        if router.get("rule").is_none_or(str::is_empty) {
+            router.insert("rule", &format!("Host(`{name}`)"));
+        }
+        if let Some(service) = only_service
+            && router.get("service").is_none_or(str::is_empty)
+        {
+            router.insert("service", service);
+        }
+    }
+}
+
 impl TraefikLabels {
-    /// None if no route can follow from them.
+    /// None if no route can follow from the labels of a service.
     fn of(spec: &Arc<ServiceSpec>) -> Option<Self> {
         let keys = keys_of(spec.annotations.labels.iter());
-        keys.iter().find(|it| it.0 != "enable")?;
-        let (mut routers, services) = (
-            keys.sections("http.routers."),
-            keys.sections("http.services."),
-        );
-        let name = spec
-            .annotations
-            .name
-            .replace(|c: char| !c.is_alphanumeric(), "-");
-        let only = services.keys().next().filter(|_| services.len() == 1);
-        if routers.is_empty() && only.is_some() {
-            routers.insert(name.clone(), TraefikKeys::default());
+        if keys.iter().all(|(key, _)| key == "enable") {
+            return None;
         }
-        for router in routers.values_mut() {
-            if router.get("rule").is_none_or(str::is_empty) {
-                router.insert("rule", &format!("Host(`{name}`)"));
-            }
-            if let Some(only) = only.filter(|_| router.get("service").is_none_or(str::is_empty)) {
-                router.insert("service", only);
-            }
-        }
+
+        let mut routers = keys.sections("http.routers.");
+        let services = keys.sections("http.services.");
+        let only_service = match services.len() {
+            1 => services.keys().next().map(String::as_str),
+            _ => None,
+        };
+        fill_router_defaults(&mut routers, &spec.annotations.name, only_service);
+
         Some(Self {
             spec: Arc::clone(spec),
             middlewares: keys.sections("http.middlewares."),
@@ -73,16 +88,17 @@ impl TraefikLabels {
         })
     }
 
+    /// The labels that are not understood for a version of Traefik.
     pub(super) fn odd(&self, version: TraefikVersion) -> Cow<'_, [(String, KeyStanding)]> {
         let find = || -> OddLabels {
-            let all = self
-                .keys
+            self.keys
                 .iter()
-                .map(|(key, value)| (key.to_owned(), version.label(key, value)));
-            all.filter(|it| it.1 != KeyStanding::Understood).collect()
+                .map(|(key, value)| (key.to_owned(), version.label(key, value)))
+                .filter(|(_, standing)| *standing != KeyStanding::Understood)
+                .collect()
         };
         match self.odd.get_or_init(|| (version, find())) {
-            (known, odd) if *known == version => Cow::Borrowed(odd),
+            (cached_for, odd) if *cached_for == version => Cow::Borrowed(odd),
             _ => Cow::Owned(find()),
         }
     }
@@ -102,22 +118,22 @@ pub(super) struct ServiceLabels {
 }
 
 impl ServiceLabels {
-    /// These, unless a service has changed.
+    /// The labels that the services have now. Those of unchanged specs are not read again.
     pub(super) fn current(self: &Arc<Self>, store: &Store) -> Arc<Self> {
-        let known = self.specs.iter().map(Arc::as_ptr);
-        if known.eq(store.services().map(|it| Arc::as_ptr(&it.spec))) {
+        let cached_specs = self.specs.iter().map(Arc::as_ptr);
+        if cached_specs.eq(store.services().map(|it| Arc::as_ptr(&it.spec))) {
             return Arc::clone(self);
         }
+
         let mut current = Self::default();
         for service in store.services() {
-            let known = self
-                .labelled
-                .get(&service.id)
-                .filter(|it| Arc::ptr_eq(&it.spec, &service.spec));
-            if let Some(labels) = known
-                .cloned()
-                .or_else(|| TraefikLabels::of(&service.spec).map(Arc::new))
-            {
+            let labels = match self.labelled.get(&service.id) {
+                Some(cached) if Arc::ptr_eq(&cached.spec, &service.spec) => {
+                    Some(Arc::clone(cached))
+                }
+                _ => TraefikLabels::of(&service.spec).map(Arc::new),
+            };
+            if let Some(labels) = labels {
                 current.labelled.insert(service.id, labels);
             }
             current.specs.push(Arc::clone(&service.spec));
@@ -132,16 +148,15 @@ pub(crate) fn named_routers<'l>(
 ) -> Vec<(String, HttpTarget)> {
     let keys = keys_of(labels);
     let is_enabled = keys.get("enable").is_none_or(is_true);
-    let routers = keys
-        .sections("http.routers.")
+    if !is_enabled {
+        return Vec::new();
+    }
+
+    keys.sections("http.routers.")
         .into_iter()
-        .filter(|_| is_enabled);
-    routers
-        .filter_map(|(name, it)| {
-            Some((
-                name,
-                HttpTarget::meeting(rule::parse(it.get("rule")?).first()?),
-            ))
+        .filter_map(|(name, router)| {
+            let alternatives = rule::parse(router.get("rule")?);
+            Some((name, HttpTarget::meeting(alternatives.first()?)))
         })
         .collect()
 }

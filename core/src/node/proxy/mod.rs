@@ -37,7 +37,8 @@ use crate::state::model::{Service, Task, TaskSpec, TaskState, Version};
 use crate::state::store::Store;
 use health::ServerHealth;
 use labels::ServiceLabels;
-use traefik::Traefik;
+use route::PathRewrite;
+use traefik::{Traefik, TraefikTask};
 
 /// How long a task waits for a service that it is declared to call; an assumption.
 const CALL_TIMEOUT_NS: u64 = 30 * SECOND;
@@ -52,9 +53,9 @@ pub(crate) struct Proxies {
     /// What services are declared to call, by their names.
     declared: FlatMap<String, Arc<Handling>>,
     tasks: FlatMap<TaskId, Proxy>,
-    /// When the next of them reads its routes.
+    /// When the next proxy reads its routes or probes a server.
     due_at: Option<SimTime>,
-    /// Whether some have not been told to start yet.
+    /// Whether the container of some proxy has not been started yet.
     has_unstarted: bool,
     /// Counts the changes of what a task does with a request.
     revision: u64,
@@ -71,7 +72,7 @@ struct Proxy {
     /// None for nginx.
     traefik: Option<Arc<Traefik>>,
     table: Option<Arc<RouteTable>>,
-    /// The same without the servers that fail their health checks.
+    /// `table` without the servers that fail their health checks.
     healthy: Option<Arc<RouteTable>>,
     health: ServerHealth,
     /// When it next reads its routes.
@@ -84,6 +85,25 @@ struct Proxy {
     period_ns: u64,
     /// The number of requests of programs that it has passed on.
     turn: usize,
+}
+
+/// What the proxies that read their routes at the same moment share.
+struct SharedReading<'p> {
+    labels: &'p mut Arc<ServiceLabels>,
+    /// Whether `labels` have been compared with the store at this moment.
+    are_labels_current: bool,
+    /// See [`Proxies::last_read`].
+    last_read: &'p mut FlatMap<ServiceId, Proxy>,
+}
+
+impl SharedReading<'_> {
+    fn current_labels(&mut self, store: &Store) -> Arc<ServiceLabels> {
+        if !self.are_labels_current {
+            *self.labels = self.labels.current(store);
+            self.are_labels_current = true;
+        }
+        Arc::clone(self.labels)
+    }
 }
 
 /// A running proxy, with the routes that it would have if it read them now.
@@ -113,17 +133,20 @@ pub(crate) fn has_unread_providers(spec: &TaskSpec) -> bool {
 impl ProxyView {
     /// Returns it with the routes that it would have on a manager.
     pub(crate) fn on_manager(mut self, context: &Context) -> Self {
-        if let Some(traefik) = self
-            .traefik
-            .as_ref()
-            .filter(|it| it.options.refusal.is_none())
+        if let Some(traefik) = &self.traefik
+            && traefik.options.refusal.is_none()
         {
             let unplaced = Task {
                 node_id: None,
                 ..Task::clone(&self.task)
             };
             let labels = Arc::<ServiceLabels>::default().current(&context.store);
-            self.table = Arc::new(routers::table(traefik, &unplaced, context, Some(&labels)));
+            let proxy = TraefikTask {
+                traefik,
+                task: &unplaced,
+                context,
+            };
+            self.table = Arc::new(routers::table(proxy, Some(&labels)));
         }
         self
     }
@@ -138,8 +161,8 @@ impl ProxyView {
             _ => None,
         });
         networks
-            .map(|it| networks_of(&self.task).contains(it))
-            .max()
+            .map(|network| networks_of(&self.task).contains(network))
+            .reduce(|reaches_any, reaches| reaches_any || reaches)
     }
 
     pub(crate) fn runs_traefik(service: &Service) -> bool {
@@ -154,20 +177,25 @@ impl ProxyView {
     pub(crate) fn is_opaque(&self) -> bool {
         self.traefik
             .as_ref()
-            .is_some_and(|it| it.is_opaque() || it.options.refusal.is_some())
+            .is_some_and(|traefik| traefik.is_opaque() || traefik.options.refusal.is_some())
     }
 
     pub(crate) fn may_read_containers(&self) -> bool {
         self.traefik
             .as_ref()
-            .is_some_and(|it| it.may_have("docker"))
+            .is_some_and(|traefik| traefik.may_have("docker"))
     }
 }
 
 impl Proxy {
+    /// None if the task is no proxy.
     fn of(task: &Arc<Task>) -> Option<Self> {
         let traefik = Traefik::of(&task.spec).map(Arc::new);
-        (traefik.is_some() || has_nginx_files(&task.spec)).then(|| Self {
+        if traefik.is_none() && !has_nginx_files(&task.spec) {
+            return None;
+        }
+
+        Some(Self {
             task: Arc::clone(task),
             node: task.node_id.unwrap_or(NodeId(0)),
             period_ns: traefik.as_ref().map_or(u64::MAX, |it| it.refresh_ns()),
@@ -182,20 +210,19 @@ impl Proxy {
         })
     }
 
+    /// Whether it is a Traefik whose node gives it no services, even while the managers are well.
     fn is_blind(&self, context: &Context) -> bool {
         self.traefik
             .as_ref()
-            .is_some_and(|it| it.blindness(context, self.node).is_some())
+            .is_some_and(|traefik| traefik.blindness(context, self.node).is_some())
     }
 
     /// Its table if it refuses its configuration. The scenario or a snapshot may say that it runs
     /// nevertheless.
-    fn refusing(&self, cluster: MeshView<'_>, why: &Message) -> RouteTable {
+    fn table_after_refusal(&self, cluster: MeshView<'_>, why: &Message) -> RouteTable {
         let mut table = RouteTable::default();
-        if cluster
-            .any_container(self.task.id)
-            .is_some_and(|it| it.end.is_some())
-        {
+        let container = cluster.any_container(self.task.id);
+        if container.is_some_and(|it| it.end.is_some()) {
             table.add_default(Vec::new(), Handling::Closed);
         } else {
             table.doubts.push(format!("it runs, although {why}"));
@@ -207,14 +234,17 @@ impl Proxy {
     /// Whether a Traefik would get an answer from the managers.
     fn is_answered(&self, context: &Context) -> bool {
         let raft = &context.raft;
-        let leader = raft.leader().and_then(|it| raft.seat_of(it));
-        let has_manager = self.traefik.as_ref().is_some_and(|it| !it.uses_socket)
+        if raft.is_empty() {
+            return true;
+        }
+
+        let asks_remote_manager = self.traefik.as_ref().is_some_and(|it| !it.uses_socket);
+        let has_manager = asks_remote_manager
             || (raft.member_on(self.node).is_some()
                 && !self.is_blind(context)
                 && !context.absences.is_away(self.node, context.now));
-        raft.is_empty()
-            || (has_manager
-                && leader.is_some_and(|it| context.network.connects(self.node, it.host)))
+        let leader = raft.leader().and_then(|it| raft.seat_of(it));
+        has_manager && leader.is_some_and(|it| context.network.connects(self.node, it.host))
     }
 
     /// Its table, if a sibling would read the same one from this version of the store.
@@ -222,7 +252,7 @@ impl Proxy {
         let is_alike = self.read_from == Some(version)
             && self.task.spec == sibling.spec
             && networks_of(&self.task) == networks_of(sibling);
-        self.table.clone().filter(|_| is_alike)
+        if is_alike { self.table.clone() } else { None }
     }
 
     /// Reads its routes, unless it keeps those that it has: nginx always does, and Traefik if it
@@ -233,28 +263,116 @@ impl Proxy {
         labels: &mut dyn FnMut() -> Arc<ServiceLabels>,
     ) -> Arc<RouteTable> {
         let context = cluster.context;
-        // One that has never seen the labels has their routes as dropped ones, which say why.
+        // A blind Traefik that has never had an answer is given the labels, so that its table can
+        // say why each of their routes is missing.
         let has_labels =
-            self.is_answered(context) || self.read_from.is_none() && self.is_blind(context);
+            self.is_answered(context) || (self.read_from.is_none() && self.is_blind(context));
         let is_kept = self.traefik.is_none()
             || !has_labels
             || self.read_from == Some(context.store.version());
-        if let Some(table) = self.table.as_ref().filter(|_| is_kept) {
+        if is_kept && let Some(table) = &self.table {
             return Arc::clone(table);
         }
+
         let table = match &self.traefik {
             None => nginx::table(cluster, &self.task),
             Some(traefik) => match &traefik.options.refusal {
                 Some(why) => Err(why.clone()),
-                None => Ok(routers::table(
-                    traefik,
-                    &self.task,
-                    context,
-                    has_labels.then(labels).as_deref(),
-                )),
+                None => {
+                    let proxy = TraefikTask {
+                        traefik,
+                        task: &self.task,
+                        context,
+                    };
+                    Ok(routers::table(proxy, has_labels.then(labels).as_deref()))
+                }
             },
         };
-        Arc::new(table.unwrap_or_else(|why| self.refusing(cluster, &why)))
+        Arc::new(table.unwrap_or_else(|why| self.table_after_refusal(cluster, &why)))
+    }
+
+    /// Reads its routes and probes its servers, as far as that is due. Returns whether its handling
+    /// of requests may have changed.
+    fn catch_up(
+        &mut self,
+        context: &mut Context,
+        agents: &Agents,
+        started_at: SimTime,
+        shared: &mut SharedReading<'_>,
+    ) -> bool {
+        let now = context.now;
+        self.next_at = self.next_at.max(started_at);
+
+        let due_at = self.reads_at.max(started_at);
+        let last_read_at = started_at + now.since(started_at) / self.period_ns * self.period_ns;
+        if due_at <= now {
+            self.reads_at = last_read_at + self.period_ns;
+            self.update_table(context, agents, shared);
+        }
+
+        let Some(table) = &self.table else {
+            return false;
+        };
+        if self.next_at > now {
+            return false;
+        }
+
+        // In an idle swarm, many readings pass unseen. The first of them has begun the probes.
+        let first_read_at = due_at.min(last_read_at);
+        let cluster = MeshView { context, agents };
+        let (healthy, probes_at) = self.health.probe(cluster, self.node, first_read_at, table);
+        self.healthy = Some(healthy);
+        self.next_at = probes_at.min(self.reads_at);
+        true
+    }
+
+    /// Reads its routes, or takes those that a sibling has read from the same version of the store.
+    fn update_table(
+        &mut self,
+        context: &mut Context,
+        agents: &Agents,
+        shared: &mut SharedReading<'_>,
+    ) {
+        let version = context.store.version();
+        let is_answered = self.is_answered(context);
+        let gets_new_answer =
+            is_answered && self.traefik.is_some() && self.read_from != Some(version);
+
+        let table = if gets_new_answer
+            && let Some(service) = self.task.service_id
+            && let Some(sibling) = shared.last_read.get(&service)
+            && let Some(table) = sibling.table_for(&self.task, version)
+        {
+            table
+        } else {
+            let cluster = MeshView { context, agents };
+            self.read(cluster, &mut || shared.current_labels(&context.store))
+        };
+
+        let old_table = self.table.as_ref();
+        if old_table.is_none_or(|old| !Arc::ptr_eq(old, &table)) {
+            self.note_doubts(context, agents, &table);
+        }
+
+        self.table = Some(table);
+        if is_answered {
+            self.read_from = Some(version);
+        }
+        if gets_new_answer && let Some(service) = self.task.service_id {
+            shared.last_read.insert(service, self.clone());
+        }
+    }
+
+    fn note_doubts(&self, context: &mut Context, agents: &Agents, table: &RouteTable) {
+        let container = agents
+            .get(self.node)
+            .and_then(|agent| agent.container_of(self.task.id));
+        let service = container.map_or("", |it| it.service_name);
+        for doubt in table.all_doubts() {
+            context
+                .gaps
+                .note(context.now, GapKind::Route, service, doubt);
+        }
     }
 }
 
@@ -268,11 +386,12 @@ impl Proxies {
                 upstream: Upstream::Name(name.to_owned()),
                 port: port.parse().ok(),
                 host: Some(name.to_owned()),
-                rewrite: (usize::MAX, "/".to_owned()),
+                rewrite: PathRewrite::whole("/"),
                 timeout_ns: CALL_TIMEOUT_NS,
                 retries: 0,
             }
         };
+
         let calls = Handling::Calls(upstreams.iter().map(call).collect());
         self.declared.insert(service.to_owned(), Arc::new(calls));
         self.revision += 1;
@@ -295,11 +414,12 @@ impl Proxies {
 
     /// Counts a request that a proxy passes on, and returns how many there were before.
     pub(crate) fn next_turn(&mut self, task: TaskId) -> usize {
-        let proxy = self.tasks.get_mut(&task);
-        proxy.map_or(0, |it| {
-            let next = it.turn.wrapping_add(1);
-            std::mem::replace(&mut it.turn, next)
-        })
+        let Some(proxy) = self.tasks.get_mut(&task) else {
+            return 0;
+        };
+        let turn = proxy.turn;
+        proxy.turn = turn.wrapping_add(1);
+        turn
     }
 
     /// Whether every task answers by itself.
@@ -322,33 +442,38 @@ impl Proxies {
 
     /// How long it can take until every proxy has read its routes and probed their servers.
     pub(crate) fn refresh_ns(&self, store: &Store) -> u64 {
-        let all = self.tasks.values().filter_map(|it| it.traefik.as_deref());
-        all.map(Traefik::refresh_ns).max().map_or(0, |refresh_ns| {
-            let labels = self.labels.current(store);
-            let groups = labels.labelled.values().flat_map(|it| it.services.values());
-            let intervals = groups
-                .filter_map(servers::check_of)
-                .map(|it| it.interval_ns);
-            refresh_ns.saturating_add(intervals.max().unwrap_or(0))
-        })
+        let traefiks = self.tasks.values().filter_map(|it| it.traefik.as_deref());
+        let Some(refresh_ns) = traefiks.map(Traefik::refresh_ns).max() else {
+            return 0;
+        };
+
+        let labels = self.labels.current(store);
+        let probe_interval_ns = labels
+            .labelled
+            .values()
+            .flat_map(|labels| labels.services.values())
+            .filter_map(servers::check_of)
+            .map(|check| check.interval_ns)
+            .max();
+        refresh_ns.saturating_add(probe_interval_ns.unwrap_or(0))
     }
 
     /// The running proxies by service, with at most so many tasks of each.
     pub(crate) fn views(&self, cluster: MeshView<'_>, task_count_max: usize) -> Vec<ProxyView> {
-        let (store, mut views) = (&cluster.context.store, Vec::new());
+        let store = &cluster.context.store;
         let services: FlatSet<ServiceId> = self
             .tasks
             .values()
-            .filter_map(|it| it.task.service_id)
+            .filter_map(|proxy| proxy.task.service_id)
             .collect();
+
+        let mut views = Vec::new();
         for service in services {
             let running = store
                 .tasks_of_service(service)
-                .filter(|it| it.is_wanted() && it.status.state == TaskState::Running);
-            for proxy in running
-                .filter_map(|it| self.tasks.get(&it.id))
-                .take(task_count_max)
-            {
+                .filter(|task| task.is_wanted() && task.status.state == TaskState::Running)
+                .filter_map(|task| self.tasks.get(&task.id));
+            for proxy in running.take(task_count_max) {
                 let table = proxy.read(cluster, &mut || self.labels.current(store));
                 views.push(ProxyView {
                     service,
@@ -370,80 +495,43 @@ impl Proxies {
         }
     }
 
+    /// Lets each proxy do what is due at `now`, and forgets those whose tasks have ended.
     #[inline(never)]
     fn read_due(&mut self, context: &mut Context, agents: &Agents, now: SimTime) {
-        (self.due_at, self.has_unstarted) = (None, false);
-        let before = std::mem::replace(&mut context.now, now);
-        let mut has_labels = false;
+        self.due_at = None;
+        self.has_unstarted = false;
+        let context_now = std::mem::replace(&mut context.now, now);
+        let mut shared = SharedReading {
+            labels: &mut self.labels,
+            are_labels_current: false,
+            last_read: &mut self.last_read,
+        };
+
         self.tasks.retain(|&id, proxy| {
-            // Whether a Traefik has ended is seen when it is due.
-            if proxy.traefik.is_some() && proxy.next_at > now {
-                self.due_at = Some(
-                    self.due_at
-                        .map_or(proxy.next_at, |at| at.min(proxy.next_at)),
-                );
-                return true;
-            }
-            let Some(agent) = agents
-                .get(proxy.node)
-                .filter(|it| it.is_at_work_on(id, now))
-            else {
-                return false;
-            };
-            let Some(started_at) = agent.container(id).and_then(|it| it.started_at) else {
-                self.has_unstarted = true;
-                return true;
-            };
-            proxy.next_at = proxy.next_at.max(started_at);
-            let read_at = started_at + now.since(started_at) / proxy.period_ns * proxy.period_ns;
-            // In an idle swarm, many readings pass unseen. The first of them has begun the probes.
-            let first_read_at = proxy.reads_at.max(started_at).min(read_at);
-            if proxy.reads_at.max(started_at) <= now {
-                let (version, is_answered) = (context.store.version(), proxy.is_answered(context));
-                let is_news =
-                    is_answered && proxy.traefik.is_some() && proxy.read_from != Some(version);
-                let shared = proxy.task.service_id.filter(|_| is_news);
-                let mut labels = || {
-                    if !std::mem::replace(&mut has_labels, true) {
-                        self.labels = self.labels.current(&context.store);
-                    }
-                    Arc::clone(&self.labels)
+            // Whether a Traefik has ended is only seen when it is due.
+            if proxy.traefik.is_none() || proxy.next_at <= now {
+                let agent = agents.get(proxy.node);
+                let Some(agent) = agent.filter(|it| it.is_at_work_on(id, now)) else {
+                    return false;
                 };
-                let table = shared
-                    .and_then(|it| self.last_read.get(&it)?.table_for(&proxy.task, version))
-                    .unwrap_or_else(|| proxy.read(MeshView { context, agents }, &mut labels));
-                if is_answered {
-                    proxy.read_from = Some(version);
+                let Some(started_at) = agent.container(id).and_then(|it| it.started_at) else {
+                    self.has_unstarted = true;
+                    return true;
+                };
+                if proxy.catch_up(context, agents, started_at, &mut shared) {
+                    self.revision += 1;
                 }
-                if (proxy.table.as_ref()).is_none_or(|known| !Arc::ptr_eq(known, &table)) {
-                    let service = agent.container_of(id).map_or("", |it| it.service_name);
-                    for doubt in table.all_doubts() {
-                        context.gaps.note(now, GapKind::Route, service, doubt);
-                    }
-                }
-                proxy.reads_at = read_at + proxy.period_ns;
-                proxy.table = Some(table);
-                self.last_read.extend(shared.map(|it| (it, proxy.clone())));
             }
-            if let Some(table) = proxy.table.as_ref().filter(|_| proxy.next_at <= now) {
-                let (healthy, probes_at) = proxy.health.probe(
-                    MeshView { context, agents },
-                    (proxy.node, first_read_at),
-                    table,
-                );
-                (proxy.healthy, proxy.next_at) = (Some(healthy), probes_at.min(proxy.reads_at));
-                self.revision += 1;
-            }
-            self.due_at = Some(
-                self.due_at
-                    .map_or(proxy.next_at, |at| at.min(proxy.next_at)),
-            );
+
+            self.due_at = Some(self.due_at.unwrap_or(SimTime::MAX).min(proxy.next_at));
             true
         });
-        context.now = before;
+
+        context.now = context_now;
     }
 
-    /// The routes that a task has, or would have if it read them now; none if it is no proxy.
+    /// The routes that a task has, or with `is_fresh` those that it would have if it read them now.
+    /// None if it is no proxy.
     pub(crate) fn table(
         &self,
         cluster: MeshView<'_>,
@@ -474,19 +562,24 @@ impl Proxies {
         if request.path.is_empty() {
             return Arc::new(Handling::Own);
         }
+
         let routed = self
             .table(cluster, task, false)
             .map(|table| table.handling(request, port));
-        let service = task
-            .service_id
-            .and_then(|id| cluster.context.endpoints.name(&cluster.context.store, id));
-        let declared = service.and_then(|name| self.declared.get(name));
-        let is_own = routed
-            .as_deref()
-            .is_none_or(|it| matches!(it, Handling::Own | Handling::Unknown));
-        let declared = declared.filter(|_| is_own).cloned();
-        declared
-            .or(routed)
-            .unwrap_or_else(|| Arc::new(Handling::Own))
+        let answers_itself = matches!(
+            routed.as_deref(),
+            None | Some(Handling::Own | Handling::Unknown)
+        );
+
+        // Declared calls apply only where no route decides the answer.
+        let context = cluster.context;
+        if answers_itself
+            && let Some(service) = task.service_id
+            && let Some(name) = context.endpoints.name(&context.store, service)
+            && let Some(declared) = self.declared.get(name)
+        {
+            return Arc::clone(declared);
+        }
+        routed.unwrap_or_else(|| Arc::new(Handling::Own))
     }
 }

@@ -4,12 +4,15 @@
 //! Not modelled: regular expressions, variables, rewrites, TLS, and that nginx exits if a name does
 //! not resolve.
 
+use std::cmp::Reverse;
 use std::sync::Arc;
 
-use super::route::{Handling, Matcher, ProxyRoute, RouteTable, Upstream, UpstreamCall};
+use super::route::{
+    Handling, Matcher, PathRewrite, ProxyRoute, RouteTable, Upstream, UpstreamCall,
+};
 use crate::base::collections::StableSort as _;
 use crate::base::time::SECOND;
-use crate::node::mesh::{MeshView, candidates_of, find_service, networks_of};
+use crate::node::mesh::{MeshView, NamedService, candidates_of, find_service, networks_of};
 use crate::node::proxy_config::{DEFAULT_ROOT, Directive, NginxConfig, duration_ns};
 use crate::state::message::{Message, proxy as message};
 use crate::state::model::Task;
@@ -17,10 +20,17 @@ use crate::state::request_stats::Cause;
 
 /// The default of `proxy_read_timeout`.
 const TIMEOUT_NS: u64 = 60 * SECOND;
+const TIMEOUT_MAX_NS: u64 = 86_400 * SECOND;
+const HTTP_PORT: u32 = 80;
+/// Maximum number of `set` directives that are applied to a URL.
+const VARIABLE_COUNT_MAX: usize = 8;
 /// Maximum number of doubts that a block hands down to its routes.
 const DOUBT_COUNT_MAX: usize = 8;
 /// The status with which nginx closes the connection instead.
 const NO_ANSWER: u16 = 444;
+/// The status of `return URL`.
+const FOUND: u16 = 302;
+const BAD_GATEWAY: u16 = 502;
 /// Maximum number of routes; names and locations multiply.
 const ROUTE_COUNT_MAX: usize = 10_000;
 
@@ -36,6 +46,7 @@ pub(super) fn table(cluster: MeshView<'_>, task: &Task) -> Result<RouteTable, Me
         },
         is_partial: config.is_partial,
     };
+
     reader.check_start(&config.http);
     reader.read(&config.http);
     if reader.is_partial {
@@ -51,39 +62,292 @@ fn is_pass(directive: &Directive) -> bool {
 
 /// The scheme, the address and the path of a URL.
 fn split_url(url: &str) -> (&str, &str, &str) {
-    let (scheme, rest) = url.split_once("://").unwrap_or(("", url));
-    let (address, path) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
+    let (scheme, after_scheme) = url.split_once("://").unwrap_or(("", url));
+    let (address, path) =
+        after_scheme.split_at(after_scheme.find('/').unwrap_or(after_scheme.len()));
     (scheme, address, path)
 }
 
-/// What a location matches, and how early. None for a regular expression or a name.
+/// The precedence of a location, and what it matches. None for a regular expression or a name.
 fn matcher_of(location: &Directive) -> Option<(usize, Matcher)> {
     let path = location.words.last()?.clone();
     match location.word(1) {
         "=" => Some((usize::MAX, Matcher::Path(path))),
-        first => (first == "^~" || first.starts_with('/'))
-            .then_some((path.len(), Matcher::PathPrefix(path))),
+        first if first == "^~" || first.starts_with('/') => {
+            Some((path.len(), Matcher::PathPrefix(path)))
+        }
+        _ => None,
     }
 }
 
 /// The directives of a block that may change its answers in a way that is not simulated.
 fn unmodelled(block: &Directive) -> impl Iterator<Item = String> {
-    let doubts = block.block.iter().filter_map(|it| match it.word(0) {
-        "location" if block.word(0) == "location" || matcher_of(it).is_none() => {
-            Some(it.words.join(" "))
+    block
+        .block
+        .iter()
+        .filter_map(move |directive| doubt_about(directive, block))
+        .take(DOUBT_COUNT_MAX)
+}
+
+fn doubt_about(directive: &Directive, parent: &Directive) -> Option<String> {
+    let words = &directive.words;
+    match directive.word(0) {
+        "location" if parent.word(0) == "location" || matcher_of(directive).is_none() => {
+            Some(words.join(" "))
         }
-        // Without `=` or a URL, it keeps the status.
-        "error_page" if it.words.iter().all(|it| !it.contains(['=', ':', '@'])) => None,
-        name => it.is_unmodelled.then(|| format!("the directive {name}")),
-    });
-    doubts.take(DOUBT_COUNT_MAX)
+        // Without `=` or a URL, an error page keeps the status.
+        "error_page" if words.iter().all(|word| !word.contains(['=', ':', '@'])) => None,
+        name if directive.is_unmodelled => Some(format!("the directive {name}")),
+        _ => None,
+    }
 }
 
-/// The innermost directive of a name in a block and those around it.
-fn inherited<'d>(blocks: [&'d Directive; 3], name: &str) -> Option<&'d Directive> {
-    blocks.into_iter().find_map(|it| it.first(name))
+/// A block with those around it.
+#[derive(Clone, Copy)]
+struct NginxScope<'d> {
+    /// A location, or the server itself.
+    block: &'d Directive,
+    server: &'d Directive,
+    http: &'d Directive,
 }
 
+impl<'d> NginxScope<'d> {
+    /// The directives of a name, from the innermost block outwards.
+    fn all(self, name: &'d str) -> impl Iterator<Item = &'d Directive> {
+        [self.block, self.server, self.http]
+            .into_iter()
+            .flat_map(move |block| block.all(name))
+    }
+
+    /// The innermost directive of a name.
+    fn inherited(self, name: &'d str) -> Option<&'d Directive> {
+        self.all(name).next()
+    }
+
+    /// The `upstream` block of a name.
+    fn upstream(self, name: &str) -> Option<&'d Directive> {
+        self.http.all("upstream").find(|it| it.word(1) == name)
+    }
+
+    /// Replaces the variables in a URL that `set` defines.
+    fn expand(self, url: &str) -> String {
+        let mut url = url.to_owned();
+        let assignments = self.all("set").filter(|set| set.word(1).len() > 1);
+        for set in assignments.take(VARIABLE_COUNT_MAX) {
+            url = url.replacen(set.word(1), set.word(2), 1);
+        }
+        url
+    }
+}
+
+/// Why a server gets a request, in order of precedence. Among equals, the first server gets it.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum ServerRank {
+    ExactName,
+    /// Of several wildcards, the longest counts.
+    Wildcard(Reverse<usize>),
+    DefaultServer,
+    Fallback,
+}
+
+/// The hosts whose requests a server can get. None stands for any host.
+fn hosts_of(server: &Directive) -> Vec<(ServerRank, Option<String>)> {
+    let is_default = server.all("listen").any(|it| has_parameter(it, "default"));
+    let rank = if is_default {
+        ServerRank::DefaultServer
+    } else {
+        ServerRank::Fallback
+    };
+    let mut hosts = vec![(rank, None)];
+
+    let wildcard = |pattern: String| (ServerRank::Wildcard(Reverse(pattern.len())), Some(pattern));
+    for name in server_names(server) {
+        // `.example.com` stands for `example.com` and `*.example.com`.
+        if let Some(bare) = name.strip_prefix('.') {
+            hosts.push((ServerRank::ExactName, Some(bare.to_owned())));
+            hosts.push(wildcard(format!("*{name}")));
+        } else if name.starts_with('*') {
+            hosts.push(wildcard(name.clone()));
+        } else if !["_", ""].contains(&name.as_str()) {
+            hosts.push((ServerRank::ExactName, Some(name.clone())));
+        }
+    }
+    hosts
+}
+
+fn server_names(server: &Directive) -> impl Iterator<Item = &String> {
+    server.all("server_name").flat_map(|it| &it.words[1..])
+}
+
+fn ports_of(server: &Directive) -> Vec<u32> {
+    let port = |listen: &Directive| listen.word(1).rsplit(':').next()?.parse().ok();
+    let mut ports: Vec<u32> = server
+        .all("listen")
+        .map(|listen| port(listen).unwrap_or(HTTP_PORT))
+        .collect();
+    if ports.is_empty() {
+        ports.push(HTTP_PORT);
+    }
+    ports
+}
+
+fn has_parameter(listen: &Directive, prefix: &str) -> bool {
+    listen.words.iter().any(|word| word.starts_with(prefix))
+}
+
+/// Whether nginx resolves a server of an `upstream` block while it runs, and not at its start.
+fn is_resolved_late(server: &Directive) -> bool {
+    server.words.iter().any(|word| word == "resolve")
+}
+
+/// The answer of a `return` directive.
+fn return_handling(directive: &Directive) -> Handling {
+    match directive.word(1).parse() {
+        Ok(NO_ANSWER) => Handling::Closed,
+        Ok(status @ 400..) => Handling::error(status, "", Cause::NoRoute),
+        Ok(status @ ..300) => Handling::Fixed(status, directive.word(2).to_owned()),
+        Ok(redirection) => Handling::Fixed(redirection, String::new()),
+        Err(_) => Handling::Fixed(FOUND, String::new()),
+    }
+}
+
+/// The answer of a block that serves files.
+fn file_handling(scope: NginxScope<'_>, doubts: &mut Vec<String>) -> Handling {
+    let block = scope.block;
+    let has_usual_index = scope
+        .inherited("index")
+        .is_none_or(|index| index.words.iter().any(|word| word == "index.html"));
+    let is_plain = has_usual_index && block.first("alias").or(block.first("try_files")).is_none();
+
+    let root = scope.inherited("root");
+    match root.map(|it| it.word(1).trim_end_matches('/')) {
+        Some(DEFAULT_ROOT) if is_plain => Handling::Own,
+        // The image lacks the folder that nginx is built with.
+        None if is_plain => Handling::not_found("", Cause::NoRoute),
+        _ => {
+            doubts.push(format!("the files of {}", block.words.join(" ")));
+            Handling::Unknown
+        }
+    }
+}
+
+/// Where `proxy_pass` or a similar directive sends requests.
+struct PassTarget<'d> {
+    scope: NginxScope<'d>,
+    directive: &'d Directive,
+    scheme: &'d str,
+    /// The address in the URL, which can be the name of an `upstream` block.
+    name: &'d str,
+    /// The path in the URL.
+    uri: &'d str,
+    /// The `upstream` block. Only its first server is used.
+    group: Option<&'d Directive>,
+    host: &'d str,
+    /// None if it is invalid, or the URL has a variable whose value is not known.
+    port: Option<u32>,
+}
+
+impl<'d> PassTarget<'d> {
+    /// `url` is that of the directive, with its variables expanded.
+    fn new(scope: NginxScope<'d>, directive: &'d Directive, url: &'d str) -> Self {
+        let url = url.trim_end_matches("$request_uri");
+        let (scheme, name, uri) = split_url(url);
+
+        let group = scope.upstream(name);
+        let server = group.and_then(|it| it.first("server"));
+        let address = server.map_or(name, |it| it.word(1));
+        let default_port = if scheme == "https" { "443" } else { "80" };
+        let (host, port) = address.split_once(':').unwrap_or((address, default_port));
+        let port = match port.parse::<u16>() {
+            Ok(port) if !url.contains('$') => Some(u32::from(port)),
+            _ => None,
+        };
+
+        Self {
+            scope,
+            directive,
+            scheme,
+            name,
+            uri,
+            group,
+            host,
+            port,
+        }
+    }
+
+    fn has_variable(&self) -> bool {
+        self.directive.word(1).contains('$')
+    }
+
+    /// `set $app http://app;` makes nginx resolve the name for each request.
+    fn needs_resolver(&self) -> bool {
+        self.has_variable() && self.group.is_none()
+    }
+
+    /// Whether nginx resolves the host while it runs, and not at its start.
+    fn is_late(&self) -> bool {
+        let server = self.group.and_then(|it| it.first("server"));
+        self.needs_resolver() || server.is_some_and(is_resolved_late)
+    }
+
+    /// Whether nginx may refuse the URL, even if its host resolves.
+    fn may_be_invalid(&self) -> bool {
+        let has_bad_scheme =
+            self.directive.word(0) == "proxy_pass" && !["http", "https"].contains(&self.scheme);
+        let has_uri_without_prefix = !self.uri.is_empty() && matcher_of(self.scope.block).is_none();
+        let names_group_with_port =
+            self.group.is_none() && self.scope.upstream(self.host).is_some();
+        has_bad_scheme || has_uri_without_prefix || names_group_with_port
+    }
+
+    /// The call that nginx makes, once the host has been resolved.
+    fn call(&self, service: String, upstream: Upstream) -> UpstreamCall {
+        // After a failure, nginx tries each of the other addresses.
+        let retries = match &upstream {
+            Upstream::Tasks(.., tasks) => u32::try_from(tasks.len() - 1).unwrap_or(0),
+            _ => 0,
+        };
+        let timeout = self.scope.inherited("proxy_read_timeout");
+        let timeout_ns = timeout.and_then(|it| duration_ns(it.word(1)));
+
+        UpstreamCall {
+            service: service.into(),
+            port: self.port,
+            host: self.host_header(),
+            rewrite: self.rewrite(),
+            timeout_ns: timeout_ns.unwrap_or(TIMEOUT_NS).min(TIMEOUT_MAX_NS),
+            retries,
+            upstream,
+        }
+    }
+
+    /// The `Host` header of the call. None for a variable, which is taken for that of the request.
+    fn host_header(&self) -> Option<String> {
+        let mut headers = self.scope.all("proxy_set_header");
+        let header = headers.find(|it| it.word(1).eq_ignore_ascii_case("host"));
+        let value = header.map_or(self.name, |it| it.word(2));
+        if value.starts_with('$') {
+            return None;
+        }
+        Some(value.split(':').next().unwrap_or_default().to_owned())
+    }
+
+    /// A path in the URL replaces the prefix of the location, or with variables the whole path.
+    fn rewrite(&self) -> PathRewrite {
+        if self.uri.is_empty() {
+            PathRewrite::default()
+        } else if self.has_variable() {
+            PathRewrite::whole(self.uri)
+        } else {
+            PathRewrite {
+                prefix_length: self.scope.block.words.last().map_or(0, String::len),
+                replacement: self.uri.to_owned(),
+            }
+        }
+    }
+}
+
+/// Builds the table of an nginx from its `http` block.
 struct Reader<'a> {
     cluster: MeshView<'a>,
     task: &'a Task,
@@ -96,89 +360,95 @@ impl Reader<'_> {
     /// Notes what may keep nginx from starting, though each directive is valid.
     fn check_start(&mut self, http: &Directive) {
         for group in http.all("upstream") {
-            let mut is_valid = group.first("server").is_some();
-            for server in group.all("server") {
-                let is_late = server.words.iter().any(|it| it == "resolve");
-                let has_resolver = || group.first("resolver").or(http.first("resolver")).is_some();
-                let host = server.word(1).split(':').next().unwrap_or_default();
-                is_valid &= self.resolve(host, is_late).is_some()
-                    && (!is_late || group.first("zone").is_some() && has_resolver());
-            }
-            if !is_valid {
-                self.table.doubts.push(group.words.join(" "));
-            }
+            self.check_upstream(http, group);
         }
-        let mut defaults = Vec::new();
+
+        let mut default_addresses = Vec::new();
         for server in http.all("server") {
-            let mut own = Vec::new();
-            for listen in server.all("listen") {
-                let (address, has) = (listen.word(1).trim_start_matches("0.0.0.0:"), |word| {
-                    listen.words.iter().any(|it| it.starts_with(word))
-                });
-                let has_key = ["ssl_certificate", "ssl_certificate_key"]
-                    .iter()
-                    .all(|it| inherited([server, server, http], it).is_some());
-                let is_twice =
-                    own.contains(&address) || has("default") && defaults.contains(&address);
-                // Requests to port 443 count as TLS.
-                if is_twice || has("ssl") != address.ends_with("443") || has("ssl") && !has_key {
-                    self.table.doubts.push(listen.words.join(" "));
-                }
-                own.push(address);
-                defaults.extend(has("default").then_some(address));
-            }
-            if !own.is_empty() && own.iter().all(|it| it.starts_with('[')) {
-                self.table.doubts.push("a server only for IPv6".to_owned());
-            }
-            for name in server.all("server_name").flat_map(|it| &it.words[1..]) {
+            self.check_listens(http, server, &mut default_addresses);
+            for name in server_names(server) {
                 if name.trim_start_matches("*.").contains(['~', '*', '$']) {
-                    self.table.doubts.push(format!("server_name {name}"));
-                    self.is_partial = true;
+                    self.note_partial(format!("server_name {name}"));
                 }
             }
         }
     }
 
+    fn check_upstream(&mut self, http: &Directive, group: &Directive) {
+        let has_resolver = group.first("resolver").or(http.first("resolver")).is_some();
+        let can_resolve_late = has_resolver && group.first("zone").is_some();
+
+        let mut is_valid = group.first("server").is_some();
+        for server in group.all("server") {
+            let is_late = is_resolved_late(server);
+            let host = server.word(1).split(':').next().unwrap_or_default();
+            let resolves = self.resolve(host, is_late).is_some();
+            is_valid &= resolves && (!is_late || can_resolve_late);
+        }
+
+        if !is_valid {
+            self.table.doubts.push(group.words.join(" "));
+        }
+    }
+
+    /// Checks the `listen` directives of a server. `default_addresses` collects the addresses that
+    /// have a default server.
+    fn check_listens<'d>(
+        &mut self,
+        http: &Directive,
+        server: &'d Directive,
+        default_addresses: &mut Vec<&'d str>,
+    ) {
+        let has_certificate = ["ssl_certificate", "ssl_certificate_key"]
+            .iter()
+            .all(|name| server.first(name).or(http.first(name)).is_some());
+
+        let mut addresses = Vec::new();
+        for listen in server.all("listen") {
+            let address = listen.word(1).trim_start_matches("0.0.0.0:");
+            let is_default = has_parameter(listen, "default");
+            let has_tls = has_parameter(listen, "ssl");
+
+            let is_duplicate = addresses.contains(&address)
+                || (is_default && default_addresses.contains(&address));
+            // Requests to port 443 count as TLS.
+            let is_scheme_unusual = has_tls != address.ends_with("443");
+            if is_duplicate || is_scheme_unusual || (has_tls && !has_certificate) {
+                self.table.doubts.push(listen.words.join(" "));
+            }
+
+            addresses.push(address);
+            if is_default {
+                default_addresses.push(address);
+            }
+        }
+
+        if !addresses.is_empty() && addresses.iter().all(|it| it.starts_with('[')) {
+            self.table.doubts.push("a server only for IPv6".to_owned());
+        }
+    }
+
+    /// Notes why requests may go to servers or locations that are not in the table.
+    fn note_partial(&mut self, doubt: String) {
+        self.table.doubts.push(doubt);
+        self.is_partial = true;
+    }
+
+    /// Adds a route for each host and location of each server.
     fn read(&mut self, http: &Directive) {
         let mut routes = Vec::new();
-        for (number, server) in http.all("server").enumerate() {
-            let port = |listen: &Directive| listen.word(1).rsplit(':').next()?.parse().ok();
-            let mut ports: Vec<u32> = server
-                .all("listen")
-                .map(|it| port(it).unwrap_or(80))
-                .collect();
-            if ports.is_empty() {
-                ports.push(80);
-            }
+        for server in http.all("server") {
+            let ports = ports_of(server);
             self.table.ports.extend(&ports);
-            // A request goes to the server with its name, else to the default one, else to the
-            // first.
-            let mut listens = server.all("listen").flat_map(|it| &it.words);
-            let rank = if listens.any(|it| it.starts_with("default")) {
-                2
-            } else {
-                3
-            };
-            let mut hosts = vec![(rank, None)];
-            for name in server.all("server_name").flat_map(|it| &it.words[1..]) {
-                if let Some(bare) = name.strip_prefix('.') {
-                    hosts.extend([(0, Some(bare.to_owned())), (1, Some(format!("*{name}")))]);
-                } else if !["_", ""].contains(&name.as_str()) {
-                    hosts.push((u8::from(name.starts_with('*')), Some(name.clone())));
-                }
-            }
+
+            let hosts = hosts_of(server);
             let locations = self.locations(http, server);
             if routes.len() + hosts.len().saturating_mul(locations.len()) > ROUTE_COUNT_MAX {
-                self.table
-                    .doubts
-                    .push(format!("more than {ROUTE_COUNT_MAX} routes"));
-                self.is_partial = true;
+                self.note_partial(format!("more than {ROUTE_COUNT_MAX} routes"));
                 return;
             }
+
             for (rank, host) in hosts {
-                // Of several wildcards, the longest counts.
-                let length =
-                    std::cmp::Reverse(host.as_ref().filter(|_| rank == 1).map(String::len));
                 for location in &locations {
                     let host = host.clone().map(Matcher::Host);
                     let route = ProxyRoute {
@@ -186,102 +456,93 @@ impl Reader<'_> {
                         ports: ports.clone(),
                         ..location.clone()
                     };
-                    routes.push(((rank, length, number), route));
+                    routes.push((rank, route));
                 }
             }
         }
+
+        // The sort is stable, so servers and locations of the same rank keep their order.
         routes.order_by_key(|(rank, _)| *rank);
         self.table.routes = routes.into_iter().map(|(_, route)| route).collect();
         if self.table.routes.is_empty() && !self.is_partial {
-            self.table
-                .doubts
-                .push("a configuration without `server`".to_owned());
-            self.is_partial = true;
+            self.note_partial("a configuration without `server`".to_owned());
         }
     }
 
     /// The locations of a server: exact ones, then prefixes, the longest first, then the server
     /// itself.
     fn locations(&mut self, http: &Directive, server: &Directive) -> Vec<ProxyRoute> {
-        let around: Vec<String> = unmodelled(http).chain(unmodelled(server)).collect();
-        let mut found = Vec::new();
-        for location in server.all("location") {
-            let blocks = [location, server, http];
-            match matcher_of(location) {
-                // A `return` in the server comes before any location.
-                Some((length, matcher)) if server.first("return").is_none() => {
-                    found.push((length, self.route(blocks, matcher, &around)));
-                }
-                // Its names have to resolve all the same.
-                _ => _ = self.route(blocks, Matcher::Unknown, &[]),
+        let outer_doubts: Vec<String> = unmodelled(http).chain(unmodelled(server)).collect();
+        let server_scope = NginxScope {
+            block: server,
+            server,
+            http,
+        };
+
+        let mut routes = Vec::new();
+        for block in server.all("location") {
+            let scope = NginxScope {
+                block,
+                ..server_scope
+            };
+            // A `return` in the server comes before any location.
+            if let Some((precedence, matcher)) = matcher_of(block)
+                && server.first("return").is_none()
+            {
+                routes.push((precedence, self.route(scope, matcher, &outer_doubts)));
+            } else {
+                // The location gets no route, but its names have to resolve all the same.
+                self.route(scope, Matcher::Unknown, &[]);
             }
         }
-        found.order_by_key(|(length, _)| std::cmp::Reverse(*length));
-        if found.last().is_none_or(|it| it.0 != "/".len()) {
-            found.push((
-                0,
-                self.route(
-                    [server, server, http],
-                    Matcher::PathPrefix(String::new()),
-                    &around,
-                ),
-            ));
+        routes.order_by_key(|(precedence, _)| Reverse(*precedence));
+
+        let has_root_location = routes
+            .last()
+            .is_some_and(|(precedence, _)| *precedence == "/".len());
+        if !has_root_location {
+            let any_path = Matcher::PathPrefix(String::new());
+            routes.push((0, self.route(server_scope, any_path, &outer_doubts)));
         }
-        found.into_iter().map(|it| it.1).collect()
+        routes.into_iter().map(|(_, route)| route).collect()
     }
 
-    /// What a block does with requests. `blocks` are the block and those around it, which have the
-    /// doubts `around`.
+    /// What a block does with requests. `outer_doubts` are those of the blocks around it.
     fn route(
         &mut self,
-        blocks: [&Directive; 3],
+        scope: NginxScope<'_>,
         matcher: Matcher,
-        around: &[String],
+        outer_doubts: &[String],
     ) -> ProxyRoute {
-        let block = blocks[0];
-        let (mut doubts, mut refusal) = (around.to_vec(), None);
+        let block = scope.block;
+        let mut doubts = outer_doubts.to_vec();
         doubts.extend(unmodelled(block));
-        let handling = if let Some(directive) = block.first("return") {
-            match directive.word(1).parse() {
-                Ok(NO_ANSWER) => Handling::Closed,
-                Ok(status @ 400..) => Handling::error(status, "", Cause::NoRoute),
-                Ok(status @ ..300) => Handling::Fixed(status, directive.word(2).to_owned()),
-                status => Handling::Fixed(status.unwrap_or(302), String::new()),
-            }
+
+        let mut refusal = None;
+        let mut handling = if let Some(directive) = block.first("return") {
+            return_handling(directive)
         } else if let Some(pass) = block.block.iter().find(|it| is_pass(it)) {
-            doubts.extend(
-                block
-                    .first("try_files")
-                    .map(|_| "the directive try_files".to_owned()),
-            );
-            self.pass(blocks, pass, &mut doubts).unwrap_or_else(|host| {
+            if block.first("try_files").is_some() {
+                doubts.push("the directive try_files".to_owned());
+            }
+            self.pass(scope, pass, &mut doubts).unwrap_or_else(|host| {
                 refusal = Some(message::no_resolver(&host));
-                Handling::error(502, &host, Cause::NoRoute)
+                Handling::error(BAD_GATEWAY, &host, Cause::NoRoute)
             })
         } else {
-            let is_plain = block.first("alias").or(block.first("try_files")).is_none()
-                && inherited(blocks, "index")
-                    .is_none_or(|it| it.words.iter().any(|it| it == "index.html"));
-            match inherited(blocks, "root").map(|it| it.word(1).trim_end_matches('/')) {
-                Some(DEFAULT_ROOT) if is_plain => Handling::Own,
-                // The image lacks the folder that nginx is built with.
-                None if is_plain => Handling::not_found("", Cause::NoRoute),
-                _ => {
-                    doubts.push(format!("the files of {}", block.words.join(" ")));
-                    Handling::Unknown
-                }
-            }
+            file_handling(scope, &mut doubts)
         };
+
+        // A failure is only predicted if nothing is in doubt, or its mistake is known.
         let may_fail = matches!(
             handling,
             Handling::Own | Handling::Fails(_) | Handling::Closed
         );
-        let is_guess = may_fail && refusal.is_none() && (self.is_partial || !doubts.is_empty());
-        let handling = if is_guess {
-            Handling::Unknown
-        } else {
-            handling
-        };
+        let is_in_doubt = self.is_partial || !doubts.is_empty();
+        if may_fail && is_in_doubt && refusal.is_none() {
+            handling = Handling::Unknown;
+        }
+
         ProxyRoute {
             doubts: Arc::new(doubts),
             refusal,
@@ -292,121 +553,83 @@ impl Reader<'_> {
     /// Where a block passes requests to, or the host that nginx cannot look up.
     fn pass(
         &mut self,
-        blocks: [&Directive; 3],
+        scope: NginxScope<'_>,
         pass: &Directive,
         doubts: &mut Vec<String>,
     ) -> Result<Handling, String> {
-        let [block, _, http] = blocks;
-        let path = block.words.last().map_or("", String::as_str);
-        // `set $app http://app;` makes nginx resolve the name for each request.
-        let mut url = pass.word(1).to_owned();
-        let has_variable = url.contains('$');
-        for set in blocks
-            .iter()
-            .flat_map(|it| it.all("set"))
-            .filter(|it| it.word(1).len() > 1)
-            .take(8)
-        {
-            url = url.replacen(set.word(1), set.word(2), 1);
-        }
-        let url = url.trim_end_matches("$request_uri");
-        let (scheme, name, uri) = split_url(url);
-        let group = http.all("upstream").find(|it| it.word(1) == name);
-        let mut servers = group.into_iter().flat_map(|it| it.all("server"));
-        let first = servers.next();
-        if servers.next().is_some() {
+        let url = scope.expand(pass.word(1));
+        let target = PassTarget::new(scope, pass, &url);
+        if target.group.is_some_and(|it| it.all("server").count() > 1) {
+            let name = target.name;
             doubts.push(format!("upstream {name} uses only its first server"));
         }
-        let address = first.map_or(name, |it| it.word(1));
-        let default = if scheme == "https" { "443" } else { "80" };
-        let (host, port) = address.split_once(':').unwrap_or((address, default));
-        let needs_resolver = has_variable && group.is_none();
-        let is_late =
-            needs_resolver || first.is_some_and(|it| it.words.iter().any(|it| it == "resolve"));
-        let upstream = port
-            .parse::<u16>()
-            .ok()
-            .map(u32::from)
-            .filter(|_| !url.contains('$'));
-        let upstream = upstream.and_then(|port| Some((port, self.resolve(host, is_late)?)));
-        let may_be_refused = upstream.is_none()
-            || pass.word(0) == "proxy_pass" && !["http", "https"].contains(&scheme)
-            || !uri.is_empty() && matcher_of(block).is_none()
-            || group.is_none() && http.all("upstream").any(|it| it.word(1) == host);
-        let doubt = pass.words.join(" ");
-        if may_be_refused && !has_variable {
-            self.table.doubts.push(doubt);
-        } else if may_be_refused || scheme != "http" {
+
+        let resolved = if target.port.is_some() {
+            self.resolve(target.host, target.is_late())
+        } else {
+            None
+        };
+        let may_be_refused = resolved.is_none() || target.may_be_invalid();
+        if may_be_refused && !target.has_variable() {
+            // nginx checks a fixed URL when it starts, so the doubt concerns every route.
+            self.table.doubts.push(pass.words.join(" "));
+        } else if may_be_refused || target.scheme != "http" {
             // Which protocol a process speaks is not known.
-            doubts.push(doubt);
+            doubts.push(pass.words.join(" "));
         }
-        let Some((port, (service, upstream))) = upstream else {
+
+        let Some((service, upstream)) = resolved else {
             return Ok(Handling::Unknown);
         };
-        if needs_resolver && inherited(blocks, "resolver").is_none() && !self.is_partial {
+        if target.needs_resolver() && scope.inherited("resolver").is_none() && !self.is_partial {
             return Err(service);
         }
-        let retries = match &upstream {
-            Upstream::Tasks(.., tasks) => u32::try_from(tasks.len() - 1).unwrap_or(0),
-            _ => 0,
-        };
-        if retries > 0 && inherited(blocks, "proxy_connect_timeout").is_some() {
+
+        let call = target.call(service, upstream);
+        if call.retries > 0 && scope.inherited("proxy_connect_timeout").is_some() {
             doubts.push("the directive proxy_connect_timeout".to_owned());
         }
-        let timeout_ns =
-            inherited(blocks, "proxy_read_timeout").and_then(|it| duration_ns(it.word(1)));
-        let replaced = if has_variable { usize::MAX } else { path.len() };
-        let mut headers = blocks.iter().flat_map(|it| it.all("proxy_set_header"));
-        let header = headers.find(|it| it.word(1).eq_ignore_ascii_case("host"));
-        Ok(Handling::Forwards(UpstreamCall {
-            service: service.into(),
-            port: Some(port),
-            host: Some(header.map_or(name, |it| it.word(2)))
-                .filter(|it| !it.starts_with('$'))
-                .map(|it| it.split(':').next().unwrap_or_default().to_owned()),
-            rewrite: (if uri.is_empty() { 0 } else { replaced }, uri.to_owned()),
-            timeout_ns: timeout_ns.map_or(TIMEOUT_NS, |it| it.min(86_400 * SECOND)),
-            retries,
-            upstream,
-        }))
+        Ok(Handling::Forwards(call))
     }
 
-    /// The service behind a host, and what nginx keeps of it. None for a host that cannot be a
-    /// service.
+    /// The service behind a host, and what nginx keeps of it: its addresses, or with `is_late` only
+    /// the name. None for a host that cannot be a service.
     fn resolve(&mut self, host: &str, is_late: bool) -> Option<(String, Upstream)> {
-        let context = self.cluster.context;
-        let by_name = || Some((host.to_owned(), Upstream::Name(host.to_owned())));
-        let found = find_service(context, host, Some(&networks_of(self.task)));
+        let named = find_service(self.cluster.context, host, Some(&networks_of(self.task)));
         let bare = host.trim_start_matches("tasks.");
-        if found.is_none() && (bare.contains('.') || ["localhost", "unix"].contains(&bare)) {
+        let looks_external = bare.contains('.') || ["localhost", "unix"].contains(&bare);
+        if named.is_none() && looks_external {
             return None;
-        } else if is_late {
-            return by_name();
         }
-        let resolved = found.and_then(|found| {
-            let candidates = candidates_of(self.cluster, found.service).filter(|it| it.is_on(found.network));
-            let open = candidates.filter(|it| it.is_open_at(context.now) == Some(true));
-            let tasks: Vec<_> = open.map(|it| it.task.id).collect();
-            let name = context
-                .endpoints
-                .of(found.service)
-                .filter(|_| !tasks.is_empty())?
-                .name
-                .clone();
-            Some(if found.is_rotating {
-                (
-                    name,
-                    Upstream::Tasks(vec![found.service], found.network, tasks),
-                )
-            } else {
-                (name, Upstream::VirtualIp(found.service, found.network))
-            })
-        });
-        if resolved.is_none() {
-            self.table
-                .doubts
-                .push(format!("it starts, although {host} does not resolve yet"));
+
+        if !is_late {
+            if let Some(resolved) = named.and_then(|it| self.current_addresses(it)) {
+                return Some(resolved);
+            }
+            let doubt = format!("it starts, although {host} does not resolve yet");
+            self.table.doubts.push(doubt);
         }
-        resolved.or_else(by_name)
+        Some((host.to_owned(), Upstream::Name(host.to_owned())))
+    }
+
+    /// The name of a service, and what DNS answers for it now. None while no task takes connections.
+    fn current_addresses(&self, named: NamedService) -> Option<(String, Upstream)> {
+        let context = self.cluster.context;
+        let tasks: Vec<_> = candidates_of(self.cluster, named.service)
+            .filter(|candidate| candidate.is_on(named.network))
+            .filter(|candidate| candidate.is_open_at(context.now) == Some(true))
+            .map(|candidate| candidate.task.id)
+            .collect();
+        if tasks.is_empty() {
+            return None;
+        }
+
+        let name = context.endpoints.of(named.service)?.name.clone();
+        let upstream = if named.is_rotating {
+            Upstream::Tasks(vec![named.service], named.network, tasks)
+        } else {
+            Upstream::VirtualIp(named.service, named.network)
+        };
+        Some((name, upstream))
     }
 }

@@ -17,7 +17,7 @@ pub(crate) struct HttpTarget {
 }
 
 impl HttpTarget {
-    /// One that meets some conditions.
+    /// A request that meets some conditions.
     pub(super) fn meeting(matchers: &[Matcher]) -> Self {
         let mut request = Self {
             host: String::new(),
@@ -60,6 +60,24 @@ pub(crate) enum Upstream {
     Tasks(Vec<ServiceId>, NetworkId, Vec<TaskId>),
 }
 
+/// How a proxy changes the path of a request. By default it does not.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct PathRewrite {
+    /// How many bytes at the start of the path are replaced.
+    pub(super) prefix_length: usize,
+    pub(super) replacement: String,
+}
+
+impl PathRewrite {
+    /// Replaces the whole path.
+    pub(super) fn whole(path: &str) -> Self {
+        Self {
+            prefix_length: usize::MAX,
+            replacement: path.to_owned(),
+        }
+    }
+}
+
 /// A request that a task sends in order to answer one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct UpstreamCall {
@@ -70,8 +88,7 @@ pub(crate) struct UpstreamCall {
     pub(crate) port: Option<u32>,
     /// The `Host` header, unless that of the request is passed on.
     pub(crate) host: Option<String>,
-    /// How many bytes at the start of the path are replaced, and by what.
-    pub(crate) rewrite: (usize, String),
+    pub(super) rewrite: PathRewrite,
     pub(crate) timeout_ns: u64,
     /// How many other addresses it tries after a failure.
     pub(crate) retries: u32,
@@ -80,10 +97,10 @@ pub(crate) struct UpstreamCall {
 impl UpstreamCall {
     /// What it asks for, to answer a request.
     pub(crate) fn target(&self, request: &HttpTarget) -> HttpTarget {
-        let (length, start) = &self.rewrite;
+        let suffix = request.path.get(self.rewrite.prefix_length..);
         HttpTarget {
             host: self.host.as_ref().unwrap_or(&request.host).clone(),
-            path: format!("{start}{}", request.path.get(*length..).unwrap_or_default()),
+            path: format!("{}{}", self.rewrite.replacement, suffix.unwrap_or_default()),
         }
     }
 }
@@ -147,7 +164,7 @@ pub(super) enum Matcher {
     Host(String),
     Path(String),
     PathPrefix(String),
-    /// One that is not understood.
+    /// A condition that is not understood.
     Unknown,
 }
 
@@ -156,13 +173,16 @@ impl Matcher {
     fn admits(&self, request: &HttpTarget) -> bool {
         let path = request.path.split(['?', '#']).next().unwrap_or_default();
         match self {
-            Self::Host(own) => {
-                let (own, host) = (own.to_ascii_lowercase(), request.host.to_ascii_lowercase());
-                own.strip_prefix('*')
-                    .map_or(own == host, |end| host.ends_with(end))
+            Self::Host(pattern) => {
+                let pattern = pattern.to_ascii_lowercase();
+                let host = request.host.to_ascii_lowercase();
+                match pattern.strip_prefix('*') {
+                    Some(suffix) => host.ends_with(suffix),
+                    None => host == pattern,
+                }
             }
-            Self::Path(own) => path == own,
-            Self::PathPrefix(own) => path.starts_with(own),
+            Self::Path(exact) => path == exact,
+            Self::PathPrefix(prefix) => path.starts_with(prefix),
             Self::Unknown => true,
         }
     }
@@ -213,6 +233,7 @@ pub(crate) struct RouterFate {
     pub(crate) refusal: Option<Message>,
 }
 
+/// Whether a port is in a list. No port stands for any, and an empty list for all.
 fn is_among(port: Option<u32>, ports: &[u32]) -> bool {
     ports.is_empty() || port.is_none_or(|it| ports.contains(&it))
 }
@@ -257,8 +278,7 @@ impl RouteTable {
         if request.host.is_empty() {
             request.host = self.only_host();
         }
-        let routes = self.routes.iter();
-        routes.filter(move |route| {
+        self.routes.iter().filter(move |route| {
             is_among(port, &route.ports) && route.matchers.iter().all(|it| it.admits(&request))
         })
     }
@@ -268,16 +288,19 @@ impl RouteTable {
         if !is_among(port, &self.ports) {
             return Arc::new(Handling::Closed);
         }
-        let missing = || Arc::new(Handling::not_found("", Cause::NoRoute));
-        (self.admitting(request, port).next())
-            .map_or_else(missing, |route| Arc::clone(&route.handling))
+        match self.admitting(request, port).next() {
+            Some(route) => Arc::clone(&route.handling),
+            None => Arc::new(Handling::not_found("", Cause::NoRoute)),
+        }
     }
 
-    /// What keeps that answer from being known.
+    /// What keeps the answer to a request from being known.
     pub(crate) fn doubts_about(&self, request: &HttpTarget, port: Option<u32>) -> FlatSet<&str> {
-        let routes = self.admitting(request, port).enumerate();
-        let routes = routes.filter(|(at, it)| *at == 0 || it.matchers.contains(&Matcher::Unknown));
-        self.doubts_with(&mut routes.map(|it| it.1))
+        let mut routes = self.admitting(request, port);
+        let first = routes.next();
+        // A route whose rule is not understood may take the request instead.
+        let unknown = routes.filter(|route| route.matchers.contains(&Matcher::Unknown));
+        self.doubts_with(&mut first.into_iter().chain(unknown))
     }
 
     /// What keeps any answer from being known.
@@ -289,11 +312,11 @@ impl RouteTable {
         &'t self,
         routes: &mut dyn Iterator<Item = &'t ProxyRoute>,
     ) -> FlatSet<&'t str> {
-        let all = self
-            .doubts
+        self.doubts
             .iter()
-            .chain(routes.flat_map(|it| it.doubts.iter()));
-        all.map(String::as_str).collect()
+            .chain(routes.flat_map(|route| route.doubts.iter()))
+            .map(String::as_str)
+            .collect()
     }
 
     /// The host of its routes to services, if they all have the same; else nothing.
@@ -309,11 +332,11 @@ impl RouteTable {
 
     /// For each route that is meant to lead to a service, a request that it admits.
     pub(crate) fn examples(&self) -> impl Iterator<Item = (HttpTarget, &ProxyRoute)> {
-        let leads_on = |route: &&ProxyRoute| match &*route.handling {
+        let leads_to_service = |route: &&ProxyRoute| match &*route.handling {
             Handling::Fails(fault) => !fault.service.is_empty(),
             handling => !handling.calls().is_empty(),
         };
-        let routes = self.routes.iter().filter(leads_on);
+        let routes = self.routes.iter().filter(leads_to_service);
         routes.map(|route| (HttpTarget::meeting(&route.matchers), route))
     }
 }

@@ -7,17 +7,14 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use super::labels::ServiceLabels;
-use super::route::{Handling, Matcher, ProxyRoute, RouteTable, RouterFate, ServerCheck};
+use super::route::{Handling, Matcher, ProxyRoute, RouteRisk, RouteTable, RouterFate, ServerCheck};
 use super::rule;
-use super::servers::{Exposed, ServerGroup};
-use super::traefik::{Traefik, port_of};
+use super::servers::{Exposed, RouteOmission, ServerGroup};
+use super::traefik::{INTERNAL_ENTRY_POINT, Traefik, TraefikTask, port_of};
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::node::proxy_config::{TraefikKeys, is_true, items};
 use crate::state::constraint::strip_prefix_fold;
-use crate::state::context::Context;
 use crate::state::message::{Message, proxy as message};
-use crate::state::model::Task;
-use crate::state::request_stats::Cause;
 
 const HTTP_PORT: u32 = 80;
 const HTTPS_PORT: u32 = 443;
@@ -26,24 +23,38 @@ const MIDDLEWARE_COUNT_MAX: usize = 64;
 /// Maximum of `retry.attempts`.
 const ATTEMPT_COUNT_MAX: u32 = 100;
 
-/// The definitions of each name, with the services that have them.
-type Definitions<'s> = FlatMap<&'s str, Vec<(&'s Exposed<'s>, &'s TraefikKeys)>>;
-/// The first route by this order takes a request: whether it is dropped, whether its rule is
-/// unknown, its priority.
-type RouteRank = (bool, bool, Reverse<Option<i64>>);
+/// A router or a middleware, as the labels of one service define it.
+#[derive(Clone, Copy)]
+struct LabelSection<'s> {
+    owner: &'s Exposed<'s>,
+    name: &'s str,
+    keys: &'s TraefikKeys,
+}
+
+/// The definitions of each name; several services can have one.
+type Definitions<'s> = FlatMap<&'s str, Vec<LabelSection<'s>>>;
+
+/// The first route by this order takes a request.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct RouteRank {
+    /// A router that Traefik lacks only explains a 404, if no other one takes the request.
+    is_dropped: bool,
+    is_rule_unknown: bool,
+    priority: Reverse<Option<i64>>,
+}
 
 /// What a router does on some ports.
 #[derive(PartialEq)]
 struct RouterEffect<'s> {
     handling: Handling,
     check: Option<ServerCheck>,
-    /// Those of `stripprefix`.
+    /// The prefixes that `stripprefix` removes.
     prefixes: Vec<&'s str>,
     doubts: Vec<String>,
 }
 
 impl RouterEffect<'_> {
-    fn of(handling: Handling, doubts: Vec<String>) -> Self {
+    fn new(handling: Handling, doubts: Vec<String>) -> Self {
         Self {
             handling,
             check: None,
@@ -62,254 +73,333 @@ struct DynamicConfig<'s> {
 }
 
 /// The table of the Traefik in a task. Without labels, it has got no answer from the managers.
-pub(super) fn table(
-    traefik: &Traefik,
-    own: &Task,
-    context: &Context,
-    labels: Option<&ServiceLabels>,
-) -> RouteTable {
-    let (mut table, store) = (traefik.fixed.clone(), &context.store);
-    let blindness = own.node_id.and_then(|it| traefik.blindness(context, it));
-    if blindness.is_none()
-        && own
-            .node_id
-            .is_some_and(|it| traefik.is_too_old(context, it))
-    {
+pub(super) fn table(proxy: TraefikTask<'_>, labels: Option<&ServiceLabels>) -> RouteTable {
+    let traefik = proxy.traefik;
+    let mut table = traefik.fixed.clone();
+
+    let node = proxy.task.node_id;
+    let blindness = node.and_then(|it| traefik.blindness(proxy.context, it));
+    if blindness.is_none() && node.is_some_and(|it| traefik.is_too_old(proxy.context, it)) {
         table
             .doubts
             .push("the engine is set to accept its API 1.24".to_owned());
     }
-    let labelled = labels
-        .filter(|_| traefik.reads_swarm)
-        .into_iter()
-        .flat_map(|it| &it.labelled);
-    let exposed =
-        labelled.filter_map(|(id, it)| Exposed::of((traefik, own, store), store.service(*id)?, it));
-    let exposed: Vec<Exposed<'_>> = exposed.collect();
-    let mut all = DynamicConfig {
-        traefik,
-        routers: FlatMap::new(),
-        middlewares: FlatMap::new(),
-        groups: FlatMap::new(),
-    };
-    for one in exposed.iter().filter(|it| it.skipped.is_none()) {
-        one.add_servers(&mut all.groups, &mut table.risks, (traefik, own, context));
-        for (known, own) in [
-            (&mut all.routers, &one.labels.routers),
-            (&mut all.middlewares, &one.labels.middlewares),
-        ] {
-            for (name, keys) in own {
-                known.entry(name).or_default().push((one, keys));
-            }
-        }
-    }
-    let mut routes = Vec::new();
-    for one in &exposed {
-        // A TCP router comes before all others on its port.
-        if one.labels.routers.is_empty() || one.labels.keys.has_below("tcp.") {
-            table.doubts.extend_from_slice(&one.doubts);
-        }
-        for (name, keys) in &one.labels.routers {
-            let effects = match (&blindness, &one.skipped) {
-                (Some(why), _) => Err((Cause::NoRoute, Some(why.clone()))),
-                (_, Some(skipped)) => Err(skipped.clone()),
-                _ => all
-                    .effects(one, name, keys)
-                    .map_err(|why| (Cause::NoRoute, Some(why))),
-            };
-            let refusal = effects.as_ref().err().and_then(|it| it.1.clone());
-            table.routers.push(RouterFate {
-                service: one.service.id,
-                name: name.clone(),
-                refusal,
-            });
-            let effects = effects.unwrap_or_else(|(cause, _)| {
-                let handling = Handling::not_found(one.service.name(), cause);
-                vec![(Vec::new(), RouterEffect::of(handling, one.doubts.clone()))]
-            });
-            for (ports, effect) in effects {
-                add_routes(&mut routes, (one, keys), &ports, effect);
-            }
-        }
-    }
-    routes.order_by_key(|(rank, _)| *rank);
-    table
-        .routes
-        .extend(routes.into_iter().map(|(_, route)| route));
-    if traefik.is_opaque()
-        || !traefik.other_providers.is_empty()
-        || traefik.options.of_provider("defaultrule").is_some()
+
+    if traefik.reads_swarm
+        && let Some(labels) = labels
     {
+        add_label_routes(&mut table, proxy, labels, blindness.as_ref());
+    }
+
+    let may_have_other_routes = traefik.is_opaque()
+        || !traefik.other_providers.is_empty()
+        || traefik.options.of_provider("defaultrule").is_some();
+    if may_have_other_routes {
         table.add_default(Vec::new(), Handling::Unknown);
     }
     table
 }
 
+/// Adds the routers in the labels of all services. If the Traefik cannot see the services,
+/// `blindness` says why, and all routers are dropped.
+fn add_label_routes(
+    table: &mut RouteTable,
+    proxy: TraefikTask<'_>,
+    labels: &ServiceLabels,
+    blindness: Option<&Message>,
+) {
+    let store = &proxy.context.store;
+    let exposed: Vec<Exposed<'_>> = labels
+        .labelled
+        .iter()
+        .filter_map(|(id, labels)| Exposed::of(proxy, store.service(*id)?, labels))
+        .collect();
+    let config = DynamicConfig::new(proxy, &exposed, &mut table.risks);
+
+    let mut routes = Vec::new();
+    for owner in &exposed {
+        // Doubts concern every route if the service has no router to carry them, or has a TCP
+        // router, which comes before all others on its port.
+        if owner.labels.routers.is_empty() || owner.labels.keys.has_below("tcp.") {
+            table.doubts.extend_from_slice(&owner.doubts);
+        }
+
+        for (name, keys) in &owner.labels.routers {
+            let router = LabelSection { owner, name, keys };
+            let refusal = config.add_router(&mut routes, router, blindness);
+            table.routers.push(RouterFate {
+                service: owner.service.id,
+                name: name.clone(),
+                refusal,
+            });
+        }
+    }
+
+    routes.order_by_key(|(rank, _)| *rank);
+    table
+        .routes
+        .extend(routes.into_iter().map(|(_, route)| route));
+}
+
 /// The length of the prefix that `stripprefix` takes from the paths that meet some conditions.
 fn stripped_length(prefixes: &[&str], matchers: &[Matcher]) -> usize {
-    let is_below = |prefix: &&&str| {
-        matchers.iter().any(|it| match it {
-            Matcher::Path(path) | Matcher::PathPrefix(path) => path.starts_with(**prefix),
+    let is_below = |prefix: &str| {
+        matchers.iter().any(|matcher| match matcher {
+            Matcher::Path(path) | Matcher::PathPrefix(path) => path.starts_with(prefix),
             Matcher::Host(_) | Matcher::Unknown => false,
         })
     };
-    prefixes
-        .iter()
-        .find(is_below)
-        .map_or(0, |it| it.trim_end_matches('/').len())
+    let prefix = prefixes.iter().find(|prefix| is_below(prefix));
+    prefix.map_or(0, |it| it.trim_end_matches('/').len())
 }
 
 /// Adds a route for each alternative of a router's rule.
 fn add_routes(
     routes: &mut Vec<(RouteRank, ProxyRoute)>,
-    (owner, keys): (&Exposed<'_>, &TraefikKeys),
+    router: LabelSection<'_>,
     ports: &[u32],
     mut effect: RouterEffect<'_>,
 ) {
-    let text = keys.get("rule").unwrap_or_default();
-    let priority = keys.get("priority").and_then(|it| it.parse::<i64>().ok());
-    let priority = priority
-        .filter(|it| *it != 0)
-        .or(text.len().try_into().ok());
-    // A router that Traefik lacks only explains a 404, if no other one takes the request.
+    let text = router.keys.get("rule").unwrap_or_default();
+    let priority = match router.keys.get("priority").map(str::parse::<i64>) {
+        Some(Ok(priority)) if priority != 0 => Some(priority),
+        // By default, the longest rule wins.
+        _ => text.len().try_into().ok(),
+    };
+
     let is_dropped = matches!(effect.handling, Handling::Fails(_));
     let alternatives = rule::parse(text);
     if !is_dropped && alternatives.iter().any(|it| it.contains(&Matcher::Unknown)) {
-        effect
-            .doubts
-            .push(format!("the rule {text} of {}", owner.service.name()));
+        let service = router.owner.service.name();
+        effect.doubts.push(format!("the rule {text} of {service}"));
     }
     let doubts = Arc::new(effect.doubts);
+
     for matchers in alternatives {
-        let is_unknown = matchers.contains(&Matcher::Unknown);
-        if is_unknown && is_dropped {
+        let is_rule_unknown = matchers.contains(&Matcher::Unknown);
+        if is_rule_unknown && is_dropped {
             continue;
         }
+
         if let Handling::Forwards(call) = &mut effect.handling {
-            call.rewrite.0 = stripped_length(&effect.prefixes, &matchers);
+            call.rewrite.prefix_length = stripped_length(&effect.prefixes, &matchers);
         }
-        let handling = if is_unknown {
+        let handling = if is_rule_unknown {
             Handling::Unknown
         } else {
             effect.handling.clone()
         };
+
         let route = ProxyRoute {
             check: effect.check,
             doubts: Arc::clone(&doubts),
             ..ProxyRoute::new(matchers, ports.to_vec(), handling)
         };
-        routes.push(((is_dropped, is_unknown, Reverse(priority)), route));
+        let rank = RouteRank {
+            is_dropped,
+            is_rule_unknown,
+            priority: Reverse(priority),
+        };
+        routes.push((rank, route));
     }
 }
 
 impl<'s> DynamicConfig<'s> {
+    /// Collects the definitions of the services that Traefik does not skip.
+    fn new(proxy: TraefikTask<'s>, exposed: &'s [Exposed<'s>], risks: &mut Vec<RouteRisk>) -> Self {
+        let mut config = Self {
+            traefik: proxy.traefik,
+            routers: FlatMap::new(),
+            middlewares: FlatMap::new(),
+            groups: FlatMap::new(),
+        };
+
+        for owner in exposed.iter().filter(|it| it.skipped.is_none()) {
+            owner.add_servers(&mut config.groups, risks, proxy);
+            for (name, keys) in &owner.labels.routers {
+                let router = LabelSection { owner, name, keys };
+                config.routers.entry(name).or_default().push(router);
+            }
+            for (name, keys) in &owner.labels.middlewares {
+                let middleware = LabelSection { owner, name, keys };
+                config.middlewares.entry(name).or_default().push(middleware);
+            }
+        }
+        config
+    }
+
+    /// Adds the routes of a router. If Traefik drops it, they answer with 404, and the mistake is
+    /// returned, if there is one.
+    fn add_router(
+        &self,
+        routes: &mut Vec<(RouteRank, ProxyRoute)>,
+        router: LabelSection<'s>,
+        blindness: Option<&Message>,
+    ) -> Option<Message> {
+        let owner = router.owner;
+        let effects = if let Some(why) = blindness {
+            Err(RouteOmission::for_mistake(why.clone()))
+        } else if let Some(omission) = &owner.skipped {
+            Err(omission.clone())
+        } else {
+            self.effects(router).map_err(RouteOmission::for_mistake)
+        };
+
+        match effects {
+            Ok(effects) => {
+                for (ports, effect) in effects {
+                    add_routes(routes, router, &ports, effect);
+                }
+                None
+            }
+            Err(omission) => {
+                let handling = Handling::not_found(owner.service.name(), omission.cause);
+                let effect = RouterEffect::new(handling, owner.doubts.clone());
+                add_routes(routes, router, &[], effect);
+                omission.mistake
+            }
+        }
+    }
+
     /// What a router does on which ports, or why Traefik drops it.
     fn effects(
         &self,
-        owner: &Exposed<'_>,
-        name: &str,
-        keys: &'s TraefikKeys,
+        router: LabelSection<'s>,
     ) -> Result<Vec<(Vec<u32>, RouterEffect<'s>)>, Message> {
-        let mut doubts = owner.doubts.clone();
-        self.check_twins(owner, (name, keys), &mut doubts)?;
-        self.check_rule(name, keys, &mut doubts)?;
+        let mut doubts = router.owner.doubts.clone();
+        self.check_duplicates(router, &mut doubts)?;
+        self.check_rule(router, &mut doubts)?;
+
+        // If the entry points are not known, the router counts for all ports, as if they had TLS.
         if self.traefik.is_opaque() {
-            return Ok(vec![(
-                Vec::new(),
-                self.effect((name, keys), None, true, doubts)?,
-            )]);
+            let effect = self.effect(router, None, true, doubts)?;
+            return Ok(vec![(Vec::new(), effect)]);
         }
-        let all = &self.traefik.entry_points;
-        let named: Vec<&str> = items(keys.get("entrypoints")).collect();
-        let is_default = |it: &TraefikKeys| it.get("asdefault").is_some_and(is_true);
-        let is_used = |(own, it): &(&String, &TraefikKeys)| match named[..] {
-            [] if all.values().any(is_default) => is_default(it),
-            [] => *own != "traefik",
-            _ => named.contains(&own.as_str()),
-        };
+
+        let named: Vec<&str> = items(router.keys.get("entrypoints")).collect();
         let mut effects: Vec<(Vec<u32>, RouterEffect<'s>)> = Vec::new();
         let mut refusal = None;
-        for (_, entry_point) in all.iter().filter(is_used) {
-            let (port, mut doubts) = (port_of(entry_point).unwrap_or(0), doubts.clone());
-            let has_tls = keys.has_section("tls") || entry_point.has_section("http.tls");
-            if has_tls && port == HTTP_PORT {
-                refusal = Some(message::only_tls(name));
+        for (name, entry_point) in &self.traefik.entry_points {
+            if !self.is_entry_point_used(name, entry_point, &named) {
                 continue;
-            } else if has_tls != (port == HTTPS_PORT) && (has_tls || !named.is_empty()) {
-                let scheme = if has_tls { "HTTPS" } else { "plain HTTP" };
-                doubts.push(format!(
-                    "clients of the router {name} use {scheme} on port {port}"
-                ));
             }
-            match self.effect(
-                (name, keys),
-                entry_point.get("http.middlewares"),
-                has_tls,
-                doubts,
-            ) {
+
+            let port = port_of(entry_point).unwrap_or(0);
+            match self.effect_on(router, entry_point, port, doubts.clone()) {
                 Err(why) => refusal = Some(why),
-                Ok(effect) => match effects.iter_mut().find(|it| it.1 == effect) {
+                Ok(effect) => match effects.iter_mut().find(|(_, other)| *other == effect) {
                     Some((ports, _)) => ports.push(port),
                     None => effects.push((vec![port], effect)),
                 },
             }
         }
+
         if effects.is_empty() {
-            return Err(refusal.unwrap_or_else(|| message::no_entry_point(name, &named.join(", "))));
+            let no_entry_point = || message::no_entry_point(router.name, &named.join(", "));
+            return Err(refusal.unwrap_or_else(no_entry_point));
         }
         Ok(effects)
     }
 
-    /// Compares a router with those of the same name in other services.
-    fn check_twins(
+    /// Whether a router whose labels name the entry points `named` uses an entry point.
+    fn is_entry_point_used(&self, name: &str, entry_point: &TraefikKeys, named: &[&str]) -> bool {
+        let is_default = |keys: &TraefikKeys| keys.get("asdefault").is_some_and(is_true);
+        if !named.is_empty() {
+            named.contains(&name)
+        } else if self.traefik.entry_points.values().any(is_default) {
+            is_default(entry_point)
+        } else {
+            name != INTERNAL_ENTRY_POINT
+        }
+    }
+
+    /// What a router does on one entry point, or why it takes no requests there.
+    fn effect_on(
         &self,
-        owner: &Exposed<'_>,
-        (name, keys): (&str, &TraefikKeys),
+        router: LabelSection<'s>,
+        entry_point: &'s TraefikKeys,
+        port: u32,
+        mut doubts: Vec<String>,
+    ) -> Result<RouterEffect<'s>, Message> {
+        let LabelSection { name, keys, .. } = router;
+        let has_tls = keys.has_section("tls") || entry_point.has_section("http.tls");
+        if has_tls && port == HTTP_PORT {
+            return Err(message::only_tls(name));
+        }
+
+        // A plain router that names no entry points is on all of them, and not meant for port 443.
+        let is_scheme_unusual = if has_tls {
+            port != HTTPS_PORT
+        } else {
+            port == HTTPS_PORT && items(keys.get("entrypoints")).next().is_some()
+        };
+        if is_scheme_unusual {
+            let scheme = if has_tls { "HTTPS" } else { "plain HTTP" };
+            doubts.push(format!(
+                "clients of the router {name} use {scheme} on port {port}"
+            ));
+        }
+
+        self.effect(router, entry_point.get("http.middlewares"), has_tls, doubts)
+    }
+
+    /// Compares a router with those of the same name in other services.
+    fn check_duplicates(
+        &self,
+        router: LabelSection<'_>,
         doubts: &mut Vec<String>,
     ) -> Result<(), Message> {
-        let options = &self.traefik.options;
-        let is_seen = |it: &Exposed<'_>| {
-            (!options.is_unread || it.labels.keys.get("enable").is_some())
-                && options.of_provider("constraints").is_some()
-                    == self.traefik.constraint().is_some()
-        };
-        for (other, theirs) in self.routers.get(name).into_iter().flatten() {
+        let LabelSection { owner, name, keys } = router;
+        for other in self.routers.get(name).into_iter().flatten() {
             let differs = ["rule", "service"]
                 .iter()
-                .any(|it| keys.get(it) != theirs.get(it));
-            if differs && is_seen(owner) && is_seen(other) {
+                .any(|key| keys.get(key) != other.keys.get(key));
+            if differs && self.certainly_sees(owner) && self.certainly_sees(other.owner) {
                 return Err(message::defined_twice(
                     name,
                     owner.service.name(),
-                    other.service.name(),
+                    other.owner.service.name(),
                 ));
-            } else if !keys.iter().eq(theirs.iter()) {
-                // Other spellings can mean the same.
+            }
+
+            // Other spellings can mean the same.
+            if !keys.agrees_with(other.keys) {
                 doubts.push(format!("the definitions of the router {name} agree"));
             }
         }
         Ok(())
     }
 
+    /// Whether Traefik looks at a service, whatever the options say that are not understood.
+    fn certainly_sees(&self, service: &Exposed<'_>) -> bool {
+        let options = &self.traefik.options;
+        let is_enabled = !options.is_unread || service.labels.keys.get("enable").is_some();
+        let is_constraint_understood =
+            options.of_provider("constraints").is_none() || self.traefik.constraint().is_some();
+        is_enabled && is_constraint_understood
+    }
+
     fn check_rule(
         &self,
-        name: &str,
-        keys: &TraefikKeys,
+        router: LabelSection<'_>,
         doubts: &mut Vec<String>,
     ) -> Result<(), Message> {
+        let LabelSection { name, keys, .. } = router;
         let options = &self.traefik.options;
+        let major = options.version.major();
         let text = keys.get("rule").unwrap_or_default();
         let syntax = keys
             .get("rulesyntax")
             .or_else(|| options.keys.get("core.defaultrulesyntax"));
-        let is_outdated =
-            options.version.major() > 2 && syntax != Some("v2") && rule::needs_version_2(text);
-        if is_outdated && !options.is_unread || !text.contains(['`', '"']) && text.contains('(') {
-            return Err(message::bad_rule(
-                name,
-                &options.version.major().to_string(),
-            ));
-        } else if is_outdated {
+
+        let is_outdated = major > 2 && syntax != Some("v2") && rule::needs_version_2(text);
+        let lacks_quotes = !text.contains(['`', '"']) && text.contains('(');
+        if (is_outdated && !options.is_unread) || lacks_quotes {
+            return Err(message::bad_rule(name, &major.to_string()));
+        }
+
+        // A configuration file may allow the old syntax.
+        if is_outdated {
             doubts.push(format!(
                 "it accepts the rule of {name}, which is one for Traefik 2"
             ));
@@ -319,7 +409,7 @@ impl<'s> DynamicConfig<'s> {
 
     /// A name as labels would define it. None if it is that of another provider which Traefik may
     /// have.
-    fn local<'n>(&self, reference: &'n str) -> Option<&'n str> {
+    fn local_name<'n>(&self, reference: &'n str) -> Option<&'n str> {
         let options = &self.traefik.options;
         match reference.split_once('@') {
             Some((name, provider)) if provider == options.version.provider() => Some(name),
@@ -333,68 +423,96 @@ impl<'s> DynamicConfig<'s> {
     /// What a router does behind the middlewares of an entry point.
     fn effect(
         &self,
-        (router, keys): (&str, &'s TraefikKeys),
-        first: Option<&'s str>,
+        router: LabelSection<'s>,
+        entry_middlewares: Option<&'s str>,
         has_tls: bool,
         doubts: Vec<String>,
     ) -> Result<RouterEffect<'s>, Message> {
-        let mut effect = RouterEffect::of(Handling::Unknown, doubts);
-        let service = keys
-            .get("service")
-            .ok_or_else(|| message::several_services(router))?;
-        if let Some(name) = self.local(service) {
-            let group = self
-                .groups
-                .get(name)
-                .ok_or_else(|| message::no_service(router, service))?;
-            (effect.handling, effect.check) = (group.handling.clone(), group.check);
+        let mut effect = RouterEffect::new(Handling::Unknown, doubts);
+
+        let Some(service) = router.keys.get("service") else {
+            return Err(message::several_services(router.name));
+        };
+        if let Some(name) = self.local_name(service) {
+            let Some(group) = self.groups.get(name) else {
+                return Err(message::no_service(router.name, service));
+            };
+            effect.handling = group.handling.clone();
+            effect.check = group.check;
             effect.doubts.extend_from_slice(&group.doubts);
         } else {
             effect.doubts.push(format!("the answers of {service}"));
         }
-        if items(first).any(|it| !it.contains('@')) {
+
+        if items(entry_middlewares).any(|it| !it.contains('@')) {
             effect
                 .doubts
                 .push("the middlewares of its entry points need no provider".to_owned());
         }
-        let mut open: Vec<&str> = items(first).chain(items(keys.get("middlewares"))).collect();
-        let mut count = 0;
-        while let Some(&reference) = open.get(count) {
-            count += 1;
-            let mut is_understood = false;
-            if let Some(name) = self
-                .local(reference)
-                .filter(|_| count <= MIDDLEWARE_COUNT_MAX)
-            {
-                let found = self.middlewares.get(name).and_then(|it| it.split_first());
-                let ((owner, keys), others) =
-                    found.ok_or_else(|| message::no_middleware(router, reference))?;
-                effect.doubts.extend_from_slice(&owner.doubts);
-                open.extend(items(keys.get("chain.middlewares")));
-                let own = format!("http.middlewares.{name}.");
-                let odd = owner.labels.odd(self.traefik.options.version);
-                is_understood = apply(keys, has_tls, &mut effect)
-                    && others.iter().all(|it| it.1.iter().eq(keys.iter()))
-                    && odd
-                        .iter()
-                        .all(|it| strip_prefix_fold(&it.0, &own).is_none());
-            }
-            if !is_understood {
-                effect
-                    .doubts
-                    .push(format!("the middleware {reference} lets requests pass"));
-            }
-        }
+        let references = items(entry_middlewares).chain(items(router.keys.get("middlewares")));
+        self.apply_middlewares(router.name, references.collect(), has_tls, &mut effect)?;
         Ok(effect)
+    }
+
+    /// Applies the middlewares of a router in turn. A chain adds its members to the end of the list.
+    fn apply_middlewares(
+        &self,
+        router: &str,
+        mut references: Vec<&'s str>,
+        has_tls: bool,
+        effect: &mut RouterEffect<'s>,
+    ) -> Result<(), Message> {
+        let mut index = 0;
+        while let Some(&reference) = references.get(index) {
+            let mut is_understood = false;
+            if index < MIDDLEWARE_COUNT_MAX
+                && let Some(name) = self.local_name(reference)
+            {
+                let definitions = self.middlewares.get(name).map(Vec::as_slice);
+                let Some([middleware, duplicates @ ..]) = definitions else {
+                    return Err(message::no_middleware(router, reference));
+                };
+
+                let keys = middleware.keys;
+                effect.doubts.extend_from_slice(&middleware.owner.doubts);
+                references.extend(items(keys.get("chain.middlewares")));
+                is_understood = apply_middleware(keys, has_tls, effect)
+                    && duplicates.iter().all(|it| it.keys.agrees_with(keys))
+                    && !self.has_odd_labels(*middleware);
+            }
+
+            if !is_understood {
+                let doubt = format!("the middleware {reference} lets requests pass");
+                effect.doubts.push(doubt);
+            }
+            index += 1;
+        }
+        Ok(())
+    }
+
+    /// Whether a middleware has a label that is not understood.
+    fn has_odd_labels(&self, middleware: LabelSection<'_>) -> bool {
+        let prefix = format!("http.middlewares.{}.", middleware.name);
+        let odd = middleware.owner.labels.odd(self.traefik.options.version);
+        odd.iter()
+            .any(|(key, _)| strip_prefix_fold(key, &prefix).is_some())
     }
 }
 
 /// Applies a middleware. False if its labels do not make up one that works.
-fn apply<'s>(keys: &'s TraefikKeys, has_tls: bool, effect: &mut RouterEffect<'s>) -> bool {
-    let mut kinds = keys.iter().filter_map(|it| it.0.split('.').next());
+fn apply_middleware<'s>(
+    keys: &'s TraefikKeys,
+    has_tls: bool,
+    effect: &mut RouterEffect<'s>,
+) -> bool {
+    // The first part of each key names the kind, and a middleware has only one.
+    let mut kinds = keys.iter().filter_map(|(key, _)| key.split('.').next());
     let kind = kinds.next().unwrap_or_default();
+    if kinds.any(|other| other != kind) {
+        return false;
+    }
+
     match kind {
-        _ if kinds.any(|it| it != kind) => return false,
         "stripprefix" => effect
             .prefixes
             .extend(items(keys.get("stripprefix.prefixes"))),
@@ -413,11 +531,11 @@ fn apply<'s>(keys: &'s TraefikKeys, has_tls: bool, effect: &mut RouterEffect<'s>
                 call.retries = attempts - 1;
             }
         }
-        // Traefik refuses one that changes nothing.
+        // Traefik refuses a `headers` middleware that changes nothing.
         "headers" => {
-            return keys
-                .iter()
-                .any(|it| it.0.contains("headers.custom") || !["", "0", "false"].contains(&it.1));
+            return keys.iter().any(|(key, value)| {
+                key.contains("headers.custom") || !["", "0", "false"].contains(&value)
+            });
         }
         _ => {}
     }

@@ -6,8 +6,8 @@
 use std::sync::Arc;
 
 use super::labels::TraefikLabels;
-use super::route::{Handling, RouteRisk, ServerCheck, Upstream, UpstreamCall};
-use super::traefik::Traefik;
+use super::route::{Handling, PathRewrite, RouteRisk, ServerCheck, Upstream, UpstreamCall};
+use super::traefik::{Traefik, TraefikTask};
 use crate::base::collections::FlatMap;
 use crate::base::ids::NetworkId;
 use crate::base::time::SECOND;
@@ -18,20 +18,41 @@ use crate::state::message::{Message, finding, proxy as message, traffic};
 use crate::state::model::{Service, Task, TaskState};
 use crate::state::registry::image_of;
 use crate::state::request_stats::Cause;
-use crate::state::store::Store;
 
 /// The default of `dialTimeout`.
 const DIAL_NS: u64 = 30 * SECOND;
+const CHECK_INTERVAL_NS: u64 = 30 * SECOND;
+const CHECK_TIMEOUT_NS: u64 = 5 * SECOND;
+/// The limits for the interval and the timeout of a health check.
+const CHECK_MIN_NS: u64 = SECOND / 10;
+const CHECK_MAX_NS: u64 = 86_400 * SECOND;
 const PORT: &str = "loadbalancer.server.port";
 
 /// A service that Traefik looks at.
 pub(super) struct Exposed<'s> {
     pub(super) service: &'s Service,
     pub(super) labels: &'s TraefikLabels,
-    /// Why Traefik takes nothing from it, with the mistake if there is one.
-    pub(super) skipped: Option<(Cause, Option<Message>)>,
+    /// Why Traefik takes nothing from it.
+    pub(super) skipped: Option<RouteOmission>,
     /// What can affect all that its labels define.
     pub(super) doubts: Vec<String>,
+}
+
+/// Why Traefik lacks routes that labels ask for.
+#[derive(Clone)]
+pub(super) struct RouteOmission {
+    pub(super) cause: Cause,
+    /// The mistake in the configuration, if there is one.
+    pub(super) mistake: Option<Message>,
+}
+
+impl RouteOmission {
+    pub(super) fn for_mistake(mistake: Message) -> Self {
+        Self {
+            cause: Cause::NoRoute,
+            mistake: Some(mistake),
+        }
+    }
 }
 
 /// What Traefik calls a service.
@@ -42,47 +63,78 @@ pub(super) struct ServerGroup<'s> {
     pub(super) doubts: Vec<String>,
 }
 
+impl<'s> ServerGroup<'s> {
+    /// A group without servers.
+    fn new(traefik: &Traefik, keys: &'s TraefikKeys) -> Self {
+        Self {
+            keys,
+            handling: Handling::Unknown,
+            check: check_of(keys).map(|check| ServerCheck {
+                starts_late: traefik.options.version.major() > 2,
+                ..check
+            }),
+            doubts: Vec::new(),
+        }
+    }
+
+    /// Adds the servers that a swarm service gives to it. False if they do not fit those that it has.
+    fn merge(&mut self, servers: Handling) -> bool {
+        let Handling::Forwards(call) = &mut self.handling else {
+            self.handling = servers;
+            return true;
+        };
+        let Handling::Forwards(added) = servers else {
+            return true;
+        };
+
+        if let Upstream::Tasks(services, network, tasks) = &mut call.upstream
+            && let Upstream::Tasks(added_services, added_network, added_tasks) = added.upstream
+            && *network == added_network
+            && call.port == added.port
+        {
+            services.extend(added_services);
+            tasks.extend(added_tasks);
+            return true;
+        }
+        false
+    }
+
+    fn has_virtual_ip(&self) -> bool {
+        let mut calls = self.handling.calls().iter();
+        calls.any(|call| matches!(call.upstream, Upstream::VirtualIp(..)))
+    }
+}
+
 fn is_running(task: &Task) -> bool {
-    (task.desired_state, task.status.state) == (TaskState::Running, TaskState::Running)
+    task.desired_state == TaskState::Running && task.status.state == TaskState::Running
 }
 
 /// The health check among the labels of a group.
 pub(super) fn check_of(keys: &TraefikKeys) -> Option<ServerCheck> {
     keys.get("loadbalancer.healthcheck.path")?;
-    let ns = |key, default_s: u64| {
-        let given = keys.get(key).and_then(duration_ns).filter(|it| *it > 0);
-        given.map_or(default_s * SECOND, |it| {
-            it.clamp(SECOND / 10, 86_400 * SECOND)
-        })
+
+    let given_ns = |key| {
+        let ns = keys.get(key).and_then(duration_ns)?;
+        (ns > 0).then(|| ns.clamp(CHECK_MIN_NS, CHECK_MAX_NS))
     };
     Some(ServerCheck {
         starts_late: false,
-        interval_ns: ns("loadbalancer.healthcheck.interval", 30),
-        timeout_ns: ns("loadbalancer.healthcheck.timeout", 5),
+        interval_ns: given_ns("loadbalancer.healthcheck.interval").unwrap_or(CHECK_INTERVAL_NS),
+        timeout_ns: given_ns("loadbalancer.healthcheck.timeout").unwrap_or(CHECK_TIMEOUT_NS),
     })
 }
 
-/// Adds the servers that another swarm service gives to the same service of Traefik. False if they
-/// do not fit.
-fn merge(known: &mut Handling, other: Handling) -> bool {
-    match (&mut *known, other) {
-        (Handling::Forwards(known), Handling::Forwards(other)) => {
-            let (Upstream::Tasks(services, network, tasks), Upstream::Tasks(more, theirs, others)) =
-                (&mut known.upstream, other.upstream)
-            else {
-                return false;
-            };
-            let fits = (*network, known.port) == (theirs, other.port);
-            if fits {
-                services.extend(more);
-                tasks.extend(others);
-            }
-            return fits;
-        }
-        (Handling::Forwards(_), _) => {}
-        (_, other) => *known = other,
-    }
-    true
+/// Whether a service is enabled for a Traefik, and meets its constraint.
+fn is_exposed(traefik: &Traefik, service: &Service, labels: &TraefikLabels) -> bool {
+    let enable = labels
+        .keys
+        .get("enable")
+        .or_else(|| traefik.options.of_provider("exposedbydefault"));
+    let meets_constraint = traefik.constraint().is_none_or(|(key, value)| {
+        let label = service.spec.annotations.labels.get(key);
+        label.is_some_and(|it| it == value)
+    });
+    enable.is_none_or(is_true) && meets_constraint
 }
 
 fn mixes_providers(labels: &TraefikLabels) -> bool {
@@ -90,67 +142,91 @@ fn mixes_providers(labels: &TraefikLabels) -> bool {
 }
 
 impl<'s> Exposed<'s> {
-    /// None if the Traefik in the task `own` does not look at the service.
+    /// None if the Traefik does not look at the service.
     pub(super) fn of(
-        (traefik, own, store): (&Traefik, &Task, &Store),
+        proxy: TraefikTask<'_>,
         service: &'s Service,
         labels: &'s TraefikLabels,
     ) -> Option<Self> {
-        let (options, constraint, name) = (&traefik.options, traefik.constraint(), service.name());
-        let enable = labels
-            .keys
-            .get("enable")
-            .or_else(|| options.of_provider("exposedbydefault"));
-        let has = |(key, value): (&str, &str)| {
-            service
-                .spec
-                .annotations
-                .labels
-                .get(key)
-                .is_some_and(|it| it == value)
-        };
-        if !enable.is_none_or(is_true) || !constraint.is_none_or(has) {
+        if !is_exposed(proxy.traefik, service, labels) {
             return None;
         }
-        let (mut skipped, mut doubts) = (None, Vec::new());
-        for (key, standing) in labels.odd(options.version).iter() {
+
+        let mut exposed = Self {
+            service,
+            labels,
+            skipped: None,
+            doubts: Vec::new(),
+        };
+        exposed.check_labels(proxy.traefik);
+        if exposed.skipped.is_none() {
+            exposed.skipped = exposed.missing_port_or_server(proxy);
+        }
+        Some(exposed)
+    }
+
+    /// Notes a doubt for each label that is not understood. A field that Traefik certainly lacks
+    /// makes it skip the service.
+    fn check_labels(&mut self, traefik: &Traefik) {
+        let options = &traefik.options;
+        let name = self.service.name();
+
+        for (key, standing) in self.labels.odd(options.version).iter() {
             let label = format!("traefik.{key}");
-            let is_decoded = key.starts_with("http.")
-                || key
-                    .split_once('.')
-                    .is_some_and(|it| it.0 == options.version.provider());
+            let is_decoded = key.split_once('.').is_some_and(|(section, _)| {
+                section == "http" || section == options.version.provider()
+            });
+            let is_constraint = traefik
+                .constraint()
+                .is_some_and(|(constrained, _)| constrained.eq_ignore_ascii_case(&label));
+
             match standing {
                 KeyStanding::Absent if is_decoded && !options.is_version_guessed => {
-                    skipped = Some((Cause::NoRoute, Some(message::no_field(name, &label))));
+                    let mistake = message::no_field(name, &label);
+                    self.skipped = Some(RouteOmission::for_mistake(mistake));
                 }
-                // It concerns the routers that use the middleware.
+                // The doubt about a middleware belongs to the routers that use it.
                 KeyStanding::Unmodelled if key.starts_with("http.middlewares.") => {}
-                _ if constraint.is_some_and(|it| it.0.eq_ignore_ascii_case(&label)) => {}
-                _ => doubts.push(format!("the label {label} of {name}")),
+                _ if is_constraint => {}
+                _ => self.doubts.push(format!("the label {label} of {name}")),
             }
         }
-        if mixes_providers(labels) {
-            doubts.push(format!(
+
+        if mixes_providers(self.labels) {
+            self.doubts.push(format!(
                 "{name} may have both traefik.docker.* and traefik.swarm.*"
             ));
         }
-        let lacks_port = labels.services.is_empty()
-            || doubts.is_empty() && labels.services.values().any(|it| it.get(PORT).is_none());
-        // Its own task is reported as running by the time that it asks.
-        let has_server = own.service_id == Some(service.id)
-            || labels
-                .of_provider(options.version, "lbswarm")
-                .is_some_and(is_true)
-            || store.tasks_of_service(service.id).any(|it| is_running(it));
-        let skipped = skipped
-            .or_else(|| lacks_port.then(|| (Cause::NoPort, Some(traffic::no_port_label(name)))))
-            .or((!has_server).then_some((Cause::NoTask, None)));
-        Some(Self {
-            service,
-            labels,
-            skipped,
-            doubts,
+    }
+
+    fn missing_port_or_server(&self, proxy: TraefikTask<'_>) -> Option<RouteOmission> {
+        // A label that is not understood may take the place of the port.
+        let groups = &self.labels.services;
+        let lacks_port = groups.is_empty()
+            || (self.doubts.is_empty() && groups.values().any(|it| it.get(PORT).is_none()));
+        if lacks_port {
+            return Some(RouteOmission {
+                cause: Cause::NoPort,
+                mistake: Some(traffic::no_port_label(self.service.name())),
+            });
+        }
+
+        // Traefik's own task is reported as running by the time that it asks.
+        let store = &proxy.context.store;
+        let service = self.service.id;
+        let has_server = proxy.task.service_id == Some(service)
+            || self.uses_virtual_ip(proxy.traefik)
+            || store.tasks_of_service(service).any(|it| is_running(it));
+        (!has_server).then_some(RouteOmission {
+            cause: Cause::NoTask,
+            mistake: None,
         })
+    }
+
+    fn uses_virtual_ip(&self, traefik: &Traefik) -> bool {
+        self.labels
+            .of_provider(traefik.options.version, "lbswarm")
+            .is_some_and(is_true)
     }
 
     /// Adds its servers to the groups that its labels name.
@@ -158,10 +234,10 @@ impl<'s> Exposed<'s> {
         &self,
         groups: &mut FlatMap<&'s str, ServerGroup<'s>>,
         risks: &mut Vec<RouteRisk>,
-        (traefik, own, context): (&Traefik, &Task, &Context),
+        proxy: TraefikTask<'_>,
     ) {
-        let (spec, service) = (&self.service.spec.task, self.service.name());
-        if mixes_providers(self.labels) && traefik.options.version.major() > 2 {
+        let service = self.service.name();
+        if mixes_providers(self.labels) && proxy.traefik.options.version.major() > 2 {
             risks.push(RouteRisk {
                 service: self.service.id,
                 what: finding::mixed_labels(service),
@@ -170,55 +246,42 @@ impl<'s> Exposed<'s> {
         }
 
         for (name, keys) in &self.labels.services {
-            let group = groups.entry(name).or_insert_with(|| ServerGroup {
-                keys,
-                handling: Handling::Unknown,
-                check: check_of(keys).map(|it| ServerCheck {
-                    starts_late: traefik.options.version.major() > 2,
-                    ..it
-                }),
-                doubts: Vec::new(),
-            });
+            let group = groups
+                .entry(name)
+                .or_insert_with(|| ServerGroup::new(proxy.traefik, keys));
             group.doubts.extend_from_slice(&self.doubts);
-            let port = keys.get(PORT).and_then(|it| it.parse().ok());
-            let servers = port.map(|port| {
-                self.servers(
-                    &mut group.doubts,
-                    risks,
-                    (traefik, own, &context.store),
-                    port,
-                )
-            });
-            if !servers.is_some_and(|it| merge(&mut group.handling, it))
-                || !group.keys.iter().eq(keys.iter())
-            {
-                group
-                    .doubts
-                    .push(format!("the service {name} of {service}"));
+
+            let is_merged = match keys.get(PORT).and_then(|it| it.parse().ok()) {
+                Some(port) => {
+                    let servers = self.servers(&mut group.doubts, risks, proxy, port);
+                    group.merge(servers)
+                }
+                None => false,
+            };
+            if !is_merged || !group.keys.agrees_with(keys) {
+                let doubt = format!("the service {name} of {service}");
+                group.doubts.push(doubt);
             }
-            if !keys.has_below("loadbalancer.healthcheck.") {
-                continue;
-            }
-            let is_answered = keys
-                .get("loadbalancer.healthcheck.path")
-                .is_some_and(|path| {
-                    path == "/"
-                        || image_of(&context.settings, spec)
-                            .is_some_and(|it| it.serving.answer.is_some())
-                        || WellKnownImage::of(spec.container.origin())
-                            .is_some_and(|it| it.answer.is_some())
-                });
-            let has_vip = group
-                .handling
-                .calls()
-                .iter()
-                .any(|it| matches!(it.upstream, Upstream::VirtualIp(..)));
-            if !is_answered || has_vip {
-                group
-                    .doubts
-                    .push(format!("{service} answers the health check of Traefik"));
+
+            // Probes of a virtual IP are not simulated.
+            let is_check_in_doubt = keys.has_below("loadbalancer.healthcheck.")
+                && (!self.answers_health_check(proxy.context, keys) || group.has_virtual_ip());
+            if is_check_in_doubt {
+                let doubt = format!("{service} answers the health check of Traefik");
+                group.doubts.push(doubt);
             }
         }
+    }
+
+    /// Whether its image is known to answer at the path of a group's health check.
+    fn answers_health_check(&self, context: &Context, keys: &TraefikKeys) -> bool {
+        let Some(path) = keys.get("loadbalancer.healthcheck.path") else {
+            return false;
+        };
+        let spec = &self.service.spec.task;
+        path == "/"
+            || image_of(&context.settings, spec).is_some_and(|it| it.serving.answer.is_some())
+            || WellKnownImage::of(spec.container.origin()).is_some_and(|it| it.answer.is_some())
     }
 
     /// Where the requests for a service go: to its virtual IP, or to its running tasks.
@@ -226,75 +289,97 @@ impl<'s> Exposed<'s> {
         &self,
         doubts: &mut Vec<String>,
         risks: &mut Vec<RouteRisk>,
-        (traefik, own, store): (&Traefik, &Task, &Store),
+        proxy: TraefikTask<'_>,
         port: u32,
     ) -> Handling {
-        let (service, labels, version) = (self.service, self.labels, traefik.options.version);
-        let name = service.name();
+        let service = self.service;
+        let store = &proxy.context.store;
         let tasks: Vec<&Arc<Task>> = store
             .tasks_of_service(service.id)
-            .filter(|it| is_running(it))
+            .filter(|task| is_running(task))
             .collect();
-        let uses_vip = labels.of_provider(version, "lbswarm").is_some_and(is_true);
+        let uses_vip = self.uses_virtual_ip(proxy.traefik);
+
         let networks: Vec<NetworkId> = if uses_vip {
             let vips = service.endpoint.iter().flat_map(|it| &it.virtual_ips);
-            vips.filter(|it| it.address.is_some())
-                .map(|it| it.network)
+            vips.filter(|vip| vip.address.is_some())
+                .map(|vip| vip.network)
                 .collect()
         } else if let Some(newest) = tasks.last() {
             let attachments = newest.networks.iter().filter(|it| it.address.is_some());
             attachments.map(|it| it.network.id).collect()
         } else {
-            return Handling::not_found(name, Cause::NoTask);
+            return Handling::not_found(service.name(), Cause::NoTask);
         };
-        let wanted = labels.of_provider(version, "network");
-        let wanted = wanted.or_else(|| traefik.options.of_provider("network"));
-        let is_wanted = |id: &&NetworkId| {
-            store
-                .network(**id)
-                .is_some_and(|it| Some(it.name()) == wanted)
+        let Some(network) = self.pick_network(doubts, risks, proxy, &networks) else {
+            return Handling::not_found(service.name(), Cause::NoNetwork);
         };
-        let is_shared = |id: &&NetworkId| {
-            own.networks
+
+        let upstream = if uses_vip {
+            Upstream::VirtualIp(service.id, network)
+        } else {
+            let attached = tasks
                 .iter()
-                .any(|it| it.network.id == **id && !it.network.spec.ingress)
+                .filter(|task| task.networks.iter().any(|it| it.network.id == network))
+                .map(|task| task.id);
+            Upstream::Tasks(vec![service.id], network, attached.collect())
         };
-        let named = networks.iter().find(is_wanted);
-        let shared = networks.iter().find(is_shared);
+        Handling::Forwards(UpstreamCall {
+            service: service.name().into(),
+            upstream,
+            port: Some(port),
+            host: None,
+            rewrite: PathRewrite::default(),
+            timeout_ns: DIAL_NS,
+            retries: 0,
+        })
+    }
+
+    /// The network of the service in which Traefik takes its addresses: the one that a label or an
+    /// option names, else one that Traefik is in, else the first.
+    fn pick_network(
+        &self,
+        doubts: &mut Vec<String>,
+        risks: &mut Vec<RouteRisk>,
+        proxy: TraefikTask<'_>,
+        networks: &[NetworkId],
+    ) -> Option<NetworkId> {
+        let options = &proxy.traefik.options;
+        let wanted = self
+            .labels
+            .of_provider(options.version, "network")
+            .or_else(|| options.of_provider("network"));
+        let named = networks.iter().copied().find(|&id| {
+            let network = proxy.context.store.network(id);
+            network.is_some_and(|it| Some(it.name()) == wanted)
+        });
+        if named.is_some() {
+            return named;
+        }
+
+        let is_shared = |id: &NetworkId| {
+            let mut attachments = proxy.task.networks.iter();
+            attachments.any(|it| it.network.id == *id && !it.network.spec.ingress)
+        };
+        let Some(shared) = networks.iter().copied().find(is_shared) else {
+            return networks.first().copied();
+        };
+
         // Upstream takes the first of a Go map, anew at each refresh.
-        if named.is_none() && shared.is_some() && !networks.iter().all(|id| is_shared(&id)) {
+        if !networks.iter().all(is_shared) {
+            let name = self.service.name();
             doubts.push(format!(
                 "of the networks of {name}, it picks the one that it shares, not a random one"
             ));
             // A configuration file may name the network.
-            if !traefik.is_opaque() {
+            if !proxy.traefik.is_opaque() {
                 risks.push(RouteRisk {
-                    service: service.id,
+                    service: self.service.id,
                     what: finding::random_network(name),
                     remedy: finding::name_network(),
                 });
             }
         }
-        let Some(&network) = named.or(shared).or(networks.first()) else {
-            return Handling::not_found(name, Cause::NoNetwork);
-        };
-        let is_there = |task: &&&Arc<Task>| task.networks.iter().any(|it| it.network.id == network);
-        Handling::Forwards(UpstreamCall {
-            service: name.into(),
-            upstream: if uses_vip {
-                Upstream::VirtualIp(service.id, network)
-            } else {
-                Upstream::Tasks(
-                    vec![service.id],
-                    network,
-                    tasks.iter().filter(is_there).map(|it| it.id).collect(),
-                )
-            },
-            port: Some(port),
-            host: None,
-            rewrite: (0, String::new()),
-            timeout_ns: DIAL_NS,
-            retries: 0,
-        })
+        Some(shared)
     }
 }

@@ -14,13 +14,16 @@ use crate::node::proxy_config::{TraefikKeys, TraefikOptions, duration_ns, is_tru
 use crate::state::context::Context;
 use crate::state::engine::bugs::EngineBug;
 use crate::state::message::{Message, proxy as message};
-use crate::state::model::{MountType, TaskSpec};
+use crate::state::model::{MountType, Task, TaskSpec};
 
 /// The default of `refreshSeconds`.
 const REFRESH_NS: u64 = 15 * SECOND;
+const REFRESH_MIN_NS: u64 = SECOND / 10;
 const DEFAULT_ENDPOINT: &str = "unix:///var/run/docker.sock";
-/// The port of the dashboard and of `/ping`.
-const OWN_PORT: u32 = 8080;
+/// The entry point of the dashboard, `/ping` and `/metrics`, unless options name another.
+pub(super) const INTERNAL_ENTRY_POINT: &str = "traefik";
+/// The default port of [`INTERNAL_ENTRY_POINT`].
+const INTERNAL_PORT: u32 = 8080;
 
 /// A Traefik, apart from the labels that it reads.
 #[derive(Clone, Debug)]
@@ -36,10 +39,46 @@ pub(super) struct Traefik {
     pub(super) fixed: RouteTable,
 }
 
+/// A Traefik with the task that runs it, and the swarm that it reads.
+#[derive(Clone, Copy)]
+pub(super) struct TraefikTask<'t> {
+    pub(super) traefik: &'t Traefik,
+    pub(super) task: &'t Task,
+    pub(super) context: &'t Context,
+}
+
 /// The TCP port of an entry point.
 pub(super) fn port_of(entry_point: &TraefikKeys) -> Option<u32> {
     let port = entry_point.get("address")?.rsplit(':').next()?;
     port.trim_end_matches("/tcp").parse().ok()
+}
+
+/// Where a Traefik asks for the services.
+fn endpoint_of(options: &TraefikOptions) -> &str {
+    options.of_provider("endpoint").unwrap_or(DEFAULT_ENDPOINT)
+}
+
+/// The path of the socket at which a Traefik asks for the services, if it uses one.
+fn socket_of(options: &TraefikOptions) -> Option<&str> {
+    endpoint_of(options)
+        .strip_prefix("unix://")
+        .map(without_var)
+}
+
+/// Makes the paths of sockets comparable: /var/run is a link to /run.
+fn without_var(path: &str) -> &str {
+    path.trim_start_matches("/var")
+}
+
+fn other_providers(options: &TraefikOptions, reads_swarm: bool) -> Vec<String> {
+    let is_swarm = |name: &str| reads_swarm && name == options.version.provider();
+    options
+        .keys
+        .sections("providers.")
+        .into_keys()
+        .map(|name| name.to_ascii_lowercase())
+        .filter(|name| !is_swarm(name) && name != "providersthrottleduration")
+        .collect()
 }
 
 impl Traefik {
@@ -47,74 +86,64 @@ impl Traefik {
     pub(super) fn of(spec: &TaskSpec) -> Option<Self> {
         let options = TraefikOptions::of(spec)?;
         let keys = &options.keys;
-        let endpoint = options.of_provider("endpoint").unwrap_or(DEFAULT_ENDPOINT);
-        let socket = endpoint
-            .strip_prefix("unix://")
-            .map(|it| it.trim_start_matches("/var"));
-        let uses_socket = spec.container.mounts.iter().any(|it| {
-            it.kind == MountType::Bind
-                && it.source.ends_with("docker.sock")
-                && socket == Some(it.target.trim_start_matches("/var"))
+
+        let socket = socket_of(&options);
+        let uses_socket = spec.container.mounts.iter().any(|mount| {
+            mount.kind == MountType::Bind
+                && mount.source.ends_with("docker.sock")
+                && socket == Some(without_var(&mount.target))
         });
         let reads_swarm = options.version.major() > 1
             && (options.is_unread
                 || keys.has_below("providers.swarm")
                 || keys.get("providers.docker.swarmmode").is_some_and(is_true));
-        let mut fixed = RouteTable {
-            doubts: options.doubts.clone(),
-            ..RouteTable::default()
-        };
-        if reads_swarm && !uses_socket && !options.is_unread {
-            let way = socket.map_or(endpoint, |_| "a socket that is not mounted");
-            fixed
-                .doubts
-                .push(format!("it reaches a manager through {way}"));
-        }
-        let providers = keys
-            .sections("providers.")
-            .into_keys()
-            .map(|it| it.to_ascii_lowercase());
-        let is_other = |it: &String| {
-            (!reads_swarm || it != options.version.provider()) && it != "providersthrottleduration"
-        };
+
         let mut traefik = Self {
             entry_points: keys.sections("entrypoints."),
-            other_providers: providers.filter(is_other).collect(),
+            other_providers: other_providers(&options, reads_swarm),
             options,
             uses_socket,
             reads_swarm,
-            fixed,
+            fixed: RouteTable::default(),
         };
-        for provider in &traefik.other_providers {
-            traefik
-                .fixed
-                .doubts
-                .push(format!("the routes of its provider {provider}"));
+        traefik.fixed.doubts = traefik.option_doubts();
+        traefik.add_default_entry_points();
+        traefik.add_internal_routes();
+        if !traefik.is_opaque() {
+            traefik.add_ports_and_redirections();
         }
-        if traefik.options.of_provider("constraints").is_some() && traefik.constraint().is_none() {
-            traefik
-                .fixed
-                .doubts
-                .push("its option constraints".to_owned());
-        }
-        traefik.add_own_routes();
         Some(traefik)
+    }
+
+    /// What is not understood about its options and providers.
+    fn option_doubts(&self) -> Vec<String> {
+        let options = &self.options;
+        let mut doubts = options.doubts.clone();
+
+        if self.reads_swarm && !self.uses_socket && !options.is_unread {
+            let way = match socket_of(options) {
+                Some(_) => "a socket that is not mounted",
+                None => endpoint_of(options),
+            };
+            doubts.push(format!("it reaches a manager through {way}"));
+        }
+        for provider in &self.other_providers {
+            doubts.push(format!("the routes of its provider {provider}"));
+        }
+        if options.of_provider("constraints").is_some() && self.constraint().is_none() {
+            doubts.push("its option constraints".to_owned());
+        }
+        doubts
     }
 
     /// Whether Traefik looks for the swarm at a socket that no mount provides.
     pub(super) fn lacks_socket(&self, spec: &TaskSpec) -> bool {
-        let endpoint = self
-            .options
-            .of_provider("endpoint")
-            .unwrap_or(DEFAULT_ENDPOINT);
-        let Some(socket) = endpoint.strip_prefix("unix://") else {
+        let Some(socket) = socket_of(&self.options) else {
             return false;
         };
 
-        // /var/run is a link to /run.
-        let socket = socket.trim_start_matches("/var");
         let mut mounts = spec.container.mounts.iter();
-        let is_mounted = mounts.any(|it| socket.starts_with(it.target.trim_start_matches("/var")));
+        let is_mounted = mounts.any(|it| socket.starts_with(without_var(&it.target)));
         self.reads_swarm && !self.is_opaque() && !is_mounted
     }
 
@@ -132,7 +161,7 @@ impl Traefik {
     pub(super) fn refresh_ns(&self) -> u64 {
         let mut keys = ["refreshseconds", "swarmmoderefreshseconds"].into_iter();
         let ns = keys.find_map(|key| duration_ns(self.options.of_provider(key)?));
-        ns.map_or(REFRESH_NS, |ns| ns.max(SECOND / 10))
+        ns.map_or(REFRESH_NS, |ns| ns.max(REFRESH_MIN_NS))
     }
 
     /// The label that its constraint asks for, if that is a single ``Label(`key`, `value`)``.
@@ -149,7 +178,7 @@ impl Traefik {
         let machine = context
             .store
             .node(node)
-            .and_then(|it| it.description.as_ref());
+            .and_then(|node| node.description.as_ref());
         self.options.version.has_old_client()
             && machine.is_some_and(|it| EngineBug::OldClientRefused.is_on(it))
     }
@@ -168,56 +197,66 @@ impl Traefik {
         }
     }
 
-    fn add_own_routes(&mut self) {
-        let is_opaque = self.is_opaque();
-        let (keys, table) = (&self.options.keys, &mut self.fixed);
+    fn has_dashboard(&self) -> bool {
+        self.options.keys.get("api.insecure").is_some_and(is_true)
+    }
+
+    /// Adds the entry points that Traefik creates by itself.
+    fn add_default_entry_points(&mut self) {
         if self.entry_points.is_empty() {
-            self.entry_points
-                .entry("http".to_owned())
-                .or_default()
-                .insert("address", ":80");
+            self.add_entry_point("http", ":80");
         }
-        let has_dashboard = keys.get("api.insecure").is_some_and(is_true);
-        let has_own = |section: &str| {
+
+        let keys = &self.options.keys;
+        let lacks_entry_point = |section: &str| {
             keys.has_section(section) && keys.get(&format!("{section}.entrypoint")).is_none()
         };
-        if (has_dashboard || has_own("ping") || has_own("metrics.prometheus"))
-            && !self.entry_points.contains_key("traefik")
-        {
-            self.entry_points
-                .entry("traefik".to_owned())
-                .or_default()
-                .insert("address", &format!(":{OWN_PORT}"));
+        let needs_internal = self.has_dashboard()
+            || lacks_entry_point("ping")
+            || lacks_entry_point("metrics.prometheus");
+        if needs_internal && !self.entry_points.contains_key(INTERNAL_ENTRY_POINT) {
+            self.add_entry_point(INTERNAL_ENTRY_POINT, &format!(":{INTERNAL_PORT}"));
         }
-        let port_for = |key| {
-            let entry_point = self.entry_points.get(keys.get(key).unwrap_or("traefik"));
-            vec![entry_point.and_then(port_of).unwrap_or(OWN_PORT)]
+    }
+
+    fn add_entry_point(&mut self, name: &str, address: &str) {
+        let entry_point = self.entry_points.entry(name.to_owned()).or_default();
+        entry_point.insert("address", address);
+    }
+
+    /// Adds the routes of `/ping`, `/metrics` and the dashboard.
+    fn add_internal_routes(&mut self) {
+        let keys = &self.options.keys;
+        let ports_for = |key| {
+            let name = keys.get(key).unwrap_or(INTERNAL_ENTRY_POINT);
+            let port = self.entry_points.get(name).and_then(port_of);
+            vec![port.unwrap_or(INTERNAL_PORT)]
         };
-        let pages = [
-            (
-                is_opaque || keys.has_section("ping"),
-                "/ping",
-                "ping.entrypoint",
+
+        if self.is_opaque() || keys.has_section("ping") {
+            self.fixed.routes.push(ProxyRoute::new(
+                vec![Matcher::Path("/ping".to_owned())],
+                ports_for("ping.entrypoint"),
                 Handling::Fixed(200, "OK".to_owned()),
-            ),
-            (
-                keys.has_section("metrics.prometheus"),
-                "/metrics",
-                "metrics.prometheus.entrypoint",
-                Handling::Unknown,
-            ),
-        ];
-        for (_, path, key, handling) in pages.into_iter().filter(|it| it.0) {
-            table.routes.push(ProxyRoute::new(
-                vec![Matcher::Path(path.to_owned())],
-                port_for(key),
-                handling,
             ));
         }
-        if has_dashboard {
-            table.add_default(port_for(""), Handling::Unknown);
+        if keys.has_section("metrics.prometheus") {
+            self.fixed.routes.push(ProxyRoute::new(
+                vec![Matcher::Path("/metrics".to_owned())],
+                ports_for("metrics.prometheus.entrypoint"),
+                Handling::Unknown,
+            ));
         }
-        for (name, entry_point) in self.entry_points.iter().filter(|_| !is_opaque) {
+        if self.has_dashboard() {
+            // No option moves the dashboard to another entry point.
+            self.fixed.add_default(ports_for(""), Handling::Unknown);
+        }
+    }
+
+    /// Adds the port of each entry point, and its route if it redirects all requests.
+    fn add_ports_and_redirections(&mut self) {
+        let table = &mut self.fixed;
+        for (name, entry_point) in &self.entry_points {
             let Some(port) = port_of(entry_point).filter(|it| !table.ports.contains(it)) else {
                 table
                     .doubts
@@ -225,15 +264,14 @@ impl Traefik {
                 continue;
             };
             table.ports.push(port);
-            let redirection =
-                |key: &str| entry_point.get(&format!("http.redirections.entrypoint.{key}"));
-            if redirection("to")
-                .is_some_and(|it| it.starts_with(':') || self.entry_points.contains_key(it))
-            {
-                table.add_default(
-                    vec![port],
-                    Handling::redirection(redirection("permanent").is_none_or(is_true)),
-                );
+
+            // A redirection leads to a port such as `:443`, or to another entry point.
+            let target = entry_point.get("http.redirections.entrypoint.to");
+            if target.is_some_and(|it| it.starts_with(':') || self.entry_points.contains_key(it)) {
+                let is_permanent = entry_point
+                    .get("http.redirections.entrypoint.permanent")
+                    .is_none_or(is_true);
+                table.add_default(vec![port], Handling::redirection(is_permanent));
             } else if entry_point.has_below("http.redirections.") {
                 table
                     .doubts

@@ -28,10 +28,13 @@ pub(crate) fn refusal(context: &Context, task: &Task) -> Option<Message> {
     if let Some(options) = TraefikOptions::of(&task.spec) {
         return options.refusal;
     }
-    has_nginx_files(&task.spec).then(|| NginxConfig::of(context, task).err())?
+    if !has_nginx_files(&task.spec) {
+        return None;
+    }
+    NginxConfig::of(context, task).err()
 }
 
 /// Whether a task runs version 1 of Traefik, according to its tag or else to its options.
 pub(crate) fn is_traefik_1(spec: &TaskSpec) -> bool {
-    TraefikOptions::of(spec).is_some_and(|it| it.version.0[0] == 1)
+    TraefikOptions::of(spec).is_some_and(|it| it.version.major() == 1)
 }

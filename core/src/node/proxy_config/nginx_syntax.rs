@@ -16,14 +16,17 @@ pub(crate) struct Directive {
 }
 
 impl Directive {
+    /// Its name at index 0, then its arguments. Empty beyond the last one.
     pub(crate) fn word(&self, index: usize) -> &str {
         self.words.get(index).map_or("", String::as_str)
     }
 
+    /// The directives of a name in its block.
     pub(crate) fn all<'d>(&'d self, name: &'d str) -> impl Iterator<Item = &'d Self> {
         self.block.iter().filter(move |it| it.word(0) == name)
     }
 
+    /// The first directive of a name in its block.
     pub(crate) fn first(&self, name: &str) -> Option<&Self> {
         self.block.iter().find(|it| it.word(0) == name)
     }
@@ -38,69 +41,102 @@ pub(super) enum NginxSyntaxError {
 
 /// The length of a word, which ends at a quote or else at a separator.
 fn word_length(text: &str, quote: Option<char>) -> Option<usize> {
-    let mut before = ' ';
-    text.find(|c: char| {
-        let last = std::mem::replace(&mut before, c);
-        if last == '\\' {
-            before = ' ';
-            return false;
+    let mut previous = ' ';
+    let mut chars = text.char_indices();
+    while let Some((index, c)) = chars.next() {
+        let ends_word = match quote {
+            Some(quote) => c == quote,
+            // `${` begins a variable, and not a block.
+            None => c.is_ascii_whitespace() || c == ';' || (c == '{' && previous != '$'),
+        };
+        if ends_word {
+            return Some(index);
         }
-        quote.map_or(
-            c.is_ascii_whitespace() || c == ';' || (c == '{' && last != '$'),
-            |it| c == it,
-        )
-    })
+
+        // An escaped character has no special meaning.
+        if c == '\\' {
+            chars.next();
+        }
+        previous = c;
+    }
+    None
 }
 
 /// The directives of a file.
 pub(super) fn parse(text: &str) -> Result<Vec<Directive>, NginxSyntaxError> {
-    let stop = |rest: &str| {
-        NginxSyntaxError::Line(text[..text.len() - rest.len()].split('\n').count() as u64)
+    let error_at = |unread: &str| {
+        let read = &text[..text.len() - unread.len()];
+        NginxSyntaxError::Line(read.split('\n').count() as u64)
     };
-    let (mut current, mut outer) = (Directive::default(), Vec::new());
-    let (mut words, mut rest) = (Vec::new(), text.trim_ascii_start());
-    while let Some(first) = rest.chars().next() {
-        let after = &rest[first.len_utf8()..];
-        rest = match first {
-            '#' => after.split_once('\n').map_or("", |it| it.1),
+
+    let mut tree = DirectiveTree::default();
+    let mut unread = text.trim_ascii_start();
+    while let Some(first) = unread.chars().next() {
+        let mut after = &unread[first.len_utf8()..];
+        match first {
+            '#' => after = after.split_once('\n').map_or("", |(_, below)| below),
             '"' | '\'' => {
-                let end = word_length(after, Some(first)).ok_or_else(|| stop(rest))?;
-                words.push(after[..end].replace("\\n", "\n"));
-                &after[end + 1..]
+                let end = word_length(after, Some(first)).ok_or_else(|| error_at(unread))?;
+                tree.words.push(after[..end].replace("\\n", "\n"));
+                after = &after[end + 1..];
             }
-            '}' => {
-                let around = outer.pop().filter(|_| words.is_empty());
-                let done = std::mem::replace(&mut current, around.ok_or_else(|| stop(rest))?);
-                current.block.push(done);
-                after
-            }
-            ';' | '{' if words.is_empty() => return Err(stop(rest)),
-            '{' if outer.len() >= DEPTH_MAX => return Err(NginxSyntaxError::TooDeep),
-            ';' | '{' => {
-                let directive = Directive {
-                    words: std::mem::take(&mut words),
-                    has_block: first == '{',
-                    ..Directive::default()
-                };
-                if directive.has_block {
-                    outer.push(std::mem::replace(&mut current, directive));
-                } else {
-                    current.block.push(directive);
-                }
-                after
-            }
+            ';' | '{' if tree.words.is_empty() => return Err(error_at(unread)),
+            ';' => tree.end_directive(),
+            '{' if tree.outer.len() >= DEPTH_MAX => return Err(NginxSyntaxError::TooDeep),
+            '{' => tree.open_block(),
+            '}' if !tree.words.is_empty() => return Err(error_at(unread)),
+            '}' => tree.close_block().ok_or_else(|| error_at(unread))?,
             _ => {
-                let (word, after) = rest.split_at(word_length(rest, None).unwrap_or(rest.len()));
-                words.push(word.to_owned());
-                after
+                let end = word_length(unread, None).unwrap_or(unread.len());
+                tree.words.push(unread[..end].to_owned());
+                after = &unread[end..];
             }
         }
-        .trim_ascii_start();
+        unread = after.trim_ascii_start();
     }
-    if outer.is_empty() && words.is_empty() {
-        Ok(current.block)
+
+    if tree.outer.is_empty() && tree.words.is_empty() {
+        Ok(tree.current.block)
     } else {
-        Err(stop(rest))
+        Err(error_at(unread))
+    }
+}
+
+/// The directives that have been read so far.
+#[derive(Default)]
+struct DirectiveTree {
+    /// The innermost open block; at first the file itself.
+    current: Directive,
+    /// The open blocks around `current`, outermost first.
+    outer: Vec<Directive>,
+    /// The words of the directive that is being read.
+    words: Vec<String>,
+}
+
+impl DirectiveTree {
+    fn end_directive(&mut self) {
+        self.current.block.push(Directive {
+            words: std::mem::take(&mut self.words),
+            ..Directive::default()
+        });
+    }
+
+    fn open_block(&mut self) {
+        let opened = Directive {
+            words: std::mem::take(&mut self.words),
+            has_block: true,
+            ..Directive::default()
+        };
+        let parent = std::mem::replace(&mut self.current, opened);
+        self.outer.push(parent);
+    }
+
+    /// None if no block is open.
+    fn close_block(&mut self) -> Option<()> {
+        let parent = self.outer.pop()?;
+        let closed = std::mem::replace(&mut self.current, parent);
+        self.current.block.push(closed);
+        Some(())
     }
 }
 

@@ -18,23 +18,71 @@ static LABELS: LazyLock<Vec<KeyRow>> = LazyLock::new(|| rows(include_str!("traef
 struct KeyRow {
     is_understood: bool,
     versions: std::ops::Range<[u32; 3]>,
+    /// The parts of the key. `*` stands for any name, and a final `**` for anything below.
     parts: Vec<&'static str>,
+    /// The kinds of its value, for [`is_of`].
     kinds: &'static str,
 }
 
+impl KeyRow {
+    /// Whether a key has the parts of the row, as far as both go.
+    fn begins_like(&self, parts: &[&str]) -> bool {
+        let mut pairs = self.parts.iter().zip(parts);
+        pairs.all(|(pattern, part)| {
+            (pattern.starts_with('*') && !part.is_empty()) || pattern == part
+        })
+    }
+
+    /// Whether it stands for a whole section, whose keys are not listed.
+    fn is_open(&self) -> bool {
+        self.parts.last() == Some(&"**")
+    }
+
+    /// Whether a key can have this many parts. `**` may stand for none.
+    fn fits_length(&self, part_count: usize) -> bool {
+        if self.is_open() {
+            part_count + 1 >= self.parts.len()
+        } else {
+            part_count == self.parts.len()
+        }
+    }
+
+    /// The standing of a key that matches the row.
+    fn standing(&self, version: TraefikVersion, value: &str) -> KeyStanding {
+        let majors = self.versions.start[0]..self.versions.end[0];
+        if !majors.contains(&version.major()) {
+            KeyStanding::Absent
+        } else if self.is_open() || !self.versions.contains(&version.0) || !is_of(self.kinds, value)
+        {
+            KeyStanding::Unsure
+        } else if self.is_understood {
+            KeyStanding::Understood
+        } else {
+            KeyStanding::Unmodelled
+        }
+    }
+}
+
+/// Reads a table. A line such as `read 2..3 providers.docker swarmmode=bool` has a role, a range
+/// of versions, a prefix (`-` for none), and the keys below that.
 fn rows(table: &'static str) -> Vec<KeyRow> {
     let mut rows = Vec::new();
     for line in table.lines() {
         let mut words = line.split(' ');
-        let [role, versions, prefix] = [(); 3].map(|()| words.next().unwrap_or_default());
+        let role = words.next().unwrap_or_default();
+        let versions = words.next().unwrap_or_default();
+        let prefix = words.next().unwrap_or_default();
         let (from, to) = versions.split_once("..").unwrap_or_default();
         let version = |text| EngineVersion::parse(text).map_or([u32::MAX; 3], |it| it.0);
+
         for word in words {
             let (key, kinds) = word.split_once('=').unwrap_or((word, ""));
             rows.push(KeyRow {
                 is_understood: role != "unknown",
                 versions: version(from)..version(to),
-                parts: (prefix.split('.').filter(|it| *it != "-"))
+                parts: prefix
+                    .split('.')
+                    .filter(|part| *part != "-")
                     .chain(key.split('.'))
                     .collect(),
                 kinds,
@@ -48,9 +96,9 @@ fn rows(table: &'static str) -> Vec<KeyRow> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum KeyStanding {
     Understood,
-    /// It is valid, and its effect is not simulated.
+    /// The key is valid, and its effect is not simulated.
     Unmodelled,
-    /// It may even be invalid.
+    /// The key or its value may even be invalid.
     Unsure,
     /// This version has no such key.
     Absent,
@@ -79,43 +127,33 @@ impl TraefikVersion {
         self.standing(&OPTIONS, key, value)
     }
 
-    /// That of a label, without `traefik.`.
+    /// The standing of a label, whose key is given without `traefik.`.
     pub(crate) fn label(self, key: &str, value: &str) -> KeyStanding {
         self.standing(&LABELS, key, value)
     }
 
     fn standing(self, rows: &[KeyRow], key: &str, value: &str) -> KeyStanding {
         // An item of a list is written `domains[0]`.
-        let parts = key.split('.').map(|it| {
-            if it.starts_with("domains[") {
-                "domains"
-            } else {
-                it
-            }
-        });
-        let parts: Vec<&str> = parts.collect();
+        let parts: Vec<&str> = key
+            .split('.')
+            .map(|part| {
+                if part.starts_with("domains[") {
+                    "domains"
+                } else {
+                    part
+                }
+            })
+            .collect();
+
         let mut is_near = false;
-        for row in rows {
-            let mut pairs = row.parts.iter().zip(&parts);
-            if !pairs.all(|(own, part)| own.starts_with('*') && !part.is_empty() || own == part) {
-                continue;
+        for row in rows.iter().filter(|row| row.begins_like(&parts)) {
+            if row.fits_length(parts.len()) {
+                return row.standing(self, value);
             }
-            let is_open = row.parts.last() == Some(&"**") && parts.len() + 1 >= row.parts.len();
-            if !is_open && row.parts.len() != parts.len() {
-                // It names a whole section, or goes on below a text.
-                is_near |= parts.len() < row.parts.len() || row.kinds.is_empty();
-                continue;
-            }
-            return if !(row.versions.start[0]..row.versions.end[0]).contains(&self.major()) {
-                KeyStanding::Absent
-            } else if is_open || !row.versions.contains(&self.0) || !is_of(row.kinds, value) {
-                KeyStanding::Unsure
-            } else if row.is_understood {
-                KeyStanding::Understood
-            } else {
-                KeyStanding::Unmodelled
-            };
+            // The key names a whole section, or goes on below one whose value is any text.
+            is_near |= parts.len() < row.parts.len() || row.kinds.is_empty();
         }
+
         if is_near || self.0 >= UNSEEN {
             KeyStanding::Unsure
         } else {
@@ -124,14 +162,24 @@ impl TraefikVersion {
     }
 }
 
-/// Options or labels, by their keys in lower case, each with the key as it is written.
+/// Options or labels, by their keys in lower case.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct TraefikKeys(FlatMap<String, (String, String)>);
+pub(crate) struct TraefikKeys(FlatMap<String, TraefikEntry>);
+
+#[derive(Clone, Debug)]
+struct TraefikEntry {
+    /// The key as it is written.
+    key: String,
+    value: String,
+}
 
 impl TraefikKeys {
     pub(crate) fn insert(&mut self, key: &str, value: &str) {
-        self.0
-            .insert(key.to_ascii_lowercase(), (key.to_owned(), value.to_owned()));
+        let entry = TraefikEntry {
+            key: key.to_owned(),
+            value: value.to_owned(),
+        };
+        self.0.insert(key.to_ascii_lowercase(), entry);
     }
 
     pub(crate) fn is_empty(&self) -> bool {
@@ -139,11 +187,18 @@ impl TraefikKeys {
     }
 
     pub(crate) fn iter(&self) -> impl Iterator<Item = (&str, &str)> {
-        self.0.iter().map(|(key, it)| (key.as_str(), it.1.as_str()))
+        self.0
+            .iter()
+            .map(|(key, entry)| (key.as_str(), entry.value.as_str()))
     }
 
     pub(crate) fn get(&self, key: &str) -> Option<&str> {
-        self.0.get(key).map(|it| it.1.as_str())
+        self.0.get(key).map(|entry| entry.value.as_str())
+    }
+
+    /// Whether both have the same keys and values, apart from the case of the keys.
+    pub(crate) fn agrees_with(&self, other: &Self) -> bool {
+        self.iter().eq(other.iter())
     }
 
     pub(crate) fn has_below(&self, prefix: &str) -> bool {
@@ -155,21 +210,25 @@ impl TraefikKeys {
         self.has_below(key)
             && self
                 .get(key)
-                .is_none_or(|it| it.eq_ignore_ascii_case("true"))
+                .is_none_or(|value| value.eq_ignore_ascii_case("true"))
     }
 
     /// The names that follow a prefix, with the keys below each: `web` with `address` for
     /// `entrypoints.`.
     pub(crate) fn sections(&self, prefix: &str) -> FlatMap<String, Self> {
-        let (mut all, mut name) = (FlatMap::<String, Self>::new(), "");
-        for (_, (key, value)) in self.0.iter().filter(|it| it.0.starts_with(prefix)) {
-            let rest = &key[prefix.len()..];
-            let (own, rest) = rest.split_once('.').unwrap_or((rest, ""));
-            if !own.eq_ignore_ascii_case(name) {
-                name = own;
+        let mut sections = FlatMap::<String, Self>::new();
+        let mut name = "";
+        for (_, entry) in self.0.iter().filter(|(key, _)| key.starts_with(prefix)) {
+            let below = &entry.key[prefix.len()..];
+            let (written_name, key) = below.split_once('.').unwrap_or((below, ""));
+
+            // Names that differ only in case are one section, which keeps the first spelling.
+            if !written_name.eq_ignore_ascii_case(name) {
+                name = written_name;
             }
-            all.entry(name.to_owned()).or_default().insert(rest, value);
+            let section = sections.entry(name.to_owned()).or_default();
+            section.insert(key, &entry.value);
         }
-        all
+        sections
     }
 }

@@ -20,133 +20,192 @@ pub(crate) struct TraefikOptions {
     pub(crate) refusal: Option<Message>,
 }
 
-/// The options among the arguments, and whether there are other words, at which Traefik stops
-/// reading.
-fn arguments(container: &ContainerSpec) -> (TraefikKeys, bool) {
-    let (mut keys, mut has_others) = (TraefikKeys::default(), false);
-    let mut words = container.command.iter().chain(&container.args).peekable();
-    words.next_if(|it| it.ends_with("traefik"));
-    while let Some(word) = words.next() {
-        let Some(option) = word.strip_prefix("--") else {
-            has_others = true;
-            continue;
-        };
-        let (key, value) = option.split_once('=').unwrap_or_else(|| {
-            let is_value = |next: &&String| {
-                !next.starts_with('-') && !["true", "false"].contains(&next.as_str())
-            };
-            (
-                option,
-                words.next_if(is_value).map_or("true", String::as_str),
-            )
-        });
-        keys.insert(key, value);
+/// Whether a container runs Traefik, to judge by the name of its image or by its arguments.
+fn runs_traefik(container: &ContainerSpec) -> bool {
+    let without_digest = container.image.split('@').next().unwrap_or_default();
+    let name_and_tag = without_digest.rsplit('/').next().unwrap_or_default();
+    let name = name_and_tag.split(':').next().unwrap_or_default();
+
+    let mut mounts = container.mounts.iter();
+    let mut words = container.command.iter().chain(&container.args);
+    name == "traefik"
+        || (name.ends_with("traefik") && mounts.any(|it| it.source.ends_with("docker.sock")))
+        || words.any(|it| it.starts_with("--providers."))
+}
+
+/// The options that a container gives to Traefik.
+#[derive(Default)]
+struct GivenOptions {
+    keys: TraefikKeys,
+    /// Whether the keys are from arguments, and not from variables.
+    are_arguments: bool,
+    /// Whether some arguments are no options. Traefik stops reading at those.
+    has_other_words: bool,
+}
+
+impl GivenOptions {
+    fn read(container: &ContainerSpec) -> Self {
+        let mut given = Self::default();
+        given.read_arguments(container);
+
+        // Traefik takes its options from one source only.
+        given.are_arguments = !given.keys.is_empty();
+        if !given.are_arguments {
+            given.read_variables(container);
+        }
+        given
     }
-    (keys, has_others)
+
+    fn read_arguments(&mut self, container: &ContainerSpec) {
+        let mut words = container.command.iter().chain(&container.args).peekable();
+        // Skip the name of the program.
+        words.next_if(|it| it.ends_with("traefik"));
+
+        while let Some(word) = words.next() {
+            let Some(option) = word.strip_prefix("--") else {
+                self.has_other_words = true;
+                continue;
+            };
+
+            if let Some((key, value)) = option.split_once('=') {
+                self.keys.insert(key, value);
+            } else {
+                // A switch does not take the next word for its value.
+                let value = words.next_if(|next| {
+                    !next.starts_with('-') && !["true", "false"].contains(&next.as_str())
+                });
+                self.keys
+                    .insert(option, value.map_or("true", String::as_str));
+            }
+        }
+    }
+
+    fn read_variables(&mut self, container: &ContainerSpec) {
+        let variables = container
+            .env
+            .iter()
+            .filter_map(|entry| entry.strip_prefix("TRAEFIK_")?.split_once('='));
+        for (name, value) in variables {
+            let key = name.to_ascii_lowercase().replace('_', ".");
+            self.keys.insert(&key, value);
+        }
+    }
+}
+
+/// The paths of the configs, secrets and mounts of a container.
+fn file_targets(container: &ContainerSpec) -> impl Iterator<Item = &str> {
+    let runtime = &container.runtime;
+    let files = runtime.configs.iter().chain(&runtime.secrets);
+    let mounts = container.mounts.iter().map(|mount| mount.target.as_str());
+    files.map(|file| file.target.as_str()).chain(mounts)
+}
+
+fn is_static_config(path: &str) -> bool {
+    let name = path.rsplit('/').next().unwrap_or_default();
+    ["traefik.yml", "traefik.yaml", "traefik.toml"].contains(&name)
+}
+
+/// The major version for which some options are written.
+fn major_for(keys: &TraefikKeys) -> u32 {
+    if keys.has_below("providers.docker.swarmmode") {
+        2
+    } else if keys.has_below("docker") {
+        1
+    } else {
+        3
+    }
 }
 
 impl TraefikOptions {
     /// None for other programs, and for a Traefik without any configuration.
     pub(crate) fn of(spec: &TaskSpec) -> Option<Self> {
         let container = &spec.container;
-        let name = container
-            .image
-            .split('@')
-            .next()?
-            .rsplit('/')
-            .next()?
-            .split(':')
-            .next()?;
-        let mut words = container.command.iter().chain(&container.args);
-        let has_socket = || {
-            container
-                .mounts
-                .iter()
-                .any(|it| it.source.ends_with("docker.sock"))
-        };
-        let is_named = name == "traefik" || name.ends_with("traefik") && has_socket();
-        if !is_named && !words.any(|it| it.starts_with("--providers.")) {
+        if !runs_traefik(container) {
             return None;
         }
-        let (mut keys, has_others) = arguments(container);
-        let has_arguments = !keys.is_empty();
-        // It takes its options from one source only.
-        let variables = container.env.iter().filter(|_| !has_arguments);
-        for (key, value) in variables.filter_map(|it| it.strip_prefix("TRAEFIK_")?.split_once('='))
-        {
-            keys.insert(&key.to_ascii_lowercase().replace('_', "."), value);
-        }
-        let files = container
-            .runtime
-            .configs
-            .iter()
-            .chain(&container.runtime.secrets);
-        let mut targets =
-            (files.map(|it| &it.target)).chain(container.mounts.iter().map(|it| &it.target));
-        let may_have_file = targets
-            .clone()
-            .any(|it| it.trim_end_matches('/') == "/etc/traefik");
-        let is_static = |target: &String| {
-            let name = target.rsplit('/').next().unwrap_or_default();
-            ["traefik.yml", "traefik.yaml", "traefik.toml"].contains(&name)
-        };
+
+        let given = GivenOptions::read(container);
         let is_official = is_official(container.origin(), "traefik");
-        let is_unread = keys.get("configfile").is_some()
-            || targets.any(is_static)
-            || keys.is_empty() && (may_have_file || has_others || !is_official);
-        if is_unread {
-            keys = TraefikKeys::default();
-        } else if keys.is_empty() {
+        let tagged = if is_official {
+            tag_version(container.origin())
+        } else {
+            None
+        };
+
+        // Without options, a mounted folder, a script or the image itself may bring a file.
+        let has_file =
+            given.keys.get("configfile").is_some() || file_targets(container).any(is_static_config);
+        let has_folder =
+            file_targets(container).any(|it| it.trim_end_matches('/') == "/etc/traefik");
+        let may_have_file = has_folder || given.has_other_words || !is_official;
+        if has_file || (given.keys.is_empty() && may_have_file) {
+            return Some(Self::unread(tagged));
+        }
+        if given.keys.is_empty() {
             return None;
         }
-        let tagged = tag_version(container.origin()).filter(|_| is_official);
-        let major = if keys.has_below("providers.docker.swarmmode") {
-            2
-        } else if keys.has_below("docker") {
-            1
-        } else {
-            3
-        };
-        let mut options = Self {
-            version: TraefikVersion(tagged.unwrap_or([major, u32::MAX, u32::MAX])),
-            is_version_guessed: tagged.is_none()
-                && (major < 3 || !keys.has_below("providers.swarm")),
-            keys,
-            is_unread,
-            doubts: Vec::new(),
-            refusal: None,
-        };
-        let doubts = [
-            (is_unread, "its configuration file is not read"),
-            (
-                !is_unread && may_have_file,
-                "/etc/traefik has no file that replaces its options",
-            ),
-            (
-                !is_unread && has_others,
-                "its arguments that are not options",
-            ),
-            (
-                tagged.is_none() && major < 3,
-                "its image is older than Traefik 3, which would refuse these options",
-            ),
-        ];
-        options
-            .doubts
-            .extend(doubts.iter().filter(|it| it.0).map(|it| it.1.to_owned()));
-        options.check(is_official && options.doubts.is_empty(), has_arguments);
+
+        let mut options = Self::new(given.keys, tagged);
+        if has_folder {
+            options.doubt("/etc/traefik has no file that replaces its options");
+        }
+        if given.has_other_words {
+            options.doubt("its arguments that are not options");
+        }
+        if tagged.is_none() && options.version.major() < 3 {
+            options.doubt("its image is older than Traefik 3, which would refuse these options");
+        }
+
+        let is_certain = is_official && options.doubts.is_empty();
+        if options.check_version() {
+            options.check_keys(is_certain, given.are_arguments);
+        }
         Some(options)
     }
 
-    /// Looks up each option. `is_certain` if the official program gets just these.
-    fn check(&mut self, is_certain: bool, has_arguments: bool) {
-        let major = self.version.major();
-        if !(2..=3).contains(&major) {
-            return self.doubts.push(format!("version {major} of Traefik"));
+    /// Options that are not checked yet. `tagged` is the version in the tag of the official image.
+    fn new(keys: TraefikKeys, tagged: Option<[u32; 3]>) -> Self {
+        let major = major_for(&keys);
+        let proves_version_3 = major == 3 && keys.has_below("providers.swarm");
+        Self {
+            version: TraefikVersion(tagged.unwrap_or([major, u32::MAX, u32::MAX])),
+            is_version_guessed: tagged.is_none() && !proves_version_3,
+            keys,
+            is_unread: false,
+            doubts: Vec::new(),
+            refusal: None,
         }
+    }
+
+    /// Options that are in a file or a script.
+    fn unread(tagged: Option<[u32; 3]>) -> Self {
+        let mut options = Self::new(TraefikKeys::default(), tagged);
+        options.is_unread = true;
+        options.doubt("its configuration file is not read");
+        options.check_version();
+        options
+    }
+
+    fn doubt(&mut self, text: &str) {
+        self.doubts.push(text.to_owned());
+    }
+
+    /// Returns whether the tables cover its version, and notes a doubt if they do not.
+    fn check_version(&mut self) -> bool {
+        let major = self.version.major();
+        let is_covered = (2..=3).contains(&major);
+        if !is_covered {
+            self.doubts.push(format!("version {major} of Traefik"));
+        }
+        is_covered
+    }
+
+    /// Looks up each option. `is_certain` if the official program gets just these.
+    fn check_keys(&mut self, is_certain: bool, are_arguments: bool) {
+        let major = self.version.major();
         for (key, value) in self.keys.iter() {
-            // It skips the variables that start with none of its sections.
-            let is_seen = has_arguments || key.starts_with("providers.");
+            // Traefik skips the variables that start with none of its sections.
+            let is_seen = are_arguments || key.starts_with("providers.");
             match self.version.option(key, value) {
                 KeyStanding::Understood => {}
                 KeyStanding::Absent if is_certain && is_seen && !self.is_version_guessed => {
