@@ -261,7 +261,7 @@ pub(in crate::docker) fn prune_networks(
     })
 }
 
-/// Removes the anonymous local volumes that no container uses; with `includes_named`, also named ones.
+/// Removes the unused local volumes that are anonymous, or with `includes_named` all of them.
 pub(in crate::docker) fn prune_volumes(
     swarm: &mut Swarm,
     at: NodeId,

@@ -123,12 +123,11 @@ fn network_names(context: &Context, service: &Service) -> Vec<String> {
     let attachments = &service.spec.task.networks;
     attachments
         .iter()
-        .map(
-            |attachment| match find::network(context, &attachment.target) {
-                Ok(network) => network.name().to_owned(),
-                Err(_) => attachment.target.clone(),
-            },
-        )
+        .map(|attachment| &attachment.target)
+        .map(|target| match find::network(context, target) {
+            Ok(network) => network.name().to_owned(),
+            Err(_) => target.clone(),
+        })
         .collect()
 }
 

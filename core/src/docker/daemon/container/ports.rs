@@ -82,7 +82,7 @@ fn exposed(context: &Context, view: &ContainerOf<'_>) -> FlatSet<(u32, PortProto
         .flat_map(|standalone| standalone.settings.config.exposed_ports.keys());
     let mut ports: FlatSet<_> = keys.filter_map(|key| parse_port_key(key)).collect();
 
-    // A spec with only the image, so that the container's own command does not count.
+    // A spec with only the image, so that nothing else about the container counts.
     let mut image = TaskSpec::default();
     let origin = view.spec.container.origin();
     origin.clone_into(&mut image.container.image);

@@ -1,7 +1,7 @@
 //! `docker ps`: the containers of a node (moby `daemon/list.go`).
 
 use super::{find, id_of, inspect, labels_of, name_of, ports};
-use crate::base::collections::{FlatSet, StableSort as _};
+use crate::base::collections::StableSort as _;
 use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::{SimTime, human_age};
 use crate::docker::cli::CommandOutput;
@@ -17,6 +17,12 @@ use crate::state::api;
 use crate::state::model::Labels;
 use crate::state::registry::familiar;
 use crate::swarm::Swarm;
+
+/// The filters other than `label` that are simulated.
+const FILTER_KEYS: [&str; 13] = [
+    "id", "name", "status", "health", "is-task", "volume", "network", "publish", "expose",
+    "exited", "ancestor", "before", "since",
+];
 
 /// The valid values of the filter `status`.
 const STATES: [&str; 7] = [
@@ -239,13 +245,14 @@ fn passes(swarm: &Swarm, at: NodeId, view: &ContainerOf<'_>, filters: &[ListFilt
         }
     }
 
-    let keys: FlatSet<&str> = filters.iter().map(|it| it.key.as_str()).collect();
-    keys.into_iter().filter(|key| *key != "label").all(|key| {
-        filter::values(filters, key).any(|value| matches_filter(swarm, at, view, key, value))
+    FILTER_KEYS.into_iter().all(|key| {
+        filter::allows(filters, key, |value| {
+            matches_filter(swarm, at, view, key, value)
+        })
     })
 }
 
-/// Whether a container matches one valid filter other than `label`.
+/// Whether a container matches a filter with one of the [`FILTER_KEYS`].
 fn matches_filter(
     swarm: &Swarm,
     at: NodeId,

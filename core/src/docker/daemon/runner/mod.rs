@@ -124,7 +124,7 @@ impl Runner {
     /// Runs the process until it ends, has to wait, or needs something unknown.
     fn run(&mut self, swarm: &mut Swarm, site: ContainerSite) -> RunnerStep {
         let now = swarm.kernel.now;
-        // Putting the files together is most of a probe, so they are kept until something is edited.
+        // Putting the files together is most of a probe, so they are kept until the next edit.
         let mut cached_files: Option<Files> = None;
         let mut cached_edit_count = swarm.kernel.edit_count;
         loop {

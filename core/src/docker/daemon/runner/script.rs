@@ -220,8 +220,8 @@ impl ContainerScript {
         };
         let has_room = self.runner.process.unread_bytes() < PIPE_BYTES;
         let closes = standalone.is_input_closed;
-        let has_input = closes || (has_room && !standalone.input.is_empty());
-        if !has_input {
+        let can_send = closes || (has_room && !standalone.input.is_empty());
+        if !can_send {
             return;
         }
 

@@ -66,15 +66,16 @@ pub(super) fn run(swarm: &mut Swarm, at: NodeId, command: &VolumeCommand) -> Com
                 .map_or_else(|refusal| refusal, CommandOutput::printed)
         }
         VolumeCommand::Rm { names, force } => {
-            join(
-                names
-                    .iter()
-                    .map(|name| match remove(swarm, at, name, *force) {
-                        Ok(()) => CommandOutput::printed(format!("{name}\n")),
-                        Err(refusal) => refusal.into(),
-                    }),
-            )
+            join(names.iter().map(|name| rm_one(swarm, at, name, *force)))
         }
+    }
+}
+
+/// `docker volume rm` for one volume.
+fn rm_one(swarm: &mut Swarm, at: NodeId, name: &str, force: bool) -> CommandOutput {
+    match remove(swarm, at, name, force) {
+        Ok(()) => CommandOutput::printed(format!("{name}\n")),
+        Err(refusal) => refusal.into(),
     }
 }
 
