@@ -41,7 +41,7 @@ enum NodeProperty {
 
 impl NodeProperty {
     fn of_key(key: &str) -> Self {
-        const WORDS: [(&str, NodeProperty); 6] = [
+        const FIXED_KEYS: [(&str, NodeProperty); 6] = [
             ("node.id", NodeProperty::Id),
             ("node.hostname", NodeProperty::Hostname),
             ("node.ip", NodeProperty::Ip),
@@ -49,10 +49,13 @@ impl NodeProperty {
             ("node.platform.os", NodeProperty::Os),
             ("node.platform.arch", NodeProperty::Architecture),
         ];
+        if let Some(&(_, property)) = FIXED_KEYS.iter().find(|(name, _)| equal_fold(key, name)) {
+            return property;
+        }
+
         let label_at = |prefix| Some(key.len() - strip_prefix_fold(key, prefix)?.len());
-        let word = WORDS.iter().find(|(word, _)| equal_fold(key, word));
-        let word = word.map(|&(_, property)| property);
-        word.or_else(|| label_at(NODE_LABEL_PREFIX).map(Self::NodeLabel))
+        label_at(NODE_LABEL_PREFIX)
+            .map(Self::NodeLabel)
             .or_else(|| label_at(ENGINE_LABEL_PREFIX).map(Self::EngineLabel))
             .unwrap_or(Self::Unknown)
     }
@@ -136,13 +139,16 @@ impl Constraint {
         } else {
             return Err(ConstraintError::NoOperator);
         };
-        let (key, value) = (key.trim(), value.trim());
+
+        let key = key.trim();
         if !is_key(key) {
             return Err(ConstraintError::InvalidKey(key.to_owned()));
         }
+        let value = value.trim();
         if value.is_empty() || !value.chars().all(is_value_character) {
             return Err(ConstraintError::InvalidValue(value.to_owned()));
         }
+
         Ok(Self {
             key: key.to_owned(),
             property: NodeProperty::of_key(key),
@@ -191,6 +197,7 @@ impl Constraint {
         let node = properties.node;
         let description = node.description.as_deref();
         let platform = || description.and_then(|description| description.platform.as_ref());
+
         let text = match self.property {
             NodeProperty::Id => properties.id,
             NodeProperty::Hostname => node.hostname(),
@@ -222,7 +229,7 @@ impl Constraint {
             .parse::<IpAddr>()
             .ok()
             .map(|address| address.to_canonical());
-        let holds = if let Ok(wanted) = self.value.parse::<IpAddr>() {
+        let is_equal = if let Ok(wanted) = self.value.parse::<IpAddr>() {
             actual == Some(wanted.to_canonical())
         } else if let Some(network) = IpNet::parse(&self.value) {
             actual.is_some_and(|address| network.contains(address))
@@ -230,7 +237,8 @@ impl Constraint {
             // An invalid address never matches, with either operator.
             return false;
         };
-        holds == (self.operator == Operator::Equal)
+
+        is_equal == (self.operator == Operator::Equal)
     }
 }
 
@@ -261,14 +269,14 @@ fn label_of<'n>(labels: Option<&'n Labels>, label: &str) -> &'n str {
 
 /// Strips a case-insensitive prefix; none if nothing is left.
 pub(crate) fn strip_prefix_fold<'t>(text: &'t str, prefix: &str) -> Option<&'t str> {
-    let mut rest = text.char_indices();
+    let mut characters = text.char_indices();
     for wanted in prefix.chars() {
-        let (_, found) = rest.next()?;
-        if fold(found) != fold(wanted) {
+        let (_, actual) = characters.next()?;
+        if fold(actual) != fold(wanted) {
             return None;
         }
     }
-    let (start, _) = rest.next()?;
+    let (start, _) = characters.next()?;
     Some(&text[start..])
 }
 
@@ -277,9 +285,11 @@ pub(crate) fn strip_prefix_fold<'t>(text: &'t str, prefix: &str) -> Option<&'t s
 /// One side always consists of characters that are allowed in constraints, so the only relevant
 /// non-ASCII letters are the two that fold to ASCII.
 fn equal_fold(left: &str, right: &str) -> bool {
-    left.eq_ignore_ascii_case(right)
-        || !(left.is_ascii() && right.is_ascii())
-            && left.chars().map(fold).eq(right.chars().map(fold))
+    if left.eq_ignore_ascii_case(right) {
+        return true;
+    }
+    let are_ascii = left.is_ascii() && right.is_ascii();
+    !are_ascii && left.chars().map(fold).eq(right.chars().map(fold))
 }
 
 fn fold(character: char) -> char {
@@ -294,11 +304,11 @@ fn fold(character: char) -> char {
 fn is_key(text: &str) -> bool {
     let mut characters = text.chars().map(fold);
     let first = characters.next();
-    let is_first = first.is_some_and(|c| c.is_ascii_lowercase() || c == '_');
-    let mut rest = characters.peekable();
-    is_first
-        && rest.peek().is_some()
-        && rest.all(|c| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '.'))
+    let has_valid_start = first.is_some_and(|c| c.is_ascii_lowercase() || c == '_');
+    let mut tail = characters.peekable();
+    has_valid_start
+        && tail.peek().is_some()
+        && tail.all(|c| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '.'))
 }
 
 fn is_value_character(character: char) -> bool {
@@ -324,6 +334,7 @@ impl IpNet {
         if prefix > width {
             return None;
         }
+
         let canonical = address.to_canonical();
         // For an IPv4-mapped IPv6 address, only the last 32 bits of the mask matter.
         let prefix_bits = if canonical.is_ipv4() {

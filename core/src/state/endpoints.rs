@@ -10,7 +10,7 @@ use std::sync::Arc;
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::time::{MINUTE, SimTime};
-use crate::state::model::{Endpoint, PortConfig, PortProtocol, PublishMode, Task};
+use crate::state::model::{Endpoint, PortConfig, PortProtocol, PublishMode, Service, Task};
 use crate::state::network::Absences;
 use crate::state::store::Store;
 
@@ -40,33 +40,67 @@ pub(crate) struct EndpointRow {
     pub(crate) is_held: bool,
 }
 
+impl EndpointRow {
+    /// Whether the tables of a node may still depend on this row. `service` is `None` if it has
+    /// been removed. `frozen_at` has the times at which nodes stopped updating their tables.
+    fn is_needed(
+        &self,
+        service: Option<&Arc<Service>>,
+        frozen_at: &[SimTime],
+        now: SimTime,
+    ) -> bool {
+        if self.is_held {
+            return true;
+        }
+        let Some(past) = self.past else {
+            return false;
+        };
+
+        let listed = past.started_at..past.ends_at + LINGER_NS;
+        if now < listed.end || frozen_at.iter().any(|at| listed.contains(at)) {
+            return true;
+        }
+
+        // A row with other ports may be why a node has not set up the later ones.
+        service.is_some_and(|service| !self.has_ingress_ports_of(service.endpoint.as_deref()))
+    }
+
+    fn has_ingress_ports_of(&self, endpoint: Option<&Endpoint>) -> bool {
+        ingress_ports(self.task.endpoint.as_deref()).eq(ingress_ports(endpoint))
+    }
+}
+
 /// The published ports of a task, in a form that stays fast for thousands of them.
 #[derive(Debug)]
 pub(crate) struct RowPorts {
     /// By published port.
     sorted: Vec<PortConfig>,
-    /// The same for all tasks of a service with the same ports on the routing mesh: the first of
-    /// them.
+    /// The first task of the service with the same ports on the routing mesh. It stands for all
+    /// such tasks.
     pub(crate) binding: TaskId,
 }
 
 impl RowPorts {
-    /// Those of a task that joins these rows.
-    fn of(task: &Task, rows: &FlatMap<TaskId, EndpointRow>) -> Arc<Self> {
-        let own = || ingress_ports(task.endpoint.as_deref());
-        let mut rows = rows.values().rev();
-        let alike = rows.find(|it| ingress_ports(it.task.endpoint.as_deref()).eq(own()));
-        let all = task.endpoint.as_ref().map(|it| &it.ports);
-        if let Some(row) = alike.filter(|it| it.task.endpoint.as_ref().map(|it| &it.ports) == all) {
+    /// Returns the ports of a task that joins `rows`, shared with an earlier row if possible.
+    fn for_task(task: &Task, rows: &FlatMap<TaskId, EndpointRow>) -> Arc<Self> {
+        let ports = task.endpoint.as_ref().map(|it| &it.ports);
+        let same_ingress = rows
+            .values()
+            .rev()
+            .find(|row| row.has_ingress_ports_of(task.endpoint.as_deref()));
+        if let Some(row) = same_ingress
+            && row.task.endpoint.as_ref().map(|it| &it.ports) == ports
+        {
             return Arc::clone(&row.ports);
         }
-        let mut sorted = all.cloned().unwrap_or_default();
+
+        let mut sorted = ports.cloned().unwrap_or_default();
         sorted.order_by_key(|it| it.published_port);
-        let binding = alike.map_or(task.id, |it| it.ports.binding);
+        let binding = same_ingress.map_or(task.id, |row| row.ports.binding);
         Arc::new(Self { sorted, binding })
     }
 
-    /// Those with a published port, in any protocol and mode.
+    /// Returns the ports that are published with this number, in any protocol and mode.
     pub(crate) fn published_as(&self, port: u32) -> &[PortConfig] {
         let start = |port| self.sorted.partition_point(|it| it.published_port < port);
         &self.sorted[start(port)..start(port.saturating_add(1))]
@@ -120,25 +154,36 @@ impl Endpoints {
     /// Notes that a node has received a task.
     pub(crate) fn hold(&mut self, store: &Store, lane: u32, node: NodeId, task: &Task) {
         let ports = || task.endpoint.iter().flat_map(|it| &it.ports);
-        let is_reachable =
-            task.networks.iter().any(|it| it.address.is_some()) || ports().next().is_some();
-        let Some(id) = task.service_id.filter(|_| is_reachable) else {
+        let is_reachable = task.has_overlay_address() || ports().next().is_some();
+        if !is_reachable {
+            return;
+        }
+        let Some(id) = task.service_id else {
             return;
         };
+
         let service = Arc::make_mut(self.services.entry(id).or_default());
-        if let Some(stored) = store.service(id).filter(|_| service.name.is_empty()) {
-            (service.name, service.lane) = (stored.name().to_owned(), lane);
+        if service.name.is_empty()
+            && let Some(stored) = store.service(id)
+        {
+            stored.name().clone_into(&mut service.name);
+            service.lane = lane;
         }
         service
             .ports
             .extend(ports().map(|it| (it.published_port, it.protocol)));
+
         if let Some(row) = service.rows.get_mut(&task.id) {
             row.is_held = true;
             return;
         }
-        let task = (store.task(task.id).cloned()).unwrap_or_else(|| Arc::new(task.clone()));
+
+        let task = match store.task(task.id) {
+            Some(stored) => Arc::clone(stored),
+            None => Arc::new(task.clone()),
+        };
         let row = EndpointRow {
-            ports: RowPorts::of(&task, &service.rows),
+            ports: RowPorts::for_task(&task, &service.rows),
             task,
             node,
             past: None,
@@ -159,36 +204,33 @@ impl Endpoints {
         let Some(row) = service.and_then(|it| Arc::make_mut(it).rows.get_mut(&task)) else {
             return false;
         };
-        (row.is_held, row.past) = (false, past.or(row.past));
+        row.is_held = false;
+        row.past = past.or(row.past);
+
         self.sweep_in = self.sweep_in.saturating_sub(1);
         self.sweep_in == 0
     }
 
     /// Drops the rows that no table depends on any more.
     pub(crate) fn sweep(&mut self, store: &Store, absences: &Absences, now: SimTime) {
-        let frozen = absences.latest();
-        let frozen = frozen.filter(|it| it.wiped_at > now && it.back_at + LINGER_NS > now);
-        let frozen: Vec<SimTime> = frozen.map(|it| it.from).collect();
-        let mut count = 0;
+        // A node whose engine does not gossip keeps the tables that it had when it fell silent.
+        let frozen_at: Vec<SimTime> = absences
+            .latest()
+            .filter(|absence| absence.wiped_at > now && absence.back_at + LINGER_NS > now)
+            .map(|absence| absence.from)
+            .collect();
+
+        let mut kept_count = 0;
         self.services.retain(|&id, service| {
-            let wanted = store.service(id).map(|it| it.endpoint.as_deref());
-            let is_needed = |row: &EndpointRow| {
-                let own = || ingress_ports(row.task.endpoint.as_deref());
-                row.is_held
-                    || row.past.is_some_and(|past| {
-                        let listed = past.started_at..past.ends_at + LINGER_NS;
-                        // A row with other ports may be why a node has not set up the later ones.
-                        now < listed.end
-                            || frozen.iter().any(|at| listed.contains(at))
-                            || wanted.is_some_and(|wanted| ingress_ports(wanted).ne(own()))
-                    })
-            };
+            let stored = store.service(id);
+            let is_needed = |row: &EndpointRow| row.is_needed(stored, &frozen_at, now);
             if !service.rows.values().all(is_needed) {
                 Arc::make_mut(service).rows.retain(|_, row| is_needed(row));
             }
-            count += service.rows.len();
+            kept_count += service.rows.len();
             !service.rows.is_empty()
         });
-        self.sweep_in = count.max(SWEEP_COUNT_MIN);
+
+        self.sweep_in = kept_count.max(SWEEP_COUNT_MIN);
     }
 }

@@ -33,13 +33,30 @@ pub(crate) struct StateFacts<'s> {
     pub(crate) now: SimTime,
     /// Whether choices come from names, IDs and the seed, so that these matter too.
     pub(crate) is_one_draw: bool,
-    is_known: bool,
+    /// Whether every part could add all of its state.
+    is_complete: bool,
+    /// The sum of the digests of the facts about the swarm as a whole.
     swarm: u64,
+    /// The sum of the digests of the facts about each node.
     nodes: BTreeMap<NodeId, u64>,
-    slots: Vec<(ServiceId, u64)>,
+    slots: Vec<SlotFactSum>,
+    /// The position of each slot in `slots`.
     slot_indexes: BTreeMap<(ServiceId, SlotKey), usize>,
-    /// Those about a task: the index of its slot, and its node.
-    tasks: Vec<(usize, NodeId, u64)>,
+    links: Vec<SlotNodeLink>,
+}
+
+/// The sum of the digests of the facts about a slot.
+#[derive(Clone, Copy, Hash)]
+struct SlotFactSum {
+    service: ServiceId,
+    sum: u64,
+}
+
+/// A fact that ties a slot to a node, such as one about a task that runs there.
+struct SlotNodeLink {
+    slot_index: usize,
+    node: NodeId,
+    fact: u64,
 }
 
 /// The digest of all facts.
@@ -57,7 +74,7 @@ pub(crate) fn digest(value: impl Hash) -> u64 {
     hasher.finish()
 }
 
-/// The same for values whose order does not matter.
+/// Returns a digest of values whose order does not matter.
 pub(crate) fn digest_all(values: impl IntoIterator<Item = impl Hash>) -> u64 {
     values.into_iter().map(digest).fold(0, u64::wrapping_add)
 }
@@ -72,18 +89,19 @@ impl<'s> StateFacts<'s> {
             store,
             now,
             is_one_draw,
-            is_known: true,
+            is_complete: true,
             swarm: 0,
             nodes: BTreeMap::new(),
             slots: Vec::new(),
             slot_indexes: BTreeMap::new(),
-            tasks: Vec::new(),
+            links: Vec::new(),
         }
     }
 
-    /// Says that the facts are whole only if this is true. Otherwise the state equals no other.
-    pub(crate) const fn require(&mut self, is_so: bool) {
-        self.is_known &= is_so;
+    /// States a condition under which the facts are complete. If it is false, the state equals no
+    /// other.
+    pub(crate) const fn require(&mut self, condition: bool) {
+        self.is_complete &= condition;
     }
 
     pub(crate) fn of_swarm(&mut self, what: &str, fact: impl Hash) {
@@ -110,13 +128,19 @@ impl<'s> StateFacts<'s> {
             .slot_indexes
             .entry((service, slot))
             .or_insert(self.slots.len());
-        if index == self.slots.len() {
-            self.slots.push((service, 0));
+        let is_new = index == self.slots.len();
+        if is_new {
+            self.slots.push(SlotFactSum { service, sum: 0 });
             if let SlotKey::Node(node) = slot {
-                self.tasks.push((index, node, 0));
+                self.links.push(SlotNodeLink {
+                    slot_index: index,
+                    node,
+                    fact: 0,
+                });
             }
         }
-        self.slots[index].1 = self.slots[index].1.wrapping_add(fact);
+
+        self.slots[index].sum = self.slots[index].sum.wrapping_add(fact);
         index
     }
 
@@ -125,25 +149,30 @@ impl<'s> StateFacts<'s> {
             return self.require(false);
         };
         let fact = digest((what, task.desired_state, task.status.state, fact));
-        let place = self.add_to_slot(service, task.slot_key(), fact);
-        self.tasks
-            .extend(task.node_id.map(|node| (place, node, fact)));
+        let slot_index = self.add_to_slot(service, task.slot_key(), fact);
+        if let Some(node) = task.node_id {
+            self.links.push(SlotNodeLink {
+                slot_index,
+                node,
+                fact,
+            });
+        }
     }
 
-    /// None if some part has state that it cannot tell.
+    /// Returns the digest of all facts, or `None` if some part could not add all of its state.
     pub(crate) fn finish(mut self) -> Option<StateDigest> {
         // A slot is known by the nodes of its tasks, and then a node by the slots of its tasks.
-        for (slot, node, fact) in &self.tasks {
-            add(&mut self.slots[*slot].1, (self.nodes.get(node), fact));
+        for link in &self.links {
+            let node = self.nodes.get(&link.node);
+            add(&mut self.slots[link.slot_index].sum, (node, link.fact));
         }
-        for (slot, node, fact) in &self.tasks {
-            add(
-                self.nodes.entry(*node).or_default(),
-                (self.slots[*slot], fact),
-            );
+        for link in &self.links {
+            let slot = self.slots[link.slot_index];
+            add(self.nodes.entry(link.node).or_default(), (slot, link.fact));
         }
+
         let slots = digest_all(&self.slots);
-        self.is_known.then(|| StateDigest {
+        self.is_complete.then(|| StateDigest {
             whole: digest((self.swarm, digest_all(self.nodes.values()), slots)),
             nodes: self.nodes,
         })

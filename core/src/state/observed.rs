@@ -52,7 +52,7 @@ pub(crate) struct Observed {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct SnapshotTime {
     pub(crate) unix_s: u64,
-    /// If not, this is the last change that the snapshot shows.
+    /// Whether the time is known. Otherwise `unix_s` is the last change that the snapshot shows.
     pub(crate) is_exact: bool,
 }
 
@@ -61,7 +61,7 @@ pub(crate) struct SnapshotTime {
 pub(crate) struct ObservedFailure {
     pub(crate) service: ServiceId,
     pub(crate) spec: Arc<TaskSpec>,
-    /// Where they do; empty for everywhere.
+    /// The nodes on which the tasks fail; empty for all nodes.
     pub(crate) nodes: Vec<NodeId>,
     pub(crate) stage: FailureStage,
     /// How long the process runs.
@@ -109,13 +109,19 @@ impl DefaultedField {
         matches!(self, Self::RestartPolicy | Self::StopGracePeriod)
     }
 
-    /// Unsets it if it has its default.
+    /// Unsets this field in a spec if it has its default there.
     pub(crate) fn unset(self, spec: &mut ServiceSpec) {
         let task = Arc::make_mut(&mut spec.task);
         match self {
-            Self::UpdateConfig => _ = spec.update.take_if(|it| *it == UpdateConfig::default()),
-            Self::RollbackConfig => _ = spec.rollback.take_if(|it| *it == UpdateConfig::default()),
-            Self::RestartPolicy => _ = task.restart.take_if(|it| *it == RestartPolicy::default()),
+            Self::UpdateConfig => {
+                spec.update.take_if(|it| *it == UpdateConfig::default());
+            }
+            Self::RollbackConfig => {
+                spec.rollback.take_if(|it| *it == UpdateConfig::default());
+            }
+            Self::RestartPolicy => {
+                task.restart.take_if(|it| *it == RestartPolicy::default());
+            }
             Self::StopGracePeriod => {
                 let grace_ns = &mut task.container.stop_grace_period_ns;
                 grace_ns.take_if(|it| *it == STOP_GRACE_PERIOD_NS);
@@ -132,10 +138,10 @@ impl Observed {
         spec: &TaskSpec,
         node: NodeId,
     ) -> Option<&Arc<ObservedFailure>> {
-        self.failures.iter().find(|it| {
-            Some(it.service) == service
-                && (it.nodes.is_empty() || it.nodes.contains(&node))
-                && it.applies_to(spec)
+        self.failures.iter().find(|failure| {
+            Some(failure.service) == service
+                && (failure.nodes.is_empty() || failure.nodes.contains(&node))
+                && failure.applies_to(spec)
         })
     }
 }
@@ -143,10 +149,13 @@ impl Observed {
 impl ObservedFailure {
     /// Whether a spec differs from the failing one in nothing that could mend it.
     pub(crate) fn applies_to(&self, spec: &TaskSpec) -> bool {
-        let (old, new) = (&self.spec.container, &spec.container);
+        let old = &self.spec.container;
+        let new = &spec.container;
         if self.error.starts_with(NO_SUCH_IMAGE) {
-            return (&old.image, &old.pull) == (&new.image, &new.pull);
+            return old.image == new.image && old.pull == new.pull;
         }
+
+        // Labels and the grace period mend nothing, so they are left out of the comparison.
         let mut container = new.clone();
         container.labels.clone_from(&old.labels);
         container.stop_grace_period_ns = old.stop_grace_period_ns;

@@ -7,7 +7,8 @@
 //! forgets such an object when its session ends.
 
 use super::context::Context;
-use super::model::{Task, TaskSpec, TaskState};
+use super::model::{FileReference, Task, TaskSpec, TaskState};
+use super::store::Store;
 use super::template::{names, spec_on_node};
 use crate::base::go_template::{PayloadSources, Template, is_unsupported};
 use crate::base::ids::{NodeId, ObjectId};
@@ -63,68 +64,108 @@ fn store_error(kind: &str, why: &str) -> String {
     format!("unable to get {kind} from {kind} store: {why}")
 }
 
+/// A secret or config that a task refers to, before its template is expanded.
+struct StoredPayload<'s> {
+    /// `secret` or `config`.
+    kind: &'static str,
+    reference: &'s FileReference,
+    /// The directory that a relative target is below.
+    directory: &'static str,
+    data: &'s [u8],
+    template_driver: &'s str,
+}
+
+impl<'s> StoredPayload<'s> {
+    fn find(store: &'s Store, reference: &'s FileReference) -> Option<Self> {
+        match reference.id? {
+            ObjectId::Secret(id) => store.secret(id).map(|secret| Self {
+                kind: "secret",
+                reference,
+                directory: "/run/secrets",
+                data: &secret.data,
+                template_driver: &secret.template_driver,
+            }),
+            ObjectId::Config(id) => store.config(id).map(|config| Self {
+                kind: "config",
+                reference,
+                directory: "/",
+                data: &config.data,
+                template_driver: &config.template_driver,
+            }),
+            _ => None,
+        }
+    }
+
+    /// Returns the file that the container of a task gets.
+    fn file_for(&self, context: &Context, task: &Task) -> PayloadFile {
+        let mut file = PayloadFile {
+            path: absolute(self.directory, &self.reference.target),
+            text: file_text(self.data),
+            error: None,
+        };
+
+        let expanded = match self.template_driver {
+            "" => return file,
+            "golang" => expand_template(context, task, &file.text),
+            _ => Err("unrecognized template type".to_owned()),
+        };
+        match expanded {
+            Ok(text) => file.text = text,
+            Err(why) => file.error = Some(self.template_error(context, &why)),
+        }
+        file
+    }
+
+    fn template_error(&self, context: &Context, why: &str) -> PayloadError {
+        if is_unsupported(why) {
+            return PayloadError::Unsupported;
+        }
+        let id = self
+            .reference
+            .id
+            .map(|id| context.ids.text(id))
+            .unwrap_or_default();
+        let why = format!("failed to expand templated {} {id}: {why}", self.kind);
+        PayloadError::Invalid(store_error(self.kind, &why))
+    }
+}
+
 /// The secrets and configs of a task, with their templates expanded.
 pub(crate) fn files_of(context: &Context, task: &Task) -> Vec<PayloadFile> {
-    let (store, runtime) = (&context.store, &task.spec.container.runtime);
-    let given = runtime
+    stored_payloads(&context.store, task)
+        .map(|payload| payload.file_for(context, task))
+        .collect()
+}
+
+/// Returns the secrets and configs of a task that are still in the store.
+fn stored_payloads<'s>(
+    store: &'s Store,
+    task: &'s Task,
+) -> impl Iterator<Item = StoredPayload<'s>> {
+    let runtime = &task.spec.container.runtime;
+    runtime
         .secrets
         .iter()
         .chain(&runtime.configs)
-        .filter_map(|file| {
-            let (kind, directory, data, driver) = match file.id? {
-                ObjectId::Secret(id) => store
-                    .secret(id)
-                    .map(|it| ("secret", "/run/secrets", &it.data, &it.template_driver))?,
-                ObjectId::Config(id) => store
-                    .config(id)
-                    .map(|it| ("config", "/", &it.data, &it.template_driver))?,
-                _ => return None,
-            };
-            Some((
-                kind,
-                file,
-                absolute(directory, &file.target),
-                file_text(data),
-                driver,
-            ))
-        });
-    let expand = |text: &str| {
-        let spec = spec_on_node(context, task);
-        let variables = spec
-            .container
-            .env
-            .iter()
-            .filter_map(|it| it.split_once('='));
-        let variables = variables.map(|(name, value)| (("env", name.to_owned()), value.to_owned()));
-        let files = given
-            .clone()
-            .map(|(kind, file, _, text, _)| ((kind, file.target.clone()), text));
-        let sources: PayloadSources = variables.chain(files).collect();
-        let node = task.node_id.ok_or_else(String::new)?;
-        Template::expand_payload(text, &names(context, node, task), &sources).map_err(|it| it.error)
-    };
-    let files = given.clone().map(|(kind, file, path, text, driver)| {
-        let expanded = match driver.as_str() {
-            "" => {
-                return PayloadFile {
-                    path,
-                    text,
-                    error: None,
-                };
-            }
-            "golang" => expand(&text),
-            _ => Err("unrecognized template type".to_owned()),
-        };
-        let (text, error) = match expanded {
-            Ok(text) => (text, None),
-            Err(why) if is_unsupported(&why) => (text, Some(PayloadError::Unsupported)),
-            Err(why) => {
-                let id = file.id.map(|id| context.ids.text(id)).unwrap_or_default();
-                let why = format!("failed to expand templated {kind} {id}: {why}");
-                (text, Some(PayloadError::Invalid(store_error(kind, &why))))
-            }
-        };
-        PayloadFile { path, text, error }
+        .filter_map(move |reference| StoredPayload::find(store, reference))
+}
+
+/// Expands the template in a secret or config. It can read the task's environment, and its secrets
+/// and configs by their targets.
+fn expand_template(context: &Context, task: &Task, template: &str) -> Result<String, String> {
+    let spec = spec_on_node(context, task);
+    let variables = spec
+        .container
+        .env
+        .iter()
+        .filter_map(|entry| entry.split_once('='))
+        .map(|(name, value)| (("env", name.to_owned()), value.to_owned()));
+    let files = stored_payloads(&context.store, task).map(|payload| {
+        let key = (payload.kind, payload.reference.target.clone());
+        (key, file_text(payload.data))
     });
-    files.collect()
+    let sources: PayloadSources = variables.chain(files).collect();
+
+    let node = task.node_id.ok_or_else(String::new)?;
+    Template::expand_payload(template, &names(context, node, task), &sources).map_err(|it| it.error)
 }

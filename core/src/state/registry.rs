@@ -17,10 +17,11 @@ pub fn familiar(reference: &str) -> String {
 /// The name of a reference in an image store. A digest replaces the tag.
 pub(crate) fn local_name(reference: &str) -> String {
     let name = familiar(reference);
-    match reference.split_once('@') {
-        Some((_, digest)) => [split_name(&name).0, "@", digest].concat(),
-        None => name,
-    }
+    let Some((_, digest)) = reference.split_once('@') else {
+        return name;
+    };
+    let (repository, _) = split_name(&name);
+    [repository, "@", digest].concat()
 }
 
 /// The key under which a declared image is stored: the repository if it lists its tags, else the
@@ -43,9 +44,8 @@ pub(crate) fn image_of<'s>(settings: &'s Settings, spec: &TaskSpec) -> Option<&'
     if !uses_well_known(settings) || declared.is_some_and(Image::describes_process) {
         return declared;
     }
-    let known = WellKnownImage::of(spec.container.origin());
-    known
-        .and_then(|it| it.typical(&spec.container))
+    WellKnownImage::of(spec.container.origin())
+        .and_then(|image| image.typical(&spec.container))
         .or(declared)
 }
 
@@ -56,70 +56,93 @@ pub(crate) fn uses_well_known(settings: &Settings) -> bool {
 
 /// Whether the scenario has an entry for the name or the repository of an image.
 pub(crate) fn is_listed(settings: &Settings, reference: &str) -> bool {
-    let (name, images) = (familiar(reference), &settings.images);
-    images.contains_key(&name) || images.contains_key(split_name(&name).0)
+    let name = familiar(reference);
+    let (repository, _) = split_name(&name);
+    settings.images.contains_key(&name) || settings.images.contains_key(repository)
 }
 
 /// The question whether an official image was meant.
 pub(crate) fn misspelling(settings: &Settings, reference: &str) -> Option<Message> {
-    let meant = WellKnownImage::meant_by(reference).filter(|_| !is_listed(settings, reference))?;
-    Some(tip::misspelled(
-        split_name(&familiar(reference)).0,
-        meant.name,
-    ))
+    let official = WellKnownImage::meant_by(reference)?;
+    if is_listed(settings, reference) {
+        return None;
+    }
+    let name = familiar(reference);
+    let (repository, _) = split_name(&name);
+    Some(tip::misspelled(repository, official.name))
 }
 
 /// Why a service would not work with the real image. `well_known_images` makes that happen.
 pub(crate) fn doubts(context: &Context, service: &Service) -> Vec<Message> {
-    let (settings, container) = (&context.settings, &service.spec.task.container);
+    let settings = &context.settings;
+    let container = &service.spec.task.container;
     let reference = container.origin();
     if declared_image(settings, reference).is_some_and(Image::describes_process) {
         return Vec::new();
     }
+
     let Some(image) = WellKnownImage::of(reference) else {
-        let is_own = context.images.has_name(&familiar(reference));
-        return Vec::from_iter(misspelling(settings, reference).filter(|_| !is_own));
+        let is_built_or_pushed = context.images.has_name(&familiar(reference));
+        if is_built_or_pushed {
+            return Vec::new();
+        }
+        return Vec::from_iter(misspelling(settings, reference));
     };
-    let lacking = image.lacking(container);
-    let lacking = lacking.map(|name| tip::needs_variable(service.name(), image.name, name));
-    let ports = service.endpoint.iter().flat_map(|endpoint| &endpoint.ports);
-    let targets: Vec<u32> = ports.map(|port| port.target_port).collect();
-    let typical = image.typical(container).and_then(|it| it.serving.port);
-    let other_port = typical
-        .filter(|port| image.port.is_none() && !targets.is_empty() && !targets.contains(port))
-        .map(|port| tip::other_port(service.name(), image.name, port.into()));
-    let mistakes = image_mistakes(service.name(), container);
-    lacking
-        .into_iter()
-        .chain(mistakes)
-        .chain(other_port)
-        .collect()
+
+    let mut doubts = Vec::new();
+    if let Some(variable) = image.lacking(container) {
+        doubts.push(tip::needs_variable(service.name(), image.name, variable));
+    }
+    doubts.extend(image_mistakes(service.name(), container));
+    if let Some(port) = unpublished_typical_port(service, image) {
+        doubts.push(tip::other_port(service.name(), image.name, port.into()));
+    }
+    doubts
+}
+
+/// Returns the port on which an image typically listens, if a service publishes only other ports.
+/// A port that every run assumes is left out, because the run itself shows the mistake.
+fn unpublished_typical_port(service: &Service, image: &WellKnownImage) -> Option<u32> {
+    if image.port.is_some() {
+        return None;
+    }
+    let typical_port = image.typical(&service.spec.task.container)?.serving.port?;
+    let ports = &service.endpoint.as_ref()?.ports;
+    let is_published = ports.iter().any(|port| port.target_port == typical_port);
+    (!ports.is_empty() && !is_published).then_some(typical_port)
 }
 
 /// What the tag of a well-known image proves to be wrong with a container.
 pub(crate) fn image_mistakes(service: &str, container: &ContainerSpec) -> Vec<Message> {
     let name = familiar(container.origin());
-    let stale = WellKnownImage::of(&name)
-        .and_then(|it| it.stale_mount(container))
-        .filter(|it| it.1);
-    let stale = stale.map(|(moved, _)| tip::data_moved(service, &name, &moved.to));
-    stale
-        .into_iter()
-        .chain(lacked_program(container).map(|it| tip::lacks_program(service, &name, it)))
-        .collect()
+    let mut mistakes = Vec::new();
+    if let Some(image) = WellKnownImage::of(&name)
+        && let Some((moved, is_certain)) = image.stale_mount(container)
+        && is_certain
+    {
+        mistakes.push(tip::data_moved(service, &name, &moved.to));
+    }
+    if let Some(program) = lacked_program(container) {
+        mistakes.push(tip::lacks_program(service, &name, program));
+    }
+    mistakes
 }
 
 /// The program of a health check, if the image is known to lack it.
 pub(crate) fn lacked_program(container: &ContainerSpec) -> Option<&str> {
-    let check = container.healthcheck.as_ref().and_then(|it| it.test.get(1));
-    // With `||`, it may have a second way.
-    let check = check.filter(|it| {
-        it.split("||")
-            .skip(1)
-            .all(|it| it.trim().starts_with("exit 1"))
-    });
-    let program = check.and_then(|it| it.split(' ').next());
-    program.filter(|it| WellKnownImage::has_program(container, it) == Some(false))
+    // The first entry of the test is `CMD` or `CMD-SHELL`.
+    let command = container.healthcheck.as_ref()?.test.get(1)?;
+    let has_fallback = command
+        .split("||")
+        .skip(1)
+        .any(|alternative| !alternative.trim().starts_with("exit 1"));
+    if has_fallback {
+        return None;
+    }
+
+    let program = command.split(' ').next()?;
+    let is_lacking = WellKnownImage::has_program(container, program) == Some(false);
+    is_lacking.then_some(program)
 }
 
 /// The version that the image of a service is taken to have, if that matters and its tag does not
@@ -127,7 +150,11 @@ pub(crate) fn lacked_program(container: &ContainerSpec) -> Option<&str> {
 pub(crate) fn assumed_version(service: &Service) -> Option<String> {
     let container = &service.spec.task.container;
     let image = WellKnownImage::of(container.origin())?;
-    let (moved, _) = image.stale_mount(container).filter(|it| !it.1)?;
+    let (moved, is_certain) = image.stale_mount(container)?;
+    if is_certain {
+        return None;
+    }
+
     Some(format!(
         "{} ({} {} needs its volume at {})",
         service.name(),
@@ -139,16 +166,19 @@ pub(crate) fn assumed_version(service: &Service) -> Option<String> {
 
 /// What a newcomer should know about the image of a service.
 pub(crate) fn tips(context: &Context, service: &Service) -> Vec<Message> {
-    let (mut tips, container) = (doubts(context, service), &service.spec.task.container);
+    let mut tips = doubts(context, service);
+
+    let container = &service.spec.task.container;
     let name = familiar(&container.image);
     if context.images.is_unpushed(&name) {
         tips.push(tip::not_pushed(service.name(), &name));
     }
-    let known = WellKnownImage::of(container.origin());
-    if let Some(image) = known.filter(|_| tips.is_empty() && uses_well_known(&context.settings))
-        && let Some(path) = image
-            .data_path(container)
-            .filter(|_| container.mounts.is_empty())
+
+    if tips.is_empty()
+        && uses_well_known(&context.settings)
+        && container.mounts.is_empty()
+        && let Some(image) = WellKnownImage::of(container.origin())
+        && let Some(path) = image.data_path(container)
     {
         tips.push(tip::unsaved_data(service.name(), image.name, path));
     }
@@ -160,24 +190,38 @@ pub(crate) fn declared_image<'s>(settings: &'s Settings, reference: &str) -> Opt
     if settings.images.is_empty() {
         return None;
     }
+
     let name = familiar_name(reference);
-    let own = settings.images.get(&*name);
-    let own = own.or_else(|| settings.images.get(name.rsplit_once(':')?.0));
-    own.or_else(|| settings.images.get(ALL_OTHER_IMAGES))
+    let for_repository = || {
+        let (repository, _) = name.rsplit_once(':')?;
+        settings.images.get(repository)
+    };
+    settings
+        .images
+        .get(&*name)
+        .or_else(for_repository)
+        .or_else(|| settings.images.get(ALL_OTHER_IMAGES))
 }
 
 /// Whether no registry has an image. A reference with a digest ignores the tags.
 pub(crate) fn is_missing(settings: &Settings, reference: &str) -> bool {
-    declared_image(settings, reference).is_some_and(|image| {
-        let name = familiar(reference);
-        let (_, tag) = name.rsplit_once(':').unwrap_or_default();
-        let is_it = |known: &String| match known.strip_suffix('*') {
-            Some(start) => tag.starts_with(start),
-            None => tag == known,
-        };
-        let is_known = image.tags.is_empty() || reference.contains('@');
-        image.missing || !(is_known || image.tags.iter().any(is_it))
-    })
+    let Some(image) = declared_image(settings, reference) else {
+        return false;
+    };
+    if image.missing {
+        return true;
+    }
+    if image.tags.is_empty() || reference.contains('@') {
+        return false;
+    }
+
+    let name = familiar(reference);
+    let (_, tag) = name.rsplit_once(':').unwrap_or_default();
+    let matches_tag = |pattern: &String| match pattern.strip_suffix('*') {
+        Some(prefix) => tag.starts_with(prefix),
+        None => tag == pattern,
+    };
+    !image.tags.iter().any(matches_tag)
 }
 
 #[cfg(test)]

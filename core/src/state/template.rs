@@ -29,6 +29,7 @@ pub(crate) fn expand_templates(
     if !has_templates(&task.spec.container) && !is_on_host {
         return Ok(Arc::clone(&task.spec));
     }
+
     let mut container =
         expand(&task.spec.container, &names(context, node, task)).map_err(|it| it.error)?;
     if is_on_host && container.hostname.is_empty() {
@@ -44,11 +45,8 @@ pub(crate) fn expand_templates(
 
 /// The spec that a task's container was created from.
 pub(crate) fn spec_on_node(context: &Context, task: &Task) -> Arc<TaskSpec> {
-    let filled = task
-        .node_id
-        .map(|node| expand_templates(context, node, task));
-    filled
-        .and_then(Result::ok)
+    task.node_id
+        .and_then(|node| expand_templates(context, node, task).ok())
         .unwrap_or_else(|| Arc::clone(&task.spec))
 }
 
@@ -59,6 +57,7 @@ pub(crate) fn validate_templates(
     if !has_templates(container) {
         return Ok(Cow::Borrowed(container));
     }
+
     let names = json!({
         "Service": {"ID": "serviceid", "Name": "servicename", "Labels": {}},
         "Node": {
@@ -82,15 +81,17 @@ fn has_templates(container: &ContainerSpec) -> bool {
     texts.any(|text| text.contains("{{"))
 }
 
+/// Returns the values that templates can refer to, for a task on a node.
 pub(super) fn names(context: &Context, node: NodeId, task: &Task) -> Value {
-    let (store, ids) = (&context.store, &context.ids);
+    let Context { store, ids, .. } = context;
     let service = task.service_id.and_then(|id| store.service(id));
     let service_name = service.map_or("", |service| service.name());
-    let named = (service_name, task.service_id);
+    let owner = (service_name, task.service_id);
     let description = store
         .node(node)
         .and_then(|node| node.description.as_deref());
     let platform = description.and_then(|description| description.platform.as_ref());
+
     json!({
         "Service": {
             "ID": task.service_id.map(|id| ids.text(id)).unwrap_or_default(),
@@ -107,7 +108,7 @@ pub(super) fn names(context: &Context, node: NodeId, task: &Task) -> Value {
         },
         "Task": {
             "ID": ids.text(task.id),
-            "Name": container_name(ids, node, task.id, named, task.slot),
+            "Name": container_name(ids, node, task.id, owner, task.slot),
             "Slot": match task.slot {
                 0 => ids.text(node),
                 slot => slot.to_string(),
@@ -126,34 +127,34 @@ fn expand(container: &ContainerSpec, names: &Value) -> Result<ContainerSpec, Cla
             *entry = format!("{name}={value}");
         }
     }
+
     for mount in &mut container.mounts {
         expand_mount(mount, names).map_err(|why| why.after("expanding mounts failed"))?;
     }
+
     container.hostname =
         fill(&container.hostname, names).map_err(|why| why.after("expanding hostname failed"))?;
     Ok(container)
 }
 
 fn expand_mount(mount: &mut Mount, names: &Value) -> Result<(), Classified> {
-    let (source, target) = (&mount.source, &mount.target);
-    let filled = (
-        fill(source, names)
-            .map_err(|why| why.after(format!("expanding mount source {source:?}")))?,
-        fill(target, names)
-            .map_err(|why| why.after(format!("expanding mount target {target:?}")))?,
-    );
-    (mount.source, mount.target) = filled;
-    let expand_all = |labels: &mut Labels| {
-        for (key, value) in labels {
-            *value = fill(value, names)
-                .map_err(|why| why.after(format!("expanding map entry {key:?}={value:?}")))?;
-        }
-        Ok::<(), Classified>(())
-    };
-    expand_all(&mut mount.options.volume_labels)
+    mount.source = fill(&mount.source, names)
+        .map_err(|why| why.after(format!("expanding mount source {:?}", mount.source)))?;
+    mount.target = fill(&mount.target, names)
+        .map_err(|why| why.after(format!("expanding mount target {:?}", mount.target)))?;
+
+    expand_values(&mut mount.options.volume_labels, names)
         .map_err(|why| why.after("expanding volume labels"))?;
-    expand_all(&mut mount.options.volume_driver_opts)
+    expand_values(&mut mount.options.volume_driver_opts, names)
         .map_err(|why| why.after("expanding volume driver config"))
+}
+
+fn expand_values(labels: &mut Labels, names: &Value) -> Result<(), Classified> {
+    for (key, value) in labels {
+        *value = fill(value, names)
+            .map_err(|why| why.after(format!("expanding map entry {key:?}={value:?}")))?;
+    }
+    Ok(())
 }
 
 fn fill(text: &str, names: &Value) -> Result<String, Classified> {

@@ -15,16 +15,17 @@ pub(crate) struct EngineVersion(pub(crate) [u32; 3]);
 impl EngineVersion {
     /// Reads the numbers at the start of `28.5.2+dfsg4`. Missing ones are 0.
     pub(crate) fn parse(text: &str) -> Option<Self> {
-        let numbers = text
-            .split(|it: char| it != '.' && !it.is_ascii_digit())
+        let dotted = text
+            .split(|c: char| c != '.' && !c.is_ascii_digit())
             .next()?;
-        let mut numbers = numbers.split('.').map(|it| it.parse().ok());
+        let mut numbers = dotted.split('.').map(|it| it.parse().ok());
         let major = numbers.next()??;
-        let mut next = || numbers.next().flatten().unwrap_or(0);
-        Some(Self([major, next(), next()]))
+        let minor = numbers.next().flatten().unwrap_or(0);
+        let patch = numbers.next().flatten().unwrap_or(0);
+        Some(Self([major, minor, patch]))
     }
 
-    /// That of a machine, if it has told it.
+    /// Returns the version of a machine's engine, if the machine has reported it.
     pub(crate) fn of(machine: &NodeDescription) -> Option<Self> {
         Self::parse(&machine.engine.as_ref()?.engine_version)
     }
@@ -68,7 +69,10 @@ const UNFIXED: [u32; 3] = [u32::MAX; 3];
 /// Declares [`EngineBug`]. A row has the name, whether it is modelled, whose engine counts, the
 /// versions, what users see, when they do, and the source.
 macro_rules! bugs {
-    ($($name:ident $id:literal, $how:ident, $whose:ident, [$($from:tt..$to:tt),*], $what:literal, $when:literal, $source:literal;)*) => {
+    ($(
+        $name:ident $id:literal, $how:ident, $whose:ident, [$($from:tt..$to:tt),*],
+        $what:literal, $when:literal, $source:literal;
+    )*) => {
         /// A bug of Docker, or a change that breaks clients.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
         #[non_exhaustive]
@@ -80,11 +84,28 @@ macro_rules! bugs {
             /// All that are known.
             pub const ALL: &[Self] = &[$(Self::$name),*];
 
-            const KINDS: &[(BugHandling, BugHost)] = &[$((BugHandling::$how, BugHost::$whose)),*];
-            const VERSIONS: &[&[VersionRange]] = &[$(&[$([$from, $to]),*]),*];
-            const TEXTS: &[[&str; 4]] = &[$([$id, $what, $when, $source]),*];
+            const ROWS: &[EngineBugRow] = &[$(EngineBugRow {
+                id: $id,
+                handling: BugHandling::$how,
+                host: BugHost::$whose,
+                versions: &[$([$from, $to]),*],
+                what: $what,
+                when: $when,
+                source: $source,
+            }),*];
         }
     };
+}
+
+/// What the table says about a bug.
+struct EngineBugRow {
+    id: &'static str,
+    handling: BugHandling,
+    host: BugHost,
+    versions: &'static [VersionRange],
+    what: &'static str,
+    when: &'static str,
+    source: &'static str,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -93,6 +114,7 @@ enum BugHandling {
     Assumed,
 }
 
+/// Whose engine has to have a bug for it to show.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum BugHost {
     Leader,
@@ -163,57 +185,65 @@ bugs! {
 }
 
 impl EngineBug {
+    const fn row(self) -> &'static EngineBugRow {
+        &Self::ROWS[self as usize]
+    }
+
     /// Its stable name, such as `job-runs-twice`.
     pub const fn as_str(self) -> &'static str {
-        Self::TEXTS[self as usize][0]
+        self.row().id
     }
 
     /// What users see.
     pub const fn what(self) -> &'static str {
-        Self::TEXTS[self as usize][1]
+        self.row().what
     }
 
-    /// When they do.
+    /// When users see the bug.
     pub const fn when(self) -> &'static str {
-        Self::TEXTS[self as usize][2]
+        self.row().when
     }
 
     /// Where upstream has it.
     pub const fn source(self) -> &'static str {
-        Self::TEXTS[self as usize][3]
+        self.row().source
     }
 
     /// Whether engines of its versions have it in the simulation too. Otherwise it is an assumption
     /// of each run that meets its conditions.
     pub fn is_modelled(self) -> bool {
-        Self::KINDS[self as usize].0 == BugHandling::Modelled
+        self.row().handling == BugHandling::Modelled
     }
 
     /// Whether only the engine of the leader counts.
     pub fn is_of_leader(self) -> bool {
-        Self::KINDS[self as usize].1 == BugHost::Leader
+        self.row().host == BugHost::Leader
     }
 
     /// The versions that have it, such as `before 29.6.0`.
     pub fn versions(self) -> String {
-        let ranges = Self::VERSIONS[self as usize].iter().map(|&[from, to]| {
-            match (from, to, EngineVersion(from), EngineVersion(to)) {
-                (FIRST, UNFIXED, ..) => "all".to_owned(),
-                (FIRST, _, _, to) => format!("before {to}"),
-                (_, UNFIXED, from, _) => format!("from {from}"),
-                (_, _, from, to) => format!("from {from} and before {to}"),
-            }
-        });
+        let ranges = self
+            .row()
+            .versions
+            .iter()
+            .map(|range| match range.map(EngineVersion) {
+                [EngineVersion(FIRST), EngineVersion(UNFIXED)] => "all".to_owned(),
+                [EngineVersion(FIRST), to] => format!("before {to}"),
+                [from, EngineVersion(UNFIXED)] => format!("from {from}"),
+                [from, to] => format!("from {from} and before {to}"),
+            });
         ranges.collect::<Vec<_>>().join("; ")
     }
 
     /// Whether a version has it.
     pub(crate) fn is_in(self, EngineVersion(version): EngineVersion) -> bool {
-        let mut ranges = Self::VERSIONS[self as usize].iter();
-        ranges.any(|&[from, to]| from <= version && version < to)
+        self.row()
+            .versions
+            .iter()
+            .any(|&[from, to]| from <= version && version < to)
     }
 
-    /// Whether the engine of a machine has it. One that has not told its version has none.
+    /// Whether the engine of a machine has this bug. An engine without a reported version has none.
     pub(crate) fn is_on(self, machine: &NodeDescription) -> bool {
         EngineVersion::of(machine).is_some_and(|version| self.is_in(version))
     }

@@ -12,7 +12,8 @@ use super::signal::signal_number;
 use crate::base::collections::FlatSet;
 use crate::shell::absolute;
 use crate::state::model::{
-    DriverConfig, Mount, MountType, NetworkAttachment, NodeDescription, TaskSpec,
+    ContainerSpec, DriverConfig, Mount, MountType, NetworkAttachment, NodeDescription,
+    RuntimeOptions, TaskSpec,
 };
 
 const MEMORY_BYTES_MIN: i64 = 6 << 20;
@@ -31,28 +32,27 @@ const JSON_FILE_OPTIONS: &str = "max-file max-size compress labels labels-regex 
 const KERNEL_SYSCTLS: &str =
     "msgmax msgmnb msgmni sem shmall shmmax shmmni shm_rmid_forced domainname";
 
-fn is_among(words: &str, word: &str) -> bool {
-    words.split(' ').any(|known| known == word)
+/// Whether a list that is separated by spaces has a word.
+pub(super) fn is_among(words: &str, word: &str) -> bool {
+    words.split(' ').any(|listed| listed == word)
 }
 
 fn is_windows(machine: &NodeDescription) -> bool {
     machine
         .platform
         .as_ref()
-        .is_some_and(|it| it.os == "windows")
+        .is_some_and(|platform| platform.os == "windows")
 }
 
 /// Checks a task before the agent accepts it (`validateMounts`).
 pub fn check_task(spec: &TaskSpec, machine: &NodeDescription) -> Result<(), String> {
-    let mut mounts = spec
-        .container
-        .mounts
-        .iter()
-        .filter(|_| !is_windows(machine));
-    mounts.try_for_each(task_mount)
+    if is_windows(machine) {
+        return Ok(());
+    }
+    spec.container.mounts.iter().try_for_each(check_task_mount)
 }
 
-fn task_mount(mount: &Mount) -> Result<(), String> {
+fn check_task_mount(mount: &Mount) -> Result<(), String> {
     let Mount { source, target, .. } = mount;
     Err(match mount.kind {
         kind if kind != MountType::Npipe && !target.starts_with('/') => {
@@ -79,68 +79,91 @@ pub fn check_create(spec: &TaskSpec, machine: &NodeDescription) -> Result<(), St
     if is_windows(machine) {
         return Ok(());
     }
-    let (container, runtime) = (&spec.container, &spec.container.runtime);
-    let (dir, signal) = (&runtime.dir, &container.stop_signal);
+
+    let container = &spec.container;
+    check_process(container)?;
+    for mount in &container.mounts {
+        check_mount_config(mount)
+            .map_err(|why| format!("invalid mount config for type \"{}\": {why}", mount.kind))?;
+    }
+    check_runtime_options(&container.runtime)?;
+    check_limits(spec, machine)?;
+    if let Some(driver) = &spec.log_driver {
+        check_log_options(driver)?;
+    }
+    check_mount_points(&container.mounts)
+}
+
+/// Checks the working directory, the stop signal and the environment.
+fn check_process(container: &ContainerSpec) -> Result<(), String> {
+    let dir = &container.runtime.dir;
     if !dir.is_empty() && !dir.starts_with('/') {
         return Err(format!(
             "the working directory '{dir}' is invalid, it needs to be an absolute path"
         ));
     }
+
+    let signal = &container.stop_signal;
     // Numbers are not looked up until the signal is sent.
     let is_number = || signal.parse::<i64>().is_ok_and(|number| number != 0);
     if !signal.is_empty() && !is_number() && signal_number(signal).is_none() {
         return Err(format!("invalid signal: {signal}"));
     }
-    if let Some(entry) = container
-        .env
-        .iter()
-        .find(|it| it.is_empty() || it.starts_with('='))
-    {
+
+    let lacks_name = |entry: &&String| entry.is_empty() || entry.starts_with('=');
+    if let Some(entry) = container.env.iter().find(lacks_name) {
         return Err(format!("invalid environment variable: {entry}"));
     }
-    for mount in &container.mounts {
-        mount_config(mount)
-            .map_err(|why| format!("invalid mount config for type \"{}\": {why}", mount.kind))?;
+    Ok(())
+}
+
+fn check_runtime_options(runtime: &RuntimeOptions) -> Result<(), String> {
+    for line in &runtime.hosts {
+        check_extra_host(line)?;
     }
-    runtime.hosts.iter().try_for_each(|line| extra_host(line))?;
-    for (field, names) in [
-        ("CapAdd", &runtime.capability_add),
-        ("CapDrop", &runtime.capability_drop),
-    ] {
-        names.iter().try_for_each(|name| capability(field, name))?;
+    for name in &runtime.capability_add {
+        check_capability("CapAdd", name)?;
     }
-    let mut of_windows = ["hyperv", "process"].into_iter();
-    if let Some(isolation) = of_windows.find(|it| it.eq_ignore_ascii_case(&runtime.isolation)) {
+    for name in &runtime.capability_drop {
+        check_capability("CapDrop", name)?;
+    }
+
+    let mut windows_modes = ["hyperv", "process"].into_iter();
+    if let Some(isolation) = windows_modes.find(|it| it.eq_ignore_ascii_case(&runtime.isolation)) {
         return Err(format!("invalid isolation '{isolation}' on linux"));
     }
-    limits(spec, machine)?;
-    spec.log_driver.as_deref().map_or(Ok(()), log_options)?;
+    Ok(())
+}
+
+/// Checks that no two mounts have the same target, and that local volumes have valid names.
+fn check_mount_points(mounts: &[Mount]) -> Result<(), String> {
     let mut targets = FlatSet::new();
-    for mount in &container.mounts {
+    for mount in mounts {
         if !targets.insert(absolute("/", &mount.target)) {
             return Err(format!("Duplicate mount point: {}", mount.target));
         }
         if mount.kind == MountType::Volume && matches!(mount.volume_driver.as_str(), "" | "local") {
-            volume_name(&mount.source)?;
+            check_volume_name(&mount.source)?;
         }
     }
     Ok(())
 }
 
-fn mount_config(mount: &Mount) -> Result<(), String> {
+fn check_mount_config(mount: &Mount) -> Result<(), String> {
     let Mount { source, target, .. } = mount;
     let subpath = &mount.options.subpath;
-    let relative = |path| {
+    let not_absolute = |path| {
         Err(format!(
             "invalid mount path: '{path}' mount path must be absolute"
         ))
     };
+
     let why = match mount.kind {
         _ if target.is_empty() => "field Target must not be empty",
-        _ if !target.starts_with(['/', '\\']) => return relative(target),
+        _ if !target.starts_with(['/', '\\']) => return not_absolute(target),
         _ if absolute("/", target) == "/" => "invalid specification: destination can't be '/'",
         MountType::Bind if source.is_empty() => "field Source must not be empty",
-        MountType::Bind if !source.starts_with('/') => return relative(source),
+        MountType::Bind if !source.starts_with('/') => return not_absolute(source),
         MountType::Volume if source.is_empty() && !subpath.is_empty() => {
             "must not set Subpath when using anonymous volumes"
         }
@@ -167,15 +190,16 @@ fn is_local(path: &str) -> bool {
     depth.is_some() && !path.starts_with('/')
 }
 
-fn volume_name(name: &str) -> Result<(), String> {
-    let is_allowed =
-        |(at, c): (usize, char)| c.is_ascii_alphanumeric() || at > 0 && "_.-".contains(c);
+fn check_volume_name(name: &str) -> Result<(), String> {
     if name.len() == 1 {
         return Err(format!(
             "create {name}: volume name is too short, names should be at least two alphanumeric \
              characters"
         ));
     }
+
+    let is_allowed =
+        |(at, c): (usize, char)| c.is_ascii_alphanumeric() || (at > 0 && "_.-".contains(c));
     if !name.char_indices().all(is_allowed) {
         return Err(format!(
             "create {name}: {name:?} includes invalid characters for a local volume name, only \
@@ -186,7 +210,7 @@ fn volume_name(name: &str) -> Result<(), String> {
     Ok(())
 }
 
-fn extra_host(line: &str) -> Result<(), String> {
+fn check_extra_host(line: &str) -> Result<(), String> {
     match line.trim().split_once(' ') {
         Some((ip, _)) if ip != "host-gateway" && ip.parse::<std::net::IpAddr>().is_err() => {
             Err(format!("invalid IP address in add-host: {ip:?}"))
@@ -195,7 +219,7 @@ fn extra_host(line: &str) -> Result<(), String> {
     }
 }
 
-fn capability(field: &str, name: &str) -> Result<(), String> {
+fn check_capability(field: &str, name: &str) -> Result<(), String> {
     let name = name.to_ascii_uppercase();
     let short = name.strip_prefix("CAP_").unwrap_or(&name);
     if name == "ALL" || is_among(CAPABILITIES, short) {
@@ -207,11 +231,12 @@ fn capability(field: &str, name: &str) -> Result<(), String> {
 }
 
 /// A memory limit may exceed the memory of the machine; a CPU limit may not.
-fn limits(spec: &TaskSpec, machine: &NodeDescription) -> Result<(), String> {
+fn check_limits(spec: &TaskSpec, machine: &NodeDescription) -> Result<(), String> {
     let limits = &spec.resources.limits;
     if limits.memory_bytes != 0 && limits.memory_bytes < MEMORY_BYTES_MIN {
         return Err("Minimum memory limit allowed is 6MB".to_owned());
     }
+
     if let Some(resources) = &machine.resources {
         let cpus = resources
             .cpu_nano
@@ -224,6 +249,7 @@ fn limits(spec: &TaskSpec, machine: &NodeDescription) -> Result<(), String> {
             ));
         }
     }
+
     match spec.container.runtime.oom_score_adj {
         -1000..=1000 => Ok(()),
         score => Err(format!(
@@ -232,10 +258,13 @@ fn limits(spec: &TaskSpec, machine: &NodeDescription) -> Result<(), String> {
     }
 }
 
-fn log_options(driver: &DriverConfig) -> Result<(), String> {
+fn check_log_options(driver: &DriverConfig) -> Result<(), String> {
     let DriverConfig { name, options } = driver;
+    if name == "none" {
+        return Ok(());
+    }
+
     match options.get("mode").map_or("", String::as_str) {
-        _ if name == "none" => {}
         "" | "blocking" if options.contains_key("max-buffer-size") => {
             return Err(
                 "logger: max-buffer-size option is only supported with 'mode=non-blocking'"
@@ -245,13 +274,13 @@ fn log_options(driver: &DriverConfig) -> Result<(), String> {
         "" | "blocking" | "non-blocking" => {}
         mode => return Err(format!("logger: logging mode not supported: {mode}")),
     }
-    match options
-        .keys()
-        .find(|key| name == "json-file" && !is_among(JSON_FILE_OPTIONS, key))
+
+    if name == "json-file"
+        && let Some(key) = options.keys().find(|key| !is_among(JSON_FILE_OPTIONS, key))
     {
-        Some(key) => Err(format!("unknown log opt '{key}' for json-file log driver")),
-        None => Ok(()),
+        return Err(format!("unknown log opt '{key}' for json-file log driver"));
     }
+    Ok(())
 }
 
 /// Whether a task shares the network of its machine. That network excludes all others, including
@@ -278,8 +307,8 @@ pub fn check_start(spec: &TaskSpec, is_host_network: bool) -> Result<(), String>
         let why = match name.split_once(['.', '/']) {
             Some(("net", _)) if is_host_network => "not allowed in host network namespace",
             Some(("net", _)) => continue,
-            Some(("fs", rest)) if rest.starts_with("mqueue") => continue,
-            Some(("kernel", rest)) if is_among(KERNEL_SYSCTLS, rest) => continue,
+            Some(("fs", parameter)) if parameter.starts_with("mqueue") => continue,
+            Some(("kernel", parameter)) if is_among(KERNEL_SYSCTLS, parameter) => continue,
             _ => "is not in a separate kernel namespace",
         };
         return Err(format!(

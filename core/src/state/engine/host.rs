@@ -40,13 +40,14 @@ impl Hosts {
         NodeId(FIRST_OUTSIDE - u32::try_from(index).unwrap_or(0))
     }
 
-    /// The hostname of the machine with such an id.
+    /// The hostname of the machine with an id from [`Self::outside_id`].
     pub(crate) fn outside_name(&self, id: NodeId) -> Option<&String> {
         let index = usize::try_from(FIRST_OUTSIDE.checked_sub(id.0)?).ok()?;
         self.machines.get(index).map(|(name, _)| name)
     }
 
-    /// Whether an id is one of those, or stands for the current machine outside of a swarm.
+    /// Whether an id comes from [`Self::outside_id`], or stands for the current machine outside of
+    /// a swarm.
     pub(crate) fn is_outside(&self, id: NodeId) -> bool {
         id.0 > FIRST_OUTSIDE || self.outside_name(id).is_some()
     }
@@ -61,14 +62,14 @@ impl Hosts {
     pub fn endpoints_of(&self, container: TaskId) -> impl Iterator<Item = &LocalEndpoint> {
         self.endpoints
             .iter()
-            .filter(move |it| it.container == container)
+            .filter(move |endpoint| endpoint.container == container)
     }
 
     /// The endpoints of standalone containers in the network with this id.
     pub fn endpoints_in<'h>(&'h self, network: &'h str) -> impl Iterator<Item = &'h LocalEndpoint> {
         self.endpoints
             .iter()
-            .filter(move |it| it.network_id == network)
+            .filter(move |endpoint| endpoint.network_id == network)
     }
 }
 

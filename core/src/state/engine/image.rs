@@ -66,7 +66,7 @@ impl Image {
     /// size.
     pub(super) fn is_everywhere(&self) -> bool {
         let is_restricted = self.missing || self.private || !self.preloaded_on.is_empty();
-        self.preloaded || self.size.is_none() && !is_restricted
+        self.preloaded || (self.size.is_none() && !is_restricted)
     }
 }
 
@@ -94,8 +94,8 @@ pub struct Serving {
 impl Serving {
     /// The median time to handle a request on a node.
     pub fn service_time_at(&self, hostname: &str) -> Option<Duration> {
-        let own = self.service_time_on.get(hostname).copied();
-        own.or(self.service_time)
+        let on_node = self.service_time_on.get(hostname).copied();
+        on_node.or(self.service_time)
     }
 }
 

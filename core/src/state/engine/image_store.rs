@@ -49,6 +49,12 @@ pub fn split_name(name: &str) -> (&str, &str) {
         .unwrap_or((name, ""))
 }
 
+/// Replaces the tag in a familiar name with a digest.
+fn name_by_digest(name: &str, digest: &str) -> String {
+    let (repository, _) = split_name(name);
+    format!("{repository}@{digest}")
+}
+
 /// An image on a machine.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LocalImage {
@@ -63,12 +69,23 @@ pub struct LocalImage {
 impl LocalImage {
     /// An image as a pull of this name leaves it.
     pub fn pulled(name: &str, content: Content, declared: Option<&Image>) -> Self {
-        let by_digest = format!("{}@{}", split_name(name).0, content.digest);
+        let by_digest = name_by_digest(name, &content.digest);
         Self {
             content,
             names: [name.to_owned(), by_digest].into_iter().collect_tree(),
             size_bytes: declared.and_then(|it| it.size).map_or(0, |size| size.0),
         }
+    }
+
+    /// Returns an image that a machine has from the start.
+    fn preloaded(name: &str, declared: &Image) -> Self {
+        let content = Content::built(name, 0, SimTime::ZERO);
+        let mut image = Self::pulled(name, content, Some(declared));
+        if declared.missing {
+            // An image that is in no registry has no name with a digest.
+            image.names.retain(|other| other == name);
+        }
+        image
     }
 
     /// Its id.
@@ -116,12 +133,13 @@ impl ImageStore {
         for other in &mut self.images {
             other.names.retain(|name| !image.names.contains(name));
         }
-        match self
+
+        let same_content = self
             .images
             .iter_mut()
-            .find(|it| it.content.digest == image.content.digest)
-        {
-            Some(known) => known.names.extend(image.names),
+            .find(|other| other.content.digest == image.content.digest);
+        match same_content {
+            Some(existing) => existing.names.extend(image.names),
             None => self.images.push(image),
         }
     }
@@ -139,7 +157,7 @@ impl ImageStore {
 pub struct Images {
     /// What every machine starts with.
     common: Arc<ImageStore>,
-    /// The machines that differ from that, by hostname.
+    /// The machines whose images differ from `common`, by hostname.
     machines: Arc<FlatMap<Arc<str>, Arc<ImageStore>>>,
     pushed: Arc<FlatMap<String, Content>>,
     /// The digests of the images that machines have built, and those of their names that no
@@ -150,29 +168,27 @@ pub struct Images {
 impl Images {
     /// The state at the start, from the images of a scenario by familiar name.
     pub fn new(declared: &BTreeMap<String, Image>) -> Self {
-        let mut all = Self::default();
-        let single = || {
+        // The other declarations stand for many images each.
+        let single_images = || {
             declared
                 .iter()
-                .filter(|(name, it)| *name != ALL_OTHER_IMAGES && it.tags.is_empty())
+                .filter(|(name, image)| *name != ALL_OTHER_IMAGES && image.tags.is_empty())
         };
-        let local = |name: &str, image: &Image| {
-            let mut local =
-                LocalImage::pulled(name, Content::built(name, 0, SimTime::ZERO), Some(image));
-            local.names.retain(|own| !image.missing || own == name);
-            local
-        };
-        for (name, image) in single().filter(|(_, image)| image.is_everywhere()) {
-            Arc::make_mut(&mut all.common)
-                .images
-                .push(local(name, image));
+
+        let mut images = Self::default();
+        for (name, image) in single_images().filter(|(_, image)| image.is_everywhere()) {
+            let common = Arc::make_mut(&mut images.common);
+            common.images.push(LocalImage::preloaded(name, image));
         }
-        for (name, image) in single() {
+
+        // Each of these machines starts with a copy of the common images.
+        for (name, image) in single_images() {
             for host in &image.preloaded_on {
-                all.of_mut(host, SimTime::ZERO).add(local(name, image));
+                let store = images.of_mut(host, SimTime::ZERO);
+                store.add(LocalImage::preloaded(name, image));
             }
         }
-        all
+        images
     }
 
     /// The images of a machine.
@@ -205,10 +221,7 @@ impl Images {
     /// Moves a tag of a registry to an image. The previous one stays available by its digest.
     pub fn push(&mut self, name: &str, content: Content) {
         let pushed = Arc::make_mut(&mut self.pushed);
-        pushed.insert(
-            format!("{}@{}", split_name(name).0, content.digest),
-            content.clone(),
-        );
+        pushed.insert(name_by_digest(name, &content.digest), content.clone());
         pushed.insert(name.to_owned(), content);
     }
 
@@ -248,9 +261,7 @@ impl Images {
 
     /// Pushes a new build of a tag.
     pub fn rebuild(&mut self, name: &str, now: SimTime) {
-        self.push(
-            name,
-            Content::built(name, self.pushed.len() as u64 + 1, now),
-        );
+        let build = self.pushed.len() as u64 + 1;
+        self.push(name, Content::built(name, build, now));
     }
 }

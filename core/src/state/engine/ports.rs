@@ -23,6 +23,24 @@ pub struct BoundPort {
     pub address: Option<IpAddr>,
 }
 
+impl BoundPort {
+    /// Whether this port keeps another one from being bound.
+    fn blocks(&self, number: u32, protocol: PortProtocol, address: Option<IpAddr>) -> bool {
+        if self.port.published_port != number || self.port.protocol != protocol {
+            return false;
+        }
+        match (self.address, address) {
+            (Some(bound), Some(wanted)) => {
+                let is_same_family = bound.is_ipv4() == wanted.is_ipv4();
+                let has_wildcard = bound.is_unspecified() || wanted.is_unspecified();
+                is_same_family && (bound == wanted || has_wildcard)
+            }
+            // A port without an address is bound to all of them.
+            _ => true,
+        }
+    }
+}
+
 impl From<PortConfig> for BoundPort {
     fn from(port: PortConfig) -> Self {
         Self {
@@ -67,31 +85,22 @@ impl HostPorts {
     ) -> Result<Vec<BoundPort>, String> {
         let unused = MachinePorts::default();
         let machine = self.0.get(host).unwrap_or(&unused);
-        let (mut last, mut bound) = (machine.last.clone(), Vec::with_capacity(wanted.len()));
+        let mut last_ephemeral = machine.last.clone();
+        let mut bound = Vec::with_capacity(wanted.len());
+
         for &BoundPort { mut port, address } in wanted {
             let is_free = |number: &u32| {
-                let taken = machine
-                    .held
-                    .iter()
-                    .map(|(_, it)| it)
-                    .chain(busy)
-                    .chain(&bound);
-                let mut others = taken
-                    .filter(|it| {
-                        (it.port.published_port, it.port.protocol) == (*number, port.protocol)
-                    })
-                    .map(|it| it.address);
-                others.all(|other| {
-                    other.zip(address).is_some_and(|(a, b)| {
-                        a.is_ipv4() != b.is_ipv4()
-                            || a != b && !a.is_unspecified() && !b.is_unspecified()
-                    })
-                })
+                let held = machine.held.iter().map(|(_, port)| port);
+                let mut taken = held.chain(busy).chain(&bound);
+                !taken.any(|other| other.blocks(*number, port.protocol, address))
             };
+
             let mut number = port.published_port;
             if number == 0 {
                 // The search goes on after the last port, so a replaced container gets another one.
-                let last = last.entry(port.protocol).or_insert(EPHEMERAL_LAST);
+                let last = last_ephemeral
+                    .entry(port.protocol)
+                    .or_insert(EPHEMERAL_LAST);
                 let mut range = (*last + 1..=EPHEMERAL_LAST).chain(EPHEMERAL_FIRST..=*last);
                 number = range.find(is_free).ok_or("all ports are allocated")?;
                 *last = number;
@@ -101,6 +110,7 @@ impl HostPorts {
                     "Bind for {ip}:{number} failed: port is already allocated"
                 ));
             }
+
             port.published_port = number;
             bound.push(BoundPort { port, address });
         }
@@ -119,12 +129,11 @@ impl HostPorts {
 
     /// The ports of the standalone containers of a machine.
     pub fn held(&self, host: &str) -> impl Iterator<Item = (TaskId, &BoundPort)> {
-        let held = self
-            .0
+        self.0
             .get(host)
             .into_iter()
-            .flat_map(|machine| &machine.held);
-        held.filter_map(|(owner, port)| Some(((*owner)?, port)))
+            .flat_map(|machine| &machine.held)
+            .filter_map(|(owner, port)| owner.map(|container| (container, port)))
     }
 
     /// Replaces the ports of a standalone container.

@@ -7,6 +7,7 @@ use std::sync::LazyLock;
 use serde::Deserialize;
 
 use super::bugs::EngineVersion;
+use super::checks::is_among;
 use super::tag::{repository_and_tag, tag_version};
 use super::{Behaviour, Image, OutputLine, Serving};
 use crate::base::collections::FlatMap;
@@ -14,14 +15,15 @@ use crate::base::diagnostic::Diagnostics;
 use crate::base::time::SECOND;
 use crate::base::units::Duration;
 use crate::base::yaml::YamlDocument;
-use crate::state::model::ContainerSpec;
+use crate::state::model::{ContainerSpec, Mount};
 
 /// The words in the tags of official images, beside versions.
-const TAG_WORDS: &str = "v latest stable mainline lts edge alpine slim perl apache fpm management musl glibc \
-                         bullseye bookworm trixie ubuntu focal jammy noble";
+const TAG_WORDS: &str = "v latest stable mainline lts edge alpine slim perl apache fpm management \
+    musl glibc bullseye bookworm trixie ubuntu focal jammy noble";
 /// Shorter names are too close to those of other official images: `mono`, `mongo`.
 const MISSPELLED_LENGTH_MIN: usize = 5;
 
+/// An entry of `well_known.yaml`, whose header explains the keys.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 struct WellKnownFile {
@@ -38,6 +40,7 @@ struct WellKnownFile {
     typical: Option<TypicalFile>,
 }
 
+/// The programs that some builds of an image have or lack.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 struct BuildFile {
@@ -45,6 +48,19 @@ struct BuildFile {
     from: String,
     has: String,
     lacks: String,
+}
+
+impl BuildFile {
+    /// Whether this entry describes a tag. A tag without a version counts as new enough.
+    fn describes(&self, tag: &str, version: Option<[u32; 3]>) -> bool {
+        if !tag.contains(&self.like) {
+            return false;
+        }
+        match (version, EngineVersion::parse(&self.from)) {
+            (Some(version), Some(EngineVersion(first))) => version >= first,
+            _ => true,
+        }
+    }
 }
 
 /// Where an image keeps its data from some major version on.
@@ -67,16 +83,67 @@ struct TypicalFile {
     refusal: String,
 }
 
+impl TypicalFile {
+    /// Returns how a container behaves that has all it needs.
+    fn running_image(&self, default_port: Option<u32>) -> Image {
+        let ready_after = self.warm_up.unwrap_or(Duration(0));
+        let ready_line = self
+            .ready
+            .clone()
+            .map(|text| printed_once(text, ready_after));
+        Image {
+            output: Vec::from_iter(ready_line),
+            serving: Serving {
+                port: self.port.or(default_port),
+                answer: self.answer.clone(),
+                warm_up: self.warm_up,
+                ..Serving::default()
+            },
+            ..Image::default()
+        }
+    }
+
+    /// Returns what a container prints if none of the variables that it needs is set.
+    fn refusal_lines(&self) -> Vec<String> {
+        let advice = format!("Set one of these variables: {}", self.needs.join(", "));
+        vec![self.refusal.clone(), advice]
+    }
+}
+
+/// Returns how a container behaves that prints errors and exits, instead of `running`.
+fn failing_image(errors: Vec<String>, running: Option<&Image>) -> Image {
+    Image {
+        behaviour: Behaviour::Exits {
+            code: 1,
+            after: Duration(SECOND),
+        },
+        output: errors
+            .into_iter()
+            .map(|text| printed_once(text, Duration(0)))
+            .collect(),
+        // With the usual warm-up, the process ends before it listens.
+        serving: running.map(|it| it.serving.clone()).unwrap_or_default(),
+        ..Image::default()
+    }
+}
+
+fn printed_once(line: String, after: Duration) -> OutputLine {
+    OutputLine {
+        line,
+        after,
+        every: None,
+    }
+}
+
 static FILE: LazyLock<FlatMap<String, WellKnownFile>> = LazyLock::new(|| {
     let document = YamlDocument::parse(include_str!("well_known.yaml")).ok();
     let images = document.and_then(|mut it| it.decode(&mut Diagnostics::new()));
     images.unwrap_or_default()
 });
 
-/// In order of name.
+/// All well-known images, in order of name.
 static IMAGES: LazyLock<Vec<WellKnownImage>> = LazyLock::new(|| {
-    let images = FILE.iter();
-    images
+    FILE.iter()
         .map(|(name, file)| WellKnownImage::new(name, file))
         .collect()
 });
@@ -98,60 +165,28 @@ pub(crate) struct WellKnownImage {
     moved: Option<&'static MovedData>,
     /// The variables of which one has to be set.
     pub(crate) needs: &'static [String],
-    /// How its containers typically behave, with and without the variable that it needs.
+    /// How its containers typically behave.
     running: Option<Image>,
-    refusing: Image,
-    /// The same with a mount where it kept its data before.
-    misplacing: Image,
+    /// How a container behaves without any of the variables in `needs`.
+    without_variable: Image,
+    /// How a container behaves with a mount where earlier versions kept their data.
+    with_stale_mount: Image,
 }
 
 impl WellKnownImage {
     fn new(name: &'static str, file: &'static WellKnownFile) -> Self {
-        let words = |words: &'static [String]| words.iter().map(String::as_str).collect();
-        let line = |line: String, after| OutputLine {
-            line,
-            after,
-            every: None,
-        };
         let typical = file.typical.as_ref();
-        let running = typical.map(|it| {
-            let ready_after = it.warm_up.unwrap_or(Duration(0));
-            Image {
-                output: Vec::from_iter(it.ready.clone().map(|text| line(text, ready_after))),
-                serving: Serving {
-                    port: it.port.or(file.port),
-                    answer: it.answer.clone(),
-                    warm_up: it.warm_up,
-                    ..Serving::default()
-                },
-                ..Image::default()
-            }
-        });
-        let complaint = typical.into_iter().flat_map(|it| {
-            let advice = format!("Set one of these variables: {}", it.needs.join(", "));
-            [it.refusal.clone(), advice].map(|text| line(text, Duration(0)))
-        });
-        let refusing = Image {
-            behaviour: Behaviour::Exits {
-                code: 1,
-                after: Duration(SECOND),
-            },
-            output: complaint.collect(),
-            // It ends before it listens.
-            serving: running
-                .as_ref()
-                .map(|it| it.serving.clone())
-                .unwrap_or_default(),
-            ..Image::default()
-        };
-        let advice = file
+        let running = typical.map(|it| it.running_image(file.port));
+
+        let refusal = typical.map(TypicalFile::refusal_lines).unwrap_or_default();
+        let without_variable = failing_image(refusal, running.as_ref());
+
+        let mount_error = file
             .moved
-            .iter()
-            .map(|it| format!("Error: mount the data at {}", it.to));
-        let misplacing = Image {
-            output: advice.map(|it| line(it, Duration(0))).collect(),
-            ..refusing.clone()
-        };
+            .as_ref()
+            .map(|moved| format!("Error: mount the data at {}", moved.to));
+        let with_stale_mount = failing_image(Vec::from_iter(mount_error), running.as_ref());
+
         Self {
             name,
             builds: &file.builds,
@@ -159,82 +194,89 @@ impl WellKnownImage {
             tools: &file.tools,
             executes_options: file.executes_options,
             moved: file.moved.as_ref(),
-            misplacing,
-            entrypoint: words(&file.entrypoint),
-            command: words(&file.command),
+            entrypoint: file.entrypoint.iter().map(String::as_str).collect(),
+            command: file.command.iter().map(String::as_str).collect(),
             port: file.port,
             answer: file.answer.as_deref(),
             volumes: &file.volumes,
             needs: typical.map_or(&[], |it| &it.needs),
             running,
-            refusing,
+            without_variable,
+            with_stale_mount,
         }
     }
 
     /// The image of a reference, whatever its tag.
     pub(crate) fn of(reference: &str) -> Option<&'static Self> {
-        let name = repository_and_tag(reference).0;
-        let found = IMAGES.binary_search_by_key(&name, |image| image.name);
-        found.ok().map(|at| &IMAGES[at])
+        let (name, _) = repository_and_tag(reference);
+        let index = IMAGES
+            .binary_search_by_key(&name, |image| image.name)
+            .ok()?;
+        Some(&IMAGES[index])
     }
 
-    /// The official image from whose name a reference is one slip away.
+    /// The official image from whose name a reference is one typo away.
     pub(crate) fn meant_by(reference: &str) -> Option<&'static Self> {
-        let name = repository_and_tag(reference).0;
+        let (name, _) = repository_and_tag(reference);
         if name.len() < MISSPELLED_LENGTH_MIN || name.contains('/') || Self::of(name).is_some() {
             return None;
         }
-        let mut official = IMAGES
+
+        // One typo leaves the first or the last letter as it is, which is much faster to compare.
+        let shares_an_end = |other: &str| {
+            other.chars().next() == name.chars().next()
+                || other.chars().next_back() == name.chars().next_back()
+        };
+        IMAGES
             .iter()
-            .filter(|it| it.name.len() >= MISSPELLED_LENGTH_MIN);
-        // One slip leaves the first or the last letter as it is, which is much faster to compare.
-        let ends = |it: &str| (it.chars().next(), it.chars().next_back());
-        let is_near = |other: &str| ends(other).0 == ends(name).0 || ends(other).1 == ends(name).1;
-        official.find(|it| is_near(it.name) && strsim::osa_distance(name, it.name) == 1)
+            .filter(|image| image.name.len() >= MISSPELLED_LENGTH_MIN)
+            .find(|image| shares_an_end(image.name) && strsim::osa_distance(name, image.name) == 1)
     }
 
     /// Whether the image of a container has a program, if that is known.
     pub(crate) fn has_program(container: &ContainerSpec, program: &str) -> Option<bool> {
-        let (reference, image) = (container.origin(), Self::of(container.origin())?);
-        let (tag, version) = (repository_and_tag(reference).1, tag_version(reference));
-        let build = image.builds.iter().find(|it| {
-            tag.contains(&it.like)
-                && version
-                    .zip(EngineVersion::parse(&it.from))
-                    .is_none_or(|(own, from)| own >= from.0)
-        })?;
-        let names = |list: &str| list.split(' ').any(|it| it == program);
-        // A start script may install it, a mount may bring it, and a bare digest may be that of any
-        // build.
-        let mut words = container.command.iter().chain(&container.args);
-        let may_have = words.any(|it| ["apk ", "apt", ".sh"].iter().any(|part| it.contains(part)))
-            || container
-                .mounts
-                .iter()
-                .any(|it| it.target.contains("bin") || it.target.ends_with(program))
-            || tag.is_empty() && reference.contains('@');
-        (names(&build.has) || names(&build.lacks) && !may_have).then(|| names(&build.has))
+        let reference = container.origin();
+        let image = Self::of(reference)?;
+        let (_, tag) = repository_and_tag(reference);
+        let version = tag_version(reference);
+        let build = image.builds.iter().find(|it| it.describes(tag, version))?;
+
+        if is_among(&build.has, program) {
+            return Some(true);
+        }
+
+        // A bare digest may be that of any build.
+        let is_bare_digest = tag.is_empty() && reference.contains('@');
+        if is_among(&build.lacks, program)
+            && !is_bare_digest
+            && !may_add_program(container, program)
+        {
+            return Some(false);
+        }
+        None
     }
 
     /// Whether a tag is made of a released version and the usual words.
     pub(crate) fn may_have_tag(&self, tag: &str) -> bool {
         let is_usual = |part: &str| {
-            let word = part.trim_end_matches(|it: char| it.is_ascii_digit() || it == '.');
-            word.is_empty() || TAG_WORDS.split(' ').any(|it| it == word)
+            let word = part.trim_end_matches(|c: char| c.is_ascii_digit() || c == '.');
+            word.is_empty() || is_among(TAG_WORDS, word)
         };
+        if !tag.split('-').all(is_usual) {
+            return false;
+        }
+
         let version = tag
             .trim_start_matches('v')
             .split(['.', '-'])
-            .map_while(|it| it.parse::<u32>().ok());
-        tag.split('-').all(is_usual)
-            && version
-                .take(self.newest.len())
-                .le(self.newest.iter().copied())
+            .map_while(|number| number.parse::<u32>().ok())
+            .take(self.newest.len());
+        version.le(self.newest.iter().copied())
     }
 
     /// Whether a program comes with its server.
     pub(crate) fn has_tool(&self, program: &str) -> bool {
-        self.tools.split(' ').any(|it| it == program)
+        is_among(self.tools, program)
     }
 
     /// Whether its entrypoint takes the first word of the command for a program, and not for an
@@ -243,8 +285,9 @@ impl WellKnownImage {
         let is_script = self
             .entrypoint
             .first()
-            .is_some_and(|it| it.contains("docker-entrypoint"));
-        is_script && (self.executes_options || !word.starts_with('-') && !word.contains('.'))
+            .is_some_and(|program| program.contains("docker-entrypoint"));
+        let is_option_or_file = word.starts_with('-') || word.contains('.');
+        is_script && (self.executes_options || !is_option_or_file)
     }
 
     /// Returns the variable that names another data directory.
@@ -254,13 +297,12 @@ impl WellKnownImage {
 
     /// Where a container keeps its data.
     pub(crate) fn data_path(&self, container: &ContainerSpec) -> Option<&'static str> {
-        let moved = self
-            .moved
-            .filter(|it| tag_version(container.origin()).is_none_or(|own| own[0] >= it.from));
-        moved
-            .map(|it| &it.to)
-            .or(self.volumes.first())
-            .map(String::as_str)
+        if let Some(moved) = self.moved
+            && tag_version(container.origin()).is_none_or(|[major, ..]| major >= moved.from)
+        {
+            return Some(&moved.to);
+        }
+        self.volumes.first().map(String::as_str)
     }
 
     /// Where earlier versions kept their data, if it has moved since.
@@ -274,21 +316,27 @@ impl WellKnownImage {
         &self,
         container: &ContainerSpec,
     ) -> Option<(&'static MovedData, bool)> {
-        let (moved, old) = (self.moved?, self.volumes.first()?);
-        let is_stale = self.starts_server(container)
-            && self.data_path(container) != Some(old)
-            && container
-                .mounts
-                .iter()
-                .any(|it| it.target.trim_end_matches('/') == old)
-            && container
-                .env
-                .iter()
-                .all(|it| it.split('=').next() != Some(&moved.variable));
-        is_stale.then(|| (moved, tag_version(container.origin()).is_some()))
+        let moved = self.moved?;
+        let old_path = self.volumes.first()?;
+        if !self.starts_server(container) || self.data_path(container) == Some(old_path) {
+            return None;
+        }
+
+        let mounts_old_path = container
+            .mounts
+            .iter()
+            .any(|mount| mount.target.trim_end_matches('/') == old_path);
+        let sets_data_path = |entry: &String| entry.split('=').next() == Some(&moved.variable);
+        if !mounts_old_path || container.env.iter().any(sets_data_path) {
+            return None;
+        }
+
+        let is_certain = tag_version(container.origin()).is_some();
+        Some((moved, is_certain))
     }
 
-    /// The entrypoint only prepares the server, and passes options on to it.
+    /// Whether a container starts the server of this image. The entrypoint only prepares the
+    /// server, and passes options on to it.
     pub(crate) fn starts_server(&self, container: &ContainerSpec) -> bool {
         let first = container.args.first().map(String::as_str);
         container.command.is_empty()
@@ -302,26 +350,48 @@ impl WellKnownImage {
             let name = name.strip_suffix("_FILE").unwrap_or(name);
             !value.is_empty() && self.needs.iter().any(|it| it == name || it == entry)
         };
-        let needed = self.needs.first().map(String::as_str);
-        needed.filter(|_| self.starts_server(container) && !container.env.iter().any(is_needed))
+        let variable = self.needs.first()?;
+        let is_lacking = self.starts_server(container) && !container.env.iter().any(is_needed);
+        is_lacking.then_some(variable.as_str())
     }
 
     /// How a container typically behaves. Nothing is known of one with a command, a port or files
     /// of its own.
     pub(crate) fn typical(&self, container: &ContainerSpec) -> Option<&Image> {
         if self.lacking(container).is_some() {
-            return Some(&self.refusing);
-        } else if self.stale_mount(container).is_some_and(|it| it.1) {
-            return Some(&self.misplacing);
+            return Some(&self.without_variable);
         }
+        if let Some((_, is_certain)) = self.stale_mount(container)
+            && is_certain
+        {
+            return Some(&self.with_stale_mount);
+        }
+
         let holds_data = |target: &str| self.volumes.iter().any(|it| it.starts_with(target));
         let is_plain = container.command.is_empty()
             && container.args.is_empty()
             && container.runtime.configs.is_empty()
             && container.mounts.iter().all(|it| holds_data(&it.target))
             && !container.env.iter().any(|it| it.contains("PORT"));
-        self.running.as_ref().filter(|_| is_plain)
+        if is_plain {
+            self.running.as_ref()
+        } else {
+            None
+        }
     }
+}
+
+/// Whether a start script may install a program in a container, or a mount may bring it.
+fn may_add_program(container: &ContainerSpec, program: &str) -> bool {
+    let may_install = |word: &String| {
+        ["apk ", "apt", ".sh"]
+            .iter()
+            .any(|part| word.contains(part))
+    };
+    let may_bring = |mount: &Mount| mount.target.contains("bin") || mount.target.ends_with(program);
+
+    let mut words = container.command.iter().chain(&container.args);
+    words.any(may_install) || container.mounts.iter().any(may_bring)
 }
 
 #[cfg(test)]

@@ -78,6 +78,7 @@ impl FromStr for Cidr {
         if !is_number || is_padded {
             return Err(NoCidr);
         }
+
         let prefix_bits: u8 = bits.parse().map_err(|_| NoCidr)?;
         if prefix_bits > 32 {
             return Err(NoCidr);

@@ -25,8 +25,9 @@ pub(crate) enum SpecPart {
 /// a spec is equal to any other with the same meaning.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct SpecForm {
-    /// A bit for each part.
+    /// A bit for each part of which it is known whether it is set.
     known: u16,
+    /// A bit for each part that is known to be set.
     set: u16,
 }
 
@@ -66,12 +67,14 @@ impl SpecPart {
 
     /// Whether it has another value than its default, so that it must be set.
     fn has_value(self, spec: &ServiceSpec) -> bool {
-        let (task, runtime) = (&spec.task, &spec.task.container.runtime);
+        let task = &spec.task;
+        let runtime = &task.container.runtime;
         let restart = task.restart.unwrap_or_default();
+        let default_monitor_ns = UpdateConfig::default().monitor_ns;
         let has_monitor = |config: Option<UpdateConfig>| {
-            config
-                .is_some_and(|it| ![0, UpdateConfig::default().monitor_ns].contains(&it.monitor_ns))
+            config.is_some_and(|it| it.monitor_ns != 0 && it.monitor_ns != default_monitor_ns)
         };
+
         match self {
             Self::Resources => Self::Limits.has_value(spec) || Self::Reservations.has_value(spec),
             Self::Limits => !task.resources.limits.is_empty() || runtime.pids_limit != 0,
@@ -103,7 +106,7 @@ impl SpecForm {
         }
     }
 
-    /// The same with nothing known of a part.
+    /// Returns this form with nothing known of a part.
     #[must_use]
     pub(crate) const fn without(self, part: SpecPart) -> Self {
         Self {
@@ -122,19 +125,20 @@ impl SpecForm {
         self.differences(other) & part.bit() != 0
     }
 
-    /// Whether that is so for any part of a task, apart from its placement.
+    /// Whether any part of a task, apart from its placement, is known to be set in only one of two
+    /// forms.
     pub(crate) const fn differs_in_task(self, other: Self) -> bool {
-        let others = SpecPart::Placement.bit()
+        let ignored = SpecPart::Placement.bit()
             | SpecPart::UpdateMonitor.bit()
             | SpecPart::RollbackMonitor.bit();
-        self.differences(other) & !others != 0
+        self.differences(other) & !ignored != 0
     }
 
     const fn differences(self, other: Self) -> u16 {
         self.known & other.known & (self.set ^ other.set)
     }
 
-    /// The same with only those parts known that are known in another form too.
+    /// Returns this form, reduced to the parts that are known in another form too.
     #[must_use]
     pub(crate) const fn as_far_as(self, other: Self) -> Self {
         Self {
@@ -143,8 +147,8 @@ impl SpecForm {
         }
     }
 
-    /// The same with every part set that has a value in a spec, and none of a restart policy that
-    /// it lacks.
+    /// Returns this form with every part set that has a value in a spec. If the spec has no restart
+    /// policy, the parts of that policy are unset.
     #[must_use]
     pub(crate) fn fitted_to(self, spec: &ServiceSpec) -> Self {
         SpecPart::ALL.into_iter().fold(self, |form, part| {

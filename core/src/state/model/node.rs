@@ -137,7 +137,8 @@ impl NodeDescription {
             "s390x" => "s390x",
             _ => "amd64",
         };
-        (if is_windows { "windows" } else { "linux" }, architecture)
+        let os = if is_windows { "windows" } else { "linux" };
+        (os, architecture)
     }
 }
 

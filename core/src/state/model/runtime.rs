@@ -184,9 +184,10 @@ impl RuntimeOptions {
     /// What a swarm stores for `isolation`: all words but those of Windows mean the default
     /// (`isolationToGRPC`).
     pub(crate) fn stored_isolation(word: &str) -> String {
-        let known = ["hyperv", "process"]
+        ["hyperv", "process"]
             .into_iter()
-            .find(|it| it.eq_ignore_ascii_case(word));
-        known.unwrap_or_default().to_owned()
+            .find(|mode| mode.eq_ignore_ascii_case(word))
+            .unwrap_or_default()
+            .to_owned()
     }
 }

@@ -227,11 +227,15 @@ impl ContainerSpec {
     /// Sets the image and the digest of its tag.
     pub fn set_reference(&mut self, reference: &str) {
         let has_tag = |name: &str| name.rsplit('/').next().is_some_and(|it| it.contains(':'));
-        let pinned = reference.split_once('@').filter(|(name, _)| has_tag(name));
-        pinned
-            .map_or(reference, |(name, _)| name)
-            .clone_into(&mut self.image);
-        self.pull.digest = pinned.map(|(_, digest)| digest.into());
+        if let Some((name, digest)) = reference.split_once('@')
+            && has_tag(name)
+        {
+            name.clone_into(&mut self.image);
+            self.pull.digest = Some(digest.into());
+        } else {
+            reference.clone_into(&mut self.image);
+            self.pull.digest = None;
+        }
     }
 
     /// The name under which the behaviour of the image is known.
@@ -381,16 +385,17 @@ pub struct ResourceAmounts {
 }
 
 impl ResourceAmounts {
-    /// Whether so much CPU and memory are enough for all of these together, and none asks for
-    /// anything else.
+    /// Whether so much CPU and memory are enough for all reservations together, and none of them
+    /// asks for generic resources.
     pub(crate) fn fit<'r>(
-        mut all: impl Iterator<Item = &'r Self>,
+        mut reservations: impl Iterator<Item = &'r Self>,
         (mut cpu_nano, mut memory_bytes): (i64, i64),
     ) -> bool {
-        all.all(|it| {
-            cpu_nano = cpu_nano.saturating_sub(it.cpu_nano);
-            memory_bytes = memory_bytes.saturating_sub(it.memory_bytes);
-            it.is_empty() || cpu_nano >= 0 && memory_bytes >= 0 && it.generic.is_empty()
+        reservations.all(|reservation| {
+            cpu_nano = cpu_nano.saturating_sub(reservation.cpu_nano);
+            memory_bytes = memory_bytes.saturating_sub(reservation.memory_bytes);
+            let has_room = cpu_nano >= 0 && memory_bytes >= 0;
+            reservation.is_empty() || (has_room && reservation.generic.is_empty())
         })
     }
 

@@ -16,27 +16,28 @@ use crate::shell::quoted;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum SpecEdit {
     UnlimitedRestarts,
-    /// In nanoseconds.
+    /// The window of the restart policy, in nanoseconds.
     RestartWindow(u64),
     RestartAlways,
     RollBackOnFailure,
     ContinueOnFailure,
+    /// The maximum number of tasks per node; 0 for no limit.
     PerNode(u64),
-    /// Over a label such as `node.labels.zone`.
+    /// A preference to spread over a label such as `node.labels.zone`.
     Spread(String),
     /// A further constraint, for the node that has the data.
     Constraint(String),
-    /// Of updates and rollbacks.
+    /// The order of updates and rollbacks.
     Order(UpdateOrder),
-    /// Of updates and rollbacks.
+    /// The parallelism of updates and rollbacks.
     Parallelism(u64),
     /// A number of replicas, and perhaps a maximum per node.
     Replicas(u64, Option<u64>),
     /// A health check with this shell line.
     HealthCheck(String),
-    /// Of the health check, in nanoseconds.
+    /// The start period of the health check, in nanoseconds.
     StartPeriod(u64),
-    /// In nanoseconds.
+    /// The stop grace period, in nanoseconds.
     StopGrace(u64),
     Repair(SpecRepair),
 }
@@ -58,8 +59,8 @@ impl SpecEdit {
     pub(crate) const LISTENS: &str = "netstat -ltn | grep LISTEN";
     pub(crate) const LISTENS_RETRIES: u64 = 60;
 
-    /// Whether a spec that is sent lacks it. One more replica is for the spec that has one less:
-    /// others come from scaling.
+    /// Whether this change should be applied to a spec that is sent. A further replica is only for
+    /// the spec that has one less, because other numbers come from scaling.
     pub(crate) fn is_for(&self, spec: &ServiceSpec) -> bool {
         match self {
             Self::Replicas(count, _) => {
@@ -68,12 +69,12 @@ impl SpecEdit {
                         replicas: count - 1,
                     }
             }
-            Self::Constraint(it) => !spec.task.placement.constraints.contains(it),
+            Self::Constraint(constraint) => !spec.task.placement.constraints.contains(constraint),
             _ => true,
         }
     }
 
-    /// Applies those of some changes to a spec that name its service.
+    /// Applies to a spec the changes that are listed with the name of its service.
     pub(crate) fn apply_all(edits: &[(String, Self)], spec: &mut ServiceSpec) {
         for (service, edit) in edits {
             if *service == spec.annotations.name && edit.is_for(spec) {
@@ -92,28 +93,26 @@ impl SpecEdit {
 
     /// Changes a spec as its flags do.
     pub(crate) fn apply(&self, spec: &mut ServiceSpec) {
-        let ServiceSpec {
-            task,
-            mode,
-            update,
-            rollback,
-            ..
-        } = spec;
-        let configs = [update, rollback].into_iter();
-        let configs = configs.map(Option::get_or_insert_default);
+        let task = &mut spec.task;
         match *self {
-            Self::Repair(ref repair) => repair.apply(Arc::make_mut(task), mode),
-            Self::Order(order) => configs.for_each(|it| it.order = order),
-            Self::Parallelism(count) => configs.for_each(|it| it.parallelism = count),
+            Self::Repair(ref repair) => repair.apply(Arc::make_mut(task), &mut spec.mode),
+            Self::Order(order) => {
+                spec.update.get_or_insert_default().order = order;
+                spec.rollback.get_or_insert_default().order = order;
+            }
+            Self::Parallelism(count) => {
+                spec.update.get_or_insert_default().parallelism = count;
+                spec.rollback.get_or_insert_default().parallelism = count;
+            }
             Self::UnlimitedRestarts => {
                 let restart = &mut Arc::make_mut(task).restart;
                 restart.get_or_insert_default().max_attempts = 0;
             }
             Self::RollBackOnFailure => {
-                (configs.take(1)).for_each(|it| it.failure_action = FailureAction::Rollback);
+                spec.update.get_or_insert_default().failure_action = FailureAction::Rollback;
             }
             Self::ContinueOnFailure => {
-                (configs.take(1)).for_each(|it| it.failure_action = FailureAction::Continue);
+                spec.update.get_or_insert_default().failure_action = FailureAction::Continue;
             }
             Self::RestartWindow(window_ns) => {
                 let restart = &mut Arc::make_mut(task).restart;
@@ -123,7 +122,7 @@ impl SpecEdit {
                 let restart = &mut Arc::make_mut(task).restart;
                 restart.get_or_insert_default().condition = RestartCondition::Any;
             }
-            Self::PerNode(most) => Arc::make_mut(task).placement.max_replicas = most,
+            Self::PerNode(limit) => Arc::make_mut(task).placement.max_replicas = limit,
             Self::Spread(ref label) => {
                 let preferences = &mut Arc::make_mut(task).placement.preferences;
                 if !preferences.contains(label) {
@@ -134,10 +133,10 @@ impl SpecEdit {
                 let constraints = &mut Arc::make_mut(task).placement.constraints;
                 constraints.push(constraint.clone());
             }
-            Self::Replicas(replicas, most) => {
-                *mode = ServiceMode::Replicated { replicas };
-                if let Some(most) = most {
-                    Arc::make_mut(task).placement.max_replicas = most;
+            Self::Replicas(replicas, limit) => {
+                spec.mode = ServiceMode::Replicated { replicas };
+                if let Some(limit) = limit {
+                    Arc::make_mut(task).placement.max_replicas = limit;
                 }
             }
             Self::HealthCheck(ref line) => {
@@ -158,146 +157,118 @@ impl SpecEdit {
         }
     }
 
-    /// How it is written for the service with this name.
+    /// Returns how this change is written for the service with this name.
     #[expect(clippy::too_many_lines, reason = "a table with one row for each edit")]
     pub(crate) fn forms(&self, name: &str) -> EditForms {
-        let (words, (options, keys)) = match self {
-            Self::Repair(repair) => return repair.forms(name),
-            Self::UnlimitedRestarts => (
+        match self {
+            Self::Repair(repair) => repair.forms(name),
+            Self::UnlimitedRestarts => EditForms::new(
                 format!("restart {name} without a limit"),
-                (
-                    vec![option("restart-max-attempts", 0)],
-                    deploy("restart_policy: {max_attempts: 0}"),
-                ),
+                vec![option("restart-max-attempts", 0)],
+                deploy("restart_policy: {max_attempts: 0}"),
             ),
             Self::RestartWindow(window_ns) => {
                 let window = format_duration(*window_ns);
-                (
+                EditForms::new(
                     format!("count only the restarts of {name} in the last {window}"),
-                    (
-                        vec![option("restart-window", &window)],
-                        deploy(&format!("restart_policy: {{window: {window}}}")),
-                    ),
+                    vec![option("restart-window", &window)],
+                    deploy(&format!("restart_policy: {{window: {window}}}")),
                 )
             }
-            Self::RollBackOnFailure => (
+            Self::RollBackOnFailure => EditForms::new(
                 format!("roll an update of {name} back if it fails"),
-                (
-                    vec![option("update-failure-action", "rollback")],
-                    deploy("update_config: {failure_action: rollback}"),
-                ),
+                vec![option("update-failure-action", "rollback")],
+                deploy("update_config: {failure_action: rollback}"),
             ),
-            Self::ContinueOnFailure => (
+            Self::ContinueOnFailure => EditForms::new(
                 format!("go on with an update of {name} if a task fails"),
-                (
-                    vec![option("update-failure-action", "continue")],
-                    deploy("update_config: {failure_action: continue}"),
-                ),
+                vec![option("update-failure-action", "continue")],
+                deploy("update_config: {failure_action: continue}"),
             ),
-            Self::RestartAlways => (
+            Self::RestartAlways => EditForms::new(
                 format!("restart {name} whenever it ends"),
-                (
-                    vec![option("restart-condition", "any")],
-                    deploy("restart_policy: {condition: any}"),
-                ),
+                vec![option("restart-condition", "any")],
+                deploy("restart_policy: {condition: any}"),
             ),
-            Self::PerNode(most) => (
-                match most {
+            Self::PerNode(limit) => EditForms::new(
+                match limit {
                     0 => format!("allow any number of tasks of {name} per node"),
-                    _ => format!("limit {name} to {most} per node"),
+                    _ => format!("limit {name} to {limit} per node"),
                 },
-                (
-                    vec![option("replicas-max-per-node", most)],
-                    deploy(&format!("placement: {{max_replicas_per_node: {most}}}")),
-                ),
+                vec![option("replicas-max-per-node", limit)],
+                deploy(&format!("placement: {{max_replicas_per_node: {limit}}}")),
             ),
-            Self::Spread(label) => (
+            Self::Spread(label) => EditForms::new(
                 format!("spread {name} over {label}"),
-                (
-                    vec![option("placement-pref-add", format!("spread={label}"))],
-                    deploy(&format!(
-                        "placement: {{preferences: [{{spread: {}}}]}}",
-                        json!(label)
-                    )),
-                ),
+                vec![option("placement-pref-add", format!("spread={label}"))],
+                deploy(&format!(
+                    "placement: {{preferences: [{{spread: {}}}]}}",
+                    json!(label)
+                )),
             ),
-            Self::Constraint(constraint) => (
+            Self::Constraint(constraint) => EditForms::new(
                 format!("pin {name} to the node that has its data"),
-                (
-                    vec![option("constraint-add", constraint)],
-                    deploy(&format!(
-                        "placement: {{constraints: [{}]}}",
-                        json!(constraint)
-                    )),
-                ),
+                vec![option("constraint-add", constraint)],
+                deploy(&format!(
+                    "placement: {{constraints: [{}]}}",
+                    json!(constraint)
+                )),
             ),
-            Self::Order(order) => (
-                format!("update {name} in the order {order}"),
-                both("order", order),
-            ),
-            Self::Parallelism(1) => (
-                format!("update one task of {name} at a time"),
-                both("parallelism", &1),
-            ),
-            Self::Parallelism(count) => (
-                format!("update {count} tasks of {name} at a time"),
-                both("parallelism", count),
-            ),
-            Self::Replicas(count, None) => (
+            Self::Order(order) => {
+                let words = format!("update {name} in the order {order}");
+                EditForms::for_update_and_rollback(words, "order", order)
+            }
+            Self::Parallelism(count) => {
+                let words = match count {
+                    1 => format!("update one task of {name} at a time"),
+                    _ => format!("update {count} tasks of {name} at a time"),
+                };
+                EditForms::for_update_and_rollback(words, "parallelism", count)
+            }
+            Self::Replicas(count, None) => EditForms::new(
                 format!("run {count} replicas of {name}"),
-                (
-                    vec![option("replicas", count)],
-                    deploy(&format!("replicas: {count}")),
-                ),
+                vec![option("replicas", count)],
+                deploy(&format!("replicas: {count}")),
             ),
-            Self::Replicas(count, Some(most)) => (
-                format!("run {count} replicas of {name}, at most {most} per node"),
-                (
-                    vec![
-                        option("replicas", count),
-                        option("replicas-max-per-node", most),
-                    ],
-                    deploy(&format!(
-                        "replicas: {count}, placement: {{max_replicas_per_node: {most}}}"
-                    )),
-                ),
+            Self::Replicas(count, Some(limit)) => EditForms::new(
+                format!("run {count} replicas of {name}, at most {limit} per node"),
+                vec![
+                    option("replicas", count),
+                    option("replicas-max-per-node", limit),
+                ],
+                deploy(&format!(
+                    "replicas: {count}, placement: {{max_replicas_per_node: {limit}}}"
+                )),
             ),
-            Self::HealthCheck(line) => (
+            Self::HealthCheck(line) => EditForms::new(
                 format!("give {name} a health check"),
-                (
-                    vec![
-                        option("health-cmd", line),
-                        option("health-interval", "5s"),
-                        option("health-start-period", "1m"),
-                    ],
-                    format!(
-                        "healthcheck: {{test: {}, interval: 5s, start_period: 1m}}",
-                        json!(line)
-                    ),
+                vec![
+                    option("health-cmd", line),
+                    option("health-interval", "5s"),
+                    option("health-start-period", "1m"),
+                ],
+                format!(
+                    "healthcheck: {{test: {}, interval: 5s, start_period: 1m}}",
+                    json!(line)
                 ),
             ),
             Self::StartPeriod(period_ns) => {
                 let period = format_duration(*period_ns);
-                (
+                EditForms::new(
                     format!("give the health check of {name} a start period of {period}"),
-                    (
-                        vec![option("health-start-period", &period)],
-                        format!("healthcheck: {{start_period: {period}}}"),
-                    ),
+                    vec![option("health-start-period", &period)],
+                    format!("healthcheck: {{start_period: {period}}}"),
                 )
             }
             Self::StopGrace(grace_ns) => {
                 let grace = format_duration(*grace_ns);
-                (
+                EditForms::new(
                     format!("give {name} {grace} to stop"),
-                    (
-                        vec![option("stop-grace-period", &grace)],
-                        format!("stop_grace_period: {grace}"),
-                    ),
+                    vec![option("stop-grace-period", &grace)],
+                    format!("stop_grace_period: {grace}"),
                 )
             }
-        };
-        EditForms::new(words, options, keys)
+        }
     }
 }
 
@@ -305,14 +276,26 @@ impl EditForms {
     pub(super) fn new(words: String, options: Vec<(String, String)>, keys: String) -> Self {
         let flags = options
             .iter()
-            .map(|(name, value)| format!("--{name} {}", quoted(value)));
-        let flags = flags.collect::<Vec<_>>().join(" ");
+            .map(|(name, value)| format!("--{name} {}", quoted(value)))
+            .collect::<Vec<_>>()
+            .join(" ");
         Self {
             words,
             flags,
             options,
             keys,
         }
+    }
+
+    /// Returns the forms of a change that sets the same value for updates and for rollbacks.
+    fn for_update_and_rollback(words: String, key: &str, value: &dyn Display) -> Self {
+        let options = vec![
+            option(&format!("update-{key}"), value),
+            option(&format!("rollback-{key}"), value),
+        ];
+        let entry = format!("{{{key}: {value}}}");
+        let keys = deploy(&format!("update_config: {entry}, rollback_config: {entry}"));
+        Self::new(words, options, keys)
     }
 }
 
@@ -322,17 +305,6 @@ pub(super) fn option(name: &str, value: impl Display) -> (String, String) {
 
 fn deploy(keys: &str) -> String {
     format!("deploy: {{{keys}}}")
-}
-
-/// The flags and the keys that set a value for updates and for rollbacks.
-fn both(key: &str, value: &dyn Display) -> (Vec<(String, String)>, String) {
-    let entry = format!("{{{key}: {value}}}");
-    (
-        ["update", "rollback"]
-            .map(|it| option(&format!("{it}-{key}"), value))
-            .into(),
-        deploy(&format!("update_config: {entry}, rollback_config: {entry}")),
-    )
 }
 
 #[cfg(test)]

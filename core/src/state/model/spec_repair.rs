@@ -7,6 +7,9 @@ use super::{Mount, MountType, RestartCondition, ServiceMode, TaskSpec};
 use crate::base::escape::flag_field;
 use crate::base::mask::ValueMask;
 
+const BYTES_PER_MIB: i64 = 1 << 20;
+const NANO_PER_MILLI: i64 = 1_000_000;
+
 /// A correction of the spec of a service.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum SpecRepair {
@@ -66,21 +69,17 @@ impl SpecRepair {
     pub(super) fn apply(&self, task: &mut TaskSpec, mode: &mut ServiceMode) {
         match self {
             Self::Variable(name) => {
-                task.container
-                    .env
-                    .retain(|it| it.split('=').next() != Some(name));
-                task.container.env.push(format!("{name}=${{{name}}}"));
+                let env = &mut task.container.env;
+                env.retain(|entry| entry.split('=').next() != Some(name));
+                env.push(format!("{name}=${{{name}}}"));
             }
             Self::Remount {
                 old_target, new, ..
             } => {
-                for mount in task
-                    .container
-                    .mounts
-                    .iter_mut()
-                    .filter(|it| it.target == *old_target)
-                {
-                    mount.clone_from(new);
+                for mount in &mut task.container.mounts {
+                    if mount.target == *old_target {
+                        mount.clone_from(new);
+                    }
                 }
             }
             Self::HealthCommand(line) => {
@@ -89,18 +88,22 @@ impl SpecRepair {
             }
             &Self::FewerReplicas(replicas) => *mode = ServiceMode::Replicated { replicas },
             Self::Constraint { old, new, .. } => {
-                let all = std::mem::take(&mut task.placement.constraints).into_iter();
-                task.placement.constraints = all
-                    .filter_map(|it| if it == *old { new.clone() } else { Some(it) })
-                    .collect();
+                let constraints = &mut task.placement.constraints;
+                for constraint in std::mem::take(constraints) {
+                    if constraint != *old {
+                        constraints.push(constraint);
+                    } else if let Some(new) = new {
+                        constraints.push(new.clone());
+                    }
+                }
             }
             Self::Reserve {
                 memory_mib,
                 cpu_milli,
             } => {
                 let reserved = &mut task.resources.reservations;
-                (reserved.memory_bytes, reserved.cpu_nano) =
-                    (memory_mib << 20, cpu_milli * 1_000_000);
+                reserved.memory_bytes = memory_mib * BYTES_PER_MIB;
+                reserved.cpu_nano = cpu_milli * NANO_PER_MILLI;
             }
             Self::RestartOnFailure => {
                 task.restart.get_or_insert_default().condition = RestartCondition::OnFailure;
@@ -109,91 +112,38 @@ impl SpecRepair {
         }
     }
 
+    /// Returns how this repair is written for the service with this name.
     pub(super) fn forms(&self, service: &str) -> EditForms {
-        let (words, options, keys) = match self {
-            Self::Variable(name) => (
-                format!("export {name} with a password of your own, and pass it to {service}"),
-                vec![option("env-add", format!("{name}=${{{name}}}"))],
-                format!("environment: {{{name}: \"${{{name}}}\"}}"),
-            ),
+        match self {
+            Self::Variable(name) => variable_forms(service, name),
             Self::Remount {
                 old_target,
                 new,
                 written,
-            } => {
-                let Mount { source, target, .. } = &**new;
-                let kind = if new.kind == MountType::Bind {
-                    "bind"
-                } else {
-                    "volume"
-                };
-                let fields = [("type", kind), ("source", source), ("target", target)];
-                let fields =
-                    fields.map(|(key, it)| flag_field(&format!("{key}={it}")).into_owned());
-                let add = option("mount-add", fields.join(","));
-                // Docker removes mounts after it has added the new ones.
-                let remove = (old_target != target).then(|| option("mount-rm", old_target));
-                (
-                    format!("mount {source} at {target} in {service}"),
-                    remove.into_iter().chain([add]).collect(),
-                    format!("volumes: [{}]", json!(format!("{written}:{target}"))),
-                )
-            }
-            Self::HealthCommand(line) => (
+            } => remount_forms(service, old_target, new, written),
+            Self::HealthCommand(line) => EditForms::new(
                 format!("check {service} with a program that its image has"),
                 vec![option("health-cmd", line)],
                 format!("healthcheck: {{test: {}}}", json!(line.replace('$', "$$"))),
             ),
-            Self::FewerReplicas(count) => (
+            Self::FewerReplicas(count) => EditForms::new(
                 format!("scale {service} down to {count}"),
                 vec![option("replicas", count)],
                 format!("deploy: {{replicas: {count}}}"),
             ),
             Self::Constraint { old, new, others } => {
-                let words = match new {
-                    Some(new) => format!("write `{new}` instead of `{old}` for {service}"),
-                    None => format!("drop the constraint `{old}` of {service}"),
-                };
-                let add = new.iter().map(|it| option("constraint-add", it));
-                let all: Vec<&String> = others.iter().chain(new).collect();
-                (
-                    words,
-                    [option("constraint-rm", old)]
-                        .into_iter()
-                        .chain(add)
-                        .collect(),
-                    format!("deploy: {{placement: {{constraints: {}}}}}", json!(all)),
-                )
+                constraint_forms(service, old, new.as_ref(), others)
             }
             Self::Reserve {
                 memory_mib,
                 cpu_milli,
-            } => {
-                let cpus = format!("{}.{:03}", cpu_milli / 1_000, cpu_milli % 1_000);
-                let cpus = cpus.trim_end_matches('0').trim_end_matches('.');
-                let (amount, keys) = match (memory_mib, cpu_milli) {
-                    (_, 0) => (format!("{memory_mib}M"), format!("memory: {memory_mib}M")),
-                    (0, _) => (format!("{cpus} CPUs"), format!("cpus: \"{cpus}\"")),
-                    _ => (
-                        format!("{memory_mib}M and {cpus} CPUs"),
-                        format!("memory: {memory_mib}M, cpus: \"{cpus}\""),
-                    ),
-                };
-                (
-                    format!("reserve {amount} for {service}"),
-                    vec![
-                        option("reserve-memory", format!("{memory_mib}M")),
-                        option("reserve-cpu", cpus),
-                    ],
-                    format!("deploy: {{resources: {{reservations: {{{keys}}}}}}}"),
-                )
-            }
-            Self::RestartOnFailure => (
+            } => reservation_forms(service, *memory_mib, *cpu_milli),
+            Self::RestartOnFailure => EditForms::new(
                 format!("restart {service} only if it fails"),
                 vec![option("restart-condition", "on-failure")],
                 "deploy: {restart_policy: {condition: on-failure}}".to_owned(),
             ),
-            Self::OnManagers => (
+            Self::OnManagers => EditForms::new(
                 format!("run {service} only on managers"),
                 vec![option("constraint-add", Self::MANAGERS)],
                 format!(
@@ -201,16 +151,10 @@ impl SpecRepair {
                     Self::MANAGERS
                 ),
             ),
-        };
-        let mut forms = EditForms::new(words, options, keys);
-        if let Self::Variable(name) = self {
-            // The user's shell has to expand this value.
-            forms.flags = format!("--env-add \"{name}=${{{name}}}\"");
         }
-        forms
     }
 
-    /// What has to be true for it to be right, which the simulator cannot see.
+    /// Returns what has to be true for this repair to be right, which the simulator cannot see.
     pub(crate) fn assumes(&self, service: &str) -> Option<String> {
         Some(match self {
             Self::Variable(_) | Self::HealthCommand(_) | Self::OnManagers => return None,
@@ -231,4 +175,85 @@ impl SpecRepair {
             Self::RestartOnFailure => format!("{service} is meant to end"),
         })
     }
+}
+
+fn variable_forms(service: &str, name: &str) -> EditForms {
+    let mut forms = EditForms::new(
+        format!("export {name} with a password of your own, and pass it to {service}"),
+        vec![option("env-add", format!("{name}=${{{name}}}"))],
+        format!("environment: {{{name}: \"${{{name}}}\"}}"),
+    );
+    // The user's shell has to expand this value.
+    forms.flags = format!("--env-add \"{name}=${{{name}}}\"");
+    forms
+}
+
+fn remount_forms(service: &str, old_target: &str, new: &Mount, written_source: &str) -> EditForms {
+    let Mount { source, target, .. } = new;
+    let kind = if new.kind == MountType::Bind {
+        "bind"
+    } else {
+        "volume"
+    };
+    let fields = [("type", kind), ("source", source), ("target", target)]
+        .map(|(key, value)| flag_field(&format!("{key}={value}")).into_owned());
+
+    let mut options = Vec::new();
+    // Docker removes mounts after it has added the new ones.
+    if old_target != target {
+        options.push(option("mount-rm", old_target));
+    }
+    options.push(option("mount-add", fields.join(",")));
+
+    EditForms::new(
+        format!("mount {source} at {target} in {service}"),
+        options,
+        format!("volumes: [{}]", json!(format!("{written_source}:{target}"))),
+    )
+}
+
+fn constraint_forms(
+    service: &str,
+    old: &str,
+    new: Option<&String>,
+    others: &[String],
+) -> EditForms {
+    let words = match new {
+        Some(new) => format!("write `{new}` instead of `{old}` for {service}"),
+        None => format!("drop the constraint `{old}` of {service}"),
+    };
+
+    let mut options = vec![option("constraint-rm", old)];
+    if let Some(new) = new {
+        options.push(option("constraint-add", new));
+    }
+
+    let constraints: Vec<&String> = others.iter().chain(new).collect();
+    let keys = format!(
+        "deploy: {{placement: {{constraints: {}}}}}",
+        json!(constraints)
+    );
+    EditForms::new(words, options, keys)
+}
+
+fn reservation_forms(service: &str, memory_mib: i64, cpu_milli: i64) -> EditForms {
+    let padded_cpus = format!("{}.{:03}", cpu_milli / 1_000, cpu_milli % 1_000);
+    let cpus = padded_cpus.trim_end_matches('0').trim_end_matches('.');
+    let (amount, keys) = match (memory_mib, cpu_milli) {
+        (_, 0) => (format!("{memory_mib}M"), format!("memory: {memory_mib}M")),
+        (0, _) => (format!("{cpus} CPUs"), format!("cpus: \"{cpus}\"")),
+        _ => (
+            format!("{memory_mib}M and {cpus} CPUs"),
+            format!("memory: {memory_mib}M, cpus: \"{cpus}\""),
+        ),
+    };
+
+    EditForms::new(
+        format!("reserve {amount} for {service}"),
+        vec![
+            option("reserve-memory", format!("{memory_mib}M")),
+            option("reserve-cpu", cpus),
+        ],
+        format!("deploy: {{resources: {{reservations: {{{keys}}}}}}}"),
+    )
 }

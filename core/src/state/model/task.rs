@@ -65,21 +65,22 @@ impl Clone for Task {
     #[inline]
     fn clone(&self) -> Self {
         #[inline]
-        fn list<T: Clone>(list: &[T]) -> Vec<T> {
+        fn clone_list<T: Clone>(list: &[T]) -> Vec<T> {
             if list.is_empty() {
                 Vec::new()
             } else {
                 list.to_vec()
             }
         }
+
         Self {
             spec: Arc::clone(&self.spec),
             status: self.status.clone(),
-            networks: list(&self.networks),
+            networks: clone_list(&self.networks),
             endpoint: self.endpoint.clone(),
             log_driver: self.log_driver.clone(),
-            assigned_generic_resources: list(&self.assigned_generic_resources),
-            volumes: list(&self.volumes),
+            assigned_generic_resources: clone_list(&self.assigned_generic_resources),
+            volumes: clone_list(&self.volumes),
             ..*self
         }
     }
@@ -104,8 +105,8 @@ impl Task {
     pub(crate) fn networks_to_join(&self) -> impl Iterator<Item = NetworkId> {
         self.networks
             .iter()
-            .filter(|it| it.address.is_some() && !it.network.spec.ingress)
-            .map(|it| it.network.id)
+            .filter(|attachment| attachment.address.is_some() && !attachment.network.spec.ingress)
+            .map(|attachment| attachment.network.id)
     }
 
     /// Creates a task without a service, for tests and callers that set the other fields
@@ -162,7 +163,7 @@ impl Task {
             .status
             .container
             .as_ref()
-            .and_then(|it| it.ports.as_deref());
+            .and_then(|container| container.ports.as_deref());
         let ports = bound.or(self.endpoint.as_ref().map(|it| &it.ports));
         ports
             .into_iter()
