@@ -34,12 +34,14 @@ impl Elections<'_> {
     pub(super) fn campaign_at(
         &self,
         host: NodeId,
-        [earliest, latest]: [SimTime; 2],
+        earliest: SimTime,
+        latest: SimTime,
     ) -> Option<SimTime> {
         let (won_at, _) = self.next?;
         if won_at + PHASES_NS < earliest {
             return None;
         }
+
         if won_at > latest {
             let fails_at = SimTime(won_at.0.saturating_sub(FAILED_BEFORE_NS));
             // Each member has its own `earliest`, and campaigns at different times would succeed.
@@ -50,6 +52,7 @@ impl Elections<'_> {
             };
             return (fails_at <= latest).then_some(at);
         }
+
         Some(if self.is_next(host) {
             SimTime(won_at.0.saturating_sub(CAMPAIGN_NS))
         } else {
@@ -67,8 +70,11 @@ impl Elections<'_> {
 
     /// Whether the next leader is on this host.
     pub(super) fn is_next(&self, host: NodeId) -> bool {
-        let node = self.store.node(host);
-        node.zip(self.next)
-            .is_some_and(|(node, (_, winner))| node.hostname() == winner)
+        let Some((_, winner)) = self.next else {
+            return false;
+        };
+        self.store
+            .node(host)
+            .is_some_and(|node| node.hostname() == winner)
     }
 }

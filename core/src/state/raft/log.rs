@@ -32,13 +32,20 @@ pub struct Entry {
     pub payload: Payload,
 }
 
+/// The index of an entry, with its term.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+struct LogPosition {
+    index: Index,
+    term: Term,
+}
+
 /// The log of a member.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Log {
     /// The last entry covered by the snapshot.
-    start: (Index, Term),
+    snapshot: LogPosition,
     /// The start of each range of entries with the same term.
-    rows: Vec<(Index, Term)>,
+    term_starts: Vec<LogPosition>,
     last_index: Index,
     payloads: FlatMap<Index, Payload>,
 }
@@ -47,7 +54,7 @@ impl Log {
     /// A log whose entries up to `index` are covered by a snapshot.
     pub fn from_snapshot(index: Index, term: Term) -> Self {
         Self {
-            start: (index, term),
+            snapshot: LogPosition { index, term },
             last_index: index,
             ..Self::default()
         }
@@ -60,25 +67,26 @@ impl Log {
 
     /// The term of the last entry.
     pub fn last_term(&self) -> Term {
-        self.rows.last().map_or(self.start.1, |&(_, term)| term)
+        self.term_starts.last().unwrap_or(&self.snapshot).term
     }
 
     /// The last entry covered by the snapshot.
     pub fn snapshot(&self) -> (Index, Term) {
-        self.start
+        (self.snapshot.index, self.snapshot.term)
     }
 
     /// The term of an entry; none if it does not exist or was compacted.
     pub fn term_at(&self, index: Index) -> Option<Term> {
-        if index == self.start.0 {
-            return Some(self.start.1);
+        if index == self.snapshot.index {
+            return Some(self.snapshot.term);
         }
-        if index < self.start.0 || index > self.last_index {
+        if index < self.snapshot.index || index > self.last_index {
             return None;
         }
-        let after = self.rows.partition_point(|&(first, _)| first <= index);
-        let row = after.checked_sub(1)?;
-        self.rows.get(row).map(|&(_, term)| term)
+
+        let next_range = self.term_starts.partition_point(|it| it.index <= index);
+        let range = next_range.checked_sub(1)?;
+        self.term_starts.get(range).map(|start| start.term)
     }
 
     /// The payload of an entry.
@@ -102,8 +110,11 @@ impl Log {
     /// Appends an entry.
     pub fn append(&mut self, entry: Entry) -> Index {
         self.last_index += 1;
-        if self.rows.is_empty() || self.last_term() != entry.term {
-            self.rows.push((self.last_index, entry.term));
+        if self.term_starts.is_empty() || self.last_term() != entry.term {
+            self.term_starts.push(LogPosition {
+                index: self.last_index,
+                term: entry.term,
+            });
         }
         if entry.payload != Payload::Plain {
             self.payloads.insert(self.last_index, entry.payload);
@@ -116,15 +127,15 @@ impl Log {
         self.last_index = self
             .last_index
             .min(from.saturating_sub(1))
-            .max(self.start.0);
+            .max(self.snapshot.index);
         let last = self.last_index;
-        self.rows.retain(|&(first, _)| first <= last);
+        self.term_starts.retain(|start| start.index <= last);
         self.payloads.retain(|&index, _| index <= last);
     }
 
     /// At most `count_max` entries starting at an index; none if they were compacted.
     pub fn entries(&self, from: Index, count_max: u64) -> Option<Vec<Entry>> {
-        if from <= self.start.0 {
+        if from <= self.snapshot.index {
             return None;
         }
         let to = self.last_index.min(from.saturating_add(count_max) - 1);
@@ -139,19 +150,26 @@ impl Log {
 
     /// Compacts the log: drops the entries up to an index.
     pub fn compact(&mut self, to: Index) {
-        let Some(term) = self.term_at(to).filter(|_| to > self.start.0) else {
+        if to <= self.snapshot.index {
+            return;
+        }
+        let Some(term) = self.term_at(to) else {
             return;
         };
+
+        // A range that is cut in two starts again at the first entry that stays.
         let next = to + 1;
         let next_term = self.term_at(next);
-        self.rows.retain(|&(first, _)| first > to);
+        self.term_starts.retain(|start| start.index > to);
         if let Some(term) = next_term
-            && self.rows.first().is_none_or(|&(first, _)| first > next)
+            && self.term_starts.first().is_none_or(|it| it.index > next)
         {
-            self.rows.insert(0, (next, term));
+            self.term_starts
+                .insert(0, LogPosition { index: next, term });
         }
+
         self.payloads = self.payloads.split_off(&next);
-        self.start = (to, term);
+        self.snapshot = LogPosition { index: to, term };
     }
 
     /// Whether a log that ends with this entry is at least as up to date as this one.

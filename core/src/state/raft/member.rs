@@ -48,6 +48,18 @@ pub struct Progress {
     pub is_in_sync: bool,
 }
 
+impl Progress {
+    /// The progress of a follower that has not answered yet. The leader starts at the end of its
+    /// own log, and goes back when it is rejected.
+    fn unknown(leader_log: &Log) -> Self {
+        Self {
+            match_index: 0,
+            next_index: leader_log.last_index() + 1,
+            is_in_sync: false,
+        }
+    }
+}
+
 /// A Raft member.
 #[derive(Clone, Debug)]
 pub struct Member {
@@ -88,14 +100,15 @@ pub struct Member {
 impl Member {
     /// Creates a follower.
     pub fn new(id: MemberId, voters: FlatSet<MemberId>, log: Log, term: Term) -> Self {
+        let (snapshot_index, _) = log.snapshot();
         Self {
             id,
             term,
             vote: None,
             role: Role::Follower,
             leader: None,
-            commit: log.snapshot().0,
-            snapshot: log.snapshot().0,
+            commit: snapshot_index,
+            snapshot: snapshot_index,
             log,
             voters,
             progress: FlatMap::new(),
@@ -152,8 +165,11 @@ impl Member {
     }
 
     fn others(&self) -> Vec<MemberId> {
-        let others = self.voters.iter().copied();
-        others.filter(|&other| other != self.id).collect()
+        self.voters
+            .iter()
+            .copied()
+            .filter(|&other| other != self.id)
+            .collect()
     }
 
     fn become_follower(&mut self, term: Term, leader: Option<MemberId>) {
@@ -171,8 +187,9 @@ impl Member {
 
     /// Makes it the leader of a group in which all members are in sync.
     pub(super) fn lead_in_sync(&mut self) {
-        self.lead();
+        self.become_leader();
         self.outbox.clear();
+
         let last_index = self.log.last_index();
         for progress in self.progress.values_mut() {
             *progress = Progress {
@@ -199,6 +216,7 @@ impl Member {
     pub(super) fn force_new_cluster(&mut self) -> Vec<MemberId> {
         self.forget();
         self.log.truncate(self.commit + 1);
+
         let others = self.others();
         for &other in &others {
             self.log.append(Entry {
@@ -221,55 +239,51 @@ impl Member {
         if self.role == Role::Leader || !self.voters.contains(&self.id) {
             return;
         }
+
         self.term += 1;
         self.role = Role::Candidate;
         self.leader = None;
         self.vote = Some(self.id);
         self.votes = FlatMap::from([(self.id, true)]);
         self.is_reset = true;
-        let (last_index, last_term) = (self.log.last_index(), self.log.last_term());
+
         for other in self.others() {
-            self.send(
-                other,
-                RaftMessage::VoteRequest {
-                    last_index,
-                    last_term,
-                    is_transfer,
-                },
-            );
+            let request = RaftMessage::VoteRequest {
+                last_index: self.log.last_index(),
+                last_term: self.log.last_term(),
+                is_transfer,
+            };
+            self.send(other, request);
         }
         self.count_votes();
     }
 
     fn count_votes(&mut self) {
-        let is_voter = |(id, _): &(&MemberId, &bool)| self.voters.contains(id);
-        let granted = self.votes.iter().filter(|vote| is_voter(vote) && *vote.1);
-        let granted = granted.count();
-        let refused = self.votes.iter().filter(|vote| is_voter(vote) && !*vote.1);
-        let refused = refused.count();
+        let valid_votes = || self.votes.iter().filter(|(id, _)| self.voters.contains(id));
+        let granted = valid_votes().filter(|(_, is_granted)| **is_granted).count();
+        let refused = valid_votes().count() - granted;
+
         if self.is_majority(granted) {
-            self.lead();
+            self.become_leader();
         } else if self.is_majority(refused) {
             self.become_follower(self.term, None);
         }
     }
 
-    fn lead(&mut self) {
+    fn become_leader(&mut self) {
         self.role = Role::Leader;
         self.leader = Some(self.id);
         self.votes.clear();
         self.transferee = None;
         self.is_reset = true;
-        let next_index = self.log.last_index() + 1;
-        let progress = Progress {
-            match_index: 0,
-            next_index,
-            is_in_sync: false,
-        };
+        let progress = Progress::unknown(&self.log);
         self.progress = self.others().into_iter().map(|id| (id, progress)).collect();
+
         // An uncommitted membership change may be in the log, so no other is allowed before it is
         // committed.
         self.pending_change = self.log.last_index();
+
+        // The empty entry lets the entries of earlier terms be committed.
         self.log.append(Entry {
             term: self.term,
             payload: Payload::Plain,
@@ -291,6 +305,7 @@ impl Member {
         if self.role != Role::Leader || self.transferee.is_some() || is_busy {
             return None;
         }
+
         let term = self.term;
         let index = self.log.append(Entry { term, payload });
         if is_change {
@@ -362,79 +377,72 @@ impl Member {
         self.send(to, RaftMessage::Heartbeat { commit });
     }
 
+    /// Sends a follower the entries that it lacks, or a snapshot if they have been compacted.
     fn send_entries(&mut self, to: MemberId) {
-        let Some(progress) = self.progress.get(&to).copied() else {
+        let Some(progress) = self.progress.get_mut(&to) else {
             return;
         };
+
         let prev_index = progress.next_index - 1;
-        let entries = self.log.entries(progress.next_index, APPEND_COUNT_MAX);
-        match (self.log.term_at(prev_index), entries) {
-            (Some(prev_term), Some(entries)) => {
-                let commit = self.commit;
-                if let Some(progress) = self.progress.get_mut(&to) {
-                    progress.next_index += entries.len() as Index;
-                }
-                self.send(
-                    to,
-                    RaftMessage::Append {
-                        prev_index,
-                        prev_term,
-                        entries,
-                        commit,
-                    },
-                );
+        let message = if let Some(entries) = self.log.entries(progress.next_index, APPEND_COUNT_MAX)
+            && let Some(prev_term) = self.log.term_at(prev_index)
+        {
+            progress.next_index += entries.len() as Index;
+            RaftMessage::Append {
+                prev_index,
+                prev_term,
+                entries,
+                commit: self.commit,
             }
-            _ => {
-                let index = self.commit;
-                let term = self.log.term_at(index).unwrap_or_default();
-                if let Some(progress) = self.progress.get_mut(&to) {
-                    progress.next_index = index + 1;
-                }
-                let voters = self.voters.iter().copied().collect();
-                self.send(
-                    to,
-                    RaftMessage::Snapshot {
-                        index,
-                        term,
-                        voters,
-                    },
-                );
+        } else {
+            progress.next_index = self.commit + 1;
+            RaftMessage::Snapshot {
+                index: self.commit,
+                term: self.log.term_at(self.commit).unwrap_or_default(),
+                voters: self.voters.iter().copied().collect(),
             }
-        }
+        };
+        self.send(to, message);
     }
 
     fn update_commit_index(&mut self) {
         if self.role != Role::Leader || self.commit == self.log.last_index() {
             return;
         }
-        let indices = self.voters.iter().map(|id| match self.progress.get(id) {
+
+        // Entries of earlier terms are only committed together with one of the current term.
+        let index = self.majority_index();
+        if index > self.commit && self.log.term_at(index) == Some(self.term) {
+            self.apply(index);
+        }
+    }
+
+    /// Returns the greatest index that a majority has, but none below the commit index.
+    fn majority_index(&self) -> Index {
+        let match_indices = self.voters.iter().map(|id| match self.progress.get(id) {
             Some(progress) => progress.match_index,
             None if *id == self.id => self.log.last_index(),
             None => 0,
         });
-        // The greatest index that a majority has. It is the last one unless followers lag.
+
+        // Search from the end: a majority has the last entry unless followers lag.
         let mut index = self.log.last_index();
-        loop {
-            let (mut greatest, mut count) = (0, 0);
-            for own in indices.clone() {
-                if own >= index {
-                    count += 1;
+        while index > self.commit {
+            let mut holder_count = 0;
+            let mut next_lower = 0;
+            for match_index in match_indices.clone() {
+                if match_index >= index {
+                    holder_count += 1;
                 } else {
-                    greatest = greatest.max(own);
+                    next_lower = next_lower.max(match_index);
                 }
             }
-            if self.is_majority(count) {
-                break;
+            if self.is_majority(holder_count) {
+                return index;
             }
-            if greatest <= self.commit {
-                return;
-            }
-            index = greatest;
+            index = next_lower;
         }
-        // Entries of earlier terms are only committed together with one of the current term.
-        if index > self.commit && self.log.term_at(index) == Some(self.term) {
-            self.apply(index);
-        }
+        self.commit
     }
 
     /// Applies the log up to a committed index.
@@ -447,37 +455,38 @@ impl Member {
             self.commit = to;
             return;
         }
-        let said: Vec<_> = self
+
+        let payloads: Vec<_> = self
             .log
             .payloads_from(self.commit + 1)
             .take_while(|&(index, _)| index <= to)
             .collect();
         self.commit = to;
-        for &(_, payload) in &said {
+        for &(_, payload) in &payloads {
             match payload {
-                Payload::Add(id) => {
-                    self.voters.insert(id);
-                    if self.role == Role::Leader && id != self.id {
-                        let progress = Progress {
-                            match_index: 0,
-                            next_index: self.log.last_index() + 1,
-                            is_in_sync: false,
-                        };
-                        self.progress.entry(id).or_insert(progress);
-                        self.send_entries(id);
-                    }
-                }
-                Payload::Remove(id) => {
-                    self.voters.remove(&id);
-                    self.progress.remove(&id);
-                    if self.transferee == Some(id) {
-                        self.transferee = None;
-                    }
-                }
+                Payload::Add(id) => self.add_voter(id),
+                Payload::Remove(id) => self.remove_voter(id),
                 Payload::Plain | Payload::Write(_) => {}
             }
         }
-        self.applied.extend(said);
+        self.applied.extend(payloads);
+    }
+
+    fn add_voter(&mut self, id: MemberId) {
+        self.voters.insert(id);
+        if self.role == Role::Leader && id != self.id {
+            let progress = Progress::unknown(&self.log);
+            self.progress.entry(id).or_insert(progress);
+            self.send_entries(id);
+        }
+    }
+
+    fn remove_voter(&mut self, id: MemberId) {
+        self.voters.remove(&id);
+        self.progress.remove(&id);
+        if self.transferee == Some(id) {
+            self.transferee = None;
+        }
     }
 
     /// Handles a message. With `has_lease`, it has heard from its leader recently and ignores other
@@ -489,32 +498,42 @@ impl Member {
             message,
             ..
         } = envelope;
-        if term > self.term {
-            match message {
-                RaftMessage::VoteRequest { is_transfer, .. } => {
-                    if has_lease && !is_transfer {
-                        return;
-                    }
-                    self.become_follower(term, None);
-                }
-                RaftMessage::Append { .. }
-                | RaftMessage::Heartbeat { .. }
-                | RaftMessage::Snapshot { .. } => {
-                    self.become_follower(term, Some(from));
-                }
-                _ => self.become_follower(term, None),
-            }
-        } else if term < self.term {
+
+        if term < self.term {
             // Lets a stale leader learn the current term.
             if matches!(
                 message,
                 RaftMessage::Append { .. } | RaftMessage::Heartbeat { .. }
             ) {
-                let (index, hint) = (0, self.commit);
-                self.send(from, RaftMessage::Rejected { index, hint });
+                let rejection = RaftMessage::Rejected {
+                    index: 0,
+                    hint: self.commit,
+                };
+                self.send(from, rejection);
             }
             return;
         }
+
+        if term > self.term {
+            if has_lease
+                && let RaftMessage::VoteRequest { is_transfer, .. } = message
+                && !is_transfer
+            {
+                return;
+            }
+            let leader = message.asserts_leadership().then_some(from);
+            self.become_follower(term, leader);
+        }
+
+        self.on_message(from, message);
+    }
+
+    /// Handles a message of the current term.
+    fn on_message(&mut self, from: MemberId, message: RaftMessage) {
+        if message.asserts_leadership() {
+            self.accept_leader(from);
+        }
+
         match message {
             RaftMessage::VoteRequest {
                 last_index,
@@ -532,12 +551,8 @@ impl Member {
                 prev_term,
                 entries,
                 commit,
-            } => {
-                self.hear(from);
-                self.take_entries(from, (prev_index, prev_term), &entries, commit);
-            }
+            } => self.on_append(from, prev_index, prev_term, &entries, commit),
             RaftMessage::Heartbeat { commit } => {
-                self.hear(from);
                 self.apply(commit);
                 self.send(from, RaftMessage::HeartbeatAnswer);
             }
@@ -545,35 +560,17 @@ impl Member {
                 index,
                 term,
                 voters,
-            } => {
-                self.hear(from);
-                if index > self.commit {
-                    self.log = Log::from_snapshot(index, term);
-                    self.commit = index;
-                    self.snapshot = index;
-                    self.voters = voters.into_iter().collect();
-                }
-                let index = self.commit;
-                self.send(from, RaftMessage::Appended { index });
-            }
+            } => self.on_snapshot(from, index, term, voters),
             RaftMessage::TimeoutNow => self.campaign(true),
             RaftMessage::Appended { index } => self.on_appended(from, index),
             RaftMessage::Rejected { index, hint } => self.on_rejected(from, index, hint),
-            RaftMessage::HeartbeatAnswer => {
-                let behind = self.progress.get_mut(&from);
-                if let Some(progress) = behind {
-                    progress.is_in_sync = progress.match_index == self.log.last_index();
-                    if !progress.is_in_sync {
-                        self.send_entries(from);
-                    }
-                }
-            }
+            RaftMessage::HeartbeatAnswer => self.on_heartbeat_answer(from),
         }
     }
 
     fn decide_vote(&mut self, from: MemberId, last_index: Index, last_term: Term) {
-        let is_free = self.vote == Some(from) || (self.vote.is_none() && self.leader.is_none());
-        let is_granted = is_free && self.log.is_behind_or_equal(last_index, last_term);
+        let can_vote = self.vote == Some(from) || (self.vote.is_none() && self.leader.is_none());
+        let is_granted = can_vote && self.log.is_behind_or_equal(last_index, last_term);
         if is_granted {
             self.vote = Some(from);
         }
@@ -581,32 +578,53 @@ impl Member {
     }
 
     /// Accepts the sender as the leader of the current term.
-    fn hear(&mut self, leader: MemberId) {
+    fn accept_leader(&mut self, leader: MemberId) {
         if self.role != Role::Follower {
             self.become_follower(self.term, Some(leader));
         }
         self.leader = Some(leader);
     }
 
-    fn take_entries(
+    fn on_snapshot(&mut self, from: MemberId, index: Index, term: Term, voters: Vec<MemberId>) {
+        if index > self.commit {
+            self.log = Log::from_snapshot(index, term);
+            self.commit = index;
+            self.snapshot = index;
+            self.voters = voters.into_iter().collect();
+        }
+        self.send(from, RaftMessage::Appended { index: self.commit });
+    }
+
+    /// Appends the entries of a leader, if this log has the entry before them.
+    fn on_append(
         &mut self,
         from: MemberId,
-        (mut prev_index, mut prev_term): (Index, Term),
+        mut prev_index: Index,
+        mut prev_term: Term,
         mut entries: &[Entry],
         commit: Index,
     ) {
         // Skip entries that are already committed.
         while prev_index < self.commit {
-            let Some((entry, others)) = entries.split_first() else {
-                let index = self.commit;
-                return self.send(from, RaftMessage::Appended { index });
+            let Some((entry, later_entries)) = entries.split_first() else {
+                self.send(from, RaftMessage::Appended { index: self.commit });
+                return;
             };
-            (prev_index, prev_term, entries) = (prev_index + 1, entry.term, others);
+            prev_index += 1;
+            prev_term = entry.term;
+            entries = later_entries;
         }
+
         if self.log.term_at(prev_index) != Some(prev_term) {
-            let (index, hint) = (prev_index, self.hint(prev_index, prev_term));
-            return self.send(from, RaftMessage::Rejected { index, hint });
+            let rejection = RaftMessage::Rejected {
+                index: prev_index,
+                hint: self.hint(prev_index, prev_term),
+            };
+            self.send(from, rejection);
+            return;
         }
+
+        // An entry that conflicts with the leader's is dropped, with all that follow it.
         let mut index = prev_index;
         for &entry in entries {
             index += 1;
@@ -615,6 +633,7 @@ impl Member {
                 self.log.append(entry);
             }
         }
+
         self.apply(commit.min(index));
         self.send(from, RaftMessage::Appended { index });
     }
@@ -622,10 +641,20 @@ impl Member {
     /// The last position before `index` where this log may match one whose entry there has `term`.
     fn hint(&self, index: Index, term: Term) -> Index {
         let mut hint = index.saturating_sub(1).min(self.log.last_index());
-        while hint > self.commit && self.log.term_at(hint).is_some_and(|own| own > term) {
+        while hint > self.commit && self.log.term_at(hint).is_some_and(|it| it > term) {
             hint -= 1;
         }
         hint.max(self.commit)
+    }
+
+    fn on_heartbeat_answer(&mut self, from: MemberId) {
+        let Some(progress) = self.progress.get_mut(&from) else {
+            return;
+        };
+        progress.is_in_sync = progress.match_index == self.log.last_index();
+        if !progress.is_in_sync {
+            self.send_entries(from);
+        }
     }
 
     fn on_appended(&mut self, from: MemberId, index: Index) {
@@ -633,31 +662,38 @@ impl Member {
         let Some(progress) = self.progress.get_mut(&from) else {
             return;
         };
+
         progress.match_index = progress.match_index.max(index);
         progress.next_index = progress.next_index.max(progress.match_index + 1);
         progress.is_in_sync = progress.match_index == last_index;
         let is_in_sync = progress.is_in_sync;
         let has_more = progress.next_index <= last_index;
-        let commit = self.commit;
+
+        let old_commit = self.commit;
         self.update_commit_index();
-        if self.commit > commit {
+        if self.commit > old_commit {
+            // All followers have to learn the new commit index.
             for other in self.others() {
                 self.send_entries(other);
             }
         } else if has_more {
             self.send_entries(from);
         }
+
         if is_in_sync && self.transferee == Some(from) {
             self.send(from, RaftMessage::TimeoutNow);
         }
     }
 
     fn on_rejected(&mut self, from: MemberId, index: Index, hint: Index) {
-        let known = self.progress.get_mut(&from);
-        // Ignore a rejection that is outdated by later progress.
-        let Some(progress) = known.filter(|progress| index > progress.match_index) else {
+        let Some(progress) = self.progress.get_mut(&from) else {
             return;
         };
+        // Ignore a rejection that is outdated by later progress.
+        if index <= progress.match_index {
+            return;
+        }
+
         progress.next_index = index.min(hint + 1).max(progress.match_index + 1);
         progress.is_in_sync = false;
         self.send_entries(from);

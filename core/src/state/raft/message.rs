@@ -76,3 +76,21 @@ pub enum RaftMessage {
     /// Transfers leadership: the receiver campaigns immediately.
     TimeoutNow,
 }
+
+impl RaftMessage {
+    /// Whether the receiver takes the sender of this message for its leader.
+    pub(super) const fn asserts_leadership(&self) -> bool {
+        matches!(
+            self,
+            Self::Append { .. } | Self::Heartbeat { .. } | Self::Snapshot { .. }
+        )
+    }
+
+    /// Whether this is the answer of a follower to a leader.
+    pub(super) const fn answers_leader(&self) -> bool {
+        matches!(
+            self,
+            Self::Appended { .. } | Self::HeartbeatAnswer | Self::Rejected { .. }
+        )
+    }
+}

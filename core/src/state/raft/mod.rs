@@ -65,6 +65,7 @@ pub const ELECTION_TICKS: u64 = 10;
 /// A member without a leader for more ticks than this refuses requests at once
 /// (`lostQuorumTimeout`).
 pub const LOST_QUORUM_TICKS: u64 = 10;
+
 /// When members take snapshots, from the settings of the swarm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Snapshots {

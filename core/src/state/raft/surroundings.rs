@@ -40,11 +40,13 @@ impl<E: From<RaftEvent>> Surroundings<'_, E> {
         range_ns: [u64; 2],
         drawn_ns: u64,
     ) -> u64 {
-        let chooser = self.chooser.as_mut();
-        chooser.map_or(drawn_ns, |it| it.delay_ns(kind, host, range_ns, drawn_ns))
+        match &mut self.chooser {
+            Some(chooser) => chooser.delay_ns(kind, host, range_ns, drawn_ns),
+            None => drawn_ns,
+        }
     }
 
-    /// A duration below `bound_ns`, each as likely.
+    /// Draws a duration below `bound_ns` from a uniform distribution.
     pub(super) fn delay_ns(&mut self, kind: ChoiceKind, host: NodeId, bound_ns: u64) -> u64 {
         let drawn_ns = self.stream.below(bound_ns);
         self.choose_ns(kind, host, [0, bound_ns - 1], drawn_ns)

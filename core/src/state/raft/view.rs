@@ -2,13 +2,26 @@
 
 use std::fmt::Write as _;
 
-use super::group::Group;
+use super::group::{Group, Seat};
 use super::{Index, LOST_QUORUM_TICKS, MemberId, ProcessState, Role, Term};
 use crate::base::ids::NodeId;
 use crate::base::time::{SECOND, SimTime};
 
 /// Timeout after which an unanswered message counts as failed (`SendTimeout`).
 const SEND_TIMEOUT_NS: u64 = 2 * SECOND;
+
+/// The header of the table of members.
+const COLUMNS: [&str; 9] = [
+    "MANAGER",
+    "ROLE",
+    "TERM",
+    "LOG",
+    "COMMITTED",
+    "SNAPSHOT",
+    "VOTE",
+    "LEADER",
+    "REACHES",
+];
 
 /// Whether one manager can reach another, as far as it knows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -46,25 +59,31 @@ impl Group {
     /// Whether a member believes it can reach another one. It notices a failure at its next
     /// message, after a timeout.
     pub fn reachability(&self, of: MemberId, as_seen_by: MemberId, now: SimTime) -> Reachability {
-        let heir = self
-            .heirs
-            .get(&of)
-            .filter(|(heir, from)| *from <= now && self.seats.contains_key(heir));
-        if let Some(&(heir, _)) = heir {
+        // A later member on the same machine answers for the earlier one.
+        if let Some(&(heir, answers_from)) = self.heirs.get(&of)
+            && answers_from <= now
+            && self.seats.contains_key(&heir)
+        {
             return self.reachability(heir, as_seen_by, now);
         }
+
         let Some(connection) = self.broken.get(&(as_seen_by, of)) else {
             return Reachability::Reachable;
         };
-        let seat = self.seat_of(as_seen_by);
-        let noticed_at = seat.map_or(connection.since, |seat| {
-            seat.ticks.nth_after(connection.since, 1) + SEND_TIMEOUT_NS
-        });
+        let noticed_at = match self.seat_of(as_seen_by) {
+            Some(seat) => seat.ticks.nth_after(connection.since, 1) + SEND_TIMEOUT_NS,
+            None => connection.since,
+        };
         if now < noticed_at {
             Reachability::Reachable
         } else {
             Reachability::Unreachable
         }
+    }
+
+    /// Whether a member believes that it can reach another one.
+    fn reaches(&self, from: MemberId, to: MemberId, now: SimTime) -> bool {
+        self.reachability(to, from, now) == Reachability::Reachable
     }
 
     /// Whether a node leads and is reachable, as seen by the queried manager. None if the node is
@@ -76,6 +95,7 @@ impl Group {
         if !seat.member.voters.contains(&id) {
             return None;
         }
+
         let reachability = if id == viewer {
             Reachability::Reachable
         } else {
@@ -98,14 +118,17 @@ impl Group {
     /// The numbers of reachable and unreachable members that the manager on a node gets from its
     /// leader. None if no leader answers (moby `daemon/cluster/cluster.go` managerStats).
     pub fn member_counts(&self, host: NodeId, now: SimTime) -> Option<(u64, u64)> {
-        let own = self.member_on(host)?;
-        let leader = self.seat_of(own)?.member.leader?;
+        let asker = self.member_on(host)?;
+        let leader = self.seat_of(asker)?.member.leader?;
         let member = &self.seat_of(leader)?.member;
-        let is_reachable =
-            |id: &&MemberId| self.reachability(**id, leader, now) == Reachability::Reachable;
+        if member.role != Role::Leader || !self.connects(asker, leader) {
+            return None;
+        }
+
+        let is_reachable = |id: &&MemberId| self.reaches(leader, **id, now);
         let reachable = member.voters.iter().filter(is_reachable).count() as u64;
-        (member.role == Role::Leader && self.connects(own, leader))
-            .then_some((reachable, member.voters.len() as u64 - reachable))
+        let unreachable = member.voters.len() as u64 - reachable;
+        Some((reachable, unreachable))
     }
 
     /// Whether a member has been without a leader for so long that it refuses requests at once.
@@ -116,7 +139,8 @@ impl Group {
     /// From when on a member without a leader refuses requests at once.
     pub(crate) fn quorum_lost_at(&self, id: MemberId) -> Option<SimTime> {
         let seat = self.seat_of(id)?;
-        Some((seat.ticks).nth_after(seat.leaderless_since?, LOST_QUORUM_TICKS + 1))
+        let since = seat.leaderless_since?;
+        Some(seat.ticks.nth_after(since, LOST_QUORUM_TICKS + 1))
     }
 
     /// Whether a member can be removed without losing the quorum (`CanRemoveMember`).
@@ -127,16 +151,11 @@ impl Group {
         let Some(seat) = self.seat_of(leader) else {
             return false;
         };
-        let voters = &seat.member.voters;
-        let reachable = voters.iter().filter(|&&other| {
-            other != id
-                && (other == leader
-                    || self.reachability(other, leader, now) == Reachability::Reachable)
-        });
-        let others = voters
-            .len()
-            .saturating_sub(usize::from(voters.contains(&id)));
-        reachable.count() > others / 2
+
+        let remaining = || seat.member.voters.iter().filter(|&&other| other != id);
+        let reachable =
+            remaining().filter(|&&other| other == leader || self.reaches(leader, other, now));
+        reachable.count() > remaining().count() / 2
     }
 
     /// The state of all members.
@@ -144,25 +163,16 @@ impl Group {
         self.seats().map(move |(id, seat)| {
             let member = &seat.member;
             let host_of = |id: MemberId| self.seat_of(id).map(|seat| seat.host);
-            let role = match seat.process {
-                ProcessState::Runs if member.role == Role::Candidate => {
-                    let granted = member.votes.values().filter(|granted| **granted).count();
-                    format!("candidate ({granted}/{})", member.voters.len())
-                }
-                ProcessState::Runs => member.role.as_str().to_owned(),
-                ProcessState::Frozen(_) => format!("{} (frozen)", member.role.as_str()),
-                ProcessState::Gone if seat.is_locked() => "locked".to_owned(),
-                ProcessState::Gone => "down".to_owned(),
-            };
             let reached = member.voters.iter().filter(|&&other| {
                 other != id
                     && seat.process == ProcessState::Runs
                     && self.seat_of(other).is_some()
-                    && self.reachability(other, id, now) == Reachability::Reachable
+                    && self.reaches(id, other, now)
             });
+
             Standing {
                 host: seat.host,
-                role,
+                role: role_text(seat),
                 term: member.term,
                 last_index: member.log.last_index(),
                 commit: member.commit,
@@ -176,26 +186,16 @@ impl Group {
 
     /// A table of all members.
     pub fn table(&self, hostname: impl Fn(NodeId) -> String, now: SimTime) -> String {
-        let mut rows = vec![
-            [
-                "MANAGER",
-                "ROLE",
-                "TERM",
-                "LOG",
-                "COMMITTED",
-                "SNAPSHOT",
-                "VOTE",
-                "LEADER",
-                "REACHES",
-            ]
-            .map(str::to_owned),
-        ];
-        let or_dash = |names: Vec<String>| match names.as_slice() {
-            [] => "-".to_owned(),
-            names => names.join(" "),
+        let hostnames = |nodes: &[NodeId]| {
+            if nodes.is_empty() {
+                return "-".to_owned();
+            }
+            let names: Vec<String> = nodes.iter().map(|&node| hostname(node)).collect();
+            names.join(" ")
         };
+
+        let mut rows = vec![COLUMNS.map(str::to_owned)];
         for standing in self.standings(now) {
-            let names = |nodes: &[NodeId]| nodes.iter().map(|&node| hostname(node)).collect();
             rows.push([
                 hostname(standing.host),
                 standing.role,
@@ -203,18 +203,36 @@ impl Group {
                 standing.last_index.to_string(),
                 standing.commit.to_string(),
                 standing.snapshot.to_string(),
-                or_dash(names(standing.vote.as_slice())),
-                or_dash(names(standing.leader.as_slice())),
-                or_dash(names(&standing.reaches)),
+                hostnames(standing.vote.as_slice()),
+                hostnames(standing.leader.as_slice()),
+                hostnames(&standing.reaches),
             ]);
         }
-        table(&rows)
+        align_columns(&rows)
     }
 }
 
-fn table(rows: &[[String; 9]]) -> String {
+/// Describes the role of a member, or why it has none.
+fn role_text(seat: &Seat) -> String {
+    let member = &seat.member;
+    match seat.process {
+        ProcessState::Runs if member.role == Role::Candidate => {
+            let granted = member.votes.values().filter(|granted| **granted).count();
+            format!("candidate ({granted}/{})", member.voters.len())
+        }
+        ProcessState::Runs => member.role.as_str().to_owned(),
+        ProcessState::Frozen(_) => format!("{} (frozen)", member.role.as_str()),
+        ProcessState::Gone if seat.is_locked() => "locked".to_owned(),
+        ProcessState::Gone => "down".to_owned(),
+    }
+}
+
+fn align_columns(rows: &[[String; COLUMNS.len()]]) -> String {
     let width = |column: usize| rows.iter().map(|row| row[column].chars().count()).max();
-    let widths: Vec<usize> = (0..9).map(|column| width(column).unwrap_or(0)).collect();
+    let widths: Vec<usize> = (0..COLUMNS.len())
+        .map(|column| width(column).unwrap_or(0))
+        .collect();
+
     let mut text = String::new();
     for row in rows {
         let mut line = String::new();

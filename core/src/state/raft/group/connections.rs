@@ -43,19 +43,25 @@ pub(in crate::state::raft) struct BrokenConnection {
 
 impl BrokenConnection {
     /// How long it takes from now to come up, once the network is whole.
-    fn wait_ns(&self, to: NodeId, around: &mut Surroundings<'_, impl From<RaftEvent>>) -> u64 {
-        let away_ns = around.now.since(self.since);
-        if self.is_closed || away_ns >= RETRANSMITS_FOR_NS {
-            let bound_ns = REDIAL_MIN_NS.saturating_add(away_ns.saturating_mul(3) / 5);
-            return around.delay_ns(ChoiceKind::Redial, to, bound_ns.min(REDIAL_MAX_NS));
+    fn wait_ns(
+        &self,
+        to: NodeId,
+        surroundings: &mut Surroundings<'_, impl From<RaftEvent>>,
+    ) -> u64 {
+        let outage_ns = surroundings.now.since(self.since);
+        if self.is_closed || outage_ns >= RETRANSMITS_FOR_NS {
+            // gRPC's pauses grow by a factor of 1.6, so each is the first plus 3/5 of all before it.
+            let bound_ns = REDIAL_MIN_NS.saturating_add(outage_ns.saturating_mul(3) / 5);
+            return surroundings.delay_ns(ChoiceKind::Redial, to, bound_ns.min(REDIAL_MAX_NS));
         }
+
         // Pauses double, so none is longer than the outage so far.
-        let longest_ns = away_ns.min(RETRANSMIT_MAX_NS) + TICK_NS;
+        let longest_ns = outage_ns.min(RETRANSMIT_MAX_NS) + TICK_NS;
         // Most recorded pauses on one LAN are short. Squaring puts half of the draws into the first
         // quarter.
-        let permille = around.stream.below(1_000);
+        let permille = surroundings.stream.below(1_000);
         let drawn_ns = longest_ns.min(RETRANSMIT_LAN_MAX_NS) * permille * permille / 1_000_000;
-        around.choose_ns(ChoiceKind::Redial, to, [0, longest_ns], drawn_ns)
+        surroundings.choose_ns(ChoiceKind::Redial, to, [0, longest_ns], drawn_ns)
     }
 }
 
@@ -65,9 +71,9 @@ impl Group {
         &self,
         a: MemberId,
         b: MemberId,
-        around: &Surroundings<'_, impl From<RaftEvent>>,
+        surroundings: &Surroundings<'_, impl From<RaftEvent>>,
     ) -> bool {
-        self.are_linked(a, b, around, |process| *process == ProcessState::Runs)
+        self.are_linked(a, b, surroundings, |process| *process == ProcessState::Runs)
     }
 
     /// Whether the network connects two members whose processes are in a suitable state.
@@ -75,14 +81,14 @@ impl Group {
         &self,
         a: MemberId,
         b: MemberId,
-        around: &Surroundings<'_, impl From<RaftEvent>>,
+        surroundings: &Surroundings<'_, impl From<RaftEvent>>,
         is_suitable: impl Fn(&ProcessState) -> bool,
     ) -> bool {
         match (self.seats.get(&a), self.seats.get(&b)) {
             (Some(one), Some(other)) => {
                 is_suitable(&one.process)
                     && is_suitable(&other.process)
-                    && around.network.connects(one.host, other.host)
+                    && surroundings.network.connects(one.host, other.host)
             }
             _ => false,
         }
@@ -95,47 +101,55 @@ impl Group {
 
     /// The nodes of the members whose connection to this one broke while it was running.
     pub fn half_open_at(&self, id: MemberId) -> impl Iterator<Item = NodeId> {
-        let broken = self.broken.iter();
-        let open = broken.filter(move |((_, to), it)| *to == id && it.is_half_open);
-        open.filter_map(|((from, _), _)| Some(self.seats.get(from)?.host))
+        self.broken
+            .iter()
+            .filter(move |((_, to), connection)| *to == id && connection.is_half_open)
+            .filter_map(|((from, _), _)| Some(self.seats.get(from)?.host))
     }
 
     /// Whether a leader has a majority if the members count that it has just added. A new member
     /// raises the majority at once, but answers only when the leader's first message has arrived.
     pub(crate) fn has_majority_with_new_members(&self, leader: MemberId) -> bool {
-        let Some(own) = self.seats.get(&leader).filter(|it| it.can_propose()) else {
+        let Some(seat) = self.seats.get(&leader).filter(|it| it.can_propose()) else {
             return false;
         };
-        let is_new = |id: MemberId| {
-            let seat = self.seats.get(&id);
-            seat.is_some_and(|it| {
-                it.process == ProcessState::Runs && it.member.log.last_index() == 0
-            }) && self.is_up(leader, id)
-                && self.is_up(id, leader)
-        };
-        let voters = own.member.voters.iter();
-        let new = voters.filter(|&&it| it != leader && !own.hears_from(it) && is_new(it));
-        own.member.is_majority(1 + own.contacts.len() + new.count())
+
+        let new_count = seat
+            .member
+            .voters
+            .iter()
+            .filter(|&&id| id != leader && !seat.hears_from(id) && self.is_new(id))
+            .filter(|&&id| self.is_up(leader, id) && self.is_up(id, leader))
+            .count();
+        seat.member.is_majority(1 + seat.contacts.len() + new_count)
+    }
+
+    /// Whether a member runs and has not received any entry yet.
+    fn is_new(&self, id: MemberId) -> bool {
+        self.seats.get(&id).is_some_and(|seat| {
+            seat.process == ProcessState::Runs && seat.member.log.last_index() == 0
+        })
     }
 
     /// Whether the connection is up and something has been received over it.
     pub(super) fn is_proven(&self, from: MemberId, to: MemberId) -> bool {
-        self.is_up(from, to) && !self.fresh.contains(&(from, to))
+        self.is_up(from, to) && !self.unproven.contains(&(from, to))
     }
 
     /// Updates all connections: breaks them or schedules reconnects.
     pub(super) fn refresh_connections(
         &mut self,
-        around: &mut Surroundings<'_, impl From<RaftEvent>>,
+        surroundings: &mut Surroundings<'_, impl From<RaftEvent>>,
     ) {
         let ids: Vec<MemberId> = self.seats.keys().copied().collect();
         self.broken
             .retain(|(from, to), _| ids.contains(from) && ids.contains(to));
-        self.fresh
+        self.unproven
             .retain(|(from, to)| ids.contains(from) && ids.contains(to));
+
         for &from in &ids {
             for &to in ids.iter().filter(|&&to| to != from) {
-                self.refresh_connection(from, to, around);
+                self.refresh_connection(from, to, surroundings);
             }
         }
     }
@@ -144,36 +158,70 @@ impl Group {
         &mut self,
         from: MemberId,
         to: MemberId,
-        around: &mut Surroundings<'_, impl From<RaftEvent>>,
+        surroundings: &mut Surroundings<'_, impl From<RaftEvent>>,
     ) {
-        let is_usable = self.is_usable(from, to, around);
-        let is_frozen = self.is_only_frozen(from, to, around);
-        let is_half_open =
-            (self.seats.get(&to)).is_some_and(|seat| seat.process != ProcessState::Gone);
-        let Some(connection) = self.broken.get_mut(&(from, to)) else {
-            if !is_usable {
-                let connection = BrokenConnection {
-                    since: around.now,
-                    is_frozen,
-                    is_half_open,
-                    is_closed: false,
-                    redial: None,
-                };
-                self.broken.insert((from, to), connection);
-            }
-            return;
-        };
-        if !is_usable {
+        if self.is_usable(from, to, surroundings) {
+            self.restore_connection(from, to, surroundings);
+        } else {
+            self.break_connection(from, to, surroundings);
+        }
+    }
+
+    /// Marks a connection as broken, or updates what is known about one that is broken already.
+    fn break_connection(
+        &mut self,
+        from: MemberId,
+        to: MemberId,
+        surroundings: &mut Surroundings<'_, impl From<RaftEvent>>,
+    ) {
+        let is_frozen = self.is_only_frozen(from, to, surroundings);
+        let receiver = self.seats.get(&to);
+        let is_half_open = receiver.is_some_and(|seat| seat.process != ProcessState::Gone);
+
+        if let Some(connection) = self.broken.get_mut(&(from, to)) {
             connection.is_frozen &= is_frozen;
             connection.is_half_open &= is_half_open;
-            around.cancel(&mut connection.redial);
-        } else if connection.is_frozen {
+            surroundings.cancel(&mut connection.redial);
+        } else {
+            let connection = BrokenConnection {
+                since: surroundings.now,
+                is_frozen,
+                is_half_open,
+                is_closed: false,
+                redial: None,
+            };
+            self.broken.insert((from, to), connection);
+        }
+    }
+
+    /// Lets a broken connection come up: at once if a process was only suspended, and otherwise
+    /// when the sender next tries.
+    fn restore_connection(
+        &mut self,
+        from: MemberId,
+        to: MemberId,
+        surroundings: &mut Surroundings<'_, impl From<RaftEvent>>,
+    ) {
+        let Some(connection) = self.broken.get_mut(&(from, to)) else {
+            return;
+        };
+        if connection.is_frozen {
             self.come_up(from, to);
-        } else if let (None, Some(seat)) = (connection.redial, self.seats.get(&to)) {
-            let delay_ns = connection.wait_ns(seat.host, around);
-            let latest = (around.elections).and_then(|it| it.redial_by(seat.host, around.now));
-            let at = (around.now + delay_ns).min(latest.unwrap_or(SimTime::MAX));
-            connection.redial = Some(around.push(at, RaftEvent::Redial(from, to)));
+            return;
+        }
+
+        if connection.redial.is_none()
+            && let Some(receiver) = self.seats.get(&to)
+        {
+            let delay_ns = connection.wait_ns(receiver.host, surroundings);
+            let mut redial_at = surroundings.now + delay_ns;
+            // A run that follows a recording has to be connected in time for the next session.
+            if let Some(elections) = surroundings.elections
+                && let Some(latest) = elections.redial_by(receiver.host, surroundings.now)
+            {
+                redial_at = redial_at.min(latest);
+            }
+            connection.redial = Some(surroundings.push(redial_at, RaftEvent::Redial(from, to)));
         }
     }
 
@@ -182,9 +230,9 @@ impl Group {
         &self,
         a: MemberId,
         b: MemberId,
-        around: &Surroundings<'_, impl From<RaftEvent>>,
+        surroundings: &Surroundings<'_, impl From<RaftEvent>>,
     ) -> bool {
-        self.are_linked(a, b, around, |process| *process != ProcessState::Gone)
+        self.are_linked(a, b, surroundings, |process| *process != ProcessState::Gone)
     }
 
     /// Handles a scheduled reconnect.
@@ -192,11 +240,11 @@ impl Group {
         &mut self,
         from: MemberId,
         to: MemberId,
-        around: &mut Surroundings<'_, impl From<RaftEvent>>,
+        surroundings: &mut Surroundings<'_, impl From<RaftEvent>>,
     ) {
         if let Some(connection) = self.broken.get_mut(&(from, to)) {
             connection.redial = None;
-            if self.is_usable(from, to, around) {
+            if self.is_usable(from, to, surroundings) {
                 self.come_up(from, to);
             }
         }
@@ -206,17 +254,20 @@ impl Group {
     pub(super) fn connect_new(
         &mut self,
         id: MemberId,
-        around: &mut Surroundings<'_, impl From<RaftEvent>>,
+        surroundings: &mut Surroundings<'_, impl From<RaftEvent>>,
     ) {
-        self.refresh_connections(around);
+        self.refresh_connections(surroundings);
+
         let others: Vec<MemberId> = self.seats.keys().copied().collect();
         for other in others.into_iter().filter(|&other| other != id) {
-            if self.is_usable(id, other, around) && !self.is_up(id, other) {
-                if let Some(connection) = self.broken.get_mut(&(id, other)) {
-                    around.cancel(&mut connection.redial);
-                }
+            let is_usable = self.is_usable(id, other, surroundings);
+            let Some(connection) = self.broken.get_mut(&(id, other)) else {
+                continue;
+            };
+            if is_usable {
+                surroundings.cancel(&mut connection.redial);
                 self.come_up(id, other);
-            } else if let Some(connection) = self.broken.get_mut(&(id, other)) {
+            } else {
                 connection.is_closed = true;
             }
         }
@@ -238,6 +289,6 @@ impl Group {
     /// Marks a connection as up. A leader's next heartbeat is the first message on it.
     fn come_up(&mut self, from: MemberId, to: MemberId) {
         self.broken.remove(&(from, to));
-        self.fresh.insert((from, to));
+        self.unproven.insert((from, to));
     }
 }

@@ -9,8 +9,12 @@ use crate::state::raft::MemberId;
 
 impl Group {
     /// Ends the process on a node in order to start a new cluster.
-    pub fn stop(&mut self, host: NodeId, around: &mut Surroundings<'_, impl From<RaftEvent>>) {
-        self.crash(host, around);
+    pub fn stop(
+        &mut self,
+        host: NodeId,
+        surroundings: &mut Surroundings<'_, impl From<RaftEvent>>,
+    ) {
+        self.crash(host, surroundings);
         self.stopping.insert(host);
     }
 
@@ -24,7 +28,7 @@ impl Group {
     pub fn force_new_cluster(
         &mut self,
         host: NodeId,
-        around: &mut Surroundings<'_, impl From<RaftEvent>>,
+        surroundings: &mut Surroundings<'_, impl From<RaftEvent>>,
     ) {
         self.stopping.remove(&host);
         let Some(id) = self.member_on(host) else {
@@ -33,10 +37,11 @@ impl Group {
         let Some(seat) = self.seats.get_mut(&id) else {
             return;
         };
+
         seat.member.force_new_cluster();
         let others = self.seats.keys().copied().filter(|&other| other != id);
         self.removed.extend(others);
-        self.restart(host, around);
+        self.restart(host, surroundings);
     }
 
     /// The group that a stopped member has on its disk. Here it stays a member that does not
@@ -55,23 +60,27 @@ impl Group {
     }
 
     /// A member is told by a forced cluster that it was removed, and stops.
-    pub fn expel(&mut self, id: MemberId, around: &mut Surroundings<'_, impl From<RaftEvent>>) {
-        for follower in self
-            .seats
-            .values_mut()
-            .filter(|seat| seat.hears == Some(id))
-        {
-            follower.counts_from = around.now;
+    pub fn expel(
+        &mut self,
+        id: MemberId,
+        surroundings: &mut Surroundings<'_, impl From<RaftEvent>>,
+    ) {
+        for seat in self.seats.values_mut() {
+            if seat.heard_leader == Some(id) {
+                seat.timeout_started_at = surroundings.now;
+            }
         }
+
         self.removed.insert(id);
-        self.told.insert(id);
-        self.flush(around);
+        self.informed_of_removal.insert(id);
+        self.flush(surroundings);
     }
 
     /// Whether a manager is running on a node.
     pub fn runs_on(&self, host: NodeId) -> bool {
-        let mut seats = self.seats.values();
-        seats.any(|seat| seat.host == host && seat.process == ProcessState::Runs)
+        self.seats
+            .values()
+            .any(|seat| seat.host == host && seat.process == ProcessState::Runs)
     }
 
     /// Whether enough members have a process to elect a leader.
@@ -79,7 +88,7 @@ impl Group {
         let running = || {
             self.seats
                 .values()
-                .filter(|it| it.process != ProcessState::Gone)
+                .filter(|seat| seat.process != ProcessState::Gone)
         };
         running().any(|seat| seat.member.is_majority(running().count()))
     }

@@ -35,17 +35,17 @@ impl Group {
     /// Called when an engine has started. Returns whether its manager needs the unlock key.
     pub(crate) fn wait_for_key(&mut self, host: NodeId) -> bool {
         let id = self.member_on(host);
-        let seat = id.and_then(|id| self.seats.get_mut(&id));
-        seat.is_some_and(|seat| {
-            seat.is_locked = seat.process == ProcessState::Gone && seat.lock.is_some();
-            seat.is_locked
-        })
+        let Some(seat) = id.and_then(|id| self.seats.get_mut(&id)) else {
+            return false;
+        };
+        seat.is_locked = seat.process == ProcessState::Gone && seat.lock.is_some();
+        seat.is_locked
     }
 
     /// The key that the manager on a node is waiting for.
     pub fn awaited_key(&self, host: NodeId) -> Option<SecretNumber> {
         let seat = self.member_on(host).and_then(|id| self.seats.get(&id))?;
-        seat.lock.filter(|_| seat.is_locked)
+        if seat.is_locked { seat.lock } else { None }
     }
 
     /// Unlocks the manager on a node.

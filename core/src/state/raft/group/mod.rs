@@ -86,26 +86,27 @@ pub struct Seat {
     /// The times of its ticks.
     pub(super) ticks: Ticks,
     /// The start of its election timeout.
-    pub(super) counts_from: SimTime,
+    pub(super) timeout_started_at: SimTime,
     /// The leader whose heartbeats it currently receives.
-    pub(super) hears: Option<MemberId>,
+    pub(super) heard_leader: Option<MemberId>,
     /// Its election timeout, in ticks.
     timeout_ticks: u64,
-    election: Option<Timer>,
+    election_timer: Option<Timer>,
     /// For a leader: since when it has been the leader.
     leads_since: SimTime,
     /// For a leader: the members that currently answer it.
     pub(super) contacts: FlatSet<MemberId>,
-    /// Those of them with slow links, which receive entries as delayed messages.
-    far: FlatSet<MemberId>,
+    /// The contacts with slow links, which receive entries as delayed messages.
+    slow_contacts: FlatSet<MemberId>,
     /// When the other members last answered.
     answered_at: FlatMap<MemberId, SimTime>,
-    check: Option<Timer>,
-    beat: Option<Timer>,
+    quorum_timer: Option<Timer>,
+    heartbeat_timer: Option<Timer>,
     /// When it last proposed an entry.
     wrote_at: SimTime,
     /// Since when it has had no leader.
     pub(super) leaderless_since: Option<SimTime>,
+    /// Whether the swarm has been told that it leads, by [`RaftNews::Leads`].
     is_announced: bool,
     /// How often its process has become the leader.
     pub(crate) lead_count: u32,
@@ -117,9 +118,9 @@ pub struct Group {
     pub(super) seats: FlatMap<MemberId, Seat>,
     removed: FlatSet<MemberId>,
     /// Removed members that have learned that they were removed.
-    told: FlatSet<MemberId>,
+    informed_of_removal: FlatSet<MemberId>,
     member_count: u32,
-    /// Broken connections.
+    /// Broken connections, by sender and receiver.
     pub(super) broken: FlatMap<(MemberId, MemberId), BrokenConnection>,
     /// For a member whose machine has joined again as another one: that one, and from when it
     /// answers for both.
@@ -127,7 +128,7 @@ pub struct Group {
     /// The member whose view of the others is queried, if not the leader.
     pub(super) asked: Option<MemberId>,
     /// Connections over which nothing has been received yet.
-    fresh: FlatSet<(MemberId, MemberId)>,
+    unproven: FlatSet<(MemberId, MemberId)>,
     /// Nodes whose manager is stopping in order to start a new cluster.
     stopping: FlatSet<NodeId>,
     news: Vec<RaftNews>,
@@ -135,12 +136,19 @@ pub struct Group {
 
 impl Group {
     /// Creates the group of an existing swarm: the first member leads, and all are in sync.
-    pub fn founded(hosts: &[NodeId], around: &mut Surroundings<'_, impl From<RaftEvent>>) -> Self {
+    pub fn founded(
+        hosts: &[NodeId],
+        surroundings: &mut Surroundings<'_, impl From<RaftEvent>>,
+    ) -> Self {
         let mut group = Self::default();
-        let ids: Vec<MemberId> = hosts.iter().map(|&host| group.seat(host, around)).collect();
+        let ids: Vec<MemberId> = hosts
+            .iter()
+            .map(|&host| group.add_seat(host, surroundings))
+            .collect();
         let Some(&first) = ids.first() else {
             return group;
         };
+
         let voters: FlatSet<MemberId> = ids.iter().copied().collect();
         for (&id, seat) in &mut group.seats {
             seat.member = Member::new(id, voters.clone(), Log::default(), FOUNDING_TERM);
@@ -148,6 +156,8 @@ impl Group {
             seat.member.leader = Some(first);
             seat.leaderless_since = None;
         }
+
+        // The leader commits the empty entry of its term, and all followers have it already.
         if let Some(seat) = group.seats.get_mut(&first) {
             seat.member.lead_in_sync();
         }
@@ -161,37 +171,39 @@ impl Group {
                 seat.member.apply(1);
             }
         }
-        group.refresh(around);
+
+        group.refresh(surroundings);
         group
     }
 
     /// Adds a member with an empty log.
-    fn seat(
+    fn add_seat(
         &mut self,
         host: NodeId,
-        around: &mut Surroundings<'_, impl From<RaftEvent>>,
+        surroundings: &mut Surroundings<'_, impl From<RaftEvent>>,
     ) -> MemberId {
         let id = MemberId(self.member_count);
         self.member_count += 1;
+
         let seat = Seat {
             host,
             member: Member::new(id, FlatSet::new(), Log::default(), 0),
             process: ProcessState::Runs,
             lock: None,
             is_locked: false,
-            ticks: Ticks::new(around.delay_ns(ChoiceKind::TickPhase, host, TICK_NS)),
-            counts_from: around.now,
-            hears: None,
+            ticks: Ticks::new(surroundings.delay_ns(ChoiceKind::TickPhase, host, TICK_NS)),
+            timeout_started_at: surroundings.now,
+            heard_leader: None,
             timeout_ticks: ELECTION_TICKS,
-            election: None,
-            leads_since: around.now,
+            election_timer: None,
+            leads_since: surroundings.now,
             contacts: FlatSet::new(),
-            far: FlatSet::new(),
+            slow_contacts: FlatSet::new(),
             answered_at: FlatMap::new(),
-            check: None,
-            beat: None,
+            quorum_timer: None,
+            heartbeat_timer: None,
             wrote_at: SimTime::ZERO,
-            leaderless_since: Some(around.now),
+            leaderless_since: Some(surroundings.now),
             is_announced: false,
             lead_count: 0,
         };
@@ -211,9 +223,15 @@ impl Group {
 
     /// The nodes of all members that have not been removed.
     pub fn hosts(&self) -> impl Iterator<Item = NodeId> {
-        let seats = self.seats.iter();
-        let seats = seats.filter(|(id, _)| !self.removed.contains(id));
-        seats.map(|(_, seat)| seat.host)
+        self.current_seats().map(|seat| seat.host)
+    }
+
+    /// Returns the seats of all members that have not been removed.
+    fn current_seats(&self) -> impl Iterator<Item = &Seat> {
+        self.seats
+            .iter()
+            .filter(|(id, _)| !self.removed.contains(id))
+            .map(|(_, seat)| seat)
     }
 
     /// Returns the members whose votes count, as the leader of a majority knows them. Without one,
@@ -221,21 +239,20 @@ impl Group {
     /// learns of that, which a dead one never does.
     pub(crate) fn voters(&self) -> impl Iterator<Item = MemberId> + Clone {
         let leader = self.leader().filter(|&id| self.has_majority(id));
-        let witness = leader.and_then(|id| self.seat_of(id)).or_else(|| {
-            let seats = self.seats().filter(|(id, _)| !self.removed.contains(id));
-            let (_, seat) = seats.max_by_key(|(_, seat)| seat.member.commit)?;
-            Some(seat)
-        });
-        witness
+        let best_informed = leader
+            .and_then(|id| self.seat_of(id))
+            .or_else(|| self.current_seats().max_by_key(|seat| seat.member.commit));
+        best_informed
             .into_iter()
-            .flat_map(|it| &it.member.voters)
+            .flat_map(|seat| &seat.member.voters)
             .copied()
     }
 
     /// The member on a node, preferring one that has not been removed.
     pub fn member_on(&self, host: NodeId) -> Option<MemberId> {
-        let seats = self.seats.iter().filter(|(_, seat)| seat.host == host);
-        seats
+        self.seats
+            .iter()
+            .filter(|(_, seat)| seat.host == host)
             .max_by_key(|(id, _)| !self.removed.contains(id))
             .map(|(&id, _)| id)
     }
@@ -284,11 +301,10 @@ impl Group {
         let Some(seat) = self.seats.get(&id) else {
             return false;
         };
-        let at_hand = seat.contacts.difference(&seat.far).filter(|other| {
-            let progress = seat.member.progress.get(other);
-            progress.is_some_and(|progress| progress.is_in_sync)
-        });
-        seat.can_propose() && seat.member.is_majority(at_hand.count() + 1)
+        seat.can_propose()
+            && seat
+                .member
+                .is_majority(seat.instant_followers().count() + 1)
     }
 
     /// Whether a write of this leader will commit: a quorum is connected.
@@ -301,22 +317,28 @@ impl Group {
 
     /// The extra time that slow links add to a commit.
     pub fn commit_ns(&self, id: MemberId, network: &HostNetwork) -> u64 {
-        let Some(seat) = self.seats.get(&id).filter(|seat| !seat.far.is_empty()) else {
+        let Some(seat) = self
+            .seats
+            .get(&id)
+            .filter(|seat| !seat.slow_contacts.is_empty())
+        else {
             return 0;
         };
-        let hosts = seat
+
+        let mut round_trips_ns: Vec<u64> = seat
             .contacts
             .iter()
-            .filter_map(|other| self.seats.get(other));
-        let mut round_trips_ns: Vec<u64> = hosts
+            .filter_map(|other| self.seats.get(other))
             .map(|other| network.extra_round_trip_ns(seat.host, other.host))
             .collect();
         round_trips_ns.order_by(u64::cmp);
-        let needed = seat.member.voters.len() / 2;
-        let last = needed
-            .checked_sub(1)
-            .and_then(|last| round_trips_ns.get(last));
-        last.copied().unwrap_or(0)
+
+        // The commit waits for the slowest of the followers that the leader needs for a majority.
+        let needed_count = seat.member.voters.len() / 2;
+        if needed_count == 0 {
+            return 0;
+        }
+        round_trips_ns.get(needed_count - 1).copied().unwrap_or(0)
     }
 
     /// Proposes an entry. None if the member cannot; otherwise the entry may not be committed yet.
@@ -324,37 +346,38 @@ impl Group {
         &mut self,
         id: MemberId,
         payload: Payload,
-        around: &mut Surroundings<'_, impl From<RaftEvent>>,
+        surroundings: &mut Surroundings<'_, impl From<RaftEvent>>,
     ) -> Option<Index> {
-        let index = self.write(id, payload, around)?;
+        let index = self.write(id, payload, surroundings)?;
         let has_messages = |seat: &Seat| seat.member.has_messages();
         if payload != Payload::Plain || self.seats.get(&id).is_some_and(has_messages) {
-            self.flush(around);
+            self.flush(surroundings);
         }
         Some(index)
     }
 
+    /// Appends an entry to the log of a leader and replicates it. Messages stay in the outbox.
     fn write(
         &mut self,
         id: MemberId,
         payload: Payload,
-        around: &Surroundings<'_, impl From<RaftEvent>>,
+        surroundings: &Surroundings<'_, impl From<RaftEvent>>,
     ) -> Option<Index> {
         let seat = self.seats.get_mut(&id)?;
         if seat.process != ProcessState::Runs {
             return None;
         }
+
         let index = seat.member.propose(payload)?;
-        seat.wrote_at = around.now;
-        let term = seat.member.term;
-        let entry = Entry { term, payload };
-        let is_in_sync = |seat: &Seat, other: &MemberId| {
-            let progress = seat.member.progress.get(other);
-            progress.is_some_and(|progress| progress.is_in_sync)
+        seat.wrote_at = surroundings.now;
+        let entry = Entry {
+            term: seat.member.term,
+            payload,
         };
-        let near = seat.contacts.difference(&seat.far).copied();
-        let followers: Vec<_> = near.filter(|other| is_in_sync(seat, other)).collect();
-        for &other in &seat.far {
+
+        // Followers on slow links get a message. The others get the entry at once, if in sync.
+        let followers: Vec<_> = seat.instant_followers().collect();
+        for &other in &seat.slow_contacts {
             seat.member.send_new_entries(other);
         }
         for &other in &followers {
@@ -365,15 +388,17 @@ impl Group {
                 seat.member.note_in_sync(other);
             }
         }
+
+        // The same followers learn at once what the leader could commit.
         let commit = self.seats.get(&id).map_or(0, |seat| seat.member.commit);
         for other in followers {
             if let Some(follower) = self.seats.get_mut(&other) {
                 follower.member.apply(commit);
-                follower.member.take_snapshot(around.snapshots);
+                follower.member.take_snapshot(surroundings.snapshots);
             }
         }
         if let Some(seat) = self.seats.get_mut(&id) {
-            seat.member.take_snapshot(around.snapshots);
+            seat.member.take_snapshot(surroundings.snapshots);
         }
         Some(index)
     }
@@ -382,23 +407,24 @@ impl Group {
     pub fn add(
         &mut self,
         host: NodeId,
-        around: &mut Surroundings<'_, impl From<RaftEvent>>,
+        surroundings: &mut Surroundings<'_, impl From<RaftEvent>>,
     ) -> Option<MemberId> {
         let leader = self.leader().filter(|&leader| self.has_majority(leader))?;
-        let id = MemberId(self.member_count);
-        let voters = &self.seats.get(&leader)?.member.voters;
-        let voters: FlatSet<MemberId> = voters.iter().copied().chain([id]).collect();
-        let committed = self.seats.get(&leader)?.member.can_change_members();
-        if !committed {
+        let leading_member = &self.seats.get(&leader)?.member;
+        if !leading_member.can_change_members() {
             return None;
         }
-        let id = self.seat(host, around);
+
+        let mut voters = leading_member.voters.clone();
+        let id = self.add_seat(host, surroundings);
+        voters.insert(id);
         if let Some(seat) = self.seats.get_mut(&id) {
             seat.member = Member::new(id, voters, Log::default(), 0);
         }
-        self.connect_new(id, around);
-        self.write(leader, Payload::Add(id), around);
-        self.flush(around);
+
+        self.connect_new(id, surroundings);
+        self.write(leader, Payload::Add(id), surroundings);
+        self.flush(surroundings);
         Some(id)
     }
 
@@ -406,13 +432,13 @@ impl Group {
     pub fn remove(
         &mut self,
         id: MemberId,
-        around: &mut Surroundings<'_, impl From<RaftEvent>>,
+        surroundings: &mut Surroundings<'_, impl From<RaftEvent>>,
     ) -> bool {
         let Some(leader) = self.leader() else {
             return false;
         };
-        let proposed = self.write(leader, Payload::Remove(id), around);
-        self.flush(around);
+        let proposed = self.write(leader, Payload::Remove(id), surroundings);
+        self.flush(surroundings);
         proposed.is_some()
     }
 
@@ -420,40 +446,52 @@ impl Group {
     pub fn transfer(
         &mut self,
         id: MemberId,
-        around: &mut Surroundings<'_, impl From<RaftEvent>>,
+        surroundings: &mut Surroundings<'_, impl From<RaftEvent>>,
     ) -> bool {
-        let Some(own) = self.seats.get(&id) else {
-            return false;
-        };
-        let contacts = own.contacts.iter();
-        let contacts = contacts.filter_map(|&other| Some((other, self.seats.get(&other)?.host)));
-        let (others, mut hosts): (Vec<MemberId>, Vec<NodeId>) = contacts.unzip();
-        let all = hosts.clone();
-        if let Some(elections) = around.elections {
-            hosts.order_by_key(|&host| !elections.is_next(host));
-        }
-        let chosen = match &mut around.chooser {
-            Some(chooser) => chooser.any_node(ChoiceKind::Successor, own.host, &hosts),
-            None => hosts.first().copied(),
-        };
-        let Some(other) = all
-            .iter()
-            .position(|&it| Some(it) == chosen)
-            .map(|at| others[at])
-        else {
+        let Some(successor) = self.choose_successor(id, surroundings) else {
             return false;
         };
         let Some(seat) = self.seats.get_mut(&id) else {
             return false;
         };
-        let is_asked = seat.member.role == Role::Leader && seat.member.transfer_to(other);
-        self.flush(around);
+
+        let is_asked = seat.member.role == Role::Leader && seat.member.transfer_to(successor);
+        self.flush(surroundings);
         is_asked
     }
 
+    /// Chooses the contact to which a leader hands over.
+    fn choose_successor(
+        &self,
+        leader: MemberId,
+        surroundings: &mut Surroundings<'_, impl From<RaftEvent>>,
+    ) -> Option<MemberId> {
+        let seat = self.seats.get(&leader)?;
+        let host_of = |id: &MemberId| self.seats.get(id).map(|contact| contact.host);
+
+        let mut hosts: Vec<NodeId> = seat.contacts.iter().filter_map(host_of).collect();
+        if let Some(elections) = surroundings.elections {
+            // The next leader of the recording comes first.
+            hosts.order_by_key(|&host| !elections.is_next(host));
+        }
+
+        let chosen = match &mut surroundings.chooser {
+            Some(chooser) => chooser.any_node(ChoiceKind::Successor, seat.host, &hosts)?,
+            None => *hosts.first()?,
+        };
+        seat.contacts
+            .iter()
+            .copied()
+            .find(|id| host_of(id) == Some(chosen))
+    }
+
     /// Ends the process on a node.
-    pub fn crash(&mut self, host: NodeId, around: &mut Surroundings<'_, impl From<RaftEvent>>) {
-        self.power_off(host, around);
+    pub fn crash(
+        &mut self,
+        host: NodeId,
+        surroundings: &mut Surroundings<'_, impl From<RaftEvent>>,
+    ) {
+        self.power_off(host, surroundings);
         self.close_connections_to(host);
     }
 
@@ -461,10 +499,10 @@ impl Group {
     pub(crate) fn power_off(
         &mut self,
         host: NodeId,
-        around: &mut Surroundings<'_, impl From<RaftEvent>>,
+        surroundings: &mut Surroundings<'_, impl From<RaftEvent>>,
     ) {
         self.stopping.remove(&host);
-        self.each_on(host, around, |seat, now| {
+        self.change_seats_on(host, surroundings, |seat, now| {
             seat.note_silence(now);
             seat.process = ProcessState::Gone;
             seat.is_locked = false;
@@ -474,36 +512,48 @@ impl Group {
     }
 
     /// Restarts the process on a node from its disk.
-    pub fn restart(&mut self, host: NodeId, around: &mut Surroundings<'_, impl From<RaftEvent>>) {
+    pub fn restart(
+        &mut self,
+        host: NodeId,
+        surroundings: &mut Surroundings<'_, impl From<RaftEvent>>,
+    ) {
         // Stored seeds depend on a draw for workers too.
-        let mut phase_ns = around.stream.below(TICK_NS);
+        let mut phase_ns = surroundings.stream.below(TICK_NS);
         if self.member_on(host).is_some() {
-            phase_ns = around.choose_ns(ChoiceKind::TickPhase, host, [0, TICK_NS - 1], phase_ns);
+            phase_ns =
+                surroundings.choose_ns(ChoiceKind::TickPhase, host, [0, TICK_NS - 1], phase_ns);
         }
-        self.each_on(host, around, |seat, now| {
+
+        self.change_seats_on(host, surroundings, |seat, now| {
             if seat.process == ProcessState::Gone {
                 seat.process = ProcessState::Runs;
                 seat.ticks = Ticks::new(phase_ns);
-                seat.counts_from = now;
+                seat.timeout_started_at = now;
                 seat.leaderless_since = Some(now);
             }
         });
+
         let Some(id) = self.member_on(host) else {
             return;
         };
-        self.connect_new(id, around);
+        self.connect_new(id, surroundings);
+
         // A single member needs no election timeout.
         if let Some(seat) = self.seats.get_mut(&id)
             && seat.member.voters.len() == 1
         {
             seat.member.campaign(false);
         }
-        self.flush(around);
+        self.flush(surroundings);
     }
 
     /// Suspends the process on a node; its state is kept.
-    pub fn freeze(&mut self, host: NodeId, around: &mut Surroundings<'_, impl From<RaftEvent>>) {
-        self.each_on(host, around, |seat, now| {
+    pub fn freeze(
+        &mut self,
+        host: NodeId,
+        surroundings: &mut Surroundings<'_, impl From<RaftEvent>>,
+    ) {
+        self.change_seats_on(host, surroundings, |seat, now| {
             if seat.process == ProcessState::Runs {
                 seat.note_silence(now);
                 seat.process = ProcessState::Frozen(now);
@@ -512,104 +562,109 @@ impl Group {
     }
 
     /// Resumes the process on a node.
-    pub fn thaw(&mut self, host: NodeId, around: &mut Surroundings<'_, impl From<RaftEvent>>) {
-        self.each_on(host, around, |seat, now| {
+    pub fn thaw(
+        &mut self,
+        host: NodeId,
+        surroundings: &mut Surroundings<'_, impl From<RaftEvent>>,
+    ) {
+        self.change_seats_on(host, surroundings, |seat, now| {
             if let ProcessState::Frozen(since) = seat.process {
                 seat.process = ProcessState::Runs;
-                seat.skip(now.since(since));
+                seat.shift_clock(now.since(since));
             }
         });
     }
 
-    fn each_on(
+    fn change_seats_on(
         &mut self,
         host: NodeId,
-        around: &mut Surroundings<'_, impl From<RaftEvent>>,
+        surroundings: &mut Surroundings<'_, impl From<RaftEvent>>,
         mut change: impl FnMut(&mut Seat, SimTime),
     ) {
         for seat in self.seats.values_mut().filter(|seat| seat.host == host) {
-            change(seat, around.now);
+            change(seat, surroundings.now);
         }
-        self.flush(around);
+        self.flush(surroundings);
     }
 
     /// Handles a Raft event.
     pub fn on_event(
         &mut self,
         event: RaftEvent,
-        around: &mut Surroundings<'_, impl From<RaftEvent>>,
+        surroundings: &mut Surroundings<'_, impl From<RaftEvent>>,
     ) {
         match event {
-            RaftEvent::Arrives(envelope) => self.deliver(*envelope, around),
+            RaftEvent::Arrives(envelope) => self.deliver(*envelope, surroundings),
             RaftEvent::Silence(id) => {
                 if let Some(seat) = self.seats.get_mut(&id) {
-                    seat.election = None;
-                    seat.counts_from = around.now;
+                    seat.election_timer = None;
+                    seat.timeout_started_at = surroundings.now;
                     seat.member.campaign(false);
                 }
             }
-            RaftEvent::CheckQuorum(id) => self.check_quorum(id, around),
-            RaftEvent::Redial(from, to) => self.redial(from, to, around),
+            RaftEvent::CheckQuorum(id) => self.check_quorum(id, surroundings),
+            RaftEvent::Redial(from, to) => self.redial(from, to, surroundings),
             RaftEvent::Beat(id) => {
                 let outdated_followers = self.outdated_followers(id);
                 if let Some(seat) = self.seats.get_mut(&id) {
-                    seat.beat = None;
+                    seat.heartbeat_timer = None;
                     for other in outdated_followers {
                         seat.member.beat(other);
                     }
                 }
             }
         }
-        self.flush(around);
+        self.flush(surroundings);
     }
 
-    fn deliver(&mut self, envelope: Envelope, around: &mut Surroundings<'_, impl From<RaftEvent>>) {
-        let (from, to) = (envelope.from, envelope.to);
-        if !self.is_usable(from, to, around) {
+    /// Hands a message that has arrived to its receiver, and updates the receiver's clocks.
+    fn deliver(
+        &mut self,
+        envelope: Envelope,
+        surroundings: &mut Surroundings<'_, impl From<RaftEvent>>,
+    ) {
+        let Envelope { from, to, .. } = envelope;
+        if !self.is_usable(from, to, surroundings) {
             return;
         }
-        self.fresh.remove(&(from, to));
-        if self.is_stranger(from, to) {
-            self.told.insert(from);
+        self.unproven.remove(&(from, to));
+        if self.is_known_as_removed(from, to) {
+            self.informed_of_removal.insert(from);
             return;
         }
+
         // A vote is granted only if the candidate can be reached in return.
-        let answers = self.is_up(to, from);
+        let can_answer = self.is_up(to, from);
         let Some(seat) = self.seats.get_mut(&to) else {
             return;
         };
-        let is_request = matches!(envelope.message, RaftMessage::VoteRequest { .. });
-        if is_request && !(answers && seat.member.voters.contains(&from)) {
+        let is_vote_request = matches!(envelope.message, RaftMessage::VoteRequest { .. });
+        if is_vote_request && !(can_answer && seat.member.voters.contains(&from)) {
             return;
         }
-        let has_lease = seat.has_lease(around.now, around.elections.is_some());
-        let of_leader = matches!(
-            envelope.message,
-            RaftMessage::Append { .. }
-                | RaftMessage::Heartbeat { .. }
-                | RaftMessage::Snapshot { .. }
-        );
-        let is_answer = matches!(
-            envelope.message,
-            RaftMessage::Appended { .. }
-                | RaftMessage::HeartbeatAnswer
-                | RaftMessage::Rejected { .. }
-        );
-        let before = seat.member.vote;
+
+        let asserts_leadership = envelope.message.asserts_leadership();
+        let answers_leader = envelope.message.answers_leader();
+        let had_voted_for_sender = seat.member.vote == Some(from);
+        let has_lease = seat.has_lease(surroundings.now, surroundings.elections.is_some());
         seat.member.receive(envelope, has_lease);
-        if (of_leader && seat.member.leader == Some(from))
-            || (is_request && seat.member.vote == Some(from) && before != Some(from))
-        {
-            seat.counts_from = around.now;
+
+        // The election timeout starts again with a message of the leader, and with a new vote.
+        let has_heard_leader = asserts_leadership && seat.member.leader == Some(from);
+        let has_granted_vote =
+            is_vote_request && seat.member.vote == Some(from) && !had_voted_for_sender;
+        if has_heard_leader || has_granted_vote {
+            seat.timeout_started_at = surroundings.now;
         }
-        if is_answer && seat.member.role == Role::Leader {
-            seat.answered_at.insert(from, around.now);
+        if answers_leader && seat.member.role == Role::Leader {
+            seat.answered_at.insert(from, surroundings.now);
         }
-        seat.member.take_snapshot(around.snapshots);
+
+        seat.member.take_snapshot(surroundings.snapshots);
     }
 
     /// Whether `from` was removed and `to` knows it.
-    fn is_stranger(&self, from: MemberId, to: MemberId) -> bool {
+    fn is_known_as_removed(&self, from: MemberId, to: MemberId) -> bool {
         let knows = |seat: &Seat| !seat.member.voters.contains(&from);
         self.removed.contains(&from)
             && !self.removed.contains(&to)
@@ -618,23 +673,24 @@ impl Group {
 
     /// Check-quorum: a leader steps down unless a majority, including itself, has answered since
     /// the last check.
-    fn check_quorum(&mut self, id: MemberId, around: &mut Surroundings<'_, impl From<RaftEvent>>) {
+    fn check_quorum(
+        &mut self,
+        id: MemberId,
+        surroundings: &mut Surroundings<'_, impl From<RaftEvent>>,
+    ) {
         let Some(seat) = self.seats.get_mut(&id) else {
             return;
         };
-        seat.check = None;
-        let looked_at = SimTime(around.now.0.saturating_sub(ELECTION_TICKS * TICK_NS));
-        let voters = seat.member.voters.iter();
-        let active = voters.filter(|other| {
-            **other == id
-                || seat.contacts.contains(other)
-                || seat
-                    .answered_at
-                    .get(other)
-                    .is_some_and(|&at| at > looked_at)
-        });
-        let count = active.count();
-        if seat.member.role == Role::Leader && !seat.member.is_majority(count) {
+        seat.quorum_timer = None;
+
+        let last_check_at = SimTime(surroundings.now.0.saturating_sub(ELECTION_TICKS * TICK_NS));
+        let active_count = seat
+            .member
+            .voters
+            .iter()
+            .filter(|&&voter| voter == id || seat.has_answer_after(voter, last_check_at))
+            .count();
+        if seat.member.role == Role::Leader && !seat.member.is_majority(active_count) {
             seat.member.step_down();
         }
     }
@@ -643,7 +699,8 @@ impl Group {
 impl Seat {
     /// When its election timeout began and when it ends. None while it leads or hears a leader.
     pub(crate) fn election_timeout(&self) -> Option<(SimTime, SimTime)> {
-        self.election.map(|timer| (self.counts_from, timer.at()))
+        self.election_timer
+            .map(|timer| (self.timeout_started_at, timer.at()))
     }
 
     /// For a leader: whether another member answers it.
@@ -651,29 +708,57 @@ impl Seat {
         self.contacts.contains(&other)
     }
 
+    /// For a leader: whether another member has answered it after some time.
+    fn has_answer_after(&self, other: MemberId, time: SimTime) -> bool {
+        self.hears_from(other) || self.answered_at.get(&other).is_some_and(|&at| at > time)
+    }
+
+    /// For a leader: whether a follower is known to have its whole log.
+    fn is_in_sync_with(&self, follower: MemberId) -> bool {
+        let progress = self.member.progress.get(&follower);
+        progress.is_some_and(|progress| progress.is_in_sync)
+    }
+
+    /// For a leader: the followers that get a new entry at once, without a message.
+    fn instant_followers(&self) -> impl Iterator<Item = MemberId> {
+        self.contacts
+            .difference(&self.slow_contacts)
+            .copied()
+            .filter(|&follower| self.is_in_sync_with(follower))
+    }
+
+    /// For a leader: when it last sent a heartbeat or an entry.
+    fn last_sent_at(&self, now: SimTime) -> SimTime {
+        self.ticks.last_at(now).max(self.wrote_at)
+    }
+
+    fn is_running_leader(&self) -> bool {
+        self.process == ProcessState::Runs && self.member.role == Role::Leader
+    }
+
     /// Whether it is a leader that accepts proposals.
     fn can_propose(&self) -> bool {
-        self.process == ProcessState::Runs
-            && self.member.role == Role::Leader
-            && self.member.transferee.is_none()
+        self.is_running_leader() && self.member.transferee.is_none()
     }
 
     /// Whether it ignores other candidates because its leader is alive. A recording does not tell
     /// when a member ticks: with `is_any_phase`, its first tick counts as having come at once.
     fn has_lease(&self, now: SimTime, is_any_phase: bool) -> bool {
         let ticks = if is_any_phase {
-            now.since(self.counts_from).div_ceil(TICK_NS)
+            now.since(self.timeout_started_at).div_ceil(TICK_NS)
         } else {
-            self.ticks.count(self.counts_from, now)
+            self.ticks.count(self.timeout_started_at, now)
         };
         self.member.leader.is_some()
-            && (self.member.role == Role::Leader || self.hears.is_some() || ticks < ELECTION_TICKS)
+            && (self.member.role == Role::Leader
+                || self.heard_leader.is_some()
+                || ticks < ELECTION_TICKS)
     }
 
     /// Shifts its clock by the time it was suspended.
-    fn skip(&mut self, pause_ns: u64) {
+    fn shift_clock(&mut self, pause_ns: u64) {
         self.ticks = self.ticks.paused_for(pause_ns);
-        self.counts_from = self.counts_from + pause_ns;
+        self.timeout_started_at = self.timeout_started_at + pause_ns;
         self.leads_since = self.leads_since + pause_ns;
         for at in self.answered_at.values_mut() {
             *at = *at + pause_ns;
@@ -685,7 +770,7 @@ impl Seat {
 
     /// Marks all members as no longer answering; they have answered the last heartbeat.
     fn note_silence(&mut self, now: SimTime) {
-        let beat_at = self.ticks.last_at(now).max(self.wrote_at);
+        let beat_at = self.last_sent_at(now);
         for other in std::mem::take(&mut self.contacts) {
             self.answered_at.insert(other, beat_at);
             self.member.lose_sync(other);
