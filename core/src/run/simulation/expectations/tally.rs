@@ -306,7 +306,7 @@ impl PlacementTally {
     }
 
     /// Whether a node is eligible for any of the selected services.
-    fn could_take_task(&self, swarm: &Swarm, node: &Node) -> bool {
+    fn could_take_task(&self, swarm: &Swarm, node: &Arc<Node>) -> bool {
         self.constrained
             .values()
             .filter_map(|services| swarm.kernel.store.service(*services.first()?))
