@@ -16,12 +16,12 @@ impl Console {
         container: &str,
         path: &str,
     ) -> Result<Vec<(String, Arc<str>)>, String> {
-        let (swarm, at) = self
+        let (swarm, node_id) = self
             .state
             .simulation
             .swarm_at(node)
             .ok_or_else(|| format!("no engine runs on {node}"))?;
-        cp::read_tree(&swarm, at, container, path).map_err(|refusal| refusal.message)
+        cp::read_tree(&swarm, node_id, container, path).map_err(|refusal| refusal.message)
     }
 
     /// Writes files below a directory of a container. Those without content are directories.
@@ -32,31 +32,32 @@ impl Console {
         path: &str,
         files: &[(String, Option<String>)],
     ) -> Result<(), String> {
-        let mut all = Files::default();
+        let mut copied = Files::default();
         for (name, content) in files {
             let name = absolute("/", name);
             match content {
-                Some(content) => all.write(name, content.as_str()),
-                None => all.make_directory(name.trim_end_matches('/')),
+                Some(content) => copied.write(name, content.as_str()),
+                None => copied.make_directory(name.trim_end_matches('/')),
             }
         }
         let call = ClientCall::Copy {
             container: container.to_owned(),
             path: path.to_owned(),
-            tree: all.tree("/"),
+            tree: copied.tree("/"),
         };
+
         self.undoable(|console| {
-            let (process, first) = console.state.start_call(node, |_| call);
-            let typed = console.state.await_end(node, process, first);
-            if typed.exit_code == 0 {
+            let started = console.state.start_call(node, |_| call);
+            let output = console.state.await_end(node, started);
+            if output.exit_code == 0 {
                 return Ok(());
             }
+
             console.restart_step();
-            Err(typed
+            let error = output
                 .stderr
-                .trim_start_matches("Error response from daemon: ")
-                .trim_end()
-                .to_owned())
+                .trim_start_matches("Error response from daemon: ");
+            Err(error.trim_end().to_owned())
         })
     }
 }

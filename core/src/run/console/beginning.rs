@@ -15,7 +15,7 @@ images:
 
 const WELL_KNOWN: &str = "well_known_images: true\n";
 
-/// One node beyond the limit is enough for the scenario to be refused.
+/// Numbers machines from 1. One node beyond the limit is enough for the scenario to be refused.
 fn numbers(count: u32) -> std::ops::RangeInclusive<u32> {
     1..=count.min(crate::run::scenario::NODE_COUNT_MAX + 1)
 }
@@ -38,13 +38,13 @@ pub fn beginning(managers: u32, workers: u32) -> String {
     text + IMAGES
 }
 
-/// The same for a person who types: well-known images behave as the real ones.
+/// Like [`beginning`], for a person who types: well-known images behave as the real ones.
 pub fn session_beginning(managers: u32, workers: u32) -> String {
     beginning(managers, workers) + WELL_KNOWN
 }
 
-/// The scenario of such a session with machines that are not part of a swarm: `node1`, `node2` and
-/// so on.
+/// The scenario of an interactive session with machines that are not part of a swarm: `node1`,
+/// `node2` and so on.
 pub fn machines_beginning(count: u32) -> String {
     let mut text = "cluster:\n  nodes:\n".to_owned();
     for number in numbers(count) {

@@ -5,94 +5,123 @@
 //! inside.
 
 use super::Console;
-use super::route::{Answered, shown};
+use super::output::LineReply;
 use super::words::{self, ConsoleProgramKind};
+use crate::base::ids::TaskId;
 use crate::docker::daemon::container_shell;
 use crate::run::scenario::SshCall;
 use crate::shell::{self, BuiltPipeline, Files, Forecast, Line, Shell};
+use crate::swarm::Swarm;
+
+const NO_SSH: &str = "ssh: this is a container; `@NODE COMMAND` runs a command on a machine, \
+                      as in a second terminal\n";
+/// The exit code of a shell for a program that does not exist.
+const NOT_FOUND: u8 = 127;
 
 /// The container in which lines are typed.
 #[derive(Clone, Debug)]
-pub(super) struct Inside {
+pub(super) struct OpenContainer {
     /// Its node.
     node: String,
     /// The container as `docker exec` named it.
     container: String,
     /// Its hostname.
     pub(super) hostname: String,
-    /// The initial shell of the container, and the current one.
-    first: Shell,
+    /// The shell with which a program starts in the container.
+    initial_shell: Shell,
+    /// The shell as the last line has left it.
     shell: Shell,
     /// Whether `exit` ends the container.
     is_main: bool,
     /// The container in which `@NODE` has opened this one, as in a second terminal.
-    outer: Option<Box<Inside>>,
+    outer: Option<Box<OpenContainer>>,
 }
 
 /// Whether words name a command of the console that keeps its meaning in a container.
-fn is_own(words: &[String]) -> bool {
+fn is_console_command(words: &[String]) -> bool {
     words::kind_of(words).is_some_and(|kind| kind != ConsoleProgramKind::Machine)
 }
 
-impl Inside {
+impl OpenContainer {
     /// What a line will do. A command of the console counts only at the start of a pipeline.
     pub(super) fn forecast(&self, line: &Line) -> Forecast {
-        let forecast = line.forecast((&self.shell, &Files::default()), false, &|_| false);
+        let has_input = false;
+        let forecast = line.forecast((&self.shell, &Files::default()), has_input, &|_| false);
         Forecast {
-            may_call: forecast.heads.iter().any(|head| is_own(head)),
+            may_call: forecast.heads.iter().any(|head| is_console_command(head)),
             ..forecast
         }
     }
 
-    /// The variables that its lines have set.
+    /// The variables that the typed lines have set.
     fn variables(&self) -> impl Iterator<Item = (&str, &str)> {
         self.shell.variables().filter(|(name, value)| {
-            !matches!(*name, "PWD" | "OLDPWD") && self.first.value(name) != Some(value)
+            !matches!(*name, "PWD" | "OLDPWD") && self.initial_shell.value(name) != Some(value)
         })
     }
 
     /// The `docker exec` command for a line.
     fn exec(&self, line: &Line, reads_status: bool) -> Line {
         let mut words = vec!["docker".to_owned(), "exec".to_owned()];
-        let mut add = |flag: &str, value: &str| words.extend([flag, value].map(str::to_owned));
-        if self.shell.directory != self.first.directory {
+        words.extend(self.exec_flags());
+        words.push(self.container.clone());
+
+        // A plain command needs no shell, except to say that its program is unknown.
+        let prelude = self.prelude(reads_status);
+        if let Some(plain) = line.plain_words()
+            && plain
+                .first()
+                .is_some_and(|name| shell::find(name).is_some())
+            && prelude.is_empty()
+        {
+            words.extend(plain);
+        } else {
+            words.extend(["sh".to_owned(), "-c".to_owned(), prelude + line.text()]);
+        }
+        BuiltPipeline::typed(&words).line()
+    }
+
+    /// The flags that pass on the directory, the variables and the user of the current shell.
+    fn exec_flags(&self) -> Vec<String> {
+        let mut flags = Vec::new();
+        let mut add = |flag: &str, value: &str| flags.extend([flag.to_owned(), value.to_owned()]);
+
+        if self.shell.directory != self.initial_shell.directory {
             add("-w", &self.shell.directory);
         }
         for (name, value) in self.variables() {
             add("-e", &format!("{name}={value}"));
         }
-        if let Some(user) = self
-            .shell
-            .user
-            .as_ref()
-            .filter(|_| self.shell.user != self.first.user)
+        if let Some(user) = &self.shell.user
+            && self.shell.user != self.initial_shell.user
         {
             add("-u", user);
         }
-        words.push(self.container.clone());
-        // What flags cannot pass on is restored by commands.
-        let unset = self
-            .first
-            .variables()
-            .filter(|(name, _)| self.shell.value(name).is_none());
-        let mut restored: Vec<String> = unset.map(|(name, _)| format!("unset {name}; ")).collect();
-        restored.extend(
-            (self.shell.status != 0 && reads_status)
-                .then(|| format!("(exit {}); ", self.shell.status)),
-        );
-        // A plain command needs no shell, except to say that its program is unknown.
-        let is_known =
-            |words: &Vec<String>| words.first().is_some_and(|it| shell::find(it).is_some());
-        match line.plain_words().filter(is_known) {
-            Some(plain) if restored.is_empty() => words.extend(plain),
-            _ => words.extend([
-                "sh".to_owned(),
-                "-c".to_owned(),
-                restored.concat() + line.text(),
-            ]),
-        }
-        BuiltPipeline::typed(&words).line()
+        flags
     }
+
+    /// The commands that restore what flags cannot pass on: unset variables and `$?`.
+    fn prelude(&self, reads_status: bool) -> String {
+        let mut commands = Vec::new();
+        for (name, _) in self.initial_shell.variables() {
+            if self.shell.value(name).is_none() {
+                commands.push(format!("unset {name}; "));
+            }
+        }
+        if self.shell.status != 0 && reads_status {
+            commands.push(format!("(exit {}); ", self.shell.status));
+        }
+        commands.concat()
+    }
+}
+
+/// The machine of a standalone container, or of that of a task.
+fn host_of(swarm: &Swarm, container: TaskId) -> Option<&str> {
+    if let Some(standalone) = swarm.standalones().get(container) {
+        return Some(standalone.host.as_str());
+    }
+    let node = swarm.task_of(container)?.node_id?;
+    Some(swarm.kernel.store.node(node)?.hostname())
 }
 
 impl Console {
@@ -104,58 +133,56 @@ impl Console {
     /// Enters a container if the last line started an interactive shell there.
     pub(super) fn enter_container_shell(&mut self, node: &str) {
         let simulation = &self.state.simulation;
-        let Some(left) = simulation.container_shell().filter(|it| it.is_interactive) else {
+        let Some(ended) = simulation.container_shell().filter(|it| it.is_interactive) else {
             return;
         };
+
         let swarm = simulation.swarm();
         // `--host` may have chosen another machine.
-        let of_task = || {
-            swarm
-                .kernel
-                .store
-                .node(swarm.task_of(left.task)?.node_id?)
-                .map(|node| node.hostname())
-        };
-        let node = swarm
-            .standalones()
-            .get(left.task)
-            .map(|it| it.host.as_str())
-            .or_else(of_task)
-            .unwrap_or(node);
-        let outer = self.inside.take().map(Box::new);
+        let node = host_of(swarm, ended.task).unwrap_or(node);
+
+        let mut outer = self.inside.take().map(Box::new);
         let depth = std::iter::successors(outer.as_ref(), |it| it.outer.as_ref()).count();
-        self.inside = Some(Inside {
+        if depth > SshCall::DEPTH_MAX {
+            outer = None;
+        }
+
+        self.inside = Some(OpenContainer {
             node: node.to_owned(),
-            container: left.name.clone(),
-            hostname: left.shell.value("HOSTNAME").unwrap_or_default().to_owned(),
-            first: container_shell(swarm, left.task),
-            shell: left.shell.clone(),
-            is_main: left.is_main,
-            outer: outer.filter(|_| depth <= SshCall::DEPTH_MAX),
+            container: ended.name.clone(),
+            hostname: ended.shell.value("HOSTNAME").unwrap_or_default().to_owned(),
+            initial_shell: container_shell(swarm, ended.task),
+            shell: ended.shell.clone(),
+            is_main: ended.is_main,
+            outer,
         });
     }
 
     /// Runs a line while the console is in a container. None if it is in none.
-    pub(super) fn run_line_in_container(&mut self, line: &Line) -> Option<Answered> {
+    pub(super) fn run_line_in_container(&mut self, line: &Line) -> Option<LineReply> {
         let inside = self.inside.as_ref()?;
         let forecast = inside.forecast(line);
+
         match (forecast.head(), line.script()) {
-            ([name, rest @ ..], _) if name == "exit" => {
-                let text = if rest.is_empty() { "exit" } else { line.text() };
+            ([name, arguments @ ..], _) if name == "exit" => {
+                let text = if arguments.is_empty() {
+                    "exit"
+                } else {
+                    line.text()
+                };
                 self.undoable(|console| console.leave_container(text))
             }
-            ([name, ..], _) if name == "ssh" => {
-                let why = "ssh: this is a container; `@NODE COMMAND` runs a command on a machine, as in a second terminal\n";
-                Some((why.to_owned(), 127))
-            }
-            ([name, ..], Ok(script)) if is_own(forecast.head()) && name != "logout" => {
+            ([name, ..], _) if name == "ssh" => Some(LineReply {
+                text: NO_SSH.to_owned(),
+                exit_code: NOT_FOUND,
+            }),
+            ([name, ..], Ok(script)) if is_console_command(forecast.head()) && name != "logout" => {
                 let mut shell = self.shell();
                 for (name, value) in inside.variables() {
                     shell.set(name, value);
                 }
-                Some(shown(self.undoable(|console| {
-                    console.run_script(script, &shell, None)
-                })))
+                let outcome = self.undoable(|console| console.run_script(script, &shell, None));
+                Some(outcome.into())
             }
             _ => {
                 let line = inside.exec(line, forecast.reads_status);
@@ -165,23 +192,24 @@ impl Console {
     }
 
     /// Gives `exit` to the first process of the container, if the console stands for that.
-    fn leave_container(&mut self, exit: &str) -> Option<Answered> {
+    fn leave_container(&mut self, exit: &str) -> Option<LineReply> {
         let mut inside = self.inside.take()?;
         self.inside = inside.outer.take().map(|it| *it);
         if !inside.is_main {
-            return Some(Answered::default());
+            return Some(LineReply::default());
         }
+
         let attach = BuiltPipeline::typed(&["docker", "attach", &inside.container]);
         let line = attach.reading(Some(&format!("{exit}\n"))).line();
-        Some(self.state.docker(&inside.node, line))
+        Some(self.state.run_line(&inside.node, line))
     }
 
-    fn exec_inside(&mut self, line: Line) -> Option<Answered> {
+    fn exec_inside(&mut self, line: Line) -> Option<LineReply> {
         let inside = self.inside.as_mut()?;
-        let answer = self.state.docker(&inside.node, line);
+        let answer = self.state.run_line(&inside.node, line);
         match self.state.simulation.container_shell() {
-            Some(left) => inside.shell = left.shell.clone(),
-            // The engine could not start it: the container has ended, or its node is down.
+            Some(ended) => inside.shell = ended.shell.clone(),
+            // The engine could not start the shell: the container has ended, or its node is down.
             None => self.inside = inside.outer.take().map(|it| *it),
         }
         Some(answer)

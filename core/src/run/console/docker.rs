@@ -2,80 +2,91 @@
 //! that they stand for.
 
 use super::Console;
-use super::words::{Called, ConsoleCall};
-use crate::docker::cli::compose::ComposeVerb;
+use super::output::CallOutcome;
+use super::words::ConsoleCall;
+use crate::docker::cli::compose::{ComposeCommand, ComposeVerb};
 use crate::docker::cli::{AttendedCommand, CommandOutput, EngineChoice};
 use crate::docker::compose::{commands_for, shell_for};
 use crate::shell::Call;
 
+const CONFIG_FORMAT_NOTE: &str =
+    "(in the format of `docker stack config`; Compose also adds `name` and the default network)\n";
+
 impl Console {
-    pub(super) fn attend(&mut self, it: &ConsoleCall<'_>) -> Result<Called, String> {
-        let call = it.call;
+    /// `docker` and `docker-compose`
+    pub(super) fn docker(&mut self, call: &ConsoleCall<'_>) -> Result<CallOutcome, String> {
+        let call = call.raw;
         Ok(match AttendedCommand::of(call) {
-            Some(AttendedCommand::Compose(command)) => {
-                let mut client = self.state.host(&self.state.node);
-                client.stand_in(&self.state.node, &call.shell);
-                let (command, mut call) =
-                    (command.map_err(|why| self.unsupported(why))?, call.clone());
-                let shell = shell_for(&command, &client, &call.shell)?;
-                client.stand_in(&self.state.node, &shell);
-                let prints_file = command.verb
-                    == ComposeVerb::Config {
-                        is_quiet: false,
-                        lists_services: false,
-                    };
-                if prints_file {
-                    call.shell = shell;
-                }
-                let (mut output, note) = self.type_all(&call, &commands_for(&command, &client)?);
-                if prints_file {
-                    output.stderr += "(in the format of `docker stack config`; Compose also adds `name` and the default network)\n";
-                }
-                (output, note)
-            }
+            Some(AttendedCommand::Compose(Ok(command))) => self.compose(call, &command)?,
+            Some(AttendedCommand::Compose(Err(why))) => return Err(self.unsupported(why)),
             Some(AttendedCommand::Login(words)) => {
-                let (mut output, note) = self.type_here(call, &words, Some("secret"));
-                output.stderr += "(any user and password work here)\n";
-                (output, note)
+                let mut outcome = self.type_here(call, &words, Some("secret"));
+                outcome.output.stderr += "(any user and password work here)\n";
+                outcome
             }
             Some(AttendedCommand::Unlock)
                 if self.is_locked() && EngineChoice::of(call) == Ok(EngineChoice::Local) =>
             {
-                let question = CommandOutput::printed("Please enter unlock key:\n");
-                (question, String::new())
+                CommandOutput::printed("Please enter unlock key:\n").into()
             }
             _ => self.type_here(call, &call.words, call.input.as_deref()),
         })
     }
 
-    /// Answers that question with the name of the program.
-    pub(super) fn unlock(&mut self, it: &ConsoleCall<'_>) -> Result<Called, String> {
-        if !it.operands.is_empty() {
+    /// Types the docker commands that do what a command of Compose asks.
+    fn compose(&mut self, call: &Call, command: &ComposeCommand) -> Result<CallOutcome, String> {
+        let mut client = self.state.host(&self.state.node);
+        client.stand_in(&self.state.node, &call.shell);
+        let shell = shell_for(command, &client, &call.shell)?;
+        client.stand_in(&self.state.node, &shell);
+        let commands = commands_for(command, &client)?;
+
+        let prints_file = command.verb
+            == ComposeVerb::Config {
+                is_quiet: false,
+                lists_services: false,
+            };
+        if !prints_file {
+            return Ok(self.type_all(call, &commands));
+        }
+
+        // The file is printed with the variables that Compose has read.
+        let call = Call {
+            shell,
+            ..call.clone()
+        };
+        let mut outcome = self.type_all(&call, &commands);
+        outcome.output.stderr += CONFIG_FORMAT_NOTE;
+        Ok(outcome)
+    }
+
+    /// Answers the question of `docker swarm unlock`. The key is typed as if it were a program.
+    pub(super) fn unlock(&mut self, call: &ConsoleCall<'_>) -> Result<CallOutcome, String> {
+        if !call.operands.is_empty() {
             return Err("an unlock key is one word".to_owned());
         }
         let words = ["docker", "swarm", "unlock"].map(str::to_owned);
-        Ok(self.type_here(it.call, &words, Some(it.name)))
+        Ok(self.type_here(call.raw, &words, Some(call.name)))
     }
 
     /// Whether the manager at the current node waits for its unlock key.
     fn is_locked(&self) -> bool {
-        let (node, swarm) = (
-            self.simulation().node_of(&self.state.node),
-            self.simulation().swarm(),
-        );
+        let node = self.simulation().node_of(&self.state.node);
+        let swarm = self.simulation().swarm();
         node.is_some_and(|node| swarm.is_up(node) && swarm.kernel.raft.awaited_key(node).is_some())
     }
 
     /// Types commands up to the first that fails.
-    fn type_all(&mut self, call: &Call, commands: &[Vec<String>]) -> Called {
-        let mut whole = CommandOutput::default();
+    fn type_all(&mut self, call: &Call, commands: &[Vec<String>]) -> CallOutcome {
+        let mut combined = CallOutcome::default();
         for words in commands {
-            let (output, note) = self.type_here(call, words, None);
-            whole.append(&output);
+            let CallOutcome { output, note } = self.type_here(call, words, None);
+            combined.output.append(&output);
             if output.exit_code != 0 || !note.is_empty() {
-                return (whole, note);
+                combined.note = note;
+                break;
             }
         }
-        (whole, String::new())
+        combined
     }
 }

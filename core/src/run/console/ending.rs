@@ -43,14 +43,21 @@ impl Console {
         if let Some(why) = &ending.unsupported {
             return Some((Failure::NotSimulated, why));
         }
-        let lines = self.simulation().failed_lines().iter();
-        let has_failed = ending.was_stuck || (ending.exit_code != 0 && !ending.was_followed);
-        lines
+
+        let worst_typed = self
+            .simulation()
+            .failed_lines()
+            .iter()
             .skip(ending.earlier_failure_count)
-            .filter(|it| it.line.is_none() && it.failure > Some(Failure::Refused))
-            .filter_map(|it| Some((it.failure?, it.error.as_str())))
-            .max()
-            .or_else(|| has_failed.then_some((Failure::Refused, "")))
+            .filter(|failed| failed.line.is_none() && failed.failure > Some(Failure::Refused))
+            .filter_map(|failed| Some((failed.failure?, failed.error.as_str())))
+            .max();
+        if worst_typed.is_some() {
+            return worst_typed;
+        }
+
+        let has_failed = ending.was_stuck || (ending.exit_code != 0 && !ending.was_followed);
+        has_failed.then_some((Failure::Refused, ""))
     }
 
     /// Notes that an error is the simulator's own, and returns it.

@@ -4,6 +4,8 @@
 //! trace: those that have to wait for an answer run on a copy. Other requests can be undone and
 //! saved like typed commands.
 
+use std::sync::Arc;
+
 use super::Console;
 use crate::base::time::SimTime;
 use crate::docker::cli::container::ContainerExec;
@@ -16,7 +18,6 @@ use crate::run::simulation::{ClientCall, Input, TerminalInput};
 use crate::shell::Printed;
 use crate::state::api::ExecConfig;
 use crate::state::context::RecordKind;
-use std::sync::Arc;
 
 /// The output and exit code of a program in a container.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -36,9 +37,11 @@ impl Console {
         if self.simulation().is_over_budget() {
             return String::new();
         }
+
         self.state.simulation.renew_budget();
         let moment = self.now().0.saturating_add(duration_ns);
-        let text = self.state.go_on(SimTime(moment));
+        let text = self.state.report_until(SimTime(moment));
+
         let Some((_, why)) = self.simulation().over_budget() else {
             return text;
         };
@@ -59,12 +62,17 @@ impl Console {
                 console.steps.has_changed = response.status < 400;
                 Ok((response, 0))
             });
-            return self.steps.excess.take().map_or(answer, Err);
+            return match self.steps.excess.take() {
+                Some(why) => Err(why),
+                None => answer,
+            };
         }
+
         let simulation = &self.state.simulation;
         if let Some(at) = simulation.answers_at_once(node, request) {
             return Ok((look(simulation.swarm(), at, request), 0));
         }
+
         let mut copy = self.state.clone();
         let response = copy.ask(node, request)?;
         Ok((response, copy.now().since(self.now())))
@@ -78,16 +86,17 @@ impl Console {
         config: &ExecConfig,
         input: &str,
     ) -> ExecOutput {
-        let typed = self.undoable(|console| {
-            let (process, first) = console
-                .state
-                .start_call(node, exec_call(container, config, Some(input), false));
-            console.state.await_end(node, process, first)
+        let output = self.undoable(|console| {
+            let detach = false;
+            let call = exec_call(container, config, Some(input), detach);
+            let started = console.state.start_call(node, call);
+            console.state.await_end(node, started)
         });
+
         ExecOutput {
-            stdout: typed.stdout,
-            stderr: typed.stderr + &typed.note + &self.steps.excess.take().unwrap_or_default(),
-            exit_code: typed.exit_code,
+            stdout: output.stdout,
+            stderr: output.stderr + &output.note + &self.steps.excess.take().unwrap_or_default(),
+            exit_code: output.exit_code,
         }
     }
 
@@ -100,16 +109,18 @@ impl Console {
         config: &ExecConfig,
         detach: bool,
     ) -> ExecSession {
-        let input = (detach || !config.attach_stdin).then_some("");
-        let (process, seen) = self.undoable(|console| {
-            console
-                .state
-                .start_call(node, exec_call(container, config, input, detach))
-        });
-        ExecSession { process, seen }
+        let gets_input_later = config.attach_stdin && !detach;
+        let input = if gets_input_later { None } else { Some("") };
+        let call = exec_call(container, config, input, detach);
+
+        let started = self.undoable(|console| console.state.start_call(node, call));
+        ExecSession {
+            process: started.process,
+            next_record: started.first_record,
+        }
     }
 
-    /// Passes standard input to such a program.
+    /// Passes standard input to a program of [`Self::start_exec`].
     pub fn send_input(&mut self, session: &ExecSession, input: TerminalInput) {
         let process = session.process;
         if self.state.simulation.is_waiting(process) {
@@ -122,19 +133,17 @@ impl Console {
         }
     }
 
-    /// What it has printed since the last call, each text with whether it is an error, and its exit
-    /// code.
+    /// What a program has printed since the last call, each text with whether it is an error, and
+    /// its exit code.
     pub fn poll_exec(&self, session: &mut ExecSession) -> (Printed, Option<u8>) {
         let simulation = &self.state.simulation;
-        let (records, first) = simulation.records_from(std::mem::replace(
-            &mut session.seen,
-            simulation.record_count(),
-        ));
-        // `undo` can take it back.
-        let (mut printed, mut exit_code) = (
-            Printed::new(),
-            (!simulation.is_waiting(session.process)).then_some(u8::MAX),
-        );
+        let (records, first) = simulation.records_from(session.next_record);
+        session.next_record = simulation.record_count();
+
+        // A program that `undo` has taken back is gone without a record of its exit.
+        let is_gone = !simulation.is_waiting(session.process);
+        let mut exit_code = is_gone.then_some(u8::MAX);
+        let mut printed = Printed::new();
         for record in records.iter().skip(first) {
             match &record.what {
                 RecordKind::Output {
@@ -156,8 +165,8 @@ impl Console {
     pub fn has_tty(&self, name: &str) -> bool {
         let context = &self.state.simulation.swarm().kernel;
         let spec = find::service(context, name)
-            .map(|it| Arc::clone(&it.spec.task))
-            .or_else(|_| find::task(context, name).map(|it| Arc::clone(&it.spec)));
+            .map(|service| Arc::clone(&service.spec.task))
+            .or_else(|_| find::task(context, name).map(|task| Arc::clone(&task.spec)));
         spec.is_ok_and(|it| it.container.runtime.tty)
     }
 
@@ -168,9 +177,8 @@ impl Console {
         name: &str,
         target: &RequestTarget,
     ) -> Option<Vec<LogLine>> {
-        target
-            .service_logs(&self.state.simulation.swarm_at(node)?.0, name)
-            .ok()
+        let (swarm, _) = self.state.simulation.swarm_at(node)?;
+        target.service_logs(&swarm, name).ok()
     }
 }
 
@@ -178,8 +186,8 @@ impl Console {
 #[derive(Clone, Debug)]
 pub struct ExecSession {
     process: u32,
-    /// The number of records that were read.
-    seen: usize,
+    /// The number of the first record that was not read yet.
+    next_record: usize,
 }
 
 fn exec_call(

@@ -13,6 +13,13 @@ use crate::shell::{
     BuiltPipeline, COMMAND_BYTES_MAX, Files, HostShells, Line, WORKING_DIRECTORY, absolute,
 };
 
+/// A file that the caller has provided, and the machine that has got it.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct BroughtFile {
+    node: String,
+    name: String,
+}
+
 impl Console {
     /// The files that a line reads, named relative to the directory in which the session began.
     /// Files that a stack file refers to are found once the stack file has been brought. A name
@@ -21,46 +28,48 @@ impl Console {
         self.dry_run(line, |_| {})
     }
 
-    /// Whether the user has named one of those files. Otherwise its name comes from another file,
-    /// or from a variable or a directory that the scenario has set.
+    /// Whether the user has named a file of [`Self::files_of`]. Otherwise its name comes from
+    /// another file, or from a variable or a directory that the scenario has set.
     pub fn is_typed(&self, line: &str, name: &str) -> bool {
-        let scenario = follow_lines(&self.state.scenario).client;
-        let names = self.dry_run(line, |client| {
-            let mut empty = Files::default();
-            for path in client.files().names() {
-                empty.write(path, "");
-            }
-            client.set_files(empty);
-            let mut left = scenario.clone();
-            left.stand_at(client.hostname());
-            let mut plain = HostShells::default();
-            plain.stand_at(client.hostname());
-            if !left.shell().has_same_state(plain.shell()) {
-                client.keep_shell(plain.shell().clone());
-            }
+        // A typed name is still found without those other sources.
+        let after_scenario = follow_lines(&self.state.scenario).client;
+        let typed_names = self.dry_run(line, |client| {
+            blank_files(client);
+            reset_shell_if_changed(client, &after_scenario);
         });
-        names.iter().any(|own| own == name)
+        typed_names.iter().any(|typed| typed == name)
     }
 
     /// The files of a line, with each machine as `prepare` leaves it.
     fn dry_run(&self, line: &str, prepare: impl Fn(&mut HostShells)) -> Vec<String> {
-        let brought = self.state.brought.keys().map(|(_, name)| name);
+        let brought = self.state.brought.keys().map(|file| &file.name);
         let mut dry_run = DryRun::after(self.state.scenario.files.keys().chain(brought));
-        let (mut names, mut last) = (Vec::new(), None::<HostShells>);
+        let mut names = Vec::new();
+        let mut previous_client: Option<HostShells> = None;
+
         for (_, command) in self.commands_of(line.trim().into()).unwrap_or_default() {
             let (node, text) = self.addressed(command.text());
-            let node = node.as_str();
-            let client = last.take().filter(|client| client.hostname() == node);
-            let client = last.insert(client.unwrap_or_else(|| {
-                let mut client = self.state.host(node);
-                if let Some(shell) = self.state.shells.get(node) {
-                    client.keep_shell(shell.clone());
+            // Consecutive commands at one machine see each other's changes.
+            let mut client = match previous_client {
+                Some(client) if client.hostname() == node => client,
+                _ => {
+                    let mut client = self.state.host(&node);
+                    if let Some(shell) = self.state.shells.get(node.as_str()) {
+                        client.keep_shell(shell.clone());
+                    }
+                    prepare(&mut client);
+                    client
                 }
-                prepare(&mut client);
-                client
-            }));
-            let rest = (text.len() < command.text().len()).then(|| Line::from(text));
-            names.extend(dry_run.line(rest.as_ref().unwrap_or(&command), client));
+            };
+
+            let is_addressed = text.len() < command.text().len();
+            let command = if is_addressed {
+                Line::from(text)
+            } else {
+                command
+            };
+            names.extend(dry_run.line(&command, &mut client));
+            previous_client = Some(client);
         }
         names
     }
@@ -80,15 +89,22 @@ impl Console {
     /// Writes a file to where a line will read it, unless it is already there or a command wrote
     /// another one.
     pub fn bring(&mut self, line: &str, name: &str, content: &str) {
-        let node = self.addressed(line.trim()).0;
+        let (node, _) = self.addressed(line.trim());
         self.state.hand_over_shell(&node);
-        let (client, place) = (self.state.host(&node), (node, name.to_owned()));
+        let client = self.state.host(&node);
+        let file = BroughtFile {
+            node,
+            name: name.to_owned(),
+        };
+
         let path = absolute(WORKING_DIRECTORY, name);
-        let there = client.files().read(&path);
-        let is_own = there.is_none() || there == self.state.brought.get(&place);
-        if !is_own || there.is_some_and(|there| **there == *content) {
-            return;
+        if let Some(present) = client.files().read(&path) {
+            let is_written_by_command = self.state.brought.get(&file) != Some(present);
+            if is_written_by_command || **present == *content {
+                return;
+            }
         }
+
         let is_plain = client.path(name) == path && !name.starts_with('-');
         let target = if is_plain { name } else { &path };
         let write = if name.ends_with('/') {
@@ -96,28 +112,23 @@ impl Console {
         } else {
             writing(target, content)
         };
-        let (_, exit_code) = self.state.docker(&place.0, write.line());
-        if exit_code == 0 {
-            let content: Arc<str> = content.into();
-            Arc::make_mut(&mut self.state.brought).insert(place, content);
+
+        if self.state.run_line(&file.node, write.line()).exit_code == 0 {
+            Arc::make_mut(&mut self.state.brought).insert(file, content.into());
         }
     }
 
     /// The files at the current node, named relative to its current directory.
     pub fn files(&self) -> Vec<(String, Arc<str>)> {
         let client = self.state.host(&self.state.node);
-        let short = |name: &str| {
-            let inside = name.strip_prefix(WORKING_DIRECTORY);
-            let inside = inside.and_then(|rest| rest.strip_prefix('/'));
-            inside.unwrap_or(name).to_owned()
-        };
         let files = client.files();
+
         // Every machine has these files.
         let names = files.names().filter(|name| {
             !["/etc/hostname", "/etc/hosts"].contains(name) && !name.starts_with(SWARM_DIRECTORY)
         });
         names
-            .filter_map(|name| Some((short(name), Arc::clone(files.read(name)?))))
+            .filter_map(|name| Some((relative_name(name), Arc::clone(files.read(name)?))))
             .filter(|(name, _)| !name.ends_with('/'))
             .collect()
     }
@@ -150,17 +161,47 @@ impl Console {
         {
             return false;
         }
+
         let node = self.state.node.clone();
         let write = writing(name, content).line();
         self.steps.command = Some(format!("cat > {name}").into());
-        let (_, exit_code) = self.undoable(|console| console.state.docker(&node, write));
-        exit_code == 0
+        let reply = self.undoable(|console| console.state.run_line(&node, write));
+        reply.exit_code == 0
     }
 
     /// The node of a line, and the line without `@NODE`.
-    fn addressed<'l>(&self, line: &'l str) -> (String, &'l str) {
+    pub(super) fn addressed<'l>(&self, line: &'l str) -> (String, &'l str) {
         route::addressed(line).unwrap_or_else(|| (self.state.node.clone(), line))
     }
+}
+
+/// Empties every file of the client's machine.
+fn blank_files(client: &mut HostShells) {
+    let mut blank = Files::default();
+    for path in client.files().names() {
+        blank.write(path, "");
+    }
+    client.set_files(blank);
+}
+
+/// Gives the client's machine a fresh shell, if the lines of the scenario have changed its shell.
+fn reset_shell_if_changed(client: &mut HostShells, after_scenario: &HostShells) {
+    let mut after_scenario = after_scenario.clone();
+    after_scenario.stand_at(client.hostname());
+    let mut fresh = HostShells::default();
+    fresh.stand_at(client.hostname());
+
+    if !after_scenario.shell().has_same_state(fresh.shell()) {
+        client.keep_shell(fresh.shell().clone());
+    }
+}
+
+/// A path relative to the working directory, if it is below that.
+fn relative_name(path: &str) -> String {
+    path.strip_prefix(WORKING_DIRECTORY)
+        .and_then(|below| below.strip_prefix('/'))
+        .unwrap_or(path)
+        .to_owned()
 }
 
 /// The command that writes a file.

@@ -14,13 +14,13 @@ pub(crate) type InvariantCheck = Box<dyn Fn(&Swarm) -> Option<String> + Send + S
 /// The conditions that have held so far, and the others.
 #[derive(Clone, Default)]
 pub(crate) struct CallerInvariants {
-    // They only look, so a panic in one leaves the console intact.
+    // The checks only look, so a panic in one leaves the console intact.
     holding: Vec<Arc<AssertUnwindSafe<InvariantCheck>>>,
-    /// Forks share those from before they parted, so it is enough that one of them reports it.
+    /// Forks share the violations from before they parted, so it is enough that one reports them.
     broken: Vec<Arc<BrokenInvariant>>,
 }
 
-/// It fails the test if it is dropped before anyone was told of it.
+/// A violation, which fails the test if it is dropped before it was reported.
 struct BrokenInvariant {
     /// What was wrong, with its time.
     what: String,
@@ -52,13 +52,15 @@ impl CallerInvariants {
         });
     }
 
-    /// Whether one is broken that [`report_violations`](Self::report_violations) has not returned
-    /// yet.
+    /// Whether there is a violation that [`report_violations`](Self::report_violations) has not
+    /// returned yet.
     pub(crate) fn has_unreported_violation(&self) -> bool {
-        (self.broken.iter()).any(|it| !it.is_reported.load(Ordering::Relaxed))
+        self.broken
+            .iter()
+            .any(|broken| !broken.is_reported.load(Ordering::Relaxed))
     }
 
-    /// All that was wrong. The caller has to pass it on to the test.
+    /// Returns all violations. The caller has to pass them on to the test.
     pub(crate) fn report_violations(&self) -> Vec<String> {
         for broken in &self.broken {
             broken.is_reported.store(true, Ordering::Relaxed);

@@ -19,50 +19,68 @@ enum JqPart<'f> {
 }
 
 /// What `jq` prints for an input.
-pub(super) fn run(it: &ConsoleCall<'_>) -> Result<String, String> {
-    let (is_raw, is_compact) = (it.options.has("-r"), it.options.has("-c"));
-    let path = match it.operands {
+pub(super) fn run(call: &ConsoleCall<'_>) -> Result<String, String> {
+    let is_raw = call.options.has("-r");
+    let is_compact = call.options.has("-c");
+    let path = match call.operands {
         [] => Vec::new(),
         [filter] => parse(filter).ok_or(USAGE)?,
         _ => return Err(USAGE.to_owned()),
     };
-    let input = it.call.input.as_deref().unwrap_or_default();
+
+    let input = call.raw.input.as_deref().unwrap_or_default();
     let mut text = String::new();
     for value in serde_json::Deserializer::from_str(input).into_iter::<Value>() {
         let value = value.map_err(|why| format!("jq: parse error: {why}"))?;
-        for found in select(&value, &path)? {
-            let _ = match found {
+        for selected in select(&value, &path)? {
+            let _ = match selected {
                 Value::String(raw) if is_raw => writeln!(text, "{raw}"),
-                found if is_compact => writeln!(text, "{found}"),
-                found => writeln!(text, "{found:#}"),
+                _ if is_compact => writeln!(text, "{selected}"),
+                _ => writeln!(text, "{selected:#}"),
             };
         }
     }
     Ok(text)
 }
 
+/// Parses a filter into one path: `.a | .b` selects the same as `.a.b`.
 fn parse(filter: &str) -> Option<Vec<JqPart<'_>>> {
     let mut parts = Vec::new();
     for path in filter.split('|').map(str::trim) {
-        let mut rest = path.starts_with('.').then_some(path)?;
-        while !rest.is_empty() {
-            if let Some(inner) = rest.strip_prefix('[') {
-                let (inner, after) = inner.split_once(']')?;
-                parts.push(match inner.strip_prefix('"') {
-                    Some(key) => JqPart::Key(key.strip_suffix('"')?),
-                    None if inner.is_empty() => JqPart::Each,
-                    None => JqPart::Index(inner.parse().ok()?),
-                });
-                rest = after;
-            } else {
-                let named = rest.strip_prefix('.').filter(|it| !it.starts_with('.'))?;
-                rest = named.trim_start_matches(|it: char| it.is_ascii_alphanumeric() || it == '_');
-                let key = &named[..named.len() - rest.len()];
-                parts.extend((!key.is_empty()).then_some(JqPart::Key(key)));
-            }
+        if !path.starts_with('.') {
+            return None;
+        }
+
+        let mut unread = path;
+        while !unread.is_empty() {
+            unread = parse_part(unread, &mut parts)?;
         }
     }
     Some(parts)
+}
+
+/// Reads `[...]`, `.name` or a lone `.` from the start of a text, and returns what follows.
+fn parse_part<'f>(text: &'f str, parts: &mut Vec<JqPart<'f>>) -> Option<&'f str> {
+    if let Some(bracketed) = text.strip_prefix('[') {
+        let (subscript, after) = bracketed.split_once(']')?;
+        parts.push(match subscript.strip_prefix('"') {
+            Some(key) => JqPart::Key(key.strip_suffix('"')?),
+            None if subscript.is_empty() => JqPart::Each,
+            None => JqPart::Index(subscript.parse().ok()?),
+        });
+        return Some(after);
+    }
+    if text.starts_with("..") {
+        return None;
+    }
+
+    let named = text.strip_prefix('.')?;
+    let after = named.trim_start_matches(|c: char| c.is_ascii_alphanumeric() || c == '_');
+    let key = &named[..named.len() - after.len()];
+    if !key.is_empty() {
+        parts.push(JqPart::Key(key));
+    }
+    Some(after)
 }
 
 fn select<'v>(root: &'v Value, path: &[JqPart<'_>]) -> Result<Vec<&'v Value>, String> {

@@ -9,19 +9,22 @@ use std::panic::RefUnwindSafe;
 use std::sync::Arc;
 
 use super::output::LineOutput;
-use super::state::{ConsoleState, StopReason};
+use super::state::{ConsoleState, StartedProcess, StopReason};
+use super::tips::has_changes_in_progress;
 use super::words::ConsoleCall;
-use super::{Answer, Console, ConsoleResult, programs};
+use super::{Answer, Console, ConsoleResult, parse_time, programs, short_time};
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::run::scenario::Action;
 use crate::run::simulation::{HaltReason, RunLimit};
 use crate::shell::Printed;
-use crate::state::context::RecordKind;
+use crate::state::context::{Record, RecordKind};
 
 /// The time that one line can cost in a lesson with a deadline.
 const LESSON_WAIT_NS: u64 = 5 * SECOND;
 /// The range of `speed`, in percent.
 const SPEEDS: std::ops::RangeInclusive<u64> = 1..=100_000;
+/// The simulated time in a real second, for each percent of speed.
+const PERCENT_NS: u64 = SECOND / 100;
 
 /// A terminal with a real clock, for [`Console::type_line_at`].
 pub trait LiveTerminal: Debug + Send + Sync + RefUnwindSafe {
@@ -34,7 +37,7 @@ pub trait LiveTerminal: Debug + Send + Sync + RefUnwindSafe {
     /// Whether the clock runs, and how fast it does then, in percent of real time.
     fn pace(&self) -> (bool, u64);
 
-    /// Changes both.
+    /// Starts or stops the clock, and sets its speed.
     fn set_pace(&self, runs: bool, percent: u64);
 }
 
@@ -63,13 +66,16 @@ impl Console {
     /// has passed.
     pub fn pass_time(&mut self, duration_ns: u64) -> Result<(), String> {
         self.state.simulation.renew_budget();
-        let before = (self.simulation().position(), self.state.is_free);
+        let position = self.simulation().position();
+        let was_free = self.state.is_free;
+
         let reason = self.state.pass(duration_ns);
         if let Some((_, why)) = self.simulation().over_budget() {
-            self.state.simulation.rewind(before.0);
-            self.state.is_free = before.1;
+            self.state.simulation.rewind(position);
+            self.state.is_free = was_free;
             return Err(why);
         }
+
         match reason {
             StopReason::Arrived => Ok(()),
             StopReason::Interrupted => Err("Ctrl-C was pressed".to_owned()),
@@ -80,19 +86,23 @@ impl Console {
     /// How much time can pass without a cost for a learner who reads or thinks: a few seconds in
     /// which the swarm carries out what was typed, before the next step of the scenario.
     pub fn harmless_wait_ns(&self) -> u64 {
-        if self.undo_counts().0 == 0 {
+        let (undo_count, _) = self.undo_counts();
+        if undo_count == 0 {
             return 0;
         }
+
         let now = self.now();
-        let steps = self.source().steps.iter().filter(|it| it.at > now);
-        let until = steps.map(|it| SimTime(it.at.0.saturating_sub(LESSON_WAIT_NS)));
-        let until = until.fold(now + LESSON_WAIT_NS, SimTime::min);
+        let until = self
+            .source()
+            .steps
+            .iter()
+            .filter(|step| step.at > now)
+            .map(|step| SimTime(step.at.0.saturating_sub(LESSON_WAIT_NS)))
+            .fold(now + LESSON_WAIT_NS, SimTime::min);
+
         let mut run = self.simulation().fork();
-        let has_changes_in_progress =
-            |run: &_| super::tips::has_changes_in_progress(run, self.machine());
-        match run.run_while(RunLimit::until(until.max(now)), |run| {
-            has_changes_in_progress(run)
-        }) {
+        let limit = RunLimit::until(until.max(now));
+        match run.run_while(limit, |run| has_changes_in_progress(run, self.machine())) {
             HaltReason::Condition if run.moment().time == now => 0,
             // Other nodes learn of the last change a little later.
             HaltReason::Condition => until.min(run.moment().time + SECOND).since(now),
@@ -101,36 +111,48 @@ impl Console {
     }
 
     /// `pause`, `resume` and `speed`
-    pub(super) fn set_clock(&mut self, it: &ConsoleCall<'_>) -> ConsoleResult {
-        if it.name == "pause" && !it.text.is_empty() {
-            return Err(programs::unknown(it.name));
+    pub(super) fn set_clock(&mut self, call: &ConsoleCall<'_>) -> ConsoleResult {
+        if call.name == "pause" && !call.text.is_empty() {
+            // `pause web` lacks its `docker`.
+            return Err(programs::unknown(call.name));
         }
         let Some(LiveLine { terminal, .. }) = &self.state.live else {
             return Err(format!(
                 "{}: this works only on a terminal; `tick 5s` lets time pass",
-                it.name
+                call.name
             ));
         };
-        match (it.name, it.text) {
+
+        match (call.name, call.text) {
             ("speed", "") => {}
-            ("speed", text) => {
-                let factor = super::moment(&format!("{}s", text.trim_end_matches('x'))).ok();
-                let percent = factor.map(|it| it.0 / (SECOND / 100));
-                let percent =
-                    percent.filter(|it| SPEEDS.contains(it) && !text.contains(['m', 'h', 's']));
-                let wrong = || format!("`{text}` is not a speed; write a number from 0.01 to 1000");
-                terminal.set_pace(true, percent.ok_or_else(wrong)?);
+            ("speed", factor) => terminal.set_pace(true, parse_speed_percent(factor)?),
+            (name, "") => {
+                let (_, percent) = terminal.pace();
+                terminal.set_pace(name == "resume", percent);
             }
-            (name, "") => terminal.set_pace(name == "resume", terminal.pace().1),
             (name, _) => return Err(format!("usage: {name}")),
         }
-        Ok(match terminal.pace() {
-            (false, _) => "the clock is paused; `resume` starts it\n".to_owned(),
-            (true, percent) => {
-                let factor = super::short(SimTime(percent.saturating_mul(SECOND / 100)));
-                format!("the clock runs at {factor} per second\n")
-            }
-        })
+
+        let (runs, percent) = terminal.pace();
+        if !runs {
+            return Ok("the clock is paused; `resume` starts it\n".to_owned());
+        }
+        let factor = short_time(SimTime(percent.saturating_mul(PERCENT_NS)));
+        Ok(format!("the clock runs at {factor} per second\n"))
+    }
+}
+
+/// Parses a factor such as `0.5` or `10x`.
+fn parse_speed_percent(text: &str) -> Result<u64, String> {
+    // The factor is read as a number of seconds, so it must not have a unit of its own.
+    let has_unit = text.contains(['m', 'h', 's']);
+    let seconds = format!("{}s", text.trim_end_matches('x'));
+
+    match parse_time(&seconds).map(|time| time.0 / PERCENT_NS) {
+        Ok(percent) if SPEEDS.contains(&percent) && !has_unit => Ok(percent),
+        _ => Err(format!(
+            "`{text}` is not a speed; write a number from 0.01 to 1000"
+        )),
     }
 }
 
@@ -138,17 +160,19 @@ impl ConsoleState {
     /// The terminal, if its clock runs and output goes straight to it.
     pub(super) fn terminal(&self) -> Option<Arc<dyn LiveTerminal>> {
         let live = self.live.as_ref()?;
-        (!live.is_captured && live.terminal.pace().0).then(|| Arc::clone(&live.terminal))
+        if live.is_captured {
+            return None;
+        }
+        let (runs, _) = live.terminal.pace();
+        runs.then(|| Arc::clone(&live.terminal))
     }
 
-    /// Shows what a script has printed, if there is such a terminal, so that live output comes
+    /// Shows what a script has printed, if there is a [`Self::terminal`], so that live output comes
     /// after it.
     pub(super) fn flush(&self, printed: &mut Printed, is_screen: bool) {
         if let Some(terminal) = self.terminal() {
-            terminal.show(
-                &printed.drain(..).map(|it| it.1).collect::<String>(),
-                is_screen,
-            );
+            let text: String = printed.drain(..).map(|(_, text)| text).collect();
+            terminal.show(&text, is_screen);
         }
     }
 
@@ -179,30 +203,43 @@ impl ConsoleState {
         &mut self,
         terminal: &dyn LiveTerminal,
         node: &str,
-        process: u32,
-        first: usize,
+        started: StartedProcess,
     ) -> LineOutput {
-        let (mut shown, mut events) = (LineOutput::default(), None);
-        while self.simulation.is_waiting(process) {
-            if events.replace(self.simulation.moment().events) != events {
-                let (mut all, mut fork) = (LineOutput::default(), self.simulation.fork());
-                all.read(&self.simulation, process, first);
-                let forked_at = fork.record_count();
-                fork.act(Action::Interrupt {
-                    node: node.to_owned(),
-                });
-                all.read(&fork, process, forked_at);
-                let mut new = all.clone();
-                new.leave_out(&shown);
-                terminal.show(&new.shown, false);
-                shown = all;
+        let mut shown = LineOutput::default();
+        let mut shown_event_count = None;
+        while self.simulation.is_waiting(started.process) {
+            // Only an event can add to the output.
+            let event_count = Some(self.simulation.moment().events);
+            if event_count != shown_event_count {
+                let output = self.output_if_interrupted(node, started);
+                let mut new_output = output.clone();
+                new_output.leave_out(&shown);
+                terminal.show(&new_output.shown, false);
+                shown = output;
+                shown_event_count = event_count;
             }
+
             if !self.pass_moment(terminal) {
                 break;
             }
         }
+
         self.was_interrupted = true;
         shown
+    }
+
+    /// All that a process would have printed if it got Ctrl-C now.
+    fn output_if_interrupted(&self, node: &str, started: StartedProcess) -> LineOutput {
+        let mut fork = self.simulation.fork();
+        let mut output = LineOutput::default();
+        output.read(&self.simulation, started.process, started.first_record);
+
+        let forked_at = fork.record_count();
+        fork.act(Action::Interrupt {
+            node: node.to_owned(),
+        });
+        output.read(&fork, started.process, forked_at);
+        output
     }
 
     /// Lets a moment of the terminal pass. False after Ctrl-C.
@@ -211,37 +248,44 @@ impl ConsoleState {
         !self.interrupter.take() && self.pass(duration_ns) == StopReason::Arrived
     }
 
-    /// Shows the output of a process from a record on, until Ctrl-C. Returns the first record that
-    /// was not shown.
+    /// Shows the output of a process until Ctrl-C. Returns the first record that was not shown.
     pub(super) fn follow(
         &mut self,
         terminal: &dyn LiveTerminal,
-        process: u32,
-        mut first: usize,
+        started: StartedProcess,
         is_screen: bool,
     ) -> usize {
-        while self.simulation.is_waiting(process) {
-            let (records, from) = self.simulation.records_from(first);
-            let (mut shown, mut shown_at) = (String::new(), None);
-            for record in &records[from..] {
-                if let RecordKind::Output {
-                    process: of, text, ..
-                } = &record.what
-                    && *of == process
-                {
-                    if is_screen && shown_at.replace(record.at) != Some(record.at) {
-                        shown.clear();
-                    }
-                    shown += text;
-                }
-            }
-            terminal.show(&shown, is_screen);
-            first = self.simulation.record_count();
+        let mut next_record = started.first_record;
+        while self.simulation.is_waiting(started.process) {
+            let (records, first) = self.simulation.records_from(next_record);
+            let text = text_to_show(&records[first..], started.process, is_screen);
+            terminal.show(&text, is_screen);
+            next_record = self.simulation.record_count();
+
             if !self.pass_moment(terminal) {
                 break;
             }
         }
+
         self.was_interrupted = true;
-        first
+        next_record
     }
+}
+
+/// The output of a process in some records. Of screens, only the latest counts.
+fn text_to_show(records: &[Record], followed: u32, is_screen: bool) -> String {
+    let mut shown = String::new();
+    let mut printed_at = None;
+    for record in records {
+        if let RecordKind::Output { process, text, .. } = &record.what
+            && *process == followed
+        {
+            if is_screen && printed_at != Some(record.at) {
+                shown.clear();
+            }
+            printed_at = Some(record.at);
+            shown += text;
+        }
+    }
+    shown
 }

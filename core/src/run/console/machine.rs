@@ -6,16 +6,24 @@
 use std::fmt::Write as _;
 use std::sync::Arc;
 
-use super::programs::{printed, unknown};
+use super::output::{CallOutcome, ScriptOutcome};
+use super::programs::unknown;
 use super::route::refuse_at_node;
-use super::words::{Called, ConsoleCall};
+use super::state::ConsoleState;
+use super::words::ConsoleCall;
 use super::{Console, ConsoleResult};
 use crate::docker::cli::CommandOutput;
 use crate::run::scenario::{Action, EngineControl, SshCall};
 use crate::shell::syntax::Script;
-use crate::shell::{BuiltPipeline, Call, Line, OptionTable, Printed, WORKING_DIRECTORY, absolute};
+use crate::shell::{BuiltPipeline, Call, Line, OptionTable, WORKING_DIRECTORY, absolute};
 use crate::state::context::RecordKind;
-use crate::state::message::fault;
+use crate::state::message::{fault, listed};
+
+/// An operand of `scp`: an absolute path on a machine.
+struct RemotePath {
+    node: String,
+    path: String,
+}
 
 impl Console {
     /// Whether `exit` leaves a container or a connection, and not the console.
@@ -23,15 +31,19 @@ impl Console {
         self.is_inside() || !self.state.logins.is_empty()
     }
 
-    pub(super) fn ssh(&mut self, arguments: &[String], call: &Call) -> Called {
+    pub(super) fn ssh(&mut self, arguments: &[String], call: &Call) -> CallOutcome {
         self.connect(arguments, call.input.clone())
             .unwrap_or_else(|why| {
                 let output = CommandOutput::refused(format!("ssh: {why}"));
-                (output.with_exit_code(SshCall::NO_CONNECTION), String::new())
+                output.with_exit_code(SshCall::NO_CONNECTION).into()
             })
     }
 
-    fn connect(&mut self, arguments: &[String], input: Option<Arc<str>>) -> Result<Called, String> {
+    fn connect(
+        &mut self,
+        arguments: &[String],
+        input: Option<Arc<str>>,
+    ) -> Result<CallOutcome, String> {
         let call = SshCall::parse(arguments)?;
         if let Some(why) = call.unsupported {
             return Err(self.unsupported(why));
@@ -42,7 +54,7 @@ impl Console {
         // As with the real one, the other machine's shell reads the words again, or else the input.
         let line = match (call.command, &input) {
             (text, None) if text.is_empty() => {
-                return self.log_in(node).map(|()| Called::default());
+                return self.log_in(node).map(|()| CallOutcome::default());
             }
             (text, Some(_)) if text.is_empty() => BuiltPipeline::typed(&["sh"]).line(),
             (text, _) => Line::new(text),
@@ -53,16 +65,15 @@ impl Console {
     /// The machine of `[USER@]HOST`, if it is on.
     fn reach(&self, host: &str) -> ConsoleResult {
         let host = host.rsplit('@').next().unwrap_or(host);
-        let listed = self
-            .state
-            .host(&self.state.node)
-            .files()
-            .address_of(host)
-            .map(|it| it.to_string());
-        let address = listed.as_deref().unwrap_or(host);
+        let client = self.state.host(&self.state.node);
+        let resolved = client.files().address_of(host).map(|it| it.to_string());
+        let address = resolved.as_deref().unwrap_or(host);
+
         let mut machines = self.state.scenario.nodes.iter();
-        let at_address = machines.find(|it| it.address == address);
-        let node = self.one_node(at_address.map_or(host, |it| &it.name))?;
+        let node = match machines.find(|machine| machine.address == address) {
+            Some(machine) => self.one_node(&machine.name)?,
+            None => self.one_node(host)?,
+        };
         if !self.simulation().is_up(&node) {
             return Err(format!("connect to host {host} port 22: No route to host"));
         }
@@ -70,51 +81,65 @@ impl Console {
     }
 
     /// `scp`: the files are written by commands at the other machine.
-    pub(super) fn scp(&mut self, it: &ConsoleCall<'_>) -> ConsoleResult {
-        let place = |word: &str| match word.split_once(':').filter(|it| !it.0.contains('/')) {
-            Some((host, name)) => {
-                let path = absolute(
-                    WORKING_DIRECTORY,
-                    &name
-                        .strip_prefix('~')
-                        .map_or_else(|| name.to_owned(), |rest| format!(".{rest}")),
-                );
-                self.reach(host)
-                    .map(|node| (node, path))
-                    .map_err(|why| format!("scp: {why}"))
-            }
-            None => Ok((
-                self.state.node.clone(),
-                absolute(&it.call.shell.directory, word),
-            )),
+    pub(super) fn scp(&mut self, call: &ConsoleCall<'_>) -> ConsoleResult {
+        let (sources, target_word) = match call.operands {
+            [sources @ .., target] if !sources.is_empty() => (sources, target),
+            _ => return Err("usage: scp [-r] [NODE:]SOURCE... [NODE:]TARGET".to_owned()),
         };
-        let operands = it.operands.split_last().filter(|it| !it.1.is_empty());
-        let (target, sources) = operands.ok_or("usage: scp [-r] [NODE:]SOURCE... [NODE:]TARGET")?;
-        let (node, top) = place(target)?;
-        let before = self.state.host(&node).files().clone();
-        let mut after = before.clone();
+        let directory = &call.raw.shell.directory;
+
+        let target = self.locate(target_word, directory)?;
+        let before = self.state.host(&target.node).files().clone();
         // Every user has a home.
-        let is_directory = before.is_directory(&top) || crate::shell::directory(&top) == "/home";
-        if !is_directory && (sources.len() > 1 || target.ends_with('/')) {
-            return Err(format!("scp: {top}: No such file or directory"));
+        let is_into_directory =
+            before.is_directory(&target.path) || crate::shell::directory(&target.path) == "/home";
+        if !is_into_directory && (sources.len() > 1 || target_word.ends_with('/')) {
+            return Err(format!("scp: {}: No such file or directory", target.path));
         }
-        for source in sources {
-            let (from, path) = place(source)?;
-            let tree = self.state.host(&from).files().tree(&path);
-            match tree.first() {
-                None => return Err(format!("scp: {source}: No such file or directory")),
-                Some((rest, _)) if !rest.is_empty() && !it.options.has("-r") => {
-                    return Err(format!("scp: {source}: not a regular file"));
-                }
-                Some(_) => {}
+
+        let mut after = before.clone();
+        for word in sources {
+            let source = self.locate(word, directory)?;
+            // The paths of a tree are relative to its root, so that of a single file is empty.
+            let tree = self.state.host(&source.node).files().tree(&source.path);
+            let Some((first_path, _)) = tree.first() else {
+                return Err(format!("scp: {word}: No such file or directory"));
+            };
+            if !first_path.is_empty() && !call.options.has("-r") {
+                return Err(format!("scp: {word}: not a regular file"));
             }
-            let name = path.rsplit('/').next().filter(|_| is_directory);
-            for (rest, content) in tree {
-                after.write(absolute(&top, name.unwrap_or(".")) + &rest, content);
+
+            let name = match source.path.rsplit('/').next() {
+                Some(name) if is_into_directory => name,
+                _ => ".",
+            };
+            for (relative_path, content) in tree {
+                after.write(absolute(&target.path, name) + &relative_path, content);
             }
         }
-        self.write_files(&node, &before, &after)
-            .map(|()| String::new())
+
+        self.write_files(&target.node, &before, &after)?;
+        Ok(String::new())
+    }
+
+    /// Resolves `[NODE:]PATH`. Without a node, the path is relative to `directory` on this machine.
+    fn locate(&self, operand: &str, directory: &str) -> Result<RemotePath, String> {
+        let remote = operand
+            .split_once(':')
+            .filter(|(host, _)| !host.contains('/'));
+        let Some((host, name)) = remote else {
+            return Ok(RemotePath {
+                node: self.state.node.clone(),
+                path: absolute(directory, operand),
+            });
+        };
+
+        let path = match name.strip_prefix('~') {
+            Some(in_home) => absolute(WORKING_DIRECTORY, &format!(".{in_home}")),
+            None => absolute(WORKING_DIRECTORY, name),
+        };
+        let node = self.reach(host).map_err(|why| format!("scp: {why}"))?;
+        Ok(RemotePath { node, path })
     }
 
     fn log_in(&mut self, node: String) -> Result<(), String> {
@@ -131,34 +156,30 @@ impl Console {
 
     /// `@NODE` inside a script. As with ssh, the other machine gets the words and the input, and no
     /// variables.
-    pub(super) fn call_at_node(&mut self, it: &ConsoleCall<'_>) -> Result<Called, String> {
-        let (node, words) = (it.name.trim_start_matches('@'), &it.options.operands);
+    pub(super) fn call_at_node(&mut self, call: &ConsoleCall<'_>) -> Result<CallOutcome, String> {
+        let node = call.name.trim_start_matches('@');
+        let words = &call.options.operands;
         if words.is_empty() {
-            return self.switch_to(node).map(printed);
+            return self.switch_to(node).map(CallOutcome::printed);
         }
+
         let node = self.one_node(node)?;
         refuse_at_node(words)?;
-        Ok(self.run_remotely(
-            &node,
-            &BuiltPipeline::typed(words).line(),
-            it.call.input.clone(),
-        ))
+        let line = BuiltPipeline::typed(words).line();
+        Ok(self.run_remotely(&node, &line, call.raw.input.clone()))
     }
 
     /// Runs a line at another node.
-    fn run_remotely(&mut self, node: &str, line: &Line, input: Option<Arc<str>>) -> Called {
+    fn run_remotely(&mut self, node: &str, line: &Line, input: Option<Arc<str>>) -> CallOutcome {
         if let Ok(script) = line.script()
             && self.forecast(node, line, input.is_some()).may_call
         {
-            let (printed, exit_code) = self.visit(node, script, input);
-            let mut output = CommandOutput::default().with_exit_code(exit_code);
-            for (is_error, text) in printed {
-                output.push(is_error, &text);
-            }
-            return (output, String::new());
+            return self.visit(node, script, input).into();
         }
-        let words = line.plain_words();
-        let words = words.unwrap_or_else(|| ["sh", "-c", line.text()].map(str::to_owned).into());
+
+        let words = line
+            .plain_words()
+            .unwrap_or_else(|| ["sh", "-c", line.text()].map(str::to_owned).into());
         self.type_at(node, BuiltPipeline::typed(&words).reading(input.as_deref()))
     }
 
@@ -168,32 +189,39 @@ impl Console {
         node: &str,
         script: &Arc<Script>,
         input: Option<Arc<str>>,
-    ) -> (Printed, u8) {
-        let (here, depth) = (self.state.node.clone(), self.state.logins.len());
+    ) -> ScriptOutcome {
+        let here = self.state.node.clone();
+        let depth = self.state.logins.len();
         if let Err(why) = self.log_in(node.to_owned()) {
-            return (
-                vec![(true, format!("ssh: {why}\n"))],
-                SshCall::NO_CONNECTION,
-            );
+            let is_error = true;
+            return ScriptOutcome {
+                printed: vec![(is_error, format!("ssh: {why}\n"))],
+                exit_code: SshCall::NO_CONNECTION,
+            };
         }
-        let ended = self.run_script(script, &self.shell(), input);
+
+        let outcome = self.run_script(script, &self.shell(), input);
         self.state.logins.truncate(depth);
         self.state.node = here;
-        ended
+        outcome
     }
 
-    pub(super) fn docker_machine(&mut self, it: &ConsoleCall<'_>) -> Result<Called, String> {
-        let arguments = it.options.operands.get(1..).unwrap_or_default();
-        let table = match it.operands {
-            ["ssh", ..] => return Ok(self.ssh(arguments, it.call)),
+    /// `docker-machine ssh`, `env`, `ip` and `create`
+    pub(super) fn docker_machine(&mut self, call: &ConsoleCall<'_>) -> Result<CallOutcome, String> {
+        let arguments = call.options.operands.get(1..).unwrap_or_default();
+        // Each subcommand has its own options.
+        let table = match call.operands {
+            ["ssh", ..] => return Ok(self.ssh(arguments, call.raw)),
             ["env", ..] => "-u|--unset",
             ["ip", ..] => "",
             _ => "*",
         };
-        let own = OptionTable(table).read(arguments);
-        let own = own.map_err(|error| format!("{}: {}", it.name, error.text()))?;
-        Ok(printed(match (it.operands, &own.operands[..]) {
-            (["env", ..], []) if own.has("-u") => "unset DOCKER_HOST\n".to_owned(),
+        let options = OptionTable(table)
+            .read(arguments)
+            .map_err(|error| format!("{}: {}", call.name, error.text()))?;
+
+        let text = match (call.operands, &options.operands[..]) {
+            (["env", ..], []) if options.has("-u") => "unset DOCKER_HOST\n".to_owned(),
             (["env", _], [node]) => {
                 format!("export DOCKER_HOST=tcp://{}:2376\n", self.address_of(node)?)
             }
@@ -204,24 +232,27 @@ impl Console {
             }
             (["ip", ..], [node]) => self.address_of(node)? + "\n",
             _ => {
-                return Err(self.unsupported(format!("only `docker-machine ssh|env|ip NODE` and `create NEW-NAME` are simulated; these machines exist already: {}",
-                    crate::state::message::listed(&self.node_names()))
-                ));
+                let machines = listed(&self.node_names());
+                return Err(self.unsupported(format!(
+                    "only `docker-machine ssh|env|ip NODE` and `create NEW-NAME` are simulated; \
+                     these machines exist already: {machines}"
+                )));
             }
-        }))
+        };
+        Ok(CallOutcome::printed(text))
     }
 
     /// `systemctl` and `service`
-    pub(super) fn systemctl(&mut self, it: &ConsoleCall<'_>) -> ConsoleResult {
-        let control = EngineControl::parse(&it.call.words)
+    pub(super) fn systemctl(&mut self, call: &ConsoleCall<'_>) -> ConsoleResult {
+        let control = EngineControl::parse(&call.raw.words)
             .unwrap_or_else(|| Err(unknown("service")))
             .map_err(|why| self.unsupported(why))?;
         self.control_engine(&self.state.node.clone(), control)
     }
 
     /// Reboots this machine, or the named ones in turn.
-    pub(super) fn reboot(&mut self, it: &ConsoleCall<'_>) -> ConsoleResult {
-        let nodes = match it.operands {
+    pub(super) fn reboot(&mut self, call: &ConsoleCall<'_>) -> ConsoleResult {
+        let nodes = match call.operands {
             [] | ["now"] => vec![self.state.node.clone()],
             words => self.named_nodes(&words.join("+"))?,
         };
@@ -238,64 +269,45 @@ impl Console {
             EngineControl::Status if is_running => Ok("active\n".to_owned()),
             EngineControl::Status => Err("inactive".to_owned()),
             _ if actions.is_empty() => Ok(String::new()),
-            _ => self.switch(node, actions),
+            _ => self.switch_engine(node, actions),
         }
     }
 
     /// `drain` and `activate`. The machine runs them, because the run remembers what was drained.
-    pub(super) fn set_availability(&mut self, it: &ConsoleCall<'_>) -> Result<Called, String> {
-        for word in it.operands {
+    pub(super) fn set_availability(
+        &mut self,
+        call: &ConsoleCall<'_>,
+    ) -> Result<CallOutcome, String> {
+        for word in call.operands {
             self.check_nodes(word)?;
         }
-        Ok(self.type_here(it.call, &it.call.words, None))
+        Ok(self.type_here(call.raw, &call.raw.words, None))
     }
 
     /// Applies actions to a node, and waits for its engine if the last one starts it.
-    fn switch(&mut self, name: &str, actions: Vec<Action>) -> ConsoleResult {
+    fn switch_engine(&mut self, name: &str, actions: Vec<Action>) -> ConsoleResult {
         let starts = matches!(actions.last(), Some(Action::Recover { .. }));
         if !self.simulation().is_up(name) {
             return Err(format!("{name} is off; `recover {name}` starts it"));
         }
-        self.moving(|state| {
-            let mut left_out = None;
-            if state.simulation.node_of(name).is_none() {
-                if starts && !state.simulation.needs_restart(name) {
-                    return Ok(String::new());
-                }
-                // Faults have no effect outside of a swarm.
-                let verb = if starts { "restart" } else { "stop" };
-                let typed = state.enter(
-                    name,
-                    BuiltPipeline::typed(&["systemctl", verb, "docker"]).line(),
-                );
-                if typed.exit_code != 0 {
-                    return Err(typed.stderr.trim_end().to_owned());
-                }
-                state.await_restart(name);
-            } else {
-                let first = state.simulation.record_count();
-                let idle_count = state.simulation.idle_faults().len();
-                for action in actions {
-                    state.act(action);
-                }
-                if let Some(refusal) = state.simulation.idle_faults()[idle_count..].last() {
-                    return Err(refusal.why.clone());
-                }
-                let (records, first) = state.simulation.records_from(first);
-                let unknown_keys = fault::engine_config_unknown("", "").code();
-                left_out = records[first..]
-                    .iter()
-                    .find_map(|record| match &record.what {
-                        RecordKind::Fault { what, .. } if what.code() == unknown_keys => {
-                            Some(what.to_string())
-                        }
-                        _ => None,
-                    });
+
+        self.track_movement(|state| {
+            let mut ignored_settings = None;
+            if state.simulation.node_of(name).is_some() {
+                ignored_settings = apply_engine_actions(state, actions)?;
+            } else if !starts {
+                control_lone_engine(state, name, "stop")?;
+            } else if state.simulation.needs_restart(name) {
+                control_lone_engine(state, name, "restart")?;
             }
-            if let Some(node) = state.simulation.node_of(name).filter(|_| starts) {
+
+            if starts && let Some(node) = state.simulation.node_of(name) {
                 state.step_until(|run| run.swarm().is_up(node));
             }
-            left_out.map_or(Ok(String::new()), Err)
+            match ignored_settings {
+                Some(why) => Err(why),
+                None => Ok(String::new()),
+            }
         })
     }
 
@@ -316,15 +328,55 @@ impl Console {
                 "only `ip addr` is simulated; `hostname -i` prints the address alone",
             ));
         }
-        let mut text =
-            "1: lo: <LOOPBACK,UP,LOWER_UP> mtu 65536\n    inet 127.0.0.1/8 scope host lo\n"
-                .to_owned();
+
+        let mut text = "1: lo: <LOOPBACK,UP,LOWER_UP> mtu 65536\n".to_owned();
+        text += "    inet 127.0.0.1/8 scope host lo\n";
         if let Ok(address) = self.address_of(&self.state.node) {
             text += "2: eth0: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500\n";
             let _ = writeln!(text, "    inet {address}/24 scope global eth0");
         }
-        Ok(text
-            + "3: docker0: <BROADCAST,MULTICAST,UP> mtu 1500\n    inet 172.17.0.1/16 scope global docker0\n\
-                (the other bridges of docker are not simulated as interfaces; `docker network ls` lists them)\n")
+        text += "3: docker0: <BROADCAST,MULTICAST,UP> mtu 1500\n";
+        text += "    inet 172.17.0.1/16 scope global docker0\n";
+        text += "(the other bridges of docker are not simulated as interfaces; \
+                 `docker network ls` lists them)\n";
+        Ok(text)
     }
+}
+
+/// Types `systemctl` at a machine outside of a swarm, where faults have no effect.
+fn control_lone_engine(state: &mut ConsoleState, name: &str, verb: &str) -> Result<(), String> {
+    let line = BuiltPipeline::typed(&["systemctl", verb, "docker"]).line();
+    let output = state.enter(name, line);
+    if output.exit_code != 0 {
+        return Err(output.stderr.trim_end().to_owned());
+    }
+    state.await_restart(name);
+    Ok(())
+}
+
+/// Applies the actions that stop or start the engine of a node. Returns the message about settings
+/// that the engine has ignored, if any. The error says why an action had no effect.
+fn apply_engine_actions(
+    state: &mut ConsoleState,
+    actions: Vec<Action>,
+) -> Result<Option<String>, String> {
+    let first_record = state.simulation.record_count();
+    let idle_count = state.simulation.idle_faults().len();
+    for action in actions {
+        state.act(action);
+    }
+    if let Some(refusal) = state.simulation.idle_faults()[idle_count..].last() {
+        return Err(refusal.why.clone());
+    }
+
+    let unknown_keys_code = fault::engine_config_unknown("", "").code();
+    let (records, first) = state.simulation.records_from(first_record);
+    Ok(records[first..]
+        .iter()
+        .find_map(|record| match &record.what {
+            RecordKind::Fault { what, .. } if what.code() == unknown_keys_code => {
+                Some(what.to_string())
+            }
+            _ => None,
+        }))
 }

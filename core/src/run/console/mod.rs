@@ -54,7 +54,9 @@ use crate::base::time::{SimTime, parse_duration};
 use crate::run::scenario::{FIRST_REVISION, HelpUsed, ParsedScenario, Scenario, SharedScenario};
 use crate::run::simulation::{Budget, Simulation};
 use crate::shell::syntax::ListOperator;
-use container::Inside;
+use crate::shell::{INTERRUPTED, Line};
+use container::OpenContainer;
+use output::LineReply;
 use state::ConsoleState;
 use tips::TipMemory;
 use undo::UndoSteps;
@@ -103,9 +105,9 @@ pub struct Console {
     steps: UndoSteps,
     /// The exit code of the last command: `$?`.
     exit_code: u8,
-    inside: Option<Inside>,
+    inside: Option<OpenContainer>,
     tips: TipMemory,
-    /// In a lesson. `undo` does not take it back.
+    /// The help that was used in a lesson. `undo` does not take it back.
     help: Option<HelpUsed>,
     /// What the running line asks of the caller.
     request: Option<CallerRequest>,
@@ -139,7 +141,7 @@ impl Console {
 
     /// The prompt, with time and node.
     pub fn prompt(&self) -> String {
-        let now = short(self.now());
+        let now = short_time(self.now());
         match &self.inside {
             Some(inside) => format!("[{now}] root@{}:/# ", inside.hostname),
             None => format!("[{now}] {}$ ", self.state.node),
@@ -196,7 +198,7 @@ impl Console {
         &self.state.scenario
     }
 
-    /// The same, to be kept.
+    /// Like [`Self::source`], for a caller that keeps the scenario.
     pub(crate) fn shared_source(&self) -> &SharedScenario {
         &self.state.scenario
     }
@@ -213,56 +215,23 @@ impl Console {
             earlier_failure_count: self.simulation().failed_lines().len(),
             ..ending::LineEnding::default()
         };
+
         // YAML treats these as line breaks, shells do not, so a saved file would lose them.
         let line = line.replace(['\u{85}', '\u{2028}', '\u{2029}'], " ");
-        self.tips.begin(
-            &line,
-            from,
-            &self.state.node,
-            self.state.host(&self.state.node),
-        );
-        let (mut text, mut exit_code) = (String::new(), 0);
-        let commands = self.commands_of(line.trim().into()).unwrap_or_else(|why| {
-            (text, exit_code) = (why + "\n", 1);
-            Vec::new()
-        });
-        let mut last = None;
-        let mut has_failed = false;
-        for (joint, command) in commands {
-            let follows_failure = std::mem::take(&mut has_failed);
-            match joint {
-                ListOperator::Then if follows_failure && self.shell().options.exits_on_error => {
-                    break;
-                }
-                ListOperator::And if exit_code != 0 => continue,
-                ListOperator::Or if exit_code == 0 => continue,
-                _ => {}
-            }
-            if let (Some(_), Some(asks)) = (self.request.take(), &last) {
-                text += &(route::not_last(asks) + "\n");
-                exit_code = 1;
-                break;
-            }
-            if let Some(terminal) = self.state.terminal() {
-                terminal.show(&std::mem::take(&mut text), false);
-            }
-            self.steps.command = Some(command.text().clone());
-            let (more, code) = self
-                .answer(last.insert(command))
-                .unwrap_or_else(|refusal| (format!("{refusal}\n"), 1));
-            text.push_str(&more);
-            if let Some(why) = self.steps.excess.take() {
-                text += &why;
-                (exit_code, self.exit_code) = (1, 1);
-                break;
-            }
-            has_failed = code != 0;
-            (exit_code, self.exit_code) = (code, code);
-        }
-        (self.state.ending.exit_code, self.steps.command) = (exit_code, None);
-        self.tips.has_failed =
-            exit_code != 0 && exit_code != crate::shell::INTERRUPTED && !text.contains("stopped: ");
+        let hosts = self.state.host(&self.state.node);
+        self.tips.begin(&line, from, &self.state.node, hosts);
+
+        let LineReply { text, exit_code } = match self.commands_of(line.trim().into()) {
+            Ok(commands) => self.run_commands(commands),
+            Err(why) => LineReply::refused(why),
+        };
+        self.state.ending.exit_code = exit_code;
+        self.steps.command = None;
+
+        let was_stopped = exit_code == INTERRUPTED || text.contains("stopped: ");
+        self.tips.has_failed = exit_code != 0 && !was_stopped;
         self.tips.was_silent = text.is_empty() || text.starts_with("(Ctrl-C");
+
         Answer {
             text,
             exit_code,
@@ -272,13 +241,61 @@ impl Console {
         }
     }
 
+    /// Runs the commands of a line as `;`, `&&` and `||` between them ask.
+    fn run_commands(&mut self, commands: Vec<(ListOperator, Line)>) -> LineReply {
+        let mut text = String::new();
+        let mut exit_code = 0;
+        let mut previous_command = None;
+        let mut has_failed = false;
+
+        for (operator, command) in commands {
+            // `set -e` ignores a failure that has only made `&&` skip a command.
+            let follows_failure = std::mem::take(&mut has_failed);
+            match operator {
+                ListOperator::Then if follows_failure && self.shell().options.exits_on_error => {
+                    break;
+                }
+                ListOperator::And if exit_code != 0 => continue,
+                ListOperator::Or if exit_code == 0 => continue,
+                _ => {}
+            }
+
+            // The caller acts only after the line, so no command may follow a request to it.
+            if self.request.take().is_some()
+                && let Some(requester) = &previous_command
+            {
+                return LineReply::refused(text + &route::not_last(requester));
+            }
+            // The output so far comes before what this command shows live.
+            if let Some(terminal) = self.state.terminal() {
+                terminal.show(&std::mem::take(&mut text), false);
+            }
+
+            self.steps.command = Some(command.text().clone());
+            let reply = self.answer(&command).unwrap_or_else(LineReply::refused);
+            text += &reply.text;
+            if let Some(why) = self.steps.excess.take() {
+                text += &why;
+                self.exit_code = 1;
+                return LineReply { text, exit_code: 1 };
+            }
+
+            exit_code = reply.exit_code;
+            self.exit_code = exit_code;
+            has_failed = exit_code != 0;
+            previous_command = Some(command);
+        }
+
+        LineReply { text, exit_code }
+    }
+
     /// Starts over with the text of a scenario, as requested by [`CallerRequest::Load`].
     pub fn load(&mut self, yaml: &str, name: &str) -> Answer {
         self.load_with(yaml, name, &mut |_| Ok(()))
     }
 
-    /// The same for a caller with a disk: `bring` gives the scenario its files, or says why it
-    /// cannot.
+    /// Like [`Self::load`], for a caller with a disk: `bring` gives the scenario its files, or says
+    /// why it cannot.
     pub fn load_with(
         &mut self,
         yaml: &str,
@@ -286,34 +303,11 @@ impl Console {
         bring: &mut dyn FnMut(&mut Scenario) -> Result<(), String>,
     ) -> Answer {
         let from = self.now();
-        let render = |mistakes: Diagnostics| mistakes.render(yaml, name, false);
-        let loaded = ParsedScenario::parse(yaml)
-            .map_err(render)
-            .and_then(|(mut scenario, _)| {
-                bring(&mut scenario).map_err(|why| why + "\n")?;
-                ConsoleState::new(scenario, self.interrupter(), self.simulation().budget())
-                    .map_err(render)
-            });
-        let loaded = loaded.and_then(|state| {
-            self.steps.command = Some(format!("load {name}").into());
-            self.undoable(|console| console.replace_state(state));
-            self.steps.excess.take().map_or(Ok(()), Err)
-        });
-        let (text, exit_code) = match loaded {
-            Ok(()) => {
-                self.inside = None;
-
-                let title = self.state.scenario.title.as_deref().unwrap_or(name);
-                let steps = self.state.scenario.steps.len();
-                let next = if steps == 0 {
-                    ""
-                } else {
-                    "; `run until quiet` runs it"
-                };
-                (format!("{title}: {steps} steps{next}\n"), 0)
-            }
+        let (text, exit_code) = match self.load_scenario(yaml, name, bring) {
+            Ok(summary) => (summary, 0),
             Err(why) => (why, 2),
         };
+
         Answer {
             text,
             exit_code,
@@ -322,16 +316,46 @@ impl Console {
             request: None,
         }
     }
+
+    /// Replaces the state with the beginning of a scenario, and returns a line about that.
+    fn load_scenario(
+        &mut self,
+        yaml: &str,
+        name: &str,
+        bring: &mut dyn FnMut(&mut Scenario) -> Result<(), String>,
+    ) -> ConsoleResult {
+        let render = |mistakes: Diagnostics| mistakes.render(yaml, name, false);
+        let (mut scenario, _) = ParsedScenario::parse(yaml).map_err(render)?;
+        bring(&mut scenario).map_err(|why| why + "\n")?;
+        let budget = self.simulation().budget();
+        let state = ConsoleState::new(scenario, self.interrupter(), budget).map_err(render)?;
+
+        self.steps.command = Some(format!("load {name}").into());
+        self.undoable(|console| console.replace_state(state));
+        if let Some(why) = self.steps.excess.take() {
+            return Err(why);
+        }
+        self.inside = None;
+
+        let title = self.state.scenario.title.as_deref().unwrap_or(name);
+        let step_count = self.state.scenario.steps.len();
+        let hint = if step_count == 0 {
+            ""
+        } else {
+            "; `run until quiet` runs it"
+        };
+        Ok(format!("{title}: {step_count} steps{hint}\n"))
+    }
 }
 
 /// Parses a time or a duration.
-fn moment(text: &str) -> Result<SimTime, String> {
+fn parse_time(text: &str) -> Result<SimTime, String> {
     let parsed = parse_duration(text).map(SimTime);
     parsed.map_err(|_| format!("`{text}` is not a duration; write 5s, 1m30s or 200ms"))
 }
 
 /// A time without trailing zeros: `12.4s`.
-fn short(at: SimTime) -> String {
+fn short_time(at: SimTime) -> String {
     let text = at.to_string();
     let digits = text.trim_end_matches('s');
     format!("{}s", digits.trim_end_matches('0').trim_end_matches('.'))

@@ -32,23 +32,24 @@ impl Console {
         if source.lesson.is_some() {
             return Err("a lesson has to be solved with the machines that it has".to_owned());
         }
-        let model = source
-            .nodes
-            .last()
-            .filter(|_| source.nodes.len() < MACHINE_COUNT_MAX);
-        let model = model.ok_or_else(|| {
-            format!(
-                "only a scenario file can give a cluster more than {MACHINE_COUNT_MAX} machines"
-            )
-        })?;
+        let model = match source.nodes.last() {
+            Some(last) if source.nodes.len() < MACHINE_COUNT_MAX => last,
+            _ => {
+                return Err(format!(
+                    "only a scenario file can give a cluster more than {MACHINE_COUNT_MAX} machines"
+                ));
+            }
+        };
+
         let mut machine = twin(source, model, name);
         machine.labels = Labels::default();
-        let said = format!(
+        let message = format!(
             "Docker is up and running on {name} ({}).\n",
             machine.address
         );
         let mut scenario = ParsedScenario::clone(source);
         scenario.add_node(machine, source.engine_version(&model.name));
+
         let mut state = self.state.clone();
         state.simulation = self
             .simulation()
@@ -57,8 +58,9 @@ impl Console {
         state.reported_count = state.reported_count.min(state.simulation.record_count());
         state.scenario = scenario.into();
         self.replace_state(state);
+
         // The first command of the machine records in the trace when it was created.
         self.type_at(name, BuiltPipeline::typed(&["hostname"]));
-        Ok(said)
+        Ok(message)
     }
 }

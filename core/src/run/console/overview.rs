@@ -40,12 +40,23 @@ impl Console {
 
     /// `status`: services, nodes, and what is wrong.
     pub(super) fn status(&self) -> String {
-        let store = self.store();
         let mut text = String::new();
-        for service in store.services().take(ROW_COUNT_MAX) {
+        self.write_services(&mut text);
+        self.write_nodes(&mut text);
+        text += &self.state.stalls();
+        self.write_findings(&mut text);
+        self.write_caveats(&mut text);
+        text
+    }
+
+    fn write_services(&self, text: &mut String) {
+        for service in self.store().services().take(ROW_COUNT_MAX) {
             let status = ServiceStatus::of(self.state.simulation.swarm(), service);
-            let (name, present, wanted) = (service.name(), status.present(), status.wanted);
+            let name = service.name();
+            let present = status.present();
+            let wanted = status.wanted;
             let what = if status.is_job { "complete" } else { "running" };
+
             let _ = write!(text, "service {name:<20} {present}/{wanted} {what}");
             if !matches!(service.spec.mode, ServiceMode::Replicated { .. }) {
                 let _ = write!(text, " ({})", service.spec.mode.as_str());
@@ -55,10 +66,15 @@ impl Console {
             }
             text.push('\n');
         }
+    }
+
+    fn write_nodes(&self, text: &mut String) {
+        let store = self.store();
         for node in store.nodes().take(ROW_COUNT_MAX) {
             let tasks = store.tasks_of_node(node.id);
             let count = tasks.filter(|task| is_wanted(task)).count();
-            let (state, availability) = (node.status.state, node.spec.availability);
+            let state = node.status.state;
+            let availability = node.spec.availability;
             let noun = if count == 1 { "task" } else { "tasks" };
             let hostname = node.hostname();
             let _ = writeln!(
@@ -66,23 +82,31 @@ impl Console {
                 "node    {hostname:<20} {state}, {availability}, {count} {noun}"
             );
         }
-        text += &self.state.stalls();
+    }
+
+    /// Writes the findings that the stalls do not cover.
+    fn write_findings(&self, text: &mut String) {
         let simulation = &self.state.simulation;
-        // The stalls have told the others.
-        let is_untold = |it: &SwarmFinding| {
-            it.kind.is_event()
+        let is_no_stall = |finding: &SwarmFinding| {
+            finding.kind.is_event()
                 || matches!(
-                    it.kind,
+                    finding.kind,
                     FindingKind::Loop | FindingKind::Locked | FindingKind::Requests
                 )
         };
-        for it in finding::of(simulation).into_iter().filter(is_untold) {
-            let _ = match &it.remedy {
-                _ if it.is_over => writeln!(text, "· earlier: {it}"),
-                Some(remedy) => writeln!(text, "! {it}\n  → {remedy}"),
-                None => writeln!(text, "! {it}"),
+
+        for finding in finding::of(simulation).into_iter().filter(is_no_stall) {
+            let _ = match &finding.remedy {
+                _ if finding.is_over => writeln!(text, "· earlier: {finding}"),
+                Some(remedy) => writeln!(text, "! {finding}\n  → {remedy}"),
+                None => writeln!(text, "! {finding}"),
             };
         }
+    }
+
+    /// Writes what was not simulated, may go either way, or was assumed.
+    fn write_caveats(&self, text: &mut String) {
+        let simulation = &self.state.simulation;
         let verdict = Verdict::of(simulation, &problems::of_containers(simulation));
         for what in verdict.not_simulated {
             let _ = writeln!(text, "! {what}");
@@ -90,15 +114,12 @@ impl Console {
         for race in &verdict.races {
             let _ = writeln!(text, "? race: {race}");
         }
-        // Users of the shell make up their images.
-        for it in verdict
-            .assumed
-            .iter()
-            .filter(|it| !it.is(AssumptionKind::Image))
-        {
-            let _ = writeln!(text, "? assumed: {it}\n    → {}", it.remedy);
+        for assumption in &verdict.assumed {
+            // Users of the shell make up their images.
+            if !assumption.is(AssumptionKind::Image) {
+                let _ = writeln!(text, "? assumed: {assumption}\n    → {}", assumption.remedy);
+            }
         }
-        text
     }
 
     /// `raft`: the managers.
@@ -109,16 +130,19 @@ impl Console {
     /// `tasks`: the current tasks.
     pub(super) fn tasks(&self) -> String {
         let store = self.store();
-        let mut text = String::new();
-        let tasks = store.tasks().filter(|task| is_wanted(task));
-        let mut tasks: Vec<(String, &Task)> =
-            tasks.map(|task| (store.task_name(task), &**task)).collect();
+        let mut tasks: Vec<(String, &Task)> = store
+            .tasks()
+            .filter(|task| is_wanted(task))
+            .map(|task| (store.task_name(task), &**task))
+            .collect();
         tasks.order_by(|(a, _), (b, _)| natural(a, b));
+
+        let mut text = String::new();
         for (name, task) in tasks.into_iter().take(ROW_COUNT_MAX) {
             let node = task.node_id.and_then(|id| store.node(id));
-            let node = node.map_or("-", |node| Node::hostname(node));
+            let hostname = node.map_or("-", |node| Node::hostname(node));
             let state = task.status.state;
-            let _ = write!(text, "{name:<20} {state:<10} {node}");
+            let _ = write!(text, "{name:<20} {state:<10} {hostname}");
             let _ = match task.status.err.as_str() {
                 "" => writeln!(text),
                 error => writeln!(text, "  {error}"),
@@ -135,8 +159,8 @@ impl ConsoleState {
     }
 }
 
-/// Whether a task is to run. That of a job stays wanted after it has ended.
+/// Whether a task is to run. The task of a job stays wanted after it has ended, so its state counts.
 fn is_wanted(task: &Task) -> bool {
     task.desired_state <= TaskState::Running
-        || task.is_wanted() && task.status.state <= TaskState::Running
+        || (task.is_wanted() && task.status.state <= TaskState::Running)
 }

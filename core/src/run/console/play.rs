@@ -36,17 +36,19 @@ impl Console {
     pub fn look_ahead(&mut self, limit: SimTime, events: u64) -> Ahead {
         let simulation = &mut self.state.simulation;
         self.state.is_free = false;
-        let last = simulation.last_moment();
+
+        let last_moment = simulation.last_moment();
         let bounds = RunLimit {
             until: limit,
             events: simulation.moment().events.saturating_add(events),
         };
         let halt = simulation.run_while(bounds, |run| {
-            !run.is_quiet() || run.next_at().is_some_and(|at| at <= last)
+            !run.is_quiet() || run.next_at().is_some_and(|at| at <= last_moment)
         });
+
         match halt {
             HaltReason::Condition => {
-                simulation.run_until(last);
+                simulation.run_until(last_moment);
                 simulation.finish();
                 Ahead::Quiet
             }

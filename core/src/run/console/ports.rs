@@ -19,63 +19,77 @@ impl Console {
     /// container.
     pub fn published_ports(&self) -> Vec<(PublishedPort, String)> {
         let swarm = self.state.simulation.swarm();
-        let mut found = FlatMap::new();
+        let mut owners = FlatMap::new();
+
+        // The ports of the routing mesh.
         for service in swarm.kernel.store.services() {
-            let ports = service.endpoint.iter().flat_map(|endpoint| &endpoint.ports);
-            for port in ports
-                .filter(|port| port.publish_mode == PublishMode::Ingress)
-                .filter_map(tcp_port)
-            {
-                found.insert(
+            let ingress_ports = service
+                .endpoint
+                .iter()
+                .flat_map(|endpoint| &endpoint.ports)
+                .filter(|port| port.publish_mode == PublishMode::Ingress);
+            for port in ingress_ports.filter_map(tcp_port) {
+                owners.insert(
                     PublishedPort { port, node: None },
                     service.name().to_owned(),
                 );
             }
         }
+
+        // The ports that tasks publish in host mode.
         let store = &swarm.kernel.store;
-        for task in store
+        let running = store
             .tasks()
-            .filter(|task| task.status.state == TaskState::Running)
-        {
+            .filter(|task| task.status.state == TaskState::Running);
+        for task in running {
             for port in task.host_ports().filter_map(tcp_port) {
-                let node = task.node_id.and_then(|node| store.node(node));
-                let node = node.map(|node| node.hostname().to_owned());
-                found.insert(PublishedPort { port, node }, store.task_name(task));
+                let node = task
+                    .node_id
+                    .and_then(|node| store.node(node))
+                    .map(|node| node.hostname().to_owned());
+                owners.insert(PublishedPort { port, node }, store.task_name(task));
             }
         }
+
+        // The ports of `docker run --publish`.
         for container in swarm.standalones().iter() {
             let held = swarm.kernel.ports.held(&container.host);
-            let own = held.filter(|(id, _)| *id == container.task.id);
-            for port in own.filter_map(|(_, bound)| tcp_port(&bound.port)) {
+            let of_container = held.filter(|(id, _)| *id == container.task.id);
+            for port in of_container.filter_map(|(_, bound)| tcp_port(&bound.port)) {
                 let node = Some(container.host.clone());
                 let image = container.task.spec.container.image.clone();
-                found.insert(PublishedPort { port, node }, image);
+                owners.insert(PublishedPort { port, node }, image);
             }
         }
-        found.into_iter().collect()
+
+        owners.into_iter().collect()
     }
 
     /// Requests a path from a published port, at its machine or at the first node that is up.
     /// Returns the status and the body, or curl's error.
     pub fn fetch(&mut self, at: &PublishedPort, path: &str) -> Result<(u16, String), String> {
         let swarm = self.state.simulation.swarm();
-        let first = (swarm.kernel.store.nodes())
+        let first_up = swarm
+            .kernel
+            .store
+            .nodes()
             .find(|node| node.status.state == NodeState::Ready && swarm.is_up(node.id))
             .map(|node| node.hostname().to_owned());
-        let node = at.node.clone().or(first).ok_or("no node is up")?;
+        let node = at.node.clone().or(first_up).ok_or("no node is up")?;
+
         // Browsers ask for the icon after each page. If that took a turn of the load balancer, the
         // page would always come from the same one of two tasks.
         let mut copy = (path == "/favicon.ico").then(|| self.state.clone());
         let state = copy.as_mut().unwrap_or(&mut self.state);
-        let (process, first) = state.start_call(&node, |_| ClientCall::Fetch {
+
+        let started = state.start_call(&node, |_| ClientCall::Fetch {
             port: at.port,
             path: path.to_owned(),
         });
-        let typed = state.await_end(&node, process, first);
-        let page = state
-            .simulation
-            .answer(process)
-            .ok_or(typed.stderr + &typed.note)?;
+        let output = state.await_end(&node, started);
+        let Some(page) = state.simulation.answer(started.process) else {
+            return Err(output.stderr + &output.note);
+        };
         Ok((page.status, page.body.clone()))
     }
 }

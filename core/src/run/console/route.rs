@@ -6,18 +6,17 @@
 
 use std::sync::Arc;
 
+use super::output::{CallOutcome, LineReply};
 use super::words::{self, ConsoleProgramKind};
 use super::{Console, programs};
 use crate::shell::syntax::{ListOperator, Script};
-use crate::shell::{Call, Forecast, Line, Printed, split};
-
-/// The output of a line, and its exit code.
-pub(super) type Answered = (String, u8);
+use crate::shell::{Call, Forecast, Line, split};
 
 impl Console {
     /// What a line will do in the shell of a node.
     pub(super) fn forecast(&self, node: &str, line: &Line, has_input: bool) -> Forecast {
-        let (shell, host) = (self.shell_at(node), self.state.host(node));
+        let shell = self.shell_at(node);
+        let host = self.state.host(node);
         line.forecast(
             (&shell, host.files()),
             has_input,
@@ -30,9 +29,10 @@ impl Console {
     /// for a command for the caller that is not the last one.
     pub(super) fn commands_of(&self, line: Line) -> Result<Vec<(ListOperator, Line)>, String> {
         let commands = line.pipelines();
-        let Some((_, earlier)) = commands.split_last().filter(|it| !it.1.is_empty()) else {
+        if commands.len() < 2 {
             return Ok(commands);
-        };
+        }
+
         let forecast = match &self.inside {
             Some(inside) => inside.forecast(&line),
             None => self.forecast(&self.state.node, &line, false),
@@ -40,100 +40,121 @@ impl Console {
         let asks_caller =
             |head: &Vec<String>| words::kind_of(head) == Some(ConsoleProgramKind::Caller);
         match forecast.heads.iter().position(asks_caller) {
-            Some(index) if let Some((_, asks)) = earlier.get(index) => Err(not_last(asks)),
+            Some(index) if index < commands.len() - 1 => {
+                let (_, requester) = &commands[index];
+                Err(not_last(requester))
+            }
             None if !forecast.may_call => Ok(vec![(ListOperator::Then, line)]),
             _ => Ok(commands),
         }
     }
 
     /// Runs a command: in the container, on a machine, or in the console.
-    pub(super) fn answer(&mut self, line: &Line) -> Result<Answered, String> {
+    pub(super) fn answer(&mut self, line: &Line) -> Result<LineReply, String> {
         if line.script().is_ok_and(|script| script.items.is_empty()) {
-            return Ok(Answered::default());
+            return Ok(LineReply::default());
         }
-        if let Some((node, rest)) = addressed(line.text()) {
-            let line = Line::new(rest);
-            let mut output = String::new();
-            let mut worst_code = 0;
-            for node in self.named_nodes(&node)? {
-                let (text, exit_code) = self.answer_at(&node, &line)?;
-                output += &text;
-                worst_code = worst_code.max(exit_code);
-            }
-            return Ok((output, worst_code));
+        if let Some((nodes, command)) = addressed(line.text()) {
+            return self.answer_at_each(&nodes, &Line::new(command));
         }
         if let Some(answer) = self.run_line_in_container(line) {
             return Ok(answer);
         }
+        self.answer_here(line)
+    }
+
+    /// Runs a command at the current node: on its machine if possible, or else in the console.
+    fn answer_here(&mut self, line: &Line) -> Result<LineReply, String> {
         if let Err(why) = line.parsed()
             && why.is_unsupported
         {
             self.unsupported(why.error.to_string());
         }
-        let (script, node) = (script_of(line)?, self.state.node.clone());
+        let script = script_of(line)?;
+
+        let node = self.state.node.clone();
         let forecast = self.forecast(&node, line, false);
         match forecast.head() {
-            // At the start of a command it leaves the console, and anywhere else a script.
-            words @ [name, ..] if name == "exit" => {
-                let (output, _) = self.call(&Call {
-                    program: None,
-                    words: words.to_vec(),
-                    input: None,
-                    shell: self.shell(),
-                });
-                return Ok((output.stdout + &output.stderr, output.exit_code));
-            }
-            [name, ..]
-                if !forecast.may_call
-                    && !name.contains('/')
-                    && crate::shell::find(name).is_none() =>
-            {
+            // At the start of a command, `exit` leaves the console, and anywhere else a script.
+            words @ [name, ..] if name == "exit" => return Ok(self.answer_exit(words)),
+            [name, ..] if !forecast.may_call && is_unknown_to_machines(name) => {
                 return Err(self.unsupported(programs::unknown(name)));
             }
             _ => {}
         }
+
         // The machine does not know how the last program of the console has ended.
         let needs_exit_code =
             forecast.reads_status && self.state.host(&node).shell().status != self.exit_code;
         if forecast.may_call || needs_exit_code {
             let shell = self.shell();
-            return Ok(shown(
-                self.undoable(|console| console.run_script(script, &shell, None)),
-            ));
+            let outcome = self.undoable(|console| console.run_script(script, &shell, None));
+            return Ok(outcome.into());
         }
         Ok(self.run_at(&node, line))
     }
 
+    fn answer_exit(&mut self, words: &[String]) -> LineReply {
+        let CallOutcome { output, .. } = self.call(&Call {
+            program: None,
+            words: words.to_vec(),
+            input: None,
+            shell: self.shell(),
+        });
+        LineReply {
+            text: output.stdout + &output.stderr,
+            exit_code: output.exit_code,
+        }
+    }
+
+    /// Runs a line at each machine that a word such as `zone=a` names. The highest exit code counts.
+    fn answer_at_each(&mut self, nodes: &str, line: &Line) -> Result<LineReply, String> {
+        let mut combined = LineReply::default();
+        for node in self.named_nodes(nodes)? {
+            let reply = self.answer_at(&node, line)?;
+            combined.text += &reply.text;
+            combined.exit_code = combined.exit_code.max(reply.exit_code);
+        }
+        Ok(combined)
+    }
+
     /// `@NODE` at the start of a pipeline: the rest is for the shell of that node, which also
     /// expands it.
-    fn answer_at(&mut self, node: &str, line: &Line) -> Result<Answered, String> {
-        let (script, forecast) = (script_of(line)?, self.forecast(node, line, false));
+    fn answer_at(&mut self, node: &str, line: &Line) -> Result<LineReply, String> {
+        let script = script_of(line)?;
+        let forecast = self.forecast(node, line, false);
         refuse_at_node(forecast.head())?;
+
         if forecast.may_call {
-            return Ok(shown(
-                self.undoable(|console| console.visit(node, script, None)),
-            ));
+            let outcome = self.undoable(|console| console.visit(node, script, None));
+            return Ok(outcome.into());
         }
         Ok(self.run_at(node, line))
     }
 
     /// Runs a line on a machine and waits until it returns.
-    fn run_at(&mut self, node: &str, line: &Line) -> Answered {
+    fn run_at(&mut self, node: &str, line: &Line) -> LineReply {
         self.state.hand_over_shell(node);
         self.undoable(|console| {
-            let answer = console.state.docker(node, line.clone());
+            let answer = console.state.run_line(node, line.clone());
             console.enter_container_shell(node);
             answer
         })
     }
 }
 
-/// The node of `@NODE` at the start of a text, and the rest. That is a line of its own, such as a
-/// loop.
+/// Whether a word is neither a path nor a program that machines have.
+fn is_unknown_to_machines(name: &str) -> bool {
+    !name.contains('/') && crate::shell::find(name).is_none()
+}
+
+/// Splits `@NODE COMMAND` into the node and the command, which is a line of its own, such as a loop.
 pub(super) fn addressed(text: &str) -> Option<(String, &str)> {
-    let (first, rest) = text.split_once(char::is_whitespace)?;
+    let (first, command) = text.split_once(char::is_whitespace)?;
     let word = split(first).ok()?.pop()?;
-    Some((word.strip_prefix('@')?.to_owned(), rest.trim())).filter(|it| !it.1.is_empty())
+    let node = word.strip_prefix('@')?;
+    let command = command.trim();
+    (!command.is_empty()).then(|| (node.to_owned(), command))
 }
 
 /// Refuses the commands of the simulator after `@NODE`: they are the same on every node.
@@ -154,12 +175,4 @@ pub(super) fn not_last(command: &Line) -> String {
 fn script_of(line: &Line) -> Result<&Arc<Script>, String> {
     line.script()
         .map_err(|error| format!("this line cannot be read: {error}"))
-}
-
-/// Both streams as a terminal shows them.
-pub(super) fn shown((printed, exit_code): (Printed, u8)) -> Answered {
-    (
-        printed.into_iter().map(|(_, text)| text).collect(),
-        exit_code,
-    )
 }

@@ -8,8 +8,10 @@
 use std::sync::Arc;
 
 use super::Console;
+use super::live::LiveTerminal;
+use super::output::{CallOutcome, ScriptOutcome};
 use super::state::{EVENTS_PER_LINE_MAX, FOLLOW_NS, StopReason, follow_note};
-use super::words::{self, Called};
+use super::words;
 use crate::base::budget::Meter;
 use crate::docker::cli::CommandOutput;
 use crate::run::simulation::{SWARM_DIRECTORY, names_swarm_directory};
@@ -22,108 +24,191 @@ use crate::shell::{
 /// The maximum number of calls and pauses in a script.
 const CALL_COUNT_MAX: u32 = 10_000;
 
+/// A script that the console is running.
+struct ScriptRun {
+    process: Process,
+    meter: Meter,
+    /// The output that no terminal has shown yet.
+    printed: Printed,
+    /// The result of the last call, until the shell has taken it.
+    returned: Option<CommandOutput>,
+    /// The number of calls and pauses so far.
+    call_count: u32,
+    /// The script is stopped once the simulation has had more events than this.
+    event_count_max: u64,
+    /// How long `watch` has been followed without a terminal.
+    watched_ns: u64,
+    /// Whether a call such as `undo` has replaced the state of the console.
+    has_replaced_state: bool,
+}
+
+impl ScriptRun {
+    /// Ends the script as Ctrl-C does, with a note on its standard error output.
+    fn interrupt(&mut self, note: String) {
+        self.printed.push((true, note));
+        self.process.interrupt(INTERRUPTED);
+    }
+}
+
 impl Console {
-    /// Runs a script at the current node until it ends. Gives its output and exit code.
+    /// Runs a script at the current node until it ends.
     pub(super) fn run_script(
         &mut self,
         script: &Arc<Script>,
-        first: &Shell,
+        initial_shell: &Shell,
         input: Option<Arc<str>>,
-    ) -> (Printed, u8) {
+    ) -> ScriptOutcome {
         let node = self.state.node.clone();
         self.refresh_swarm_directory(&node);
-        let mut process = Process::new(Arc::clone(script), first.clone())
-            .on_machine()
-            .with_input(input);
-        let events_max = self.simulation().moment().events + EVENTS_PER_LINE_MAX;
-        let (mut printed, mut returned, mut watched_ns) = (Printed::new(), None, 0_u64);
-        let (mut has_travelled, mut meter) = (false, Meter::new(self.simulation().budget()));
-        for count in 0.. {
-            self.state.was_interrupted = false;
-            let step = self.continue_script(&mut process, returned.take(), &mut meter);
-            printed.extend(process.take_printed());
-            let is_watch = matches!(step, ProcessStep::Watch(_));
-            match step {
-                ProcessStep::Ended => break,
-                _ if self.request.take().is_some() => {
-                    process.abort("`save`, `load` and `quit` have to be the last call of a line");
-                }
-                _ if self.simulation().is_over_budget() => break,
-                _ if count >= CALL_COUNT_MAX || self.simulation().moment().events > events_max => {
-                    let limits = format!("{CALL_COUNT_MAX} calls or {EVENTS_PER_LINE_MAX} events");
-                    process.abort(
-                        &self.unsupported(format!("stopped: more than {limits} in one line")),
-                    );
-                }
-                ProcessStep::Run(call) => {
-                    self.state.flush(&mut printed, false);
-                    let (output, note) = self.call_into(&call, !process.shows_output());
-                    has_travelled |= output.exit_code == 0 && words::replaces_state(&call.words);
-                    if self.state.was_interrupted || !note.is_empty() {
-                        process.interrupt(output.exit_code);
-                    }
-                    returned = Some(CommandOutput {
-                        stderr: output.stderr + &note,
-                        ..output
-                    });
-                }
-                ProcessStep::Sleep(None) => {
-                    drop(process.abort("stopped: this would sleep forever"));
-                }
-                ProcessStep::Watch(ns) | ProcessStep::Sleep(Some(ns))
-                    if let Some(terminal) = self.state.terminal()
-                        && (is_watch || process.is_in_endless_loop(true)) =>
-                {
-                    self.state.flush(&mut printed, is_watch);
-                    if self.state.wait_at(&*terminal, ns) {
-                        self.sleep(&mut process, ns);
-                    } else {
-                        printed.push((true, "\n".to_owned()));
-                        process.interrupt(INTERRUPTED);
-                    }
-                }
-                ProcessStep::Watch(ns) if watched_ns.saturating_add(ns) > FOLLOW_NS => {
-                    printed.push((true, follow_note()));
-                    self.state.ending.was_followed = true;
-                    process.interrupt(INTERRUPTED);
-                }
-                ProcessStep::Watch(ns) => {
-                    watched_ns += ns;
-                    self.sleep(&mut process, ns);
-                }
-                ProcessStep::Sleep(Some(ns)) => self.sleep(&mut process, ns),
-            }
-            if count > 0 && self.interrupter.take() {
-                printed.push((true, "^C\n".to_owned()));
-                process.interrupt(INTERRUPTED);
-            }
-        }
-        self.state.ending.script_expense.add(meter.spent());
-        let last = process.shell();
+
+        let mut run = ScriptRun {
+            process: Process::new(Arc::clone(script), initial_shell.clone())
+                .on_machine()
+                .with_input(input),
+            meter: Meter::new(self.simulation().budget()),
+            printed: Printed::new(),
+            returned: None,
+            call_count: 0,
+            event_count_max: self.simulation().moment().events + EVENTS_PER_LINE_MAX,
+            watched_ns: 0,
+            has_replaced_state: false,
+        };
+        self.drive_script(&mut run);
+        self.state.ending.script_expense.add(run.meter.spent());
+
         // After `undo`, the script still has variables that were taken back.
-        if !has_travelled && !last.has_same_state(first) {
-            self.state.shells.insert(node, last.clone());
+        let final_shell = run.process.shell();
+        if !run.has_replaced_state && !final_shell.has_same_state(initial_shell) {
+            self.state.shells.insert(node, final_shell.clone());
             self.steps.has_changed = true;
         }
-        (printed, last.status)
+
+        ScriptOutcome {
+            printed: run.printed,
+            exit_code: final_shell.status,
+        }
+    }
+
+    /// Carries out the calls and pauses of a script, within the limits of a line. A script that is
+    /// aborted or interrupted ends in a later round, which collects its last output.
+    fn drive_script(&mut self, run: &mut ScriptRun) {
+        loop {
+            self.state.was_interrupted = false;
+            let step = self.continue_script(run);
+            run.printed.extend(run.process.take_printed());
+
+            let is_too_long = run.call_count >= CALL_COUNT_MAX
+                || self.simulation().moment().events > run.event_count_max;
+            match step {
+                ProcessStep::Ended => return,
+                _ if self.request.take().is_some() => {
+                    let why = "`save`, `load` and `quit` have to be the last call of a line";
+                    run.process.abort(why);
+                }
+                _ if self.simulation().is_over_budget() => return,
+                _ if is_too_long => {
+                    let limits = format!("{CALL_COUNT_MAX} calls or {EVENTS_PER_LINE_MAX} events");
+                    let why = self.unsupported(format!("stopped: more than {limits} in one line"));
+                    run.process.abort(&why);
+                }
+                ProcessStep::Run(call) => self.call_for_script(run, &call),
+                ProcessStep::Watch(interval_ns) => self.await_next_round(run, interval_ns),
+                ProcessStep::Sleep(Some(duration_ns)) => self.sleep(run, duration_ns),
+                ProcessStep::Sleep(None) => {
+                    run.process.abort("stopped: this would sleep forever");
+                }
+            }
+
+            if run.call_count > 0 && self.interrupter.take() {
+                run.interrupt("^C\n".to_owned());
+            }
+            run.call_count += 1;
+        }
+    }
+
+    /// Runs a program, and keeps its result for the script that has called it.
+    fn call_for_script(&mut self, run: &mut ScriptRun, call: &Call) {
+        self.state.flush(&mut run.printed, false);
+        let CallOutcome { mut output, note } = self.call_into(call, !run.process.shows_output());
+
+        run.has_replaced_state |= output.exit_code == 0 && words::replaces_state(&call.words);
+        if self.state.was_interrupted || !note.is_empty() {
+            run.process.interrupt(output.exit_code);
+        }
+        output.stderr += &note;
+        run.returned = Some(output);
+    }
+
+    /// Pauses between two rounds of `watch`. Without a terminal, it is only followed for a while.
+    fn await_next_round(&mut self, run: &mut ScriptRun, interval_ns: u64) {
+        if let Some(terminal) = self.state.terminal() {
+            let is_screen = true;
+            self.state.flush(&mut run.printed, is_screen);
+            self.sleep_in_real_time(run, &*terminal, interval_ns);
+        } else if run.watched_ns.saturating_add(interval_ns) > FOLLOW_NS {
+            self.state.ending.was_followed = true;
+            run.interrupt(follow_note());
+        } else {
+            run.watched_ns += interval_ns;
+            self.sleep_in_simulation(&mut run.process, interval_ns);
+        }
+    }
+
+    /// `sleep` takes real time only in an endless loop at a terminal.
+    fn sleep(&mut self, run: &mut ScriptRun, duration_ns: u64) {
+        if let Some(terminal) = self.state.terminal()
+            && run.process.is_in_endless_loop(true)
+        {
+            self.state.flush(&mut run.printed, false);
+            self.sleep_in_real_time(run, &*terminal, duration_ns);
+        } else {
+            self.sleep_in_simulation(&mut run.process, duration_ns);
+        }
+    }
+
+    fn sleep_in_real_time(
+        &mut self,
+        run: &mut ScriptRun,
+        terminal: &dyn LiveTerminal,
+        duration_ns: u64,
+    ) {
+        if self.state.wait_at(terminal, duration_ns) {
+            self.sleep_in_simulation(&mut run.process, duration_ns);
+        } else {
+            // The terminal has echoed Ctrl-C.
+            run.interrupt("\n".to_owned());
+        }
+    }
+
+    fn sleep_in_simulation(&mut self, process: &mut Process, duration_ns: u64) {
+        self.steps.has_changed = true;
+        match self.state.advance(self.now() + duration_ns) {
+            StopReason::Arrived => {}
+            StopReason::Interrupted => process.interrupt(INTERRUPTED),
+            StopReason::TooLong if self.simulation().is_over_budget() => {}
+            StopReason::TooLong => {
+                let why = format!("stopped: {EVENTS_PER_LINE_MAX} events in one line");
+                process.abort(&why);
+            }
+        }
     }
 
     /// Runs a call whose output may go to a pipe or a file, so that no terminal shows it meanwhile.
-    fn call_into(&mut self, call: &Call, is_captured: bool) -> Called {
+    fn call_into(&mut self, call: &Call, is_captured: bool) -> CallOutcome {
         let outer = self.state.live.clone();
         if let Some(live) = &mut self.state.live {
             live.is_captured |= is_captured;
         }
-        let called = self.call(call);
+        let outcome = self.call(call);
         self.state.live = outer;
-        called
+        outcome
     }
 
     /// Lets the engine write its directory, if the line or a file in it names that. A script of the
     /// console reads files without a command at the machine.
     fn refresh_swarm_directory(&mut self, node: &str) {
         let host = self.state.host(node);
-        let line = self.tips.last.as_ref().map_or("", |(line, _)| line);
+        let line = self.tips.last.as_ref().map_or("", |line| &line.text);
         if self.simulation().is_up(node) && names_swarm_directory(line, &host) {
             self.state
                 .enter(node, BuiltPipeline::typed(&[":", SWARM_DIRECTORY]).line());
@@ -135,34 +220,33 @@ impl Console {
         self.shell_at(&self.state.node)
     }
 
-    /// The same at any node.
+    /// The shell in which the next command at a node starts.
     pub(crate) fn shell_at(&self, node: &str) -> Shell {
-        let own = self.state.shells.get(node).cloned();
-        let mut shell = own.unwrap_or_else(|| self.state.host(node).shell().clone());
+        let left_by_script = self.state.shells.get(node).cloned();
+        let mut shell = left_by_script.unwrap_or_else(|| self.state.host(node).shell().clone());
         shell.status = self.exit_code;
         shell
     }
 
     /// Runs the shell up to its next call or pause, on the files of the current node.
-    fn continue_script(
-        &mut self,
-        process: &mut Process,
-        returned: Option<CommandOutput>,
-        meter: &mut Meter,
-    ) -> ProcessStep {
+    fn continue_script(&mut self, run: &mut ScriptRun) -> ProcessStep {
         let node = self.state.node.clone();
         let before = self.state.host(&node).files().clone();
         let mut files = before.clone();
-        if let Some(it) = returned {
-            process.resume(&mut files, &it.stdout, &it.stderr, it.exit_code);
+
+        let process = &mut run.process;
+        if let Some(output) = run.returned.take() {
+            process.resume(&mut files, &output.stdout, &output.stderr, output.exit_code);
         }
-        let step = process.next_within(&mut files, self.now().0, meter);
+        let step = process.next_within(&mut files, self.now().0, &mut run.meter);
+
         match self.write_files(&node, &before, &files) {
             Ok(()) => step,
             Err(why) => process.abort(why.trim_end()),
         }
     }
 
+    /// Types the commands that turn the files `before` into those `after` at a machine.
     pub(super) fn write_files(
         &mut self,
         node: &str,
@@ -173,25 +257,14 @@ impl Console {
         if changes.is_empty() {
             return Ok(());
         }
-        let typed = self
+
+        let output = self
             .state
             .enter(node, Line::joined(changes, ListOperator::And));
-        if typed.exit_code == 0 {
+        if output.exit_code == 0 {
             Ok(())
         } else {
-            Err(typed.stderr)
-        }
-    }
-
-    fn sleep(&mut self, process: &mut Process, duration_ns: u64) {
-        self.steps.has_changed = true;
-        match self.state.advance(self.now() + duration_ns) {
-            StopReason::Arrived => {}
-            StopReason::Interrupted => process.interrupt(INTERRUPTED),
-            StopReason::TooLong if self.simulation().is_over_budget() => {}
-            StopReason::TooLong => drop(process.abort(&format!(
-                "stopped: {EVENTS_PER_LINE_MAX} events in one line"
-            ))),
+            Err(output.stderr)
         }
     }
 
@@ -201,14 +274,14 @@ impl Console {
         call: &Call,
         words: &[String],
         input: Option<&str>,
-    ) -> Called {
+    ) -> CallOutcome {
         let node = self.state.node.clone();
-        let [from, to] =
-            [self.state.host(&node).shell(), &call.shell].map(|it| it.inherited(Vec::new()));
-        let (mut setup, mut pipeline) = (
-            shell_changes(&from, &to),
-            BuiltPipeline::typed(words).reading(input),
-        );
+        let machine_shell = self.state.host(&node).shell().inherited(Vec::new());
+        let call_shell = call.shell.inherited(Vec::new());
+        let mut setup = shell_changes(&machine_shell, &call_shell);
+
+        // A subshell keeps that setup from changing the shell of the machine.
+        let mut pipeline = BuiltPipeline::typed(words).reading(input);
         if !setup.is_empty() {
             setup.push(pipeline);
             pipeline = BuiltPipeline::subshell(setup);
@@ -217,15 +290,19 @@ impl Console {
     }
 
     /// Types a pipeline at a machine, and waits until it returns.
-    pub(super) fn type_at(&mut self, node: &str, pipeline: BuiltPipeline) -> Called {
+    pub(super) fn type_at(&mut self, node: &str, pipeline: BuiltPipeline) -> CallOutcome {
         let typed = self.state.enter(node, pipeline.line());
         self.enter_container_shell(node);
+
         let output = CommandOutput {
             stdout: typed.stdout,
             stderr: typed.stderr,
             exit_code: typed.exit_code,
             ..CommandOutput::default()
         };
-        (output, typed.note)
+        CallOutcome {
+            output,
+            note: typed.note,
+        }
     }
 }

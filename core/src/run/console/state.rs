@@ -5,19 +5,20 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use super::ending::LineEnding;
+use super::files::BroughtFile;
 use super::invariants::CallerInvariants;
 use super::live::LiveLine;
-use super::output::LineOutput;
-use super::{ConsoleResult, moment, short};
+use super::output::{LineOutput, LineReply};
+use super::{ConsoleResult, parse_time, short_time};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::diagnostic::Diagnostics;
+use crate::base::kernel::HistoryPosition;
 use crate::base::time::{HOUR, MILLISECOND, SECOND, SimTime, format_duration};
 use crate::docker::http::{Request, Response};
 use crate::run::report::problems::{self, Problem};
 use crate::run::report::stalls::{self, StallKind};
-use crate::run::report::timeline;
-use crate::run::scenario::SharedScenario;
-use crate::run::scenario::{Action, ParsedScenario, Step};
+use crate::run::report::timeline::{self, TimelineBuilder};
+use crate::run::scenario::{Action, ParsedScenario, SharedScenario, Step};
 use crate::run::simulation::{
     Budget, ClientCall, ConvergenceWatch, HaltReason, Input, LiveOutput, RunLimit, Simulation,
 };
@@ -58,7 +59,7 @@ impl Interrupter {
         self.0.store(false, Ordering::Relaxed);
     }
 
-    /// Whether it was pressed since the last call.
+    /// Whether Ctrl-C was pressed since the last call.
     pub(super) fn take(&self) -> bool {
         self.0.swap(false, Ordering::Relaxed)
     }
@@ -72,6 +73,14 @@ pub(super) enum StopReason {
     TooLong,
 }
 
+/// A command or a request that a machine has begun.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct StartedProcess {
+    pub(super) process: u32,
+    /// The number of the first record that can have its output.
+    pub(super) first_record: usize,
+}
+
 /// The state that a line can change.
 #[derive(Clone, Debug)]
 pub(crate) struct ConsoleState {
@@ -79,8 +88,9 @@ pub(crate) struct ConsoleState {
     pub(crate) simulation: Simulation,
     pub(crate) invariants: CallerInvariants,
     pub(super) interrupter: Interrupter,
+    /// The machine at which lines are typed.
     pub(super) node: String,
-    /// The nodes from which `ssh` has led there, the last one last.
+    /// The machines from which `ssh` has led to the current one, the most recent one last.
     pub(super) logins: Vec<String>,
     /// Whether nothing has happened at the current moment.
     pub(super) is_free: bool,
@@ -88,8 +98,8 @@ pub(crate) struct ConsoleState {
     pub(super) reported_count: usize,
     /// The processes whose output was already shown.
     pub(super) answered: FlatSet<u32>,
-    /// Files that the caller provided, by node and name.
-    pub(super) brought: Arc<FlatMap<(String, String), Arc<str>>>,
+    /// The contents of the files that the caller has provided.
+    pub(super) brought: Arc<FlatMap<BroughtFile, Arc<str>>>,
     /// By node: its shell as a script of the console has left it. The machine gets it with its next
     /// line, so that a loop over console commands takes no more moments than these.
     pub(super) shells: FlatMap<String, Shell>,
@@ -137,56 +147,58 @@ impl ConsoleState {
         self.advance_with(moment, &mut |_| {})
     }
 
-    /// The same, and returns the events. The records of a long stretch are told as they come and
-    /// shed, so that a restart loop over days needs little memory.
+    /// Like [`Self::advance`], and returns the events. The records of a long stretch are reported
+    /// as they come and then shed, so that a restart loop over days needs little memory.
     fn advance_and_report(&mut self, moment: SimTime) -> (StopReason, String) {
         let scenario = self.scenario.clone();
-        let (mut timeline_builder, mut lines) = (None, Vec::new());
-        let mut catch_up = |state: &mut Self| {
+        let mut builder = None;
+        let mut lines = Vec::new();
+        let mut report_new_records = |state: &mut Self| {
             let (records, first) = state.simulation.records_from(state.reported_count);
-            let (first, store) = (
-                first.min(records.len()),
-                &state.simulation.swarm().kernel.store,
-            );
-            let timeline_builder = timeline_builder.get_or_insert_with(|| {
-                timeline::TimelineBuilder::resuming(records, first, store, &scenario)
-            });
+            let first = first.min(records.len());
+            let store = &state.simulation.swarm().kernel.store;
+            let builder = builder
+                .get_or_insert_with(|| TimelineBuilder::resuming(records, first, store, &scenario));
             for record in records[first..].iter().filter(|it| state.is_reported(it)) {
-                lines.extend(timeline_builder.see(record));
+                lines.extend(builder.see(record));
             }
             state.reported_count = state.simulation.record_count();
         };
+
         let reason = self.advance_with(moment, &mut |state| {
-            catch_up(state);
+            report_new_records(state);
             state.simulation.shed_records();
         });
-        catch_up(self);
-        lines.extend(
-            timeline_builder
-                .into_iter()
-                .flat_map(timeline::TimelineBuilder::finish),
-        );
+        report_new_records(self);
+
+        if let Some(builder) = builder {
+            lines.extend(builder.finish());
+        }
         (reason, timeline::text(&lines))
     }
 
+    /// Like [`Self::advance`], and calls `on_many_records` whenever records have piled up.
     fn advance_with(
         &mut self,
         moment: SimTime,
         on_many_records: &mut dyn FnMut(&mut Self),
     ) -> StopReason {
-        let (limit, inputs) = (self.limit(moment), self.simulation.input_count());
+        let limit = self.limit(moment);
+        let input_count = self.simulation.input_count();
         loop {
-            let most = self.simulation.record_count() + UNREPORTED_RECORDS_MAX;
-            match self.run_while(limit, |run| run.record_count() <= most) {
+            let record_count_max = self.simulation.record_count() + UNREPORTED_RECORDS_MAX;
+            match self.run_while(limit, |run| run.record_count() <= record_count_max) {
                 None => return StopReason::Interrupted,
                 Some(HaltReason::EventLimit) => return StopReason::TooLong,
                 Some(HaltReason::Condition) => on_many_records(self),
                 Some(HaltReason::Idle | HaltReason::TimeLimit) => break,
             }
         }
+
+        // The new moment is free unless an event has happened at it, or inputs were replayed.
         let is_free = self.is_free || self.now() != moment;
         self.simulation.run_until(moment);
-        self.is_free = is_free && inputs == self.simulation.input_count();
+        self.is_free = is_free && input_count == self.simulation.input_count();
         StopReason::Arrived
     }
 
@@ -202,11 +214,14 @@ impl ConsoleState {
         self.is_free = false;
     }
 
-    /// Runs a line until it returns. Gives its output and exit code.
-    pub(super) fn docker(&mut self, node: &str, line: Line) -> (String, u8) {
+    /// Runs a line, with the variables that scripts of the console have set, until it returns.
+    pub(super) fn run_line(&mut self, node: &str, line: Line) -> LineReply {
         self.hand_over_shell(node);
-        let typed = self.enter(node, line);
-        (typed.shown + &typed.note, typed.exit_code)
+        let output = self.enter(node, line);
+        LineReply {
+            text: output.shown + &output.note,
+            exit_code: output.exit_code,
+        }
     }
 
     /// Gives a machine the variables that scripts of the console have set.
@@ -237,15 +252,25 @@ impl ConsoleState {
 
     /// Runs until a moment, with no limit but the budget.
     pub(crate) fn go_to_moment(&mut self, moment: SimTime) {
-        while self.advance(moment) != StopReason::Arrived && !self.simulation.is_over_budget() {}
+        self.advance_without_limit(moment, &mut |_| {});
     }
 
     /// Like [`Self::go_to_moment`], but sheds the records of a long stretch.
     pub(crate) fn skip_to(&mut self, moment: SimTime) {
-        while self.advance_with(moment, &mut |state| state.simulation.shed_records())
-            != StopReason::Arrived
-            && !self.simulation.is_over_budget()
-        {}
+        self.advance_without_limit(moment, &mut |state| state.simulation.shed_records());
+    }
+
+    fn advance_without_limit(
+        &mut self,
+        moment: SimTime,
+        on_many_records: &mut dyn FnMut(&mut Self),
+    ) {
+        loop {
+            let reason = self.advance_with(moment, on_many_records);
+            if reason == StopReason::Arrived || self.simulation.is_over_budget() {
+                return;
+            }
+        }
     }
 
     /// Runs until nothing is left to do or a moment has come, and sheds the records.
@@ -273,124 +298,172 @@ impl ConsoleState {
     /// Runs until every service has converged. False if nothing more happens or an hour passes
     /// before that.
     pub(crate) fn converge(&mut self) -> bool {
-        self.run_to_convergence().0
+        self.run_to_convergence();
+        self.has_converged()
     }
 
-    fn run_to_convergence(&mut self) -> (bool, StopReason) {
+    pub(super) fn run_to_convergence(&mut self) -> StopReason {
         let mut watch = ConvergenceWatch::default();
-        let reason = self.step_until(|run| watch.has_converged(run) || run.is_settled());
-        (
-            ConvergenceWatch::default().has_converged(&self.simulation),
-            reason,
-        )
+        self.step_until(|run| watch.has_converged(run) || run.is_settled())
+    }
+
+    pub(super) fn has_converged(&self) -> bool {
+        ConvergenceWatch::default().has_converged(&self.simulation)
+    }
+
+    /// Advances to a free moment, and returns the process that the next input starts there.
+    fn prepare_process(&mut self) -> StartedProcess {
+        self.find_free_moment();
+        StartedProcess {
+            process: self.simulation.next_process(),
+            first_record: self.simulation.record_count(),
+        }
     }
 
     /// Runs a line until it returns.
     pub(crate) fn enter(&mut self, node: &str, line: Line) -> LineOutput {
-        self.find_free_moment();
-        let first = self.simulation.record_count();
-        let process = self.simulation.enter(node, line);
-        self.await_end(node, process, first)
+        let started = self.prepare_process();
+        self.simulation.enter(node, line);
+        self.await_end(node, started)
     }
 
     /// Sends a request to the engine of a machine. The error says why there is no response.
     pub(super) fn ask(&mut self, node: &str, request: &Request) -> Result<Response, String> {
-        self.find_free_moment();
-        let first = self.simulation.record_count();
-        let process = self.simulation.ask(node, request.clone());
-        let typed = self.await_end(node, process, first);
-        let response = self.simulation.answer(process).cloned();
-        response.ok_or(typed.stderr + &typed.note)
+        let started = self.prepare_process();
+        self.simulation.ask(node, request.clone());
+        let output = self.await_end(node, started);
+
+        let response = self.simulation.answer(started.process).cloned();
+        response.ok_or(output.stderr + &output.note)
     }
 
-    /// Starts the call of a real client, given its process number. Returns that and its first
-    /// record.
+    /// Starts the call of a real client. `call` builds it from its process number.
     pub(super) fn start_call(
         &mut self,
         node: &str,
         call: impl FnOnce(u32) -> ClientCall,
-    ) -> (u32, usize) {
-        self.find_free_moment();
-        let (process, first) = (
-            self.simulation.next_process(),
-            self.simulation.record_count(),
-        );
+    ) -> StartedProcess {
+        let started = self.prepare_process();
         self.simulation.apply(Input::Client {
             on: node.to_owned(),
-            call: Arc::new(call(process)),
+            call: Arc::new(call(started.process)),
         });
-        self.answered.insert(process);
-        (process, first)
+        self.answered.insert(started.process);
+        started
     }
 
-    /// Runs until a process ends. Gives its output since a record.
-    pub(super) fn await_end(&mut self, node: &str, process: u32, mut first: usize) -> LineOutput {
-        let mut typed = LineOutput::default();
-        let (start, mut shown) = (self.simulation.position(), LineOutput::default());
-        if let Some(mut note) = self.wait_for(process) {
-            // Only now is it known that the command does not end, so it runs once more, in real
-            // time.
-            if let Some((terminal, kind)) =
-                self.terminal().zip(self.simulation.live_output(process))
-                && note != PRESSED
-            {
-                if self.simulation.position() != start {
-                    self.simulation.rewind(start);
-                }
-                if kind == LiveOutput::Filtered {
-                    shown = self.follow_filtered(&*terminal, node, process, first);
-                } else {
-                    first = self.follow(&*terminal, process, first, kind == LiveOutput::Screens);
-                }
-                // The terminal has echoed the key.
-                "\n".clone_into(&mut note);
+    /// Runs until a process ends, and interrupts it if it does not. Returns the output that no
+    /// terminal has shown.
+    pub(super) fn await_end(&mut self, node: &str, started: StartedProcess) -> LineOutput {
+        let start = self.simulation.position();
+        let output = if let Some(note) = self.wait_for(started.process) {
+            self.follow_and_interrupt(node, started, start, note)
+        } else {
+            let mut output = LineOutput::default();
+            output.read(&self.simulation, started.process, started.first_record);
+            output
+        };
+
+        self.answered.insert(started.process);
+        output
+    }
+
+    /// Sends Ctrl-C to a process that has not ended, for the reason in `note`. A live terminal
+    /// first follows the process from `start` on, until the user presses the key.
+    fn follow_and_interrupt(
+        &mut self,
+        node: &str,
+        started: StartedProcess,
+        start: HistoryPosition,
+        mut note: String,
+    ) -> LineOutput {
+        let process = started.process;
+        let mut first_unshown_record = started.first_record;
+        let mut shown = LineOutput::default();
+
+        // Only now is it known that the command does not end, so it runs once more, in real time.
+        if let Some(terminal) = self.terminal()
+            && let Some(kind) = self.simulation.live_output(process)
+            && note != PRESSED
+        {
+            if self.simulation.position() != start {
+                self.simulation.rewind(start);
             }
-            typed.is_stuck = !self.simulation.follows_output(process);
-            self.ending.was_stuck |= typed.is_stuck;
-            self.ending.was_followed |= !typed.is_stuck;
-            typed.note = note;
-            self.find_free_moment();
-            // It may have returned in the meantime.
-            if self.simulation.is_waiting(process) {
-                let node = node.to_owned();
-                self.simulation.act(Action::Interrupt { node });
-                self.invariants.check(self.simulation.swarm());
+            if kind == LiveOutput::Filtered {
+                shown = self.follow_filtered(&*terminal, node, started);
+            } else {
+                let is_screen = kind == LiveOutput::Screens;
+                first_unshown_record = self.follow(&*terminal, started, is_screen);
             }
+            // The terminal has echoed the key.
+            "\n".clone_into(&mut note);
         }
-        typed.read(&self.simulation, process, first);
-        typed.leave_out(&shown);
-        self.answered.insert(process);
-        typed
+
+        let is_stuck = !self.simulation.follows_output(process);
+        self.ending.was_stuck |= is_stuck;
+        self.ending.was_followed |= !is_stuck;
+        self.interrupt(node, process);
+
+        let mut output = LineOutput {
+            note,
+            is_stuck,
+            ..LineOutput::default()
+        };
+        output.read(&self.simulation, process, first_unshown_record);
+        output.leave_out(&shown);
+        output
+    }
+
+    /// Presses Ctrl-C at the next free moment, unless the process has returned by then.
+    fn interrupt(&mut self, node: &str, process: u32) {
+        self.find_free_moment();
+        if self.simulation.is_waiting(process) {
+            let node = node.to_owned();
+            self.simulation.act(Action::Interrupt { node });
+            self.invariants.check(self.simulation.swarm());
+        }
     }
 
     /// Runs while a process waits. If it has to be interrupted, says why.
     fn wait_for(&mut self, process: u32) -> Option<String> {
         let began = self.now();
-        let mut shown_until = None;
+        let mut follow_until = None;
         let halt = self.run_while(self.limit(began + RUN_NS_MAX), |run| {
-            let until = shown_until.unwrap_or(run.moment().time + FOLLOW_NS);
-            shown_until = run.follows_output(process).then_some(until);
-            run.is_waiting(process)
-                && match shown_until.zip(run.next_at()) {
-                    Some((until, next)) => next <= until,
-                    None => !run.is_settled(),
-                }
+            // Output is followed for a fixed time from when the process begins to follow it.
+            if !run.follows_output(process) {
+                follow_until = None;
+            } else if follow_until.is_none() {
+                follow_until = Some(run.moment().time + FOLLOW_NS);
+            }
+
+            if !run.is_waiting(process) {
+                return false;
+            }
+            match (follow_until, run.next_at()) {
+                (Some(until), Some(next_at)) => next_at <= until,
+                _ => !run.is_settled(),
+            }
         });
-        self.simulation.is_waiting(process).then(|| match halt {
+        if !self.simulation.is_waiting(process) {
+            return None;
+        }
+
+        let is_following = follow_until.is_some();
+        Some(match halt {
             None => PRESSED.to_owned(),
             Some(_) if self.simulation.is_over_budget() => String::new(),
             Some(halt) if halt.is_cut_short() => self.give_up(began),
-            Some(_) if shown_until.is_some() && self.simulation.next_at().is_some() => {
-                follow_note()
-            }
-            Some(_) if shown_until.is_some() => QUIET_NOTE.to_owned(),
-            Some(_) => {
-                let mut stalls = stalls::of(&self.simulation);
-                stalls.retain(|stall| stall.kind != StallKind::Line);
-                let stalls = stalls::render(&stalls);
-                format!("{GAVE_UP} never return)\n{stalls}")
-            }
+            Some(_) if is_following && self.simulation.next_at().is_some() => follow_note(),
+            Some(_) if is_following => QUIET_NOTE.to_owned(),
+            Some(_) => self.never_returns_note(),
         })
+    }
+
+    /// The note under a command that still waits in a settled swarm, with what is stalled.
+    fn never_returns_note(&self) -> String {
+        let mut stalls = stalls::of(&self.simulation);
+        stalls.retain(|stall| stall.kind != StallKind::Line);
+        format!("{GAVE_UP} never return)\n{}", stalls::render(&stalls))
     }
 
     /// Says why a command has not returned within the limits of a line. If it waits for a service
@@ -403,38 +476,43 @@ impl ConsoleState {
         if self.simulation.waiting_lines().next().is_none() {
             return over_limit;
         }
+
+        // List the restart loops of the services that have changed since the command began.
         let mut text = format!("{GAVE_UP} keep waiting)\n");
         let store = &self.simulation.swarm().kernel.store;
-        let mut changed = None;
+        let mut last_changed_at = None;
         for problem in problems::of(&self.simulation, &[]) {
             if let Problem::Loop(endless) = &problem
                 && let Some(service) = store.service_by_name(&endless.service)
                 && service.meta.updated_at >= began
             {
-                changed = changed.max(Some(service.meta.updated_at));
+                last_changed_at = last_changed_at.max(Some(service.meta.updated_at));
                 let _ = writeln!(text, "{problem}");
             }
         }
-        let Some(changed) = changed else {
+
+        let Some(last_changed_at) = last_changed_at else {
             return over_limit;
         };
         self.simulation
-            .seek(self.now().min(changed + RESTART_LOOP_NS));
+            .seek(self.now().min(last_changed_at + RESTART_LOOP_NS));
         text
     }
 
     /// The results of the expectations that are judged at the end of the run. A copy ends, so the
     /// session can go on. Lessons have their own verdicts.
-    fn ending(&self) -> String {
+    pub(super) fn final_expectations(&self) -> String {
         if self.scenario.lesson.is_some() || self.scenario.expectations.is_empty() {
             return String::new();
         }
+
         let mut copy = self.simulation.fork();
         if let Some(until) = self.scenario.until.filter(|&until| until > self.now()) {
             copy.run_until(until);
         }
         let first = copy.record_count();
         copy.finish();
+
         let (records, first) = copy.records_from(first);
         let store = &copy.swarm().kernel.store;
         timeline::text(&timeline::lines_since(
@@ -446,76 +524,96 @@ impl ConsoleState {
         ))
     }
 
-    pub(super) fn tick(&mut self, rest: &str) -> ConsoleResult {
-        if rest.is_empty() {
+    /// `tick`: lets a duration pass, or processes one event.
+    pub(super) fn tick(&mut self, duration: &str) -> ConsoleResult {
+        if duration.is_empty() {
             if !self.simulation.step() {
                 return Ok("the swarm is idle\n".to_owned());
             }
             self.is_free = false;
             return Ok(self.new_events());
         }
-        let moment = SimTime(self.now().0.saturating_add(moment(rest)?.0));
-        Ok(self.go_on(moment))
+
+        let duration_ns = parse_time(duration)?.0;
+        let moment = SimTime(self.now().0.saturating_add(duration_ns));
+        Ok(self.report_until(moment))
     }
 
-    pub(super) fn run(&mut self, rest: &str) -> ConsoleResult {
-        let goal = rest.strip_prefix("until").unwrap_or(rest).trim();
+    /// `run until GOAL`
+    pub(super) fn run(&mut self, operands: &str) -> ConsoleResult {
+        let goal = operands.strip_prefix("until").unwrap_or(operands).trim();
         match goal {
-            "converged" => {
-                let (is_converged, reason) = self.run_to_convergence();
-                self.has_missed_goal = !is_converged;
-                let mut text = self.new_events();
-                text.push_str(match (is_converged, reason) {
-                    (true, _) => "converged\n",
-                    (false, StopReason::Arrived) => "not converged, and no more events are due\n",
-                    (false, StopReason::Interrupted) => "^C\n",
-                    (false, StopReason::TooLong) if self.simulation.is_over_budget() => "",
-                    (false, StopReason::TooLong) => {
-                        "not converged yet; repeat `run until converged` to wait longer\n"
-                    }
-                });
-                if reason == StopReason::Arrived && !is_converged {
-                    let stalls = self.stalls();
-                    if stalls.is_empty() {
-                        for problem in problems::of_unconverged(&self.simulation) {
-                            let _ = writeln!(text, "! {problem}");
-                        }
-                    }
-                    text.push_str(&stalls);
-                }
-                Ok(text)
-            }
-            "quiet" => {
-                let reason = self.step_until(|_| false);
-                let mut text = self.new_events();
-                match reason {
-                    StopReason::Arrived => text.push_str(&(self.ending() + &self.stalls())),
-                    StopReason::Interrupted => text.push_str("^C\n"),
-                    StopReason::TooLong if self.simulation.is_over_budget() => {}
-                    StopReason::TooLong => {
-                        text.push_str(&self.ending());
-                        let duration = format_duration(RUN_NS_MAX);
-                        let _ = writeln!(text, "not quiet after another {duration}");
-                    }
-                }
-                Ok(text)
-            }
+            "converged" => Ok(self.run_until_converged()),
+            "quiet" => Ok(self.run_until_quiet()),
             "" => Err("usage: run until converged|quiet|30s".to_owned()),
-            at => {
-                let at = moment(at)?;
+            time => {
+                let at = parse_time(time)?;
                 if at < self.now() {
-                    return Err(format!("{} has passed; `goto` goes back", short(at)));
+                    return Err(format!("{} has passed; `goto` goes back", short_time(at)));
                 }
-                Ok(self.go_on(at))
+                Ok(self.report_until(at))
             }
         }
     }
 
+    fn run_until_converged(&mut self) -> String {
+        let reason = self.run_to_convergence();
+        let is_converged = self.has_converged();
+        self.has_missed_goal = !is_converged;
+
+        let mut text = self.new_events();
+        if is_converged {
+            return text + "converged\n";
+        }
+        text += match reason {
+            StopReason::Arrived => "not converged, and no more events are due\n",
+            StopReason::Interrupted => "^C\n",
+            StopReason::TooLong if self.simulation.is_over_budget() => "",
+            StopReason::TooLong => {
+                "not converged yet; repeat `run until converged` to wait longer\n"
+            }
+        };
+
+        // Waiting longer would not help, so say what is in the way.
+        if reason == StopReason::Arrived {
+            let stalls = self.stalls();
+            if stalls.is_empty() {
+                for problem in problems::of_unconverged(&self.simulation) {
+                    let _ = writeln!(text, "! {problem}");
+                }
+            }
+            text.push_str(&stalls);
+        }
+        text
+    }
+
+    fn run_until_quiet(&mut self) -> String {
+        let reason = self.step_until(|_| false);
+        let mut text = self.new_events();
+        match reason {
+            StopReason::Arrived => {
+                text.push_str(&self.final_expectations());
+                text.push_str(&self.stalls());
+            }
+            StopReason::Interrupted => text.push_str("^C\n"),
+            StopReason::TooLong if self.simulation.is_over_budget() => {}
+            StopReason::TooLong => {
+                text.push_str(&self.final_expectations());
+                let duration = format_duration(RUN_NS_MAX);
+                let _ = writeln!(text, "not quiet after another {duration}");
+            }
+        }
+        text
+    }
+
     /// Runs until the condition holds or nothing is left to do. There is a limit, because a service
     /// whose containers keep ending never settles.
-    pub(super) fn step_until(&mut self, mut is_so: impl FnMut(&Simulation) -> bool) -> StopReason {
+    pub(super) fn step_until(
+        &mut self,
+        mut condition: impl FnMut(&Simulation) -> bool,
+    ) -> StopReason {
         let limit = self.limit(self.now() + RUN_NS_MAX);
-        match self.run_while(limit, |run| !is_so(run) && !run.is_quiet()) {
+        match self.run_while(limit, |run| !condition(run) && !run.is_quiet()) {
             None => StopReason::Interrupted,
             Some(halt) if halt.is_cut_short() => StopReason::TooLong,
             Some(_) => StopReason::Arrived,
@@ -541,7 +639,8 @@ impl ConsoleState {
         limit: RunLimit,
         mut condition: impl FnMut(&mut Simulation) -> bool,
     ) -> Option<HaltReason> {
-        let (before, mut is_interrupted) = (self.simulation.moment(), false);
+        let before = self.simulation.moment();
+        let mut is_interrupted = false;
         let halt = self.simulation.run_while(limit, |run| {
             self.invariants.check(run.swarm());
             let goes_on = condition(run);
@@ -549,26 +648,33 @@ impl ConsoleState {
             is_interrupted = goes_on && has_more && self.interrupter.take();
             goes_on && !is_interrupted
         });
+
         self.is_free &= self.simulation.moment() == before;
         self.was_interrupted |= is_interrupted;
         (!is_interrupted).then_some(halt)
     }
 
-    pub(super) fn go_on(&mut self, moment: SimTime) -> String {
+    /// Runs until a moment. Returns the events, and why the run has stopped early if it has.
+    pub(super) fn report_until(&mut self, moment: SimTime) -> String {
         let mut text = String::new();
         let mut reason = StopReason::Arrived;
-        let is_passed = |&until: &SimTime| self.now() < until && until <= moment;
-        if let Some(until) = self.scenario.until.filter(is_passed) {
+
+        // If the scenario ends on the way, its last expectations are reported at that time.
+        if let Some(until) = self.scenario.until
+            && self.now() < until
+            && until <= moment
+        {
             (reason, text) = self.advance_and_report(until);
             if reason == StopReason::Arrived {
-                text += &self.ending();
+                text += &self.final_expectations();
             }
         }
         if reason == StopReason::Arrived {
-            let (rest, told) = self.advance_and_report(moment);
-            reason = rest;
-            text += &told;
+            let (final_reason, events) = self.advance_and_report(moment);
+            reason = final_reason;
+            text += &events;
         }
+
         match reason {
             StopReason::Arrived => {}
             StopReason::Interrupted => text.push_str("^C\n"),
@@ -580,11 +686,13 @@ impl ConsoleState {
         text
     }
 
-    pub(super) fn go_to(&mut self, rest: &str) -> ConsoleResult {
-        let at = moment(rest)?;
+    /// Goes to a time. Only a later one has events to report.
+    pub(super) fn go_to(&mut self, time: &str) -> ConsoleResult {
+        let at = parse_time(time)?;
         if at >= self.now() {
-            return Ok(self.go_on(at));
+            return Ok(self.report_until(at));
         }
+
         self.simulation.seek(at);
         self.shells.clear();
         self.is_free = false;
@@ -637,20 +745,27 @@ impl ConsoleState {
         timeline::text(&lines)
     }
 
+    /// The scenario with the inputs so far as further steps.
     pub(super) fn saved(&self) -> ParsedScenario {
         let mut scenario = ParsedScenario::clone(&self.scenario);
         let now = self.now();
         let is_over = scenario.steps.iter().all(|step| step.at <= now);
+
         // Each typed line has its own moment, which identifies it.
-        let failed = self.simulation.failed_lines().iter();
-        let failed = failed.filter(|failed| failed.line.is_none() && failed.failure.is_some());
-        let failed: FlatSet<SimTime> = failed.map(|failed| failed.at_ns).collect();
+        let failure_times: FlatSet<SimTime> = self
+            .simulation
+            .failed_lines()
+            .iter()
+            .filter(|failed| failed.line.is_none() && failed.failure.is_some())
+            .map(|failed| failed.at_ns)
+            .collect();
         let typed = self.simulation.inputs().map(|(at, action)| Step {
-            fails: matches!(action, Action::Run { .. }) && failed.contains(&at),
+            fails: matches!(action, Action::Run { .. }) && failure_times.contains(&at),
             ..Step::new(at, action)
         });
         scenario.steps.extend(typed);
         scenario.steps.order_by_key(|step| step.at);
+
         if is_over {
             scenario.until = Some(now);
         }

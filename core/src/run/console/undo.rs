@@ -8,9 +8,10 @@
 
 use std::sync::Arc;
 
-use super::container::Inside;
+use super::container::OpenContainer;
+use super::files::BroughtFile;
 use super::state::ConsoleState;
-use super::{Console, ConsoleResult, short};
+use super::{Console, ConsoleResult, short_time};
 use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::kernel::HistoryPosition;
 use crate::run::scenario::SharedScenario;
@@ -27,12 +28,18 @@ pub(super) struct UndoSteps {
     redo: Vec<Bookmark>,
     /// The state before the command that is running.
     open: Option<Bookmark>,
-    /// Whether that command has made a change that the swarm does not count.
+    /// Whether the running command has made a change that the swarm does not count.
     pub(super) has_changed: bool,
     /// If the last command has ended over the budget: what the user is told.
     pub(super) excess: Option<String>,
     /// The command that is about to run, as `undo` will name it.
     pub(super) command: Option<Arc<str>>,
+}
+
+#[derive(Clone, Copy, Debug)]
+enum UndoDirection {
+    Back,
+    Forward,
 }
 
 /// A state of a console.
@@ -50,9 +57,22 @@ struct Bookmark {
     is_free: bool,
     reported_count: usize,
     answered: FlatSet<u32>,
-    brought: Arc<FlatMap<(String, String), Arc<str>>>,
+    brought: Arc<FlatMap<BroughtFile, Arc<str>>>,
     shells: FlatMap<String, Shell>,
-    inside: Option<Inside>,
+    inside: Option<OpenContainer>,
+}
+
+impl Bookmark {
+    /// Names the command by its first line.
+    fn quoted_command(&self) -> String {
+        let Some(command) = &self.command else {
+            return "the last change".to_owned();
+        };
+        match command.split_once('\n') {
+            Some((first_line, _)) => format!("`{} ...`", first_line.trim_end_matches([' ', '\\'])),
+            None => format!("`{command}`"),
+        }
+    }
 }
 
 impl Console {
@@ -67,18 +87,25 @@ impl Console {
         self.state.simulation.renew_budget();
         self.open_step();
         let result = act(self);
-        self.steps.excess = self.simulation().over_budget().map(|(_, why)| {
-            self.restart_step();
-            self.state.ending.excess = Some(why.clone());
-            self.steps.has_changed = false;
-            if self.simulation().is_over_budget() {
-                format!("stopped: {why}\n`undo`, `goto` and `load` lead back\n")
-            } else {
-                format!("stopped: {why}\nthe command is taken back\n")
-            }
-        });
+
+        self.steps.excess = self.take_back_if_over_budget();
         self.close_step();
         result
+    }
+
+    /// Takes back a running command that has exceeded the budget, and returns the note about that.
+    fn take_back_if_over_budget(&mut self) -> Option<String> {
+        let (_, why) = self.simulation().over_budget()?;
+        self.restart_step();
+        self.state.ending.excess = Some(why.clone());
+        self.steps.has_changed = false;
+
+        // The budget may have been exceeded before the command.
+        Some(if self.simulation().is_over_budget() {
+            format!("stopped: {why}\n`undo`, `goto` and `load` lead back\n")
+        } else {
+            format!("stopped: {why}\nthe command is taken back\n")
+        })
     }
 
     /// Takes back what the running command has done so far.
@@ -98,68 +125,68 @@ impl Console {
     /// Keeps the steps valid when the simulation goes back in time.
     pub(super) fn detach_steps(&mut self) {
         let UndoSteps { undo, open, .. } = &mut self.steps;
-        let mut copy = None;
-        for step in undo
+        let attached = undo
             .iter_mut()
             .chain(open)
-            .filter(|it| it.simulation.is_none())
-        {
+            .filter(|step| step.simulation.is_none());
+
+        let mut copy = None;
+        for step in attached {
             let copy = copy.get_or_insert_with(|| Arc::new(self.state.simulation.clone()));
             step.simulation = Some(Arc::clone(copy));
         }
     }
 
     pub(super) fn undo(&mut self) -> ConsoleResult {
-        self.turn(["undo", "undid"], |steps| {
-            (&mut steps.undo, &mut steps.redo)
-        })
+        let summary = self
+            .travel(UndoDirection::Back)
+            .ok_or("there is nothing to undo")?;
+        Ok(format!("undid {summary}\n"))
     }
 
     pub(super) fn redo(&mut self) -> ConsoleResult {
-        self.turn(["redo", "redid"], |steps| {
-            (&mut steps.redo, &mut steps.undo)
-        })
+        let summary = self
+            .travel(UndoDirection::Forward)
+            .ok_or("there is nothing to redo")?;
+        Ok(format!("redid {summary}\n"))
     }
 
-    /// Returns to the last state of one list, and adds the current state to the other.
-    fn turn(
-        &mut self,
-        [word, done]: [&str; 2],
-        lists: fn(&mut UndoSteps) -> (&mut Vec<Bookmark>, &mut Vec<Bookmark>),
-    ) -> ConsoleResult {
+    /// Returns to the last state of one list, and adds the current state to the other. Returns a
+    /// text with the command between them and the new time, or None if the list is empty.
+    fn travel(&mut self, direction: UndoDirection) -> Option<String> {
+        // What the running line has changed so far becomes a step of its own.
         self.close_step();
         self.open_step();
         self.detach_steps();
-        let target = lists(&mut self.steps)
-            .0
-            .pop()
-            .ok_or_else(|| format!("there is nothing to {word}"))?;
-        let command = target.command.clone();
-        let here = self.steps.open.take().map(|it| Bookmark {
-            command: command.clone(),
-            ..it
-        });
-        lists(&mut self.steps).1.extend(here);
+
+        let UndoSteps {
+            undo, redo, open, ..
+        } = &mut self.steps;
+        let (ahead, behind) = match direction {
+            UndoDirection::Back => (undo, redo),
+            UndoDirection::Forward => (redo, undo),
+        };
+        let target = ahead.pop()?;
+        if let Some(mut current) = open.take() {
+            current.command.clone_from(&target.command);
+            behind.push(current);
+        }
+
+        let command = target.quoted_command();
         self.return_to(target);
         self.open_step();
-        let what = match command.as_deref().map(|it| it.split_once('\n').ok_or(it)) {
-            Some(Ok((first, _))) => format!("`{} ...`", first.trim_end_matches([' ', '\\'])),
-            Some(Err(line)) => format!("`{line}`"),
-            None => "the last change".to_owned(),
-        };
-        Ok(format!(
-            "{done} {what}; the time is {}\n",
-            short(self.now())
-        ))
+        Some(format!("{command}; the time is {}", short_time(self.now())))
     }
 
     fn open_step(&mut self) {
-        let (state, simulation) = (&self.state, &self.state.simulation);
+        let state = &self.state;
+        let simulation = &state.simulation;
+
         self.steps.has_changed = false;
         self.steps.open = Some(Bookmark {
             command: self.steps.command.take(),
             position: simulation.position(),
-            // The next input discards those.
+            // The next input discards the later ones.
             simulation: simulation
                 .has_later_inputs()
                 .then(|| Arc::new(simulation.clone())),
@@ -201,6 +228,7 @@ impl Console {
         if state.simulation.position() != bookmark.position {
             state.simulation.rewind(bookmark.position);
         }
+
         state.scenario = bookmark.scenario;
         state.node = bookmark.node;
         state.logins = bookmark.logins;

@@ -1,8 +1,9 @@
 //! The table of the programs that only the console has. Those that act on the cluster are the
 //! actions of a scenario.
 
+use super::output::CallOutcome;
 use super::{Console, ConsoleResult, jq, programs};
-use crate::docker::cli::{AttendedCommand, CommandOutput};
+use crate::docker::cli::AttendedCommand;
 use crate::run::scenario::{ACTIVATE, DRAIN, EngineControl, SshCall, Verb};
 use crate::shell::{Call, OptionTable, ParsedOptions};
 
@@ -21,28 +22,26 @@ pub(super) struct ConsoleProgram {
 /// Whose program it is.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum ConsoleProgramKind {
-    /// Of the simulator: it means the same everywhere.
+    /// A program of the simulator, which means the same everywhere.
     Simulator,
-    /// Of a real machine. A container has its own.
+    /// A program of a real machine. A container has its own.
     Machine,
-    /// Of a caller with files and a terminal, who acts after the line.
+    /// A request to a caller with files and a terminal, who acts after the line.
     Caller,
 }
 
 #[derive(Clone, Copy)]
 pub(super) enum ProgramBody {
     /// Returns what it prints.
-    Says(fn(&mut Console, &ConsoleCall<'_>) -> ConsoleResult),
+    Prints(fn(&mut Console, &ConsoleCall<'_>) -> ConsoleResult),
     /// Types commands at machines, and returns their result.
-    Types(fn(&mut Console, &ConsoleCall<'_>) -> Result<Called, String>),
+    Types(fn(&mut Console, &ConsoleCall<'_>) -> Result<CallOutcome, String>),
 }
 
-/// The output of a program, and why it was interrupted if it was.
-pub(super) type Called = (CommandOutput, String);
-
-/// A call of such a program, with its options read.
+/// A call of a program of the console, with its options read.
 pub(super) struct ConsoleCall<'c> {
-    pub(super) call: &'c Call,
+    /// The call as the shell has made it.
+    pub(super) raw: &'c Call,
     pub(super) name: &'c str,
     pub(super) options: &'c ParsedOptions,
     pub(super) operands: &'c [&'c str],
@@ -51,7 +50,8 @@ pub(super) struct ConsoleCall<'c> {
 }
 
 const fn row(
-    (key, operands): (&'static str, &'static str),
+    key: &'static str,
+    operands: &'static str,
     help: &'static str,
     options: &'static str,
     kind: ConsoleProgramKind,
@@ -67,122 +67,133 @@ const fn row(
     }
 }
 
-/// In the order of the help, which has the actions before `ssh`.
+/// The programs in the order of the help, which has the actions before `ssh`.
 #[rustfmt::skip]
 const PROGRAMS: &[ConsoleProgram] = {
     use ConsoleProgramKind::{Caller, Machine, Simulator};
-    use ProgramBody::{Says, Types};
+    use ProgramBody::{Prints, Types};
     &[
-        row(("docker", "..."), "run a docker command at the current node",
-            "*", Machine, Types(Console::attend)),
-        row(("on", "NODE"), "switch to another node; `@NODE docker ...` for one line",
-            "", Simulator, Says(|console, it| console.switch_to(it.text))),
-        row(("tick", "[5s]"), "advance time, or process the next event",
-            "#", Simulator, Says(|console, it| console.passing(|state| state.tick(it.text)))),
-        row(("run", "until converged|quiet|30s"),
+        row("docker", "...", "run a docker command at the current node",
+            "*", Machine, Types(Console::docker)),
+        row("on", "NODE", "switch to another node; `@NODE docker ...` for one line",
+            "", Simulator, Prints(|console, it| console.switch_to(it.text))),
+        row("tick", "[5s]", "advance time, or process the next event",
+            "#", Simulator,
+            Prints(|console, it| console.let_time_pass(|state| state.tick(it.text)))),
+        row("run", "until converged|quiet|30s",
             "run until all services have converged, nothing is left to do, or a time",
-            "#", Simulator, Says(|console, it| console.passing(|state| state.run(it.text)))),
-        row(("pause", ""), "stop the clock, which runs on a terminal",
-            "", Simulator, Says(Console::set_clock)),
-        row(("resume", ""), "let it run again",
-            "", Simulator, Says(Console::set_clock)),
-        row(("speed", "[10]"), "show its speed, or let it run at another",
-            "#", Simulator, Says(Console::set_clock)),
-        row(("goto", "30s"), "go to a time, earlier or later",
-            "#", Simulator, Says(Console::go_to)),
-        row(("undo", ""), "undo the last command that changed something",
-            "", Simulator, Says(|console, _| console.undo())),
-        row(("redo", ""), "undo an undo",
-            "", Simulator, Says(|console, _| console.redo())),
-        row(("status", ""), "list services and nodes",
-            "", Simulator, Says(|console, _| Ok(console.status()))),
-        row(("tasks", ""), "list the current tasks, and why pending ones wait",
-            "", Simulator, Says(|console, _| Ok(console.tasks()))),
-        row(("events", ""), "show the events since the last report",
-            "", Simulator, Says(|console, _| Ok(console.state.new_events()))),
-        row(("timeline", ""), "show all events",
-            "", Simulator, Says(|console, _| Ok(console.state.all_events()))),
-        row(("explain", "NAME [at 30s]"), "explain the placement of a task, a service or a node",
-            "#", Simulator, Says(|console, it| console.explain(it.text))),
-        row(("raft", ""), "list the managers: role, term, log, vote, connections",
-            "", Simulator, Says(|console, _| Ok(console.raft()))),
-        row((DRAIN, "NODES"), "run `docker node update --availability drain` for each",
+            "#", Simulator,
+            Prints(|console, it| console.let_time_pass(|state| state.run(it.text)))),
+        row("pause", "", "stop the clock, which runs on a terminal",
+            "", Simulator, Prints(Console::set_clock)),
+        row("resume", "", "let it run again",
+            "", Simulator, Prints(Console::set_clock)),
+        row("speed", "[10]", "show its speed, or let it run at another",
+            "#", Simulator, Prints(Console::set_clock)),
+        row("goto", "30s", "go to a time, earlier or later",
+            "#", Simulator, Prints(Console::go_to)),
+        row("undo", "", "undo the last command that changed something",
+            "", Simulator, Prints(|console, _| console.undo())),
+        row("redo", "", "undo an undo",
+            "", Simulator, Prints(|console, _| console.redo())),
+        row("status", "", "list services and nodes",
+            "", Simulator, Prints(|console, _| Ok(console.status()))),
+        row("tasks", "", "list the current tasks, and why pending ones wait",
+            "", Simulator, Prints(|console, _| Ok(console.tasks()))),
+        row("events", "", "show the events since the last report",
+            "", Simulator, Prints(|console, _| Ok(console.state.new_events()))),
+        row("timeline", "", "show all events",
+            "", Simulator, Prints(|console, _| Ok(console.state.all_events()))),
+        row("explain", "NAME [at 30s]", "explain the placement of a task, a service or a node",
+            "#", Simulator, Prints(|console, it| console.explain(it.text))),
+        row("raft", "", "list the managers: role, term, log, vote, connections",
+            "", Simulator, Prints(|console, _| Ok(console.raft()))),
+        row(DRAIN, "NODES", "run `docker node update --availability drain` for each",
             "", Simulator, Types(Console::set_availability)),
-        row((ACTIVATE, "NODES"), "make drained nodes available again",
+        row(ACTIVATE, "NODES", "make drained nodes available again",
             "", Simulator, Types(Console::set_availability)),
-        row(("ssh", "NODE [COMMAND]"), "log in to a node until `exit`, or run a command there",
-            SshCall::OPTIONS.0, Machine, Types(|console, it| Ok(console.ssh(&it.call.words[1..], it.call)))),
-        row(("scp", "[-r] FILE NODE:PATH"), "copy files between nodes",
-            "-r ~-i= ~-p ~-q", Machine, Says(Console::scp)),
-        row(("systemctl", "restart docker"), "restart the engine of this node; also start, stop and status",
-            EngineControl::SYSTEMCTL_OPTIONS.0, Machine, Says(Console::systemctl)),
-        row(("service", "docker restart"), "the same",
-            "+", Machine, Says(Console::systemctl)),
-        row(("reboot", "[NODES]"), "shut a node down and start it again; this one by default",
-            "", Machine, Says(Console::reboot)),
-        row(("ip", "addr"), "show the addresses of this node",
-            "", Machine, Says(|console, it| console.interfaces(it.operands))),
-        row(("jq", "[-r] PATH"), "print a part of a JSON text, such as .[0].Spec.Name",
-            "-r|--raw-output -c|--compact-output", Machine, Says(|_, it| jq::run(it))),
-        row(("docker-compose", "COMMAND"), "config, build, push, up -d, ps or down; also `docker compose`",
-            "*", Machine, Types(Console::attend)),
-        row(("docker-machine", "ssh NODE"), "the same as `ssh`; also create, env and ip",
+        row("ssh", "NODE [COMMAND]", "log in to a node until `exit`, or run a command there",
+            SshCall::OPTIONS.0, Machine,
+            Types(|console, it| Ok(console.ssh(&it.raw.words[1..], it.raw)))),
+        row("scp", "[-r] FILE NODE:PATH", "copy files between nodes",
+            "-r ~-i= ~-p ~-q", Machine, Prints(Console::scp)),
+        row("systemctl", "restart docker",
+            "restart the engine of this node; also start, stop and status",
+            EngineControl::SYSTEMCTL_OPTIONS.0, Machine, Prints(Console::systemctl)),
+        row("service", "docker restart", "the same",
+            "+", Machine, Prints(Console::systemctl)),
+        row("reboot", "[NODES]", "shut a node down and start it again; this one by default",
+            "", Machine, Prints(Console::reboot)),
+        row("ip", "addr", "show the addresses of this node",
+            "", Machine, Prints(|console, it| console.interfaces(it.operands))),
+        row("jq", "[-r] PATH", "print a part of a JSON text, such as .[0].Spec.Name",
+            "-r|--raw-output -c|--compact-output", Machine, Prints(|_, it| jq::run(it))),
+        row("docker-compose", "COMMAND",
+            "config, build, push, up -d, ps or down; also `docker compose`",
+            "*", Machine, Types(Console::docker)),
+        row("docker-machine", "ssh NODE", "the same as `ssh`; also create, env and ip",
             "+", Machine, Types(Console::docker_machine)),
-        row(("save", "FILE"), "save the session as a scenario; `save! FILE` overwrites",
-            "--force", Caller, Says(Console::ask_for_file)),
-        row(("save!", "FILE"), "",
-            "--force", Caller, Says(Console::ask_for_file)),
-        row(("load", "FILE"), "start over with a scenario",
-            "", Caller, Says(Console::ask_for_file)),
-        row(("seed", "[N]"), "show the random seed, or start over with another",
-            "#", Simulator, Says(|console, it| console.seed(it.text))),
-        row(("help", "[WORD]"), "show this list, or the help of one command",
-            "+", Simulator, Says(|_, it| programs::help(it.text))),
-        row(("exit", ""), "leave (also: quit)",
-            "#", Caller, Says(Console::exit)),
-        row(("logout", ""), "",
-            "#", Caller, Says(Console::exit)),
-        row(("quit", ""), "leave",
-            "#", Caller, Says(Console::exit)),
-        row((AT_NODE, ""), "",
+        row("save", "FILE", "save the session as a scenario; `save! FILE` overwrites",
+            "--force", Caller, Prints(Console::ask_for_file)),
+        row("save!", "FILE", "",
+            "--force", Caller, Prints(Console::ask_for_file)),
+        row("load", "FILE", "start over with a scenario",
+            "", Caller, Prints(Console::ask_for_file)),
+        row("seed", "[N]", "show the random seed, or start over with another",
+            "#", Simulator, Prints(|console, it| console.seed(it.text))),
+        row("help", "[WORD]", "show this list, or the help of one command",
+            "+", Simulator, Prints(|_, it| programs::help(it.text))),
+        row("exit", "", "leave (also: quit)",
+            "#", Caller, Prints(Console::exit)),
+        row("logout", "", "",
+            "#", Caller, Prints(Console::exit)),
+        row("quit", "", "leave",
+            "#", Caller, Prints(Console::exit)),
+        row(AT_NODE, "", "",
             "*", Simulator, Types(Console::call_at_node)),
         // Docker asks for the key. No command looks like one, so the next line need not be awaited.
-        row((UNLOCK_KEY, ""), "",
+        row(UNLOCK_KEY, "", "",
             "", Machine, Types(Console::unlock)),
     ]
 };
 
-/// These stand for all names that begin with them.
+// These two keys stand for all names that begin with them.
 const AT_NODE: &str = "@";
 const UNLOCK_KEY: &str = "SWMKEY-";
 
 /// The programs that the help lists, in its order.
 pub(super) fn listed() -> impl Iterator<Item = ConsoleProgram> {
-    let at = PROGRAMS.iter().position(|it| it.key == "ssh");
-    let (first, last) = PROGRAMS.split_at(at.unwrap_or(0));
+    let ssh_index = PROGRAMS.iter().position(|program| program.key == "ssh");
+    let (before_actions, after_actions) = PROGRAMS.split_at(ssh_index.unwrap_or(0));
     let actions = Verb::ALL.iter().map(|verb| ConsoleProgram::of_action(verb));
-    let all = first
+
+    before_actions
         .iter()
         .copied()
         .chain(actions)
-        .chain(last.iter().copied());
-    all.filter(|it| !it.help.is_empty())
+        .chain(after_actions.iter().copied())
+        .filter(|program| !program.help.is_empty())
 }
 
 impl ConsoleProgram {
     fn of_action(verb: &'static Verb) -> Self {
-        let (usage, kind) = (
-            (verb.key, verb.operand.usage()),
-            ConsoleProgramKind::Simulator,
-        );
-        row(usage, verb.help, "", kind, ProgramBody::Says(Console::act))
+        Self {
+            key: verb.key,
+            operands: verb.operand.usage(),
+            help: verb.help,
+            options: OptionTable(""),
+            kind: ConsoleProgramKind::Simulator,
+            run: ProgramBody::Prints(Console::act),
+        }
     }
 
-    /// The program with a name. Those of a machine have a path too.
+    /// The program with a name. A program of a machine can be named by a path too.
     pub(super) fn named(word: &str) -> Option<Self> {
-        let is_named = |it: &&Self| match it.key {
-            AT_NODE | UNLOCK_KEY => word.starts_with(it.key),
-            key if it.kind == ConsoleProgramKind::Machine => key == crate::shell::name_of(word),
+        let is_named = |program: &&Self| match program.key {
+            AT_NODE | UNLOCK_KEY => word.starts_with(program.key),
+            key if program.kind == ConsoleProgramKind::Machine => {
+                key == crate::shell::name_of(word)
+            }
             key => key == word,
         };
         let row = PROGRAMS.iter().find(is_named).copied();
@@ -195,12 +206,12 @@ impl ConsoleProgram {
         (call.program.is_none() || AttendedCommand::of(call).is_some()).then_some(program)
     }
 
-    /// Its name as it is typed.
+    /// The name as it is typed.
     pub(super) fn name(self) -> String {
         self.key.replace('_', "-")
     }
 
-    /// Its row of the help, if it has one.
+    /// The program's row of the help, if it has one.
     pub(super) fn help(self) -> Option<String> {
         let usage = format!("{} {}", self.name(), self.operands);
         (!self.help.is_empty()).then(|| format!("  {:<30}  {}\n", usage.trim_end(), self.help))
