@@ -2,7 +2,8 @@
 
 use std::ops::Range;
 
-use super::{Console, words};
+use super::Console;
+use super::commands::table;
 use crate::base::collections::{FlatSet, StableSort as _};
 use crate::docker::cli::flags::FlagKind;
 use crate::docker::cli::stack::LABEL_NAMESPACE;
@@ -63,7 +64,7 @@ impl Console {
                 let nodes = self.node_names().into_iter();
                 nodes.map(|name| format!("@{name}")).collect()
             }
-            [] | ["help"] => words::listed().map(words::ConsoleProgram::name).collect(),
+            [] | ["help"] => table::listed().map(table::ConsoleProgram::name).collect(),
             ["docker", arguments @ ..] => self.docker_words(node, arguments, typed),
             ["on" | "ssh"] => self.node_names(),
             ["explain"] => why::explainable_names(self.simulation()),

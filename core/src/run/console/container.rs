@@ -5,8 +5,8 @@
 //! inside.
 
 use super::Console;
+use super::commands::table::{self, ConsoleProgramKind};
 use super::output::LineReply;
-use super::words::{self, ConsoleProgramKind};
 use crate::base::ids::TaskId;
 use crate::docker::daemon::container_shell;
 use crate::run::scenario::SshCall;
@@ -39,7 +39,7 @@ pub(super) struct OpenContainer {
 
 /// Whether words name a command of the console that keeps its meaning in a container.
 fn is_console_command(words: &[String]) -> bool {
-    words::kind_of(words).is_some_and(|kind| kind != ConsoleProgramKind::Machine)
+    table::kind_of(words).is_some_and(|kind| kind != ConsoleProgramKind::Machine)
 }
 
 impl OpenContainer {

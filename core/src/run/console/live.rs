@@ -11,8 +11,7 @@ use std::sync::Arc;
 use super::output::LineOutput;
 use super::state::{ConsoleState, StartedProcess, StopReason};
 use super::tips::has_changes_in_progress;
-use super::words::ConsoleCall;
-use super::{Answer, Console, ConsoleResult, parse_time, programs, short_time};
+use super::{Answer, Console};
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::run::scenario::Action;
 use crate::run::simulation::{HaltReason, RunLimit};
@@ -21,10 +20,6 @@ use crate::state::context::{Record, RecordKind};
 
 /// The time that one line can cost in a lesson with a deadline.
 const LESSON_WAIT_NS: u64 = 5 * SECOND;
-/// The range of `speed`, in percent.
-const SPEEDS: std::ops::RangeInclusive<u64> = 1..=100_000;
-/// The simulated time in a real second, for each percent of speed.
-const PERCENT_NS: u64 = SECOND / 100;
 
 /// A terminal with a real clock, for [`Console::type_line_at`].
 pub trait LiveTerminal: Debug + Send + Sync + RefUnwindSafe {
@@ -44,7 +39,7 @@ pub trait LiveTerminal: Debug + Send + Sync + RefUnwindSafe {
 /// The terminal of the running line.
 #[derive(Clone, Debug)]
 pub(super) struct LiveLine {
-    terminal: Arc<dyn LiveTerminal>,
+    pub(super) terminal: Arc<dyn LiveTerminal>,
     /// Whether a script sends the output of the current call to a pipe or a file.
     pub(super) is_captured: bool,
 }
@@ -108,51 +103,6 @@ impl Console {
             HaltReason::Condition => until.min(run.moment().time + SECOND).since(now),
             _ => until.since(now),
         }
-    }
-
-    /// `pause`, `resume` and `speed`
-    pub(super) fn set_clock(&mut self, call: &ConsoleCall<'_>) -> ConsoleResult {
-        if call.name == "pause" && !call.text.is_empty() {
-            // `pause web` lacks its `docker`.
-            return Err(programs::unknown(call.name));
-        }
-        let Some(LiveLine { terminal, .. }) = &self.state.live else {
-            return Err(format!(
-                "{}: this works only on a terminal; `tick 5s` lets time pass",
-                call.name
-            ));
-        };
-
-        match (call.name, call.text) {
-            ("speed", "") => {}
-            ("speed", factor) => terminal.set_pace(true, parse_speed_percent(factor)?),
-            (name, "") => {
-                let (_, percent) = terminal.pace();
-                terminal.set_pace(name == "resume", percent);
-            }
-            (name, _) => return Err(format!("usage: {name}")),
-        }
-
-        let (runs, percent) = terminal.pace();
-        if !runs {
-            return Ok("the clock is paused; `resume` starts it\n".to_owned());
-        }
-        let factor = short_time(SimTime(percent.saturating_mul(PERCENT_NS)));
-        Ok(format!("the clock runs at {factor} per second\n"))
-    }
-}
-
-/// Parses a factor such as `0.5` or `10x`.
-fn parse_speed_percent(text: &str) -> Result<u64, String> {
-    // The factor is read as a number of seconds, so it must not have a unit of its own.
-    let has_unit = text.contains(['m', 'h', 's']);
-    let seconds = format!("{}s", text.trim_end_matches('x'));
-
-    match parse_time(&seconds).map(|time| time.0 / PERCENT_NS) {
-        Ok(percent) if SPEEDS.contains(&percent) && !has_unit => Ok(percent),
-        _ => Err(format!(
-            "`{text}` is not a speed; write a number from 0.01 to 1000"
-        )),
     }
 }
 

@@ -9,25 +9,24 @@
 //!
 //! An [`Interrupter`] stops a line that takes long. A command that would never return is
 //! interrupted once nothing more can happen.
+//!
+//! `commands` has what users can type beyond the programs of a machine. `route` decides who runs a
+//! line, `script` runs the lines that call such commands, and `state` advances the simulation.
 
 mod archive;
 mod beginning;
+mod commands;
 mod complete;
 mod container;
-mod docker;
 mod ending;
 mod engine;
 mod files;
 mod invariants;
-mod jq;
 mod live;
-mod machine;
-mod new_machine;
+mod names;
 mod output;
-mod overview;
 mod play;
 mod ports;
-mod programs;
 mod route;
 mod script;
 mod slips;
@@ -36,17 +35,16 @@ pub(crate) mod state;
 mod tests;
 mod tips;
 mod undo;
-mod words;
 
 pub(crate) use beginning::{COURSE_MACHINES, course_beginning, with_common_images};
 pub use beginning::{beginning, machines_beginning, session_beginning};
+pub(crate) use commands::table::is_console_program;
 pub use complete::Completions;
 pub use engine::{ExecOutput, ExecSession, is_shell};
 pub use live::LiveTerminal;
 pub use play::Ahead;
 pub use ports::PublishedPort;
 pub use state::Interrupter;
-pub(crate) use words::is_console_program;
 
 use crate::base::diagnostic::Diagnostics;
 use crate::base::kernel::Fingerprint;
@@ -151,6 +149,11 @@ impl Console {
     /// The machine at which lines are typed.
     pub(crate) fn machine(&self) -> &str {
         &self.state.node
+    }
+
+    /// Whether `exit` leaves a container or a connection, and not the console.
+    pub fn is_nested(&self) -> bool {
+        self.is_inside() || !self.state.logins.is_empty()
     }
 
     /// The interrupter of this console.

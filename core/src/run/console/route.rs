@@ -6,9 +6,9 @@
 
 use std::sync::Arc;
 
+use super::commands::table::{self, ConsoleProgramKind};
 use super::output::{CallOutcome, LineReply};
-use super::words::{self, ConsoleProgramKind};
-use super::{Console, programs};
+use super::{Console, commands};
 use crate::shell::syntax::{ListOperator, Script};
 use crate::shell::{Call, Forecast, Line, split};
 
@@ -20,7 +20,7 @@ impl Console {
         line.forecast(
             (&shell, host.files()),
             has_input,
-            &words::may_be_console_call,
+            &table::may_be_console_call,
         )
     }
 
@@ -38,7 +38,7 @@ impl Console {
             None => self.forecast(&self.state.node, &line, false),
         };
         let asks_caller =
-            |head: &Vec<String>| words::kind_of(head) == Some(ConsoleProgramKind::Caller);
+            |head: &Vec<String>| table::kind_of(head) == Some(ConsoleProgramKind::Caller);
         match forecast.heads.iter().position(asks_caller) {
             Some(index) if index < commands.len() - 1 => {
                 let (_, requester) = &commands[index];
@@ -78,7 +78,7 @@ impl Console {
             // At the start of a command, `exit` leaves the console, and anywhere else a script.
             words @ [name, ..] if name == "exit" => return Ok(self.answer_exit(words)),
             [name, ..] if !forecast.may_call && is_unknown_to_machines(name) => {
-                return Err(self.unsupported(programs::unknown(name)));
+                return Err(self.unsupported(commands::unknown(name)));
             }
             _ => {}
         }
@@ -159,7 +159,7 @@ pub(super) fn addressed(text: &str) -> Option<(String, &str)> {
 
 /// Refuses the commands of the simulator after `@NODE`: they are the same on every node.
 pub(super) fn refuse_at_node(words: &[String]) -> Result<(), String> {
-    match words::kind_of(words) {
+    match table::kind_of(words) {
         None | Some(ConsoleProgramKind::Machine) => Ok(()),
         _ => Err("after `@NODE` comes a command of its shell".to_owned()),
     }

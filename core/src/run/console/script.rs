@@ -8,10 +8,10 @@
 use std::sync::Arc;
 
 use super::Console;
+use super::commands::table;
 use super::live::LiveTerminal;
 use super::output::{CallOutcome, ScriptOutcome};
 use super::state::{EVENTS_PER_LINE_MAX, FOLLOW_NS, StopReason, follow_note};
-use super::words;
 use crate::base::budget::Meter;
 use crate::docker::cli::CommandOutput;
 use crate::run::simulation::{SWARM_DIRECTORY, names_swarm_directory};
@@ -131,7 +131,7 @@ impl Console {
         self.state.flush(&mut run.printed, false);
         let CallOutcome { mut output, note } = self.call_into(call, !run.process.shows_output());
 
-        run.has_replaced_state |= output.exit_code == 0 && words::replaces_state(&call.words);
+        run.has_replaced_state |= output.exit_code == 0 && table::replaces_state(&call.words);
         if self.state.was_interrupted || !note.is_empty() {
             run.process.interrupt(output.exit_code);
         }

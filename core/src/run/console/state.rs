@@ -9,7 +9,6 @@ use super::files::BroughtFile;
 use super::invariants::CallerInvariants;
 use super::live::LiveLine;
 use super::output::{LineOutput, LineReply};
-use super::{ConsoleResult, parse_time, short_time};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::kernel::HistoryPosition;
@@ -31,7 +30,7 @@ pub(super) const EVENTS_PER_LINE_MAX: u64 = 1_000_000;
 /// A line that lets time pass sheds the records once it has this many.
 const UNREPORTED_RECORDS_MAX: usize = 20_000;
 /// The maximum simulated time for one line.
-const RUN_NS_MAX: u64 = HOUR;
+pub(super) const RUN_NS_MAX: u64 = HOUR;
 /// How long a command waits for a service whose tasks keep ending: about three attempts.
 const RESTART_LOOP_NS: u64 = 15 * SECOND;
 /// How long followed output is shown.
@@ -524,88 +523,6 @@ impl ConsoleState {
         ))
     }
 
-    /// `tick`: lets a duration pass, or processes one event.
-    pub(super) fn tick(&mut self, duration: &str) -> ConsoleResult {
-        if duration.is_empty() {
-            if !self.simulation.step() {
-                return Ok("the swarm is idle\n".to_owned());
-            }
-            self.is_free = false;
-            return Ok(self.new_events());
-        }
-
-        let duration_ns = parse_time(duration)?.0;
-        let moment = SimTime(self.now().0.saturating_add(duration_ns));
-        Ok(self.report_until(moment))
-    }
-
-    /// `run until GOAL`
-    pub(super) fn run(&mut self, operands: &str) -> ConsoleResult {
-        let goal = operands.strip_prefix("until").unwrap_or(operands).trim();
-        match goal {
-            "converged" => Ok(self.run_until_converged()),
-            "quiet" => Ok(self.run_until_quiet()),
-            "" => Err("usage: run until converged|quiet|30s".to_owned()),
-            time => {
-                let at = parse_time(time)?;
-                if at < self.now() {
-                    return Err(format!("{} has passed; `goto` goes back", short_time(at)));
-                }
-                Ok(self.report_until(at))
-            }
-        }
-    }
-
-    fn run_until_converged(&mut self) -> String {
-        let reason = self.run_to_convergence();
-        let is_converged = self.has_converged();
-        self.has_missed_goal = !is_converged;
-
-        let mut text = self.new_events();
-        if is_converged {
-            return text + "converged\n";
-        }
-        text += match reason {
-            StopReason::Arrived => "not converged, and no more events are due\n",
-            StopReason::Interrupted => "^C\n",
-            StopReason::TooLong if self.simulation.is_over_budget() => "",
-            StopReason::TooLong => {
-                "not converged yet; repeat `run until converged` to wait longer\n"
-            }
-        };
-
-        // Waiting longer would not help, so say what is in the way.
-        if reason == StopReason::Arrived {
-            let stalls = self.stalls();
-            if stalls.is_empty() {
-                for problem in problems::of_unconverged(&self.simulation) {
-                    let _ = writeln!(text, "! {problem}");
-                }
-            }
-            text.push_str(&stalls);
-        }
-        text
-    }
-
-    fn run_until_quiet(&mut self) -> String {
-        let reason = self.step_until(|_| false);
-        let mut text = self.new_events();
-        match reason {
-            StopReason::Arrived => {
-                text.push_str(&self.final_expectations());
-                text.push_str(&self.stalls());
-            }
-            StopReason::Interrupted => text.push_str("^C\n"),
-            StopReason::TooLong if self.simulation.is_over_budget() => {}
-            StopReason::TooLong => {
-                text.push_str(&self.final_expectations());
-                let duration = format_duration(RUN_NS_MAX);
-                let _ = writeln!(text, "not quiet after another {duration}");
-            }
-        }
-        text
-    }
-
     /// Runs until the condition holds or nothing is left to do. There is a limit, because a service
     /// whose containers keep ending never settles.
     pub(super) fn step_until(
@@ -684,20 +601,6 @@ impl ConsoleState {
             }
         }
         text
-    }
-
-    /// Goes to a time. Only a later one has events to report.
-    pub(super) fn go_to(&mut self, time: &str) -> ConsoleResult {
-        let at = parse_time(time)?;
-        if at >= self.now() {
-            return Ok(self.report_until(at));
-        }
-
-        self.simulation.seek(at);
-        self.shells.clear();
-        self.is_free = false;
-        self.reported_count = self.simulation.record_count();
-        Ok(String::new())
     }
 
     /// Whether a record is an event to report, unlike the typed lines and their output.

@@ -108,6 +108,17 @@ impl Console {
         })
     }
 
+    /// Runs something that counts as a change if the simulation moves.
+    pub(super) fn track_movement(
+        &mut self,
+        act: impl FnOnce(&mut ConsoleState) -> ConsoleResult,
+    ) -> ConsoleResult {
+        let before = self.state.simulation.position();
+        let result = act(&mut self.state);
+        self.steps.has_changed |= self.state.simulation.position() != before;
+        result
+    }
+
     /// Takes back what the running command has done so far.
     pub(super) fn restart_step(&mut self) {
         if let Some(before) = self.steps.open.clone() {

@@ -646,11 +646,11 @@ mod properties {
         #[test]
         fn any_text_is_answered(
             lines in prop::collection::vec(any::<String>(), 1..4),
-            word in 0..words::listed().count(),
+            word in 0..commands::table::listed().count(),
             cursor in 0..40usize,
         ) {
             let mut console = console();
-            let name = words::listed().nth(word).expect("one of them").name();
+            let name = commands::table::listed().nth(word).expect("one of them").name();
             for line in &lines {
                 console.type_line(line);
                 console.type_line(&format!("docker service create -d '{line}' {line}"));

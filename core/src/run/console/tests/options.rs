@@ -2,14 +2,14 @@
 
 use super::console;
 use crate::base::collections::BTreeSet;
-use crate::run::console::words;
+use crate::run::console::commands::table;
 use crate::shell::{OptionTable, PROGRAMS};
 
 /// The programs with their options. Docker has a reader and tests of its own.
 fn tables() -> Vec<(String, OptionTable)> {
     let programs = PROGRAMS.iter().filter(|it| it.name != "docker");
     let programs = programs.map(|it| (it.name.to_owned(), it.options));
-    let own = words::listed().map(|it| (it.name(), it.options));
+    let own = table::listed().map(|it| (it.name(), it.options));
     programs.chain(own.filter(|it| it.0 != "docker")).collect()
 }
 

@@ -1,43 +1,23 @@
-//! `status` and `tasks`, and the names of the swarm's objects.
+//! The commands that describe the swarm: `status`, `explain`, `raft` and `tasks`.
 
 use std::fmt::Write as _;
 
-use super::Console;
-use super::state::ConsoleState;
 use crate::base::collections::StableSort as _;
 use crate::docker::cli::print::natural;
+use crate::run::console::names::is_wanted;
+use crate::run::console::state::ConsoleState;
+use crate::run::console::{Console, ConsoleResult, parse_time, short_time};
 use crate::run::report::finding::{self, FindingKind, SwarmFinding};
 use crate::run::report::verdict::{AssumptionKind, Verdict};
-use crate::run::report::{problems, stalls};
+use crate::run::report::{problems, stalls, why};
 use crate::run::view::raft_table;
-use crate::state::model::{Node, ServiceMode, Task, TaskState};
-use crate::state::store::Store;
+use crate::state::model::{Node, ServiceMode, Task};
 use crate::swarm::ServiceStatus;
 
 /// The maximum number of rows of an overview; docker's tables have all rows.
 const ROW_COUNT_MAX: usize = 200;
 
 impl Console {
-    fn store(&self) -> &Store {
-        &self.state.simulation.swarm().kernel.store
-    }
-
-    /// The names of all machines, in the order of the scenario.
-    pub fn node_names(&self) -> Vec<String> {
-        let setups = self.state.scenario.nodes.iter();
-        setups.map(|setup| setup.name.clone()).collect()
-    }
-
-    pub(super) fn service_names(&self) -> Vec<String> {
-        let services = self.store().services();
-        services.map(|service| service.name().to_owned()).collect()
-    }
-
-    pub(crate) fn task_names(&self) -> Vec<String> {
-        let tasks = self.store().tasks().filter(|task| is_wanted(task));
-        tasks.map(|task| self.store().task_name(task)).collect()
-    }
-
     /// `status`: services, nodes, and what is wrong.
     pub(super) fn status(&self) -> String {
         let mut text = String::new();
@@ -122,6 +102,25 @@ impl Console {
         }
     }
 
+    /// `explain`
+    pub(super) fn explain(&self, operands: &str) -> ConsoleResult {
+        let words: Vec<&str> = operands.split_whitespace().collect();
+        match words.as_slice() {
+            [name] => why::ask_about(self.simulation(), name).map(|why| why.to_string()),
+            [name, "at", time] => {
+                let at = parse_time(time)?;
+                if at > self.now() {
+                    return Err(format!("{} is in the future", short_time(at)));
+                }
+
+                let mut past = self.simulation().fork();
+                past.seek(at);
+                why::ask_about(&past, name).map(|why| why.to_string())
+            }
+            _ => Err("usage: explain TASK|SERVICE|NODE [at 30s]".to_owned()),
+        }
+    }
+
     /// `raft`: the managers.
     pub(super) fn raft(&self) -> String {
         raft_table(&self.state.simulation.swarm().kernel)
@@ -157,10 +156,4 @@ impl ConsoleState {
     pub(super) fn stalls(&self) -> String {
         stalls::render(&stalls::of(&self.simulation))
     }
-}
-
-/// Whether a task is to run. The task of a job stays wanted after it has ended, so its state counts.
-fn is_wanted(task: &Task) -> bool {
-    task.desired_state <= TaskState::Running
-        || (task.is_wanted() && task.status.state <= TaskState::Running)
 }

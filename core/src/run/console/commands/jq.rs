@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 
 use serde_json::Value;
 
-use super::words::ConsoleCall;
+use super::table::ConsoleCall;
 
 const USAGE: &str =
     "only `jq [-r] [-c] PATH` is simulated, with paths such as .[0].Spec.Name and .items[] | .name";

@@ -1,27 +1,28 @@
 //! The table of the programs that only the console has. Those that act on the cluster are the
 //! actions of a scenario.
 
-use super::output::CallOutcome;
-use super::{Console, ConsoleResult, jq, programs};
+use super::{help, jq};
 use crate::docker::cli::AttendedCommand;
+use crate::run::console::output::CallOutcome;
+use crate::run::console::{Console, ConsoleResult};
 use crate::run::scenario::{ACTIVATE, DRAIN, EngineControl, SshCall, Verb};
 use crate::shell::{Call, OptionTable, ParsedOptions};
 
 /// A program of the console.
 #[derive(Clone, Copy)]
-pub(super) struct ConsoleProgram {
+pub(in crate::run::console) struct ConsoleProgram {
     key: &'static str,
     operands: &'static str,
     /// Empty if the help does not list it.
     help: &'static str,
-    pub(super) options: OptionTable,
+    pub(in crate::run::console) options: OptionTable,
     pub(super) kind: ConsoleProgramKind,
     pub(super) run: ProgramBody,
 }
 
 /// Whose program it is.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum ConsoleProgramKind {
+pub(in crate::run::console) enum ConsoleProgramKind {
     /// A program of the simulator, which means the same everywhere.
     Simulator,
     /// A program of a real machine. A container has its own.
@@ -142,7 +143,7 @@ const PROGRAMS: &[ConsoleProgram] = {
         row("seed", "[N]", "show the random seed, or start over with another",
             "#", Simulator, Prints(|console, it| console.seed(it.text))),
         row("help", "[WORD]", "show this list, or the help of one command",
-            "+", Simulator, Prints(|_, it| programs::help(it.text))),
+            "+", Simulator, Prints(|_, it| help::help(it.text))),
         row("exit", "", "leave (also: quit)",
             "#", Caller, Prints(Console::exit)),
         row("logout", "", "",
@@ -162,7 +163,7 @@ const AT_NODE: &str = "@";
 const UNLOCK_KEY: &str = "SWMKEY-";
 
 /// The programs that the help lists, in its order.
-pub(super) fn listed() -> impl Iterator<Item = ConsoleProgram> {
+pub(in crate::run::console) fn listed() -> impl Iterator<Item = ConsoleProgram> {
     let ssh_index = PROGRAMS.iter().position(|program| program.key == "ssh");
     let (before_actions, after_actions) = PROGRAMS.split_at(ssh_index.unwrap_or(0));
     let actions = Verb::ALL.iter().map(|verb| ConsoleProgram::of_action(verb));
@@ -207,7 +208,7 @@ impl ConsoleProgram {
     }
 
     /// The name as it is typed.
-    pub(super) fn name(self) -> String {
+    pub(in crate::run::console) fn name(self) -> String {
         self.key.replace('_', "-")
     }
 
@@ -219,12 +220,12 @@ impl ConsoleProgram {
 }
 
 /// Whether a call of a forecast may be one for the console.
-pub(super) fn may_be_console_call(call: &Call) -> bool {
+pub(in crate::run::console) fn may_be_console_call(call: &Call) -> bool {
     ConsoleProgram::of(call).is_some() || AttendedCommand::may_hide_in(call)
 }
 
 /// The kind of the program that words name, if the console has it.
-pub(super) fn kind_of(words: &[String]) -> Option<ConsoleProgramKind> {
+pub(in crate::run::console) fn kind_of(words: &[String]) -> Option<ConsoleProgramKind> {
     Some(ConsoleProgram::named(words.first()?)?.kind)
 }
 
@@ -240,7 +241,7 @@ pub(super) fn is_alias(name: &str) -> bool {
 }
 
 /// Whether a call replaces the state of the console.
-pub(super) fn replaces_state(words: &[String]) -> bool {
+pub(in crate::run::console) fn replaces_state(words: &[String]) -> bool {
     match words {
         [name, ..] if ["undo", "redo", "goto"].contains(&name.as_str()) => true,
         [name, _] => name == "seed",

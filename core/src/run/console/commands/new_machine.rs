@@ -3,7 +3,7 @@
 //! A scenario has all its machines from the start. So the machine is added to the scenario, and the
 //! session is repeated on that, just as the saved session will be.
 
-use super::{Console, ConsoleResult};
+use crate::run::console::{Console, ConsoleResult};
 use crate::run::scenario::{ParsedScenario, twin};
 use crate::shell::BuiltPipeline;
 use crate::state::model::Labels;

@@ -6,13 +6,13 @@
 use std::fmt::Write as _;
 use std::sync::Arc;
 
-use super::output::{CallOutcome, ScriptOutcome};
-use super::programs::unknown;
-use super::route::refuse_at_node;
-use super::state::ConsoleState;
-use super::words::ConsoleCall;
-use super::{Console, ConsoleResult};
+use super::help::unknown;
+use super::table::ConsoleCall;
 use crate::docker::cli::CommandOutput;
+use crate::run::console::output::{CallOutcome, ScriptOutcome};
+use crate::run::console::route::refuse_at_node;
+use crate::run::console::state::ConsoleState;
+use crate::run::console::{Console, ConsoleResult};
 use crate::run::scenario::{Action, EngineControl, SshCall};
 use crate::shell::syntax::Script;
 use crate::shell::{BuiltPipeline, Call, Line, OptionTable, WORKING_DIRECTORY, absolute};
@@ -26,11 +26,6 @@ struct RemotePath {
 }
 
 impl Console {
-    /// Whether `exit` leaves a container or a connection, and not the console.
-    pub fn is_nested(&self) -> bool {
-        self.is_inside() || !self.state.logins.is_empty()
-    }
-
     pub(super) fn ssh(&mut self, arguments: &[String], call: &Call) -> CallOutcome {
         self.connect(arguments, call.input.clone())
             .unwrap_or_else(|why| {
@@ -184,7 +179,7 @@ impl Console {
     }
 
     /// Runs a script of the console at a node, and comes back.
-    pub(super) fn visit(
+    pub(in crate::run::console) fn visit(
         &mut self,
         node: &str,
         script: &Arc<Script>,
@@ -271,17 +266,6 @@ impl Console {
             _ if actions.is_empty() => Ok(String::new()),
             _ => self.switch_engine(node, actions),
         }
-    }
-
-    /// `drain` and `activate`. The machine runs them, because the run remembers what was drained.
-    pub(super) fn set_availability(
-        &mut self,
-        call: &ConsoleCall<'_>,
-    ) -> Result<CallOutcome, String> {
-        for word in call.operands {
-            self.check_nodes(word)?;
-        }
-        Ok(self.type_here(call.raw, &call.raw.words, None))
     }
 
     /// Applies actions to a node, and waits for its engine if the last one starts it.

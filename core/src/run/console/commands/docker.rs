@@ -1,12 +1,12 @@
 //! The docker commands that work only where a person types. A saved session has the plain commands
 //! that they stand for.
 
-use super::Console;
-use super::output::CallOutcome;
-use super::words::ConsoleCall;
+use super::table::ConsoleCall;
 use crate::docker::cli::compose::{ComposeCommand, ComposeVerb};
 use crate::docker::cli::{AttendedCommand, CommandOutput, EngineChoice};
 use crate::docker::compose::{commands_for, shell_for};
+use crate::run::console::Console;
+use crate::run::console::output::CallOutcome;
 use crate::shell::Call;
 
 const CONFIG_FORMAT_NOTE: &str =
