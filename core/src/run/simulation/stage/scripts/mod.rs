@@ -243,7 +243,7 @@ impl Stage {
                     self.suspend_script(process, Wait::sleep(ns.map(|ns| now + ns)));
                 }
                 Ok(ProcessStep::Watch(ns)) => {
-                    self.suspend_script(process, Wait::next_round(now + ns))
+                    self.suspend_script(process, Wait::next_round(now + ns));
                 }
                 Err(Snag::Input) => self.suspend_script(process, Wait::sleep(None)),
                 Err(_) => continue,
