@@ -2,7 +2,8 @@
 
 use expect_test::expect;
 
-use crate::{check, plan::directory, run, run_in};
+use crate::cluster::plan::directory;
+use crate::{check, run, run_in};
 
 const SCENARIO: &str = "\
 cluster: {managers: 1, workers: 1}
