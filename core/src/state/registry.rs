@@ -101,7 +101,7 @@ pub(crate) fn doubts(context: &Context, service: &Service) -> Vec<Message> {
 }
 
 /// Returns the port on which an image typically listens, if a service publishes only other ports.
-/// A port that every run assumes is left out, because the run itself shows the mistake.
+/// Returns `None` for an image whose port every run assumes anyway.
 fn unpublished_typical_port(service: &Service, image: &WellKnownImage) -> Option<u32> {
     if image.port.is_some() {
         return None;

@@ -32,10 +32,13 @@ impl Signer {
     }
 
     fn life_at(&self, moment: SimTime) -> u64 {
-        let lives = self.lives.iter();
-        let mut so_far = lives.take_while(|(since, _)| *since <= moment);
-        let last = so_far.by_ref().last().or_else(|| self.lives.first());
-        last.map_or(0, |&(_, life_ns)| life_ns)
+        let current = self
+            .lives
+            .iter()
+            .take_while(|(since, _)| *since <= moment)
+            .last()
+            .or_else(|| self.lives.first());
+        current.map_or(0, |&(_, life_ns)| life_ns)
     }
 
     /// The expiry of the certificate that a node had at `moment`, if its first one was signed at
@@ -50,14 +53,9 @@ impl Signer {
         let stream = Stream::new(seed, "certificates");
         let mut signed_at = came_at;
         for renewal in 0..RENEWALS_MAX {
-            let life_ns = self.life_at(signed_at);
-            let minutes = life_ns.saturating_add(BACKDATED_NS) / MINUTE;
-            let (least, most) = (minutes / 2, minutes * 4 / 5);
             let index = node.0.wrapping_mul(RENEWALS_MAX).wrapping_add(renewal);
-            let draw = stream.block_at(index) % u128::from((most - least).max(1));
-            let wait_ns = (least + u64::try_from(draw).unwrap_or(0)).saturating_mul(MINUTE);
-            let wait_ns = wait_ns.saturating_sub(BACKDATED_NS).max(MINUTE);
-            let renewed_at = signed_at + wait_ns;
+            let delay_ns = renewal_delay_ns(self.life_at(signed_at), stream.block_at(index));
+            let renewed_at = signed_at + delay_ns;
             if renewed_at > moment {
                 break;
             }
@@ -65,6 +63,19 @@ impl Signer {
         }
         signed_at + self.life_at(signed_at)
     }
+}
+
+/// Returns how long after its signing a certificate is renewed: at a random minute between 50% and
+/// 80% of its backdated validity.
+fn renewal_delay_ns(life_ns: u64, random: u128) -> u64 {
+    let valid_minutes = life_ns.saturating_add(BACKDATED_NS) / MINUTE;
+    let earliest_minute = valid_minutes / 2;
+    let latest_minute = valid_minutes * 4 / 5;
+
+    let draw = random % u128::from((latest_minute - earliest_minute).max(1));
+    let minute = earliest_minute + u64::try_from(draw).unwrap_or(0);
+    let age_ns = minute.saturating_mul(MINUTE);
+    age_ns.saturating_sub(BACKDATED_NS).max(MINUTE)
 }
 
 #[cfg(test)]

@@ -8,7 +8,7 @@ use std::fmt::Write;
 use sha2::{Digest, Sha256};
 
 use crate::base::rng::Stream;
-use crate::base::time::SimTime;
+use crate::base::time::{SECOND, SimTime};
 use crate::state::api::to_base64;
 use crate::state::model::Root;
 
@@ -75,6 +75,16 @@ mod tag {
     pub(super) const EXTENSIONS: u8 = 0xa3;
 }
 
+/// The first of the two random blocks of each part of a certificate.
+mod block {
+    pub(super) const SERIAL: u32 = 0;
+    pub(super) const KEY_X: u32 = 2;
+    pub(super) const KEY_Y: u32 = 4;
+    pub(super) const KEY_ID: u32 = 6;
+    pub(super) const SIGNATURE_R: u32 = 8;
+    pub(super) const SIGNATURE_S: u32 = 10;
+}
+
 /// `ecdsa-with-SHA256`.
 const SIGNED_WITH: &[u8] = &[0x2a, 0x86, 0x48, 0xce, 0x3d, 0x04, 0x03, 0x02];
 /// `id-ecPublicKey`.
@@ -83,22 +93,41 @@ const EC_KEY: &[u8] = &[0x2a, 0x86, 0x48, 0xce, 0x3d, 0x02, 0x01];
 const P256: &[u8] = &[0x2a, 0x86, 0x48, 0xce, 0x3d, 0x03, 0x01, 0x07];
 /// `commonName`.
 const CN: &[u8] = &[0x55, 0x04, 0x03];
+/// `keyUsage`.
+const KEY_USAGE: &[u8] = &[0x55, 0x1d, 0x0f];
+/// `basicConstraints`.
+const BASIC_CONSTRAINTS: &[u8] = &[0x55, 0x1d, 0x13];
+/// `subjectKeyIdentifier`.
+const SUBJECT_KEY_ID: &[u8] = &[0x55, 0x1d, 0x0e];
+
+/// The encoded boolean `true`.
+const TRUE: &[u8] = &[0x01, 0x01, 0xff];
+/// The encoded key usages `keyCertSign` and `cRLSign`.
+const CA_KEY_USAGES: &[u8] = &[0x03, 0x02, 0x01, 0x06];
+/// The encoded version of X.509 v3.
+const VERSION_3: &[u8] = &[tag::INTEGER, 1, 2];
+/// The first byte of a bit string that consists of whole bytes.
+const NO_UNUSED_BITS: u8 = 0;
+/// The first byte of a curve point that has both coordinates.
+const UNCOMPRESSED_POINT: u8 = 4;
+/// The length of a serial number and of a key identifier.
+const ID_BYTES: usize = 20;
 
 /// Encodes a value: tag, length, content.
 fn value(tag: u8, parts: &[&[u8]]) -> Vec<u8> {
     let content = parts.concat();
-    let mut all = vec![tag];
-    let length = content.len().to_be_bytes();
+    let mut encoded = vec![tag];
+
+    // A length from 128 on is preceded by 0x80 plus the number of its bytes.
+    let [.., high, low] = content.len().to_be_bytes();
     match content.len() {
-        0..0x80 => all.push(length[length.len() - 1]),
-        0x80..0x100 => all.extend([0x81, length[length.len() - 1]]),
-        _ => {
-            all.push(0x82);
-            all.extend_from_slice(&length[length.len() - 2..]);
-        }
+        0..0x80 => encoded.push(low),
+        0x80..0x100 => encoded.extend([0x81, low]),
+        _ => encoded.extend([0x82, high, low]),
     }
-    all.extend(content);
-    all
+
+    encoded.extend(content);
+    encoded
 }
 
 fn sequence(parts: &[&[u8]]) -> Vec<u8> {
@@ -152,40 +181,51 @@ fn bytes_of(seed: u64, root: Root, block: u32) -> Vec<u8> {
 }
 
 fn public_key(seed: u64, root: Root) -> Vec<u8> {
-    let bytes = |block| bytes_of(seed, root, block);
+    let x = bytes_of(seed, root, block::KEY_X);
+    let y = bytes_of(seed, root, block::KEY_Y);
     sequence(&[
         &sequence(&[&oid(EC_KEY), &oid(P256)]),
-        &value(tag::BIT_STRING, &[&[0, 4], &bytes(2), &bytes(4)]),
+        &value(
+            tag::BIT_STRING,
+            &[&[NO_UNUSED_BITS, UNCOMPRESSED_POINT], &x, &y],
+        ),
     ])
 }
 
-fn der(seed: u64, root: Root) -> Vec<u8> {
-    let bytes = |block| bytes_of(seed, root, block);
-    let algorithm = sequence(&[&oid(SIGNED_WITH)]);
-    let since = moment(root.created_at);
-    let until = moment(root.created_at + VALID_SECONDS * crate::base::time::SECOND);
-    let key = public_key(seed, root);
-    let is_true: &[u8] = &[0x01, 0x01, 0xff];
+/// Encodes the extensions that make a certificate that of a CA.
+fn extensions(key_id: &[u8]) -> Vec<u8> {
     let extension = |id: &[u8], critical: &[u8], content: &[u8]| {
         sequence(&[&oid(id), critical, &value(tag::OCTET_STRING, &[content])])
     };
-    let key_usage = extension(&[0x55, 0x1d, 0x0f], is_true, &[0x03, 0x02, 0x01, 0x06]);
-    let is_ca = extension(&[0x55, 0x1d, 0x13], is_true, &sequence(&[is_true]));
-    let key_id = value(tag::OCTET_STRING, &[&bytes(6)[..20]]);
-    let key_id = extension(&[0x55, 0x1d, 0x0e], &[], &key_id);
-    let extensions = sequence(&[&key_usage, &is_ca, &key_id]);
-    let body = sequence(&[
-        &value(tag::VERSION, &[&[tag::INTEGER, 1, 2]]),
-        &integer(bytes(0)[..20].to_vec()),
-        &algorithm,
-        &name(),
-        &sequence(&[&since, &until]),
-        &name(),
-        &key,
-        &value(tag::EXTENSIONS, &[&extensions]),
+    let list = sequence(&[
+        &extension(KEY_USAGE, TRUE, CA_KEY_USAGES),
+        &extension(BASIC_CONSTRAINTS, TRUE, &sequence(&[TRUE])),
+        &extension(SUBJECT_KEY_ID, &[], &value(tag::OCTET_STRING, &[key_id])),
     ]);
-    let signature = sequence(&[&integer(bytes(8)), &integer(bytes(10))]);
-    let signature = value(tag::BIT_STRING, &[&[0], &signature]);
+    value(tag::EXTENSIONS, &[&list])
+}
+
+/// Encodes a self-signed certificate in DER.
+fn der(seed: u64, root: Root) -> Vec<u8> {
+    let random = |block| bytes_of(seed, root, block);
+    let algorithm = sequence(&[&oid(SIGNED_WITH)]);
+
+    let since = moment(root.created_at);
+    let until = moment(root.created_at + VALID_SECONDS * SECOND);
+    let body = sequence(&[
+        &value(tag::VERSION, &[VERSION_3]),
+        &integer(random(block::SERIAL)[..ID_BYTES].to_vec()),
+        &algorithm,
+        &name(), // The issuer.
+        &sequence(&[&since, &until]),
+        &name(), // The subject.
+        &public_key(seed, root),
+        &extensions(&random(block::KEY_ID)[..ID_BYTES]),
+    ]);
+
+    let r = integer(random(block::SIGNATURE_R));
+    let s = integer(random(block::SIGNATURE_S));
+    let signature = value(tag::BIT_STRING, &[&[NO_UNUSED_BITS], &sequence(&[&r, &s])]);
     sequence(&[&body, &algorithm, &signature])
 }
 

@@ -50,14 +50,20 @@ pub fn digest_of_token(token: &str) -> Result<[u8; 32], &'static str> {
     if digest.len() != DIGEST_LENGTH || secret.len() != SECRET_LENGTH {
         return Err(INVALID);
     }
+    parse_digest(digest)
+}
+
+/// Parses a 256-bit number in base 36. The number ends at the first character that is no digit.
+fn parse_digest(digest: &str) -> Result<[u8; 32], &'static str> {
     let mut number = [0_u8; 32];
     for digit in digest.chars().map_while(|digit| digit.to_digit(36)) {
+        // Multiply the number by 36 and add the digit, from the lowest byte up.
         let mut carry = digit;
         for byte in number.iter_mut().rev() {
             let sum = u32::from(*byte) * 36 + carry;
-            let [high @ .., low] = sum.to_be_bytes();
+            let [.., low] = sum.to_be_bytes();
             *byte = low;
-            carry = u32::from_be_bytes([0, high[0], high[1], high[2]]);
+            carry = sum >> u8::BITS;
         }
         if carry != 0 {
             return Err("invalid checksum digest length");
@@ -70,16 +76,18 @@ pub fn digest_of_token(token: &str) -> Result<[u8; 32], &'static str> {
 fn digest_digits(mut number: [u8; 32]) -> String {
     let mut digits = [0; DIGEST_LENGTH];
     for digit in digits.iter_mut().rev() {
-        let mut rest = 0;
+        // Divide the number by 36, from the highest byte down.
+        let mut remainder = 0;
         for byte in &mut number {
-            let dividend = rest * 256 + u32::from(*byte);
+            let dividend = remainder * 256 + u32::from(*byte);
             *byte = u8::try_from(dividend / 36).unwrap_or(u8::MAX);
-            rest = dividend % 36;
+            remainder = dividend % 36;
         }
-        *digit = rest;
+        *digit = remainder;
     }
-    let digits = digits.iter();
+
     digits
+        .iter()
         .filter_map(|&digit| char::from_digit(digit, 36))
         .collect()
 }

@@ -29,7 +29,7 @@ pub(crate) struct Symmetry {
     pub(crate) kinds: FlatMap<String, usize>,
     /// Whether it matters which slot of a service is on which node.
     pub(crate) names_slots: bool,
-    /// The services for which it does if they are scaled later.
+    /// The services whose slots matter if they are scaled later.
     pub(crate) scalable: FlatSet<String>,
     /// The services whose ties a sample decides last.
     pub(crate) unrelated: FlatSet<String>,
@@ -75,6 +75,67 @@ impl Alike {
     }
 }
 
+/// Items that can be exchanged, and so are one option for a place of an order.
+struct ExchangeableItems {
+    /// The kind or the group that they have in common.
+    class: u64,
+    /// The index of the first one, which gets the place if this option is taken.
+    first_index: usize,
+    count: usize,
+}
+
+/// What has been decided about the earlier places of an order.
+struct PartialArrangement {
+    /// Whether it only matters which items get a place, and not which place.
+    is_set: bool,
+    placed_groups: Vec<u64>,
+    /// For a set: the classes that were passed over. They get no later place either, so that each
+    /// set is offered once.
+    passed_classes: Vec<u64>,
+}
+
+impl PartialArrangement {
+    /// Returns a number that is equal for items that can still be exchanged.
+    fn class_of(&self, item: Alike) -> u64 {
+        if self.is_set || !self.placed_groups.contains(&item.group) {
+            item.kind
+        } else {
+            item.group
+        }
+    }
+
+    /// Returns the options for a place, among the items from that place on.
+    fn options<T>(&self, items: &[(Alike, T)], place: usize) -> Vec<ExchangeableItems> {
+        let mut options: Vec<ExchangeableItems> = Vec::new();
+        for (index, &(item, _)) in items.iter().enumerate().skip(place) {
+            let class = self.class_of(item);
+            match options.iter_mut().find(|option| option.class == class) {
+                Some(option) => option.count += 1,
+                None if self.passed_classes.contains(&class) => {}
+                None => options.push(ExchangeableItems {
+                    class,
+                    first_index: index,
+                    count: 1,
+                }),
+            }
+        }
+        options
+    }
+}
+
+/// Drops the last options for a set. Taking one of them would pass over so many items that too few
+/// are left for the open places.
+fn drop_dead_ends(options: &mut Vec<ExchangeableItems>, open_place_count: usize) {
+    let mut item_count = 0;
+    while let Some(last) = options.last() {
+        item_count += last.count;
+        if item_count >= open_place_count {
+            break;
+        }
+        options.pop();
+    }
+}
+
 impl Explorer {
     pub(crate) fn new(symmetry: Arc<Symmetry>, tape: Tape) -> Self {
         Self {
@@ -113,47 +174,35 @@ impl Explorer {
     /// them.
     pub(crate) fn arrange<T>(&mut self, items: &mut [(Alike, T)], count: usize, is_set: bool) {
         let count = count.min(items.len());
-        if count.saturating_mul(count).saturating_mul(items.len()) > COMPARISON_COUNT_MAX {
+        let comparison_count = count.saturating_mul(count).saturating_mul(items.len());
+        if comparison_count > COMPARISON_COUNT_MAX {
             for place in 0..count {
                 items.swap(place, place + self.tape.decide_in_part(items.len() - place));
             }
             return;
         }
-        let mut placed: Vec<u64> = Vec::new();
-        let mut passed: Vec<u64> = Vec::new();
+
+        let mut arrangement = PartialArrangement {
+            is_set,
+            placed_groups: Vec::new(),
+            passed_classes: Vec::new(),
+        };
         for place in 0..count {
-            let word = |it: &Alike| {
-                if is_set || !placed.contains(&it.group) {
-                    it.kind
-                } else {
-                    it.group
-                }
-            };
-            // Each word, with its first item and its number of items.
-            let mut options: Vec<(u64, usize, usize)> = Vec::new();
-            for (index, (item, _)) in items.iter().enumerate().skip(place) {
-                let word = word(item);
-                match options.iter_mut().find(|it| it.0 == word) {
-                    Some(known) => known.2 += 1,
-                    None if passed.contains(&word) => {}
-                    None => options.push((word, index, 1)),
-                }
-            }
+            let mut options = arrangement.options(items, place);
             if is_set {
-                // A set is listed once: a kind that is passed over gets no later place either.
-                let (mut rest, needed) = (0, count - place);
-                let hopeless = options.iter().rev().take_while(|it| {
-                    rest += it.2;
-                    rest < needed
-                });
-                options.truncate(options.len() - hopeless.count());
+                drop_dead_ends(&mut options, count - place);
             }
+
             let taken = self.tape.decide_in_part(options.len());
             if is_set {
-                passed.extend(options[..taken].iter().map(|it| it.0));
+                let passed = options[..taken].iter().map(|option| option.class);
+                arrangement.passed_classes.extend(passed);
             }
-            items[place..=options[taken].1].rotate_right(1);
-            placed.push(items[place].0.group);
+
+            // Move the item to its place, and keep the order of the others.
+            items[place..=options[taken].first_index].rotate_right(1);
+            let (placed, _) = items[place];
+            arrangement.placed_groups.push(placed.group);
         }
     }
 
@@ -164,21 +213,23 @@ impl Explorer {
         items: &mut [T],
         alike: impl Fn(&Self, &T) -> Alike,
     ) {
-        let mut all: Vec<_> = items
+        let mut arranged: Vec<_> = items
             .iter()
-            .map(|it| (alike(self, it), it.clone()))
+            .map(|item| (alike(self, item), item.clone()))
             .collect();
-        self.arrange(&mut all, usize::MAX, false);
-        let groups = all.iter().map(|it| it.0.group);
+        self.arrange(&mut arranged, usize::MAX, false);
+
+        let groups = arranged.iter().map(|(alike, _)| alike.group);
         self.tape.note_effect(|| digest(groups.collect::<Vec<_>>()));
-        for (place, (_, item)) in items.iter_mut().zip(all) {
+
+        for (place, (_, item)) in items.iter_mut().zip(arranged) {
             *place = item;
         }
     }
 
     #[inline(never)]
     pub(super) fn delay_ns(&mut self, kind: ChoiceKind, node: NodeId, range_ns: [u64; 2]) -> u64 {
-        let differ = self.symmetry.managers_differ;
+        let managers_differ = self.symmetry.managers_differ;
         let is_of_loss = matches!(kind, ChoiceKind::LossNoticed | ChoiceKind::UnknownDown)
             && self.pace.is_lost(node);
         let priority = if is_of_loss {
@@ -186,62 +237,82 @@ impl Explorer {
         } else {
             DrawPriority::Last
         };
+
         self.tape.with_priority(priority, |tape| {
-            self.pace.delay_ns(tape, (kind, node), range_ns, differ)
+            self.pace
+                .delay_ns(tape, kind, node, range_ns, managers_differ)
         })
     }
 
-    /// The manager that a worker tries next, of those that would answer, the leader last, and one
-    /// that would not.
+    /// Decides which manager a worker tries next: one of those `answering`, which end with the
+    /// leader, or the `silent` one.
     pub(crate) fn manager(
         &mut self,
         node: NodeId,
         answering: &[NodeId],
         silent: Option<SilentManager>,
     ) -> Option<NodeId> {
-        let differ = self.symmetry.managers_differ;
+        let managers_differ = self.symmetry.managers_differ;
         self.tape.with_priority(DrawPriority::Last, |tape| {
-            self.pace.manager(tape, node, (answering, silent), differ)
+            self.pace
+                .manager(tape, node, answering, silent, managers_differ)
         })
     }
 
-    /// Equal for nodes that can be exchanged at this moment.
+    /// Returns a digest that is equal for nodes that can be exchanged at this moment.
     #[inline(never)]
     pub(crate) fn node_kind(&self, store: &Store, id: NodeId, now: SimTime) -> u64 {
-        let known = store.node(id).filter(|it| it.role != NodeRole::Manager);
-        let known = known.and_then(|it| Some((it, self.symmetry.kinds.get(it.hostname())?)));
-        let Some((node, kind)) = known else {
+        // A manager, or a machine that the scenario does not describe, is like no other node.
+        let Some(node) = store.node(id).filter(|it| it.role != NodeRole::Manager) else {
             return digest(id);
         };
-        let mut past: FlatSet<_> = FlatSet::new();
-        let tasks = store.tasks_of_node(id).filter(|task| {
+        let Some(kind) = self.symmetry.kinds.get(node.hostname()) else {
+            return digest(id);
+        };
+
+        // Even a task that has ended leaves its image and its volumes on the node.
+        let mut past_services: FlatSet<_> = FlatSet::new();
+        let mut tasks = 0_u64;
+        for task in store.tasks_of_node(id) {
             if self.symmetry.has_slow_images || !task.spec.container.mounts.is_empty() {
-                past.insert(task.service_id);
+                past_services.insert(task.service_id);
             }
-            let holds = !task.spec.resources.reservations.is_empty()
-                || (task.endpoint.iter().flat_map(|it| &it.ports))
-                    .any(|it| it.publish_mode == PublishMode::Host);
-            task.status.state <= TaskState::Running
-                && (task.is_wanted()
-                    || holds
-                    || self.awaits_fault
-                    || self.symmetry.counts_stopping_tasks)
-        });
-        let tasks = digest_all(tasks.map(|it| (self.task_kind(store, it), it.status.state)));
+            if self.distinguishes_node(task) {
+                // A sum does not depend on the order of the tasks.
+                let fact = digest((self.task_kind(store, task), task.status.state));
+                tasks = tasks.wrapping_add(fact);
+            }
+        }
+
         let spec = (&node.spec.annotations.labels, node.spec.availability as u8);
         let starting = self.pace.starting.get(&id).filter(|&&until| now < until);
         let state = (node.status.state as u8, self.pace.is_lost(id), starting);
-        digest((kind, spec, state, tasks, past))
+        digest((kind, spec, state, tasks, past_services))
+    }
+
+    /// Whether a task makes its node differ from one without it.
+    fn distinguishes_node(&self, task: &Task) -> bool {
+        if task.status.state > TaskState::Running {
+            return false;
+        }
+        if task.is_wanted() || self.awaits_fault || self.symmetry.counts_stopping_tasks {
+            return true;
+        }
+
+        // A task that is stopping still holds its reservations and its host ports.
+        let mut ports = task.endpoint.iter().flat_map(|endpoint| &endpoint.ports);
+        !task.spec.resources.reservations.is_empty()
+            || ports.any(|port| port.publish_mode == PublishMode::Host)
     }
 
     /// Whether it matters which slot of a service is on which node.
     pub(crate) fn is_numbered(&self, service: &str) -> bool {
         self.symmetry.names_slots
             || self.scaled.as_deref() == Some(service)
-            || !self.is_last && self.symmetry.scalable.contains(service)
+            || (!self.is_last && self.symmetry.scalable.contains(service))
     }
 
-    /// Equal for tasks that can be exchanged, apart from their nodes.
+    /// Returns a digest that is equal for tasks that can be exchanged, apart from their nodes.
     #[inline(never)]
     pub(crate) fn task_kind(&self, store: &Store, task: &Task) -> u64 {
         let service = task.service_id.and_then(|it| store.service(it));
@@ -253,14 +324,16 @@ impl Explorer {
         digest((task.service_id, version, task.desired_state, slot))
     }
 
-    /// The same for a task that waits for a node. When it starts depends on its age, and on the
-    /// task that it replaces.
+    /// Returns a digest that is equal for tasks that wait for a node and can be exchanged. When
+    /// such a task starts depends on its age, and on the task that it replaces.
     pub(crate) fn waiting_kind(&self, store: &Store, task: &Task) -> u64 {
-        let others = (task.service_id.into_iter())
+        let replaced = task
+            .service_id
+            .into_iter()
             .flat_map(|service| store.tasks_of_slot(service, task.slot_key()))
-            .filter(|it| it.id != task.id && it.status.state <= TaskState::Running);
-        let others = digest_all(others.map(|it| it.node_id));
-        digest((self.task_kind(store, task), task.meta.created_at, others))
+            .filter(|other| other.id != task.id && other.status.state <= TaskState::Running);
+        let old_nodes = digest_all(replaced.map(|other| other.node_id));
+        digest((self.task_kind(store, task), task.meta.created_at, old_nodes))
     }
 }
 

@@ -40,7 +40,8 @@ macro_rules! choices {
             pub const ALL: &[Self] = &[$(Self::$name),*];
 
             const NAMES: &[&str] = &[$($id),*];
-            const FORMS: &[(ChoiceScope, ChoiceForm)] = &[$((ChoiceScope::$of, ChoiceForm::$form)),*];
+            const SCOPES: &[ChoiceScope] = &[$(ChoiceScope::$of),*];
+            const FORMS: &[ChoiceForm] = &[$(ChoiceForm::$form),*];
             const TEXTS: &[&str] = &[$($what),*];
         }
     };
@@ -115,11 +116,11 @@ impl ChoiceKind {
     }
 
     pub(crate) const fn subject(self) -> ChoiceScope {
-        Self::FORMS[self as usize].0
+        Self::SCOPES[self as usize]
     }
 
     pub(crate) const fn form(self) -> ChoiceForm {
-        Self::FORMS[self as usize].1
+        Self::FORMS[self as usize]
     }
 
     /// Its options, if they are two words.

@@ -6,6 +6,7 @@ use crate::base::collections::{BTreeMap, CollectTree as _, StableSort as _};
 use crate::base::diagnostic::quoted_list;
 use crate::base::ids::TaskId;
 use crate::base::time::{SimTime, format_duration};
+use crate::state::model::Task;
 use crate::state::store::{Change, Delta, Store};
 
 /// A choice that a run has made.
@@ -39,14 +40,17 @@ pub(crate) enum ChoiceFate {
     #[default]
     Unmet,
     Followed,
-    /// It was none of the options at this time, which were these.
+    /// The entry was none of the options. Holds the time of the choice, and the reason.
     Impossible(SimTime, String),
 }
 
+/// The list that a run follows, and the choices that it has made.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Ledger {
     list: ChoiceList,
+    /// What has become of each entry of the list.
     fates: Vec<ChoiceFate>,
+    /// Whether the list has an entry that gives a task its node.
     names_nodes: bool,
     /// How often each choice was met, by its subject.
     counts: BTreeMap<(ChoiceKind, String), u32>,
@@ -111,10 +115,11 @@ impl Ledger {
         let count = self.counts.get(&(kind, hostname.to_owned())).unwrap_or(&0);
         let entry = self
             .list
-            .find(kind, (hostname, None), count.saturating_add(1))?;
+            .find(kind, hostname, None, count.saturating_add(1))?;
         self.list.entries()[entry].seed()
     }
 
+    /// Counts a choice that the run has come to, and looks up its entry in the list.
     pub(super) fn meet(
         &mut self,
         store: &Store,
@@ -126,8 +131,9 @@ impl Ledger {
         let count = self.counts.entry((kind, subject.clone())).or_default();
         *count = count.saturating_add(1);
         let nth = *count;
+
         ChoicePoint {
-            entry: self.list.find(kind, (&subject, of.service(store)), nth),
+            entry: self.list.find(kind, &subject, of.service(store), nth),
             ledger: self,
             at,
             kind,
@@ -136,31 +142,45 @@ impl Ledger {
         }
     }
 
-    /// `node` counts the tasks of a slot as they are created: the scheduler may try one many times.
+    /// Follows tasks from their creation to their node. The choice `node` counts the tasks of a
+    /// slot as they are created, because the scheduler may try one many times.
     pub(super) fn on_changes(&mut self, store: &Store, now: SimTime, changes: &[Change]) {
         for change in changes {
             match change {
                 Change::Task(Delta::Created(task)) if task.node_id.is_none() => {
-                    let mut point =
-                        self.meet(store, now, ChoiceKind::Node, ChoiceSubject::Task(task));
-                    if let Some((entry, wish)) = point.entry.zip(point.listed().cloned()) {
-                        // The orders do not repeat the placement without it.
-                        point.write(wish, ChoiceOptions::OneOf(Vec::new()));
-                        self.wishes.insert(task.id, entry);
-                    }
+                    self.note_wish(store, now, task);
                 }
-                Change::Task(Delta::Updated { new, .. }) => {
-                    let Some(node) = new.node_id else { continue };
-                    let name = ChoiceSubject::Node(node).name(store);
-                    let is_granted = self.wished_node(new.id) == Some(&name);
-                    if let Some(entry) = self.wishes.remove(&new.id) {
-                        let why = (!is_granted).then(|| format!("the scheduler chose `{name}`"));
-                        self.settle(entry, now, why);
-                    }
+                Change::Task(Delta::Updated { new, .. }) => self.settle_wish(store, now, new),
+                Change::Task(Delta::Deleted(task)) => {
+                    self.wishes.remove(&task.id);
                 }
-                Change::Task(Delta::Deleted(task)) => _ = self.wishes.remove(&task.id),
                 _ => {}
             }
+        }
+    }
+
+    /// Remembers the entry that names the node of a new task, if there is one.
+    fn note_wish(&mut self, store: &Store, now: SimTime, task: &Task) {
+        let mut point = self.meet(store, now, ChoiceKind::Node, ChoiceSubject::Task(task));
+        if let Some(entry) = point.entry
+            && let Some(wish) = point.listed().cloned()
+        {
+            // The orders that are written down do not repeat the placement without this entry.
+            point.write(wish, ChoiceOptions::OneOf(Vec::new()));
+            self.wishes.insert(task.id, entry);
+        }
+    }
+
+    /// Notes whether a task has got the node that its entry names, once it has a node.
+    fn settle_wish(&mut self, store: &Store, now: SimTime, task: &Task) {
+        let Some(node) = task.node_id else {
+            return;
+        };
+        let name = ChoiceSubject::Node(node).name(store);
+        let is_granted = self.wished_node(task.id) == Some(&name);
+        if let Some(entry) = self.wishes.remove(&task.id) {
+            let why_not = (!is_granted).then(|| format!("the scheduler chose `{name}`"));
+            self.settle(entry, now, why_not);
         }
     }
 
@@ -168,7 +188,10 @@ impl Ledger {
     fn settle(&mut self, entry: usize, at: SimTime, why_not: Option<String>) {
         let fate = &mut self.fates[entry];
         if !matches!(fate, ChoiceFate::Impossible(..)) {
-            *fate = why_not.map_or(ChoiceFate::Followed, |why| ChoiceFate::Impossible(at, why));
+            *fate = match why_not {
+                Some(why) => ChoiceFate::Impossible(at, why),
+                None => ChoiceFate::Followed,
+            };
         }
     }
 }
@@ -193,7 +216,7 @@ impl ChoicePoint<'_> {
     fn write(&mut self, is: ChoiceValue, options: ChoiceOptions) {
         if let Some(made) = &mut self.ledger.made {
             let choice = Choice {
-                of: Some(self.subject.clone()).filter(|it| !it.is_empty()),
+                of: (!self.subject.is_empty()).then(|| self.subject.clone()),
                 ..Choice::new(self.kind, is).nth(self.nth)
             };
             made.push(ChoiceMade {
@@ -233,6 +256,7 @@ impl ChoicePoint<'_> {
         }
     }
 
+    /// Returns the duration that the entry gives if it is in the range, or else the drawn one.
     pub(super) fn delay_ns(&mut self, [least_ns, most_ns]: [u64; 2], drawn_ns: u64) -> u64 {
         let listed_ns = match self.listed() {
             Some(ChoiceValue::Earliest) => Some(least_ns),
@@ -253,17 +277,19 @@ impl ChoicePoint<'_> {
                 format_duration(most_ns)
             )
         });
+
         let delay_ns = listed_ns.unwrap_or(drawn_ns);
         let options = ChoiceOptions::Between(least_ns, most_ns);
         self.write(ChoiceValue::Delay(delay_ns), options);
         delay_ns
     }
 
-    /// The index of the option that is taken.
+    /// Returns the index of the option that is taken. Each option is a word with its weight.
     pub(super) fn one_of(&mut self, options: Vec<(String, u64)>, drawn: usize) -> usize {
         let (words, weights): (Vec<String>, Vec<u64>) = options.into_iter().unzip();
         let words = numbered(words);
         let possible = || (0..words.len()).filter(|&index| weights[index] > 0);
+
         let listed = match self.listed() {
             Some(ChoiceValue::Word(word)) => possible().find(|&index| words[index] == *word),
             Some(&ChoiceValue::Seeded(seed)) => self.lot(seed).weighted(&weights),
@@ -272,6 +298,7 @@ impl ChoicePoint<'_> {
         self.settle(listed.is_some(), &|| {
             quoted_list(possible().map(|index| words[index].as_str()))
         });
+
         let index = listed.unwrap_or(drawn);
         let word = ChoiceValue::Word(words[index].clone());
         self.write(

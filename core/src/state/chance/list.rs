@@ -8,6 +8,11 @@ use crate::base::collections::{BTreeMap, CollectTree as _};
 use crate::base::diagnostic::Span;
 use crate::base::time::format_duration;
 
+/// In the index of a list, the subject of an entry without `of`.
+const EVERY_SUBJECT: &str = "";
+/// In the index of a list, the time of an entry without `nth`.
+const EVERY_TIME: u32 = 0;
+
 /// An entry of a list. It displays as in a scenario file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -47,7 +52,7 @@ pub enum ChoiceValue {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ChoiceList {
     entries: Arc<[Choice]>,
-    /// By kind, subject and `nth`; empty and 0 for all.
+    /// The position of each entry, by kind, subject and `nth`.
     index: Arc<BTreeMap<(ChoiceKind, String, u32), usize>>,
 }
 
@@ -63,14 +68,14 @@ impl Choice {
         }
     }
 
-    /// The same for one task, service or node.
+    /// Limits this choice to one task, service or node.
     #[must_use]
     pub fn of(mut self, subject: impl Into<String>) -> Self {
         self.of = Some(subject.into());
         self
     }
 
-    /// The same for one time only, counted from 1.
+    /// Limits this choice to one time, counted from 1.
     #[must_use]
     pub const fn nth(mut self, nth: u32) -> Self {
         self.nth = Some(nth);
@@ -101,12 +106,18 @@ impl ChoiceList {
     pub(super) fn find(
         &self,
         kind: ChoiceKind,
-        (subject, service): (&str, Option<&str>),
+        subject: &str,
+        service: Option<&str>,
         nth: u32,
     ) -> Option<usize> {
-        let subjects = [Some(subject), service, Some("")].into_iter().flatten();
-        let mut keys = subjects.flat_map(|it| [nth, 0].map(|nth| (kind, it.to_owned(), nth)));
-        keys.find_map(|key| self.index.get(&key).copied())
+        // From the most specific entry to the most general one.
+        [Some(subject), service, Some(EVERY_SUBJECT)]
+            .into_iter()
+            .flatten()
+            .find_map(|subject| {
+                let entry = |nth| self.index.get(&(kind, subject.to_owned(), nth)).copied();
+                entry(nth).or_else(|| entry(EVERY_TIME))
+            })
     }
 }
 
@@ -118,10 +129,11 @@ impl FromIterator<Choice> for ChoiceList {
 
 impl From<Vec<Choice>> for ChoiceList {
     fn from(entries: Vec<Choice>) -> Self {
-        // Of equal keys, the map keeps the last.
-        let keys = entries.iter().enumerate().rev().map(|(index, it)| {
-            let of = it.of.clone().unwrap_or_default();
-            ((it.kind, of, it.nth.unwrap_or(0)), index)
+        // Of equal keys, the map keeps the last. Reversing lets the first entry win.
+        let keys = entries.iter().enumerate().rev().map(|(index, entry)| {
+            let subject = entry.of.as_deref().unwrap_or(EVERY_SUBJECT).to_owned();
+            let nth = entry.nth.unwrap_or(EVERY_TIME);
+            ((entry.kind, subject, nth), index)
         });
         Self {
             index: Arc::new(keys.collect_tree()),
@@ -132,8 +144,9 @@ impl From<Vec<Choice>> for ChoiceList {
 
 /// A name as YAML reads it back inside brackets.
 fn scalar(name: &str) -> String {
-    let is_plain = name.starts_with(|it: char| it.is_ascii_alphabetic())
-        && (name.chars()).all(|it| it.is_ascii_alphanumeric() || "._-~".contains(it))
+    let is_plain_character = |c: char| c.is_ascii_alphanumeric() || "._-~".contains(c);
+    let is_plain = name.starts_with(|c: char| c.is_ascii_alphabetic())
+        && name.chars().all(is_plain_character)
         && !["null", "true", "false"].contains(&name.to_ascii_lowercase().as_str());
     if is_plain {
         name.to_owned()
@@ -151,6 +164,7 @@ impl fmt::Display for Choice {
         if let Some(nth) = self.nth {
             write!(f, ", nth: {nth}")?;
         }
+
         match &self.is {
             ChoiceValue::Word(word) => write!(f, ", is: {}}}", scalar(word)),
             ChoiceValue::Order(names) => {

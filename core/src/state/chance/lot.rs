@@ -28,12 +28,12 @@ impl ChoiceLot {
 
     /// Returns an index of `weights` with these odds, or `None` if all are 0.
     pub(super) fn weighted(&self, weights: &[u64]) -> Option<usize> {
-        let mut rest = self.below(weights.iter().sum());
+        let mut draw = self.below(weights.iter().sum());
         for (index, &weight) in weights.iter().enumerate() {
-            if rest < weight {
+            if draw < weight {
                 return Some(index);
             }
-            rest -= weight;
+            draw -= weight;
         }
         None
     }

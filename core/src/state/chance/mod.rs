@@ -91,7 +91,7 @@ pub struct Chooser<'c> {
     /// Whether orders and races are drawn.
     pub(crate) is_seeded: bool,
     pub(crate) chance: &'c mut Chance,
-    /// It has the names of subjects.
+    /// The store, for the names of subjects.
     pub(crate) store: &'c Store,
     pub(crate) now: SimTime,
 }
@@ -111,7 +111,8 @@ impl Chance {
 
     /// Draws everything from another seed from now on.
     pub(crate) const fn reseed(&mut self, seed: u64) {
-        (self.seed, self.is_reseeded) = (seed, true);
+        self.seed = seed;
+        self.is_reseeded = true;
     }
 
     /// Lets a search make the choices.
@@ -125,14 +126,14 @@ impl Chance {
         self.explorer.as_deref_mut()
     }
 
-    /// Whether there is one. Callers ask first and do not inline the rest, which keeps it out of
-    /// the page's first download.
+    /// Whether a search makes the choices. Callers ask this first and do not inline their code for
+    /// the search, which keeps that code out of the playground's first download.
     #[inline]
     pub(crate) const fn is_explored(&self) -> bool {
         self.explorer.is_some()
     }
 
-    /// The explorer, to look at.
+    /// Returns the explorer for reading, if a search makes the choices.
     pub(crate) fn explored_by(&self) -> Option<&Explorer> {
         self.explorer.as_deref()
     }
@@ -167,8 +168,9 @@ impl Chance {
 
     /// The races that have decided something, with the names of their services.
     pub(crate) fn deciding(&self) -> impl Iterator<Item = (&str, &RaceRun)> {
-        let all = self.deciding.iter();
-        all.map(|((_, service), run)| (service.as_str(), run))
+        self.deciding
+            .iter()
+            .map(|((_, service), run)| (service.as_str(), run))
     }
 
     /// The hostname that the list gives a task which waits for a node.
@@ -176,7 +178,7 @@ impl Chance {
         self.ledger.as_ref()?.wished_node(task)
     }
 
-    /// Whether any task has one.
+    /// Whether the list names a node for any task that waits for one.
     pub(crate) fn has_wishes(&self) -> bool {
         self.ledger.as_ref().is_some_and(|it| it.has_wishes())
     }
@@ -192,7 +194,7 @@ impl Chance {
 impl HasStateFacts for Chance {
     fn add_facts(&self, facts: &mut StateFacts<'_>) {
         let Self {
-            // The context tells the seed.
+            // The context adds the seed.
             seed: _,
             is_reseeded,
             // These two do not change during a run.
@@ -232,7 +234,7 @@ impl Chooser<'_> {
         self.order(kind, of, items, &mut |order| stream.shuffle(order), name);
     }
 
-    /// The same with another way to draw: `draw` orders the indices of the items.
+    /// Orders items like [`Self::shuffle`], but lets `draw` order the indices of the items.
     #[inline]
     pub(crate) fn order<T>(
         &mut self,
@@ -299,6 +301,7 @@ impl Chooser<'_> {
         if let Some(explorer) = self.chance.explorer() {
             drawn_ns = explorer.delay_ns(kind, node, range_ns);
         }
+
         let Some(ledger) = &mut self.chance.ledger else {
             return drawn_ns;
         };
@@ -314,7 +317,8 @@ impl Chooser<'_> {
         ledger.next_seed(kind, &ChoiceSubject::Node(node).name(self.store))
     }
 
-    /// One of several nodes, which have weights.
+    /// Chooses one of several nodes, which have weights: the one at the index `drawn`, unless the
+    /// list names another.
     pub(crate) fn node(
         &mut self,
         kind: ChoiceKind,
@@ -323,7 +327,9 @@ impl Chooser<'_> {
         drawn: usize,
     ) -> NodeId {
         let mut index = drawn;
-        if let Some(ledger) = self.chance.ledger.as_mut().filter(|_| options.len() > 1) {
+        if options.len() > 1
+            && let Some(ledger) = &mut self.chance.ledger
+        {
             let of = ChoiceSubject::Node(of);
             let named = options
                 .iter()
@@ -331,7 +337,9 @@ impl Chooser<'_> {
             let mut point = Arc::make_mut(ledger).meet(self.store, self.now, kind, of);
             index = point.one_of(named.collect(), drawn);
         }
-        options[index].0
+
+        let (node, _) = options[index];
+        node
     }
 
     /// One of several nodes that upstream takes from a map; the first by default.
@@ -341,29 +349,37 @@ impl Chooser<'_> {
         of: NodeId,
         nodes: &[NodeId],
     ) -> Option<NodeId> {
+        if nodes.is_empty() {
+            return None;
+        }
+
+        let drawn = if self.is_seeded {
+            let purpose = format!("{} at {}", kind.as_str(), self.now.0);
+            let index = self.chance.lots(&purpose).below(nodes.len() as u64);
+            usize::try_from(index).unwrap_or(0)
+        } else if let Some(explorer) = self.chance.explorer() {
+            explorer.tape.decide(nodes.len())
+        } else {
+            0
+        };
+
         let options: Vec<(NodeId, u64)> = nodes.iter().map(|&node| (node, 1)).collect();
-        let purpose = format!("{} at {}", kind.as_str(), self.now.0);
-        let drawn = (self.is_seeded)
-            .then(|| self.chance.lots(&purpose).below(nodes.len() as u64))
-            .and_then(|index| usize::try_from(index).ok());
-        let drawn = drawn.or_else(|| Some(self.chance.explorer()?.tape.decide(nodes.len())));
-        (!nodes.is_empty()).then(|| self.node(kind, of, &options, drawn.unwrap_or(0)))
+        Some(self.node(kind, of, &options, drawn))
     }
 
     /// Whether the process of a task crashes. The probability is in millionths.
     pub(crate) fn crashes(&mut self, of: ChoiceSubject<'_>, lot: u32, probability: u32) -> bool {
-        const ALL: u32 = 1_000_000;
+        const MILLION: u32 = 1_000_000;
         // With 128 random bits the bias is negligible.
-        let draw = self.chance.lots("crashes of containers").block_at(lot) % u128::from(ALL);
-        let weights = [ALL.saturating_sub(probability), probability].map(u64::from);
-        let words = ChoiceKind::Crash.words().unwrap_or_default();
-        let options = [0, 1].map(|index| (words[index], weights[index]));
-        self.is_second(
-            ChoiceKind::Crash,
-            of,
-            options,
-            draw < u128::from(probability),
-        )
+        let draw = self.chance.lots("crashes of containers").block_at(lot) % u128::from(MILLION);
+        let is_drawn = draw < u128::from(probability);
+
+        let [runs, crashes] = ChoiceKind::Crash.words().unwrap_or_default();
+        let options = [
+            (runs, u64::from(MILLION.saturating_sub(probability))),
+            (crashes, u64::from(probability)),
+        ];
+        self.takes_second(ChoiceKind::Crash, of, options, is_drawn)
     }
 
     /// Whether a race has its rarer outcome. `lot` tells it from other races of its kind. It
@@ -375,12 +391,14 @@ impl Chooser<'_> {
         lot: u32,
         decides: bool,
     ) -> bool {
-        let options @ [(_, usual), (_, rare)] = race.outcomes.map(|it| (it.word, it.weight));
+        let [usual, rare] = race.outcomes;
         let is_drawn = self.is_seeded && {
             let draw = self.chance.lots(race.stream).block_at(lot);
-            draw % u128::from(usual + rare) < u128::from(rare)
+            draw % u128::from(usual.weight + rare.weight) < u128::from(rare.weight)
         };
-        let is_upset = self.is_second(race.kind, of, options, is_drawn);
+
+        let options = [(usual.word, usual.weight), (rare.word, rare.weight)];
+        let is_upset = self.takes_second(race.kind, of, options, is_drawn);
         if decides {
             self.note_deciding(race, of, is_upset);
         }
@@ -394,34 +412,36 @@ impl Chooser<'_> {
         of: ChoiceSubject<'_>,
         is_upset: bool,
     ) {
-        if let Some(service) = of.service(self.store) {
-            let key = (race.kind, service.to_owned());
-            if !self.chance.deciding.contains_key(&key) {
-                let run = RaceRun {
-                    race,
-                    at: self.now,
-                    subject: of.name(self.store),
-                    is_upset,
-                };
-                Arc::make_mut(&mut self.chance.deciding).insert(key, run);
-            }
+        let Some(service) = of.service(self.store) else {
+            return;
+        };
+
+        let key = (race.kind, service.to_owned());
+        if !self.chance.deciding.contains_key(&key) {
+            let run = RaceRun {
+                race,
+                at: self.now,
+                subject: of.name(self.store),
+                is_upset,
+            };
+            Arc::make_mut(&mut self.chance.deciding).insert(key, run);
         }
     }
 
-    fn is_second(
+    /// Whether the second of two words with weights is taken. `is_drawn` says whether the seed has
+    /// drawn it. A search overrides the seed, and the list overrides both.
+    fn takes_second(
         &mut self,
         kind: ChoiceKind,
         of: ChoiceSubject<'_>,
         options: [(&str, u64); 2],
         mut is_drawn: bool,
     ) -> bool {
-        if let Some(explorer) = self
-            .chance
-            .explorer()
-            .filter(|_| options.iter().all(|it| it.1 > 0))
-        {
+        let are_both_possible = options.iter().all(|&(_, weight)| weight > 0);
+        if are_both_possible && let Some(explorer) = self.chance.explorer() {
             is_drawn = explorer.tape.decide(2) == 1;
         }
+
         let Some(ledger) = &mut self.chance.ledger else {
             return is_drawn;
         };
@@ -455,6 +475,7 @@ impl ChoiceSubject<'_> {
 
 /// Moves the item at `order[index]` to `index`, by swaps.
 fn permute(order: &mut [usize], swap: &mut dyn FnMut(usize, usize)) {
+    // Follow each cycle of the permutation. A place that is done points to itself.
     for start in 0..order.len() {
         let mut at = start;
         while order[at] != start {

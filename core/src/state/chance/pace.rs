@@ -15,6 +15,8 @@ use crate::base::time::{MILLISECOND, SimTime};
 
 /// Managers that tick at the same instant would split every vote.
 const PHASE_GAP_NS: u64 = 3 * MILLISECOND;
+/// The number of different tick phases. With their gaps, they all fit into one tick.
+const PHASE_COUNT: u32 = 256;
 /// Long enough for the replacement of a task to be created and placed.
 const MOMENT_NS: u64 = 300 * MILLISECOND;
 /// Long enough for the scheduler to place a replacement on a node that is marked down next.
@@ -29,7 +31,7 @@ pub(crate) struct Pace {
     /// The nodes whose engines have just started, and until when a task on them can wait for its
     /// network.
     pub(crate) starting: FlatMap<NodeId, SimTime>,
-    /// When the swarm has last told these nodes, which it does before it asks for a delay.
+    /// When the swarm has last updated `lost`, which it does before it asks for a delay.
     now: SimTime,
     /// Whether a task that is to run does not. The swarm keeps it up to date.
     pub(crate) has_waiting_task: bool,
@@ -40,6 +42,7 @@ pub(crate) struct Pace {
     pub(crate) route: Option<NodeId>,
     /// The nodes whose loss was to be noticed during this operation.
     missed: FlatSet<NodeId>,
+    /// Whether the delays of Raft and of sessions are all long. `None` until the first is needed.
     is_slow: Option<bool>,
     /// The worker that picks a lost manager whenever it can.
     unlucky: Option<NodeId>,
@@ -62,6 +65,7 @@ pub(crate) struct SilentManager {
 }
 
 impl Pace {
+    /// Forgets what was decided for the previous operation.
     pub(super) fn begin(&mut self) {
         *self = Self {
             lost: std::mem::take(&mut self.lost),
@@ -83,70 +87,89 @@ impl Pace {
         self.now = now;
     }
 
-    /// How long it takes to notice the loss of a node.
-    fn missed_after_ns(&self, tape: &mut Tape, node: NodeId, [least_ns, most_ns]: [u64; 2]) -> u64 {
-        let left_ns = self.lost.get(&node).map_or(0, |it| it.since(self.now));
-        // A repaired node takes a while to come back. Meanwhile it can get the tasks of another
-        // that was missed first.
-        let soon_ns = least_ns.saturating_add(MOMENT_NS);
-        let between_ns = left_ns.saturating_sub(MILLISECOND).max(soon_ns);
-        let is_distinct = between_ns > soon_ns || left_ns > 0 && self.lost.len() > 1;
-        let has_between = is_distinct && between_ns < most_ns;
+    /// Decides how long it takes to notice the loss of a node.
+    fn missed_after_ns(&self, tape: &mut Tape, node: NodeId, range_ns: [u64; 2]) -> u64 {
+        let [least_ns, most_ns] = range_ns;
+        let near_repair_ns = self.missed_near_repair_ns(node, range_ns);
+
         // The longest chain of replacements needs a node that is missed late, and yet before the
         // node that gets its tasks.
-        let leads = self.counts_replacements && self.lost.len() > 1;
-        let lead = |late_ns: u64| {
-            Some(late_ns.saturating_sub(LEAD_NS)).filter(|&it| leads && it > least_ns)
+        let tries_chains = self.counts_replacements && self.lost.len() > 1;
+        let just_before = |late_ns: u64| {
+            let earlier_ns = late_ns.saturating_sub(LEAD_NS);
+            (tries_chains && earlier_ns > least_ns).then_some(earlier_ns)
         };
-        let between_ns = has_between.then_some(between_ns);
-        let all = [
+
+        let candidates_ns = [
             Some(most_ns),
             Some(least_ns),
-            between_ns,
-            lead(most_ns),
-            between_ns.and_then(lead),
+            near_repair_ns,
+            just_before(most_ns),
+            near_repair_ns.and_then(just_before),
         ];
-        let mut all = all.into_iter().flatten();
-        let index = tape.decide(all.clone().count());
-        all.nth(index).unwrap_or(most_ns)
+        let mut options_ns = candidates_ns.into_iter().flatten();
+        let index = tape.decide(options_ns.clone().count());
+        options_ns.nth(index).unwrap_or(most_ns)
     }
 
-    /// A duration within a range.
+    /// Returns the delay with which a node is missed at about the time of its repair, if that can
+    /// have another effect than the ends of the range.
+    fn missed_near_repair_ns(&self, node: NodeId, [least_ns, most_ns]: [u64; 2]) -> Option<u64> {
+        let until_repair_ns = self.lost.get(&node).map_or(0, |at| at.since(self.now));
+        let soon_ns = least_ns.saturating_add(MOMENT_NS);
+        let delay_ns = until_repair_ns.saturating_sub(MILLISECOND).max(soon_ns);
+
+        // A repaired node takes a while to come back. Meanwhile it can get the tasks of another
+        // that was missed first.
+        let can_get_tasks = until_repair_ns > 0 && self.lost.len() > 1;
+        let is_distinct = delay_ns > soon_ns || can_get_tasks;
+        (is_distinct && delay_ns < most_ns).then_some(delay_ns)
+    }
+
+    /// Whether it can make a difference how soon a node reconnects.
+    fn reconnect_matters(&self, node: NodeId) -> bool {
+        self.has_waiting_task || self.missed.contains(&node) || self.unlucky == Some(node)
+    }
+
+    /// Decides a duration within a range. Most kinds of delay take one of its two ends.
     pub(super) fn delay_ns(
         &mut self,
         tape: &mut Tape,
-        (kind, node): (ChoiceKind, NodeId),
+        kind: ChoiceKind,
+        node: NodeId,
         [least_ns, most_ns]: [u64; 2],
         managers_differ: bool,
     ) -> u64 {
         let is_late = match kind {
             ChoiceKind::TickPhase => {
-                return most_ns.saturating_sub(u64::from(node.0 % 256) * PHASE_GAP_NS);
+                return most_ns.saturating_sub(u64::from(node.0 % PHASE_COUNT) * PHASE_GAP_NS);
             }
             ChoiceKind::LossNoticed | ChoiceKind::UnknownDown if self.is_lost(node) => {
                 self.missed.insert(node);
                 return self.missed_after_ns(tape, node, [least_ns, most_ns]);
             }
+
             ChoiceKind::Reconnect if let Some(pause_ns) = self.unlucky_pause_ns.take() => {
                 return pause_ns.clamp(least_ns, most_ns);
             }
-            ChoiceKind::Reconnect
-                if self.has_waiting_task
-                    || self.missed.contains(&node)
-                    || self.unlucky == Some(node) =>
-            {
-                tape.decide(2) == 0
-            }
+            ChoiceKind::Reconnect if self.reconnect_matters(node) => decide_late(tape),
+
+            // At most one manager gets the shortest timeout, and so campaigns first.
             ChoiceKind::ElectionTimeout if managers_differ && !self.has_favourite => {
-                self.has_favourite = tape.decide(2) == 1;
-                !self.has_favourite
+                let is_late = decide_late(tape);
+                self.has_favourite = !is_late;
+                is_late
             }
+
             ChoiceKind::LeaderMissed if !self.has_waiting_task || least_ns == most_ns => true,
+            // One decision holds for all of these delays. The node of a `LossNoticed` is not lost
+            // here: it has only lost its manager.
             ChoiceKind::LossNoticed | ChoiceKind::LeaderMissed | ChoiceKind::Redial => {
                 self.has_bystander |= kind == ChoiceKind::LossNoticed;
-                *self.is_slow.get_or_insert_with(|| tape.decide(2) == 0)
+                *self.is_slow.get_or_insert_with(|| decide_late(tape))
             }
             ChoiceKind::UnknownDown | ChoiceKind::Reconnect | ChoiceKind::ElectionTimeout => true,
+
             // These choices are no delays. They are listed so that a new kind of delay does not
             // compile until it has a rule.
             ChoiceKind::Node
@@ -172,14 +195,17 @@ impl Pace {
             | ChoiceKind::StackOrder
             | ChoiceKind::ThawedLeader => return most_ns,
         };
+
         if is_late { most_ns } else { least_ns }
     }
 
+    /// Decides which manager a worker tries next. `answering` ends with the leader.
     pub(super) fn manager(
         &mut self,
         tape: &mut Tape,
         node: NodeId,
-        (answering, silent): (&[NodeId], Option<SilentManager>),
+        answering: &[NodeId],
+        silent: Option<SilentManager>,
         managers_differ: bool,
     ) -> Option<NodeId> {
         if let Some(silent) = silent {
@@ -195,14 +221,22 @@ impl Pace {
                 return Some(silent.host);
             }
         }
+
+        // All other workers use one manager for as long as it answers. If the managers are alike,
+        // the first follower stands for all.
         if self.route.is_none_or(|it| !answering.contains(&it)) {
-            let followers = if managers_differ {
+            let option_count = if managers_differ {
                 answering.len().saturating_sub(1)
             } else {
                 1
             };
-            self.route = answering.get(tape.decide(followers)).copied();
+            self.route = answering.get(tape.decide(option_count)).copied();
         }
         self.route
     }
+}
+
+/// Decides between the two ends of a range. The late end is the first option.
+fn decide_late(tape: &mut Tape) -> bool {
+    tape.decide(2) == 0
 }

@@ -53,8 +53,8 @@ impl Race {
 
     /// The probability of an outcome, in whole per cent.
     pub const fn percent(&self, outcome: &RaceOutcome) -> u64 {
-        let all = self.outcomes[0].weight + self.outcomes[1].weight;
-        (outcome.weight * 100 + all / 2) / all
+        let total = self.outcomes[0].weight + self.outcomes[1].weight;
+        (outcome.weight * 100 + total / 2) / total
     }
 }
 
@@ -103,11 +103,12 @@ const fn goes_on(count: u64) -> RaceOutcome {
 pub(crate) const NEXT_SLOT_OF_ONE: Race = Race {
     kind: ChoiceKind::NextSlot,
     outcomes: [stops(24), goes_on(0)],
-    evidence: "with parallelism 1, none of 24 start-first updates to a missing image took another slot (Docker 28.5.2)",
+    evidence: "with parallelism 1, none of 24 start-first updates to a missing image took another \
+               slot (Docker 28.5.2)",
     stream: "races for slots",
 };
 
-/// The same for the first of several workers.
+/// The race for another slot, for the first of several workers of an update.
 pub(crate) const NEXT_SLOT_OF_SEVERAL: Race = Race {
     kind: ChoiceKind::NextSlot,
     outcomes: [goes_on(24), stops(0)],
@@ -115,7 +116,7 @@ pub(crate) const NEXT_SLOT_OF_SEVERAL: Race = Race {
     stream: "races for slots",
 };
 
-/// The same for the other workers.
+/// The race for another slot, for the workers of an update after the first.
 pub(crate) const FURTHER_SLOT: Race = Race {
     kind: ChoiceKind::NextSlot,
     outcomes: [stops(13), goes_on(11)],
@@ -235,7 +236,8 @@ pub(crate) const THAWED_LEADER: Race = Race {
             "loses its tasks on the leader that hung, which marks its own node down",
         ),
     ],
-    evidence: "a single node that hung for 20 to 120 s replaced its task 13 of 30 times (Docker 28.5.2)",
+    evidence: "a single node that hung for 20 to 120 s replaced its task 13 of 30 times \
+               (Docker 28.5.2)",
     stream: "races of thaws",
 };
 
@@ -243,7 +245,8 @@ const fn join_times_out(count: u64) -> RaceOutcome {
     seen(
         count,
         "timed-out",
-        "waits 30 s or more for its network, as its node joins several at once (fixed in Docker 29.6.0)",
+        "waits 30 s or more for its network, as its node joins several at once \
+         (fixed in Docker 29.6.0)",
     )
 }
 

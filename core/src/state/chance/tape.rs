@@ -18,7 +18,7 @@ pub(crate) type DrawScript = Arc<[u32]>;
 pub(crate) enum DrawPriority {
     #[default]
     Usual,
-    /// It is about the timing of managers, or about a service that concerns no requirement.
+    /// For decisions about the timing of managers, or about a service that concerns no requirement.
     Last,
 }
 
@@ -30,8 +30,9 @@ pub(crate) struct Tape {
     lots: Option<Stream>,
     /// The option that each decision has taken, and how many it had.
     pub(crate) taken: Vec<(u32, u32)>,
-    /// The priority of each decision, and that of the next ones.
+    /// The priority of each decision so far.
     pub(crate) priorities: Vec<DrawPriority>,
+    /// The priority of the next decisions.
     pub(super) priority: DrawPriority,
     pub(crate) marks: Vec<TapeMark>,
     /// Stands for all that the decisions have changed.
@@ -62,7 +63,7 @@ impl Tape {
 
     /// The script that repeats the draw so far.
     pub(crate) fn script(&self) -> DrawScript {
-        self.taken.iter().map(|it| it.0).collect()
+        self.taken.iter().map(|&(option, _)| option).collect()
     }
 
     /// Equal for two draws from one state whose decisions have had the same effect.
@@ -87,20 +88,22 @@ impl Tape {
         decided
     }
 
-    /// One of so many options, each of which has another effect.
+    /// Takes one of `count` options, each of which has another effect.
     pub(crate) fn decide(&mut self, count: usize) -> usize {
         let index = self.next(count, true);
-        self.count_in(count, index)
+        self.add_to_effect(count, index);
+        index
     }
 
-    /// The same, but only the script takes another option than the first.
+    /// Takes the first of `count` options, unless the script names another. Nothing is drawn.
     pub(crate) fn decide_by_script(&mut self, count: usize) -> usize {
         let index = self.next(count, false);
-        self.count_in(count, index)
+        self.add_to_effect(count, index);
+        index
     }
 
-    /// One of so many options, several of which may come to the same. [`Self::note_effect`] has to
-    /// follow.
+    /// Takes one of `count` options, several of which may have the same effect.
+    /// [`Self::note_effect`] has to follow.
     pub(crate) fn decide_in_part(&mut self, count: usize) -> usize {
         self.is_pending |= count > 1;
         self.next(count, true)
@@ -116,9 +119,13 @@ impl Tape {
     /// Whether [`Self::note_rest`] can spare a draw. It cannot before draws have parted, or once
     /// they are too many to play all.
     pub(crate) fn wants_rest(&self) -> bool {
-        let free = self.taken.iter().skip(self.script.len());
-        let other_count = free.fold(0_usize, |sum, it| sum.saturating_add(it.1 as usize - 1));
-        !self.taken.is_empty() && other_count < self.spare_count
+        let untried_count = self
+            .taken
+            .iter()
+            .skip(self.script.len())
+            .map(|&(_, option_count)| option_count as usize - 1)
+            .fold(0, usize::saturating_add);
+        !self.taken.is_empty() && untried_count < self.spare_count
     }
 
     /// Says that the swarm has come to rest in a state, after which the past no longer matters.
@@ -135,18 +142,20 @@ impl Tape {
         });
     }
 
-    fn count_in(&mut self, count: usize, index: usize) -> usize {
+    fn add_to_effect(&mut self, count: usize, index: usize) {
         if count > 1 {
             self.effect = digest((self.effect, index));
         }
-        index
     }
 
+    /// Takes and notes the next option: that of the script, or else a random one if `may_draw`, or
+    /// else the first.
     fn next(&mut self, count: usize, may_draw: bool) -> usize {
         let count = u32::try_from(count).unwrap_or(u32::MAX);
         if count < 2 {
             return 0;
         }
+
         let index = match (self.script.get(self.taken.len()), &mut self.lots) {
             (Some(&index), _) => index % count,
             (None, Some(lots)) if may_draw => u32::try_from(lots.below(count.into())).unwrap_or(0),

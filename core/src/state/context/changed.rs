@@ -38,9 +38,10 @@ impl ChangedObjects {
             Change::Node(delta) => self.nodes.push(delta.object().id),
             Change::Task(delta) => {
                 self.tasks.push(delta.object().id);
-                if let Delta::Deleted(task) = delta {
-                    let slot = task.service_id.map(|it| (it, task.slot_key()));
-                    self.slots_of_deleted.extend(slot);
+                if let Delta::Deleted(task) = delta
+                    && let Some(service) = task.service_id
+                {
+                    self.slots_of_deleted.push((service, task.slot_key()));
                 }
             }
             _ => {}
@@ -55,9 +56,12 @@ impl ChangedObjects {
 impl Changed {
     pub(super) fn note(&mut self, commit: &Commit) {
         if let Some(objects) = &mut self.objects {
-            commit.changes.iter().for_each(|it| objects.note(it));
+            for change in &commit.changes {
+                objects.note(change);
+            }
         }
-        let mut last = None;
+
+        let mut last_service = None;
         for change in &commit.changes {
             let service = match change {
                 Change::Task(delta) => delta.object().service_id,
@@ -66,10 +70,10 @@ impl Changed {
             };
             match service {
                 // Many tasks of one service are written together.
-                Some(_) if service == last => {}
+                Some(_) if service == last_service => {}
                 Some(id) => {
                     self.services.insert(id);
-                    last = service;
+                    last_service = service;
                 }
                 None => self.others = true,
             }

@@ -34,10 +34,10 @@ pub struct Choices {
     elections: Vec<(SimTime, String)>,
     /// When the constraint enforcer rejected tasks, by their places and times of creation.
     rejections: FlatMap<(RecordedSlot, SimTime), SimTime>,
-    /// When the scheduler confirmed tasks that were created for a node, likewise.
+    /// When the scheduler confirmed tasks that were created for a node, keyed like `rejections`.
     confirmations: FlatMap<(RecordedSlot, SimTime), SimTime>,
     /// The tasks that were still NEW when the constraint enforcer rejected one on their node,
-    /// likewise.
+    /// keyed like `rejections`.
     seen_new: FlatSet<(RecordedSlot, SimTime)>,
     /// Nodes that were promoted but never became managers, and went silent.
     stuck: FlatSet<String>,
@@ -92,11 +92,8 @@ impl Choices {
             };
             tasks.iter().zip(1..).filter_map(move |(task, nth)| {
                 let node = ChoiceValue::Word(task.node.clone()?);
-                Some(
-                    Choice::new(ChoiceKind::Node, node)
-                        .of(name.to_string())
-                        .nth(nth),
-                )
+                let choice = Choice::new(ChoiceKind::Node, node);
+                Some(choice.of(name.to_string()).nth(nth))
             })
         })
     }
@@ -173,6 +170,7 @@ impl Replay {
             let Some(place) = place_of(store, task) else {
                 continue;
             };
+
             let count = self.counts.entry(place.clone()).or_default();
             let choices = self.choices.tasks.get(&place);
             if let Some(choice) = choices.and_then(|choices| choices.get(*count)) {
@@ -242,9 +240,8 @@ impl Replay {
 
     /// The next leader election: when, and who won.
     pub(super) fn election_after(&self, now: SimTime) -> Option<(SimTime, &str)> {
-        let mut elections = self.choices.elections.iter();
-        let next = elections.find(|(at, _)| *at > now);
-        next.map(|(at, hostname)| (*at, hostname.as_str()))
+        let (at, hostname) = self.choices.elections.iter().find(|(at, _)| *at > now)?;
+        Some((*at, hostname.as_str()))
     }
 
     /// Whether a promoted node never becomes a manager.
@@ -260,9 +257,12 @@ impl Replay {
             let Change::Task(Delta::Updated { new, .. }) = change else {
                 return false;
             };
-            if new.status.state <= TaskState::Running || new.desired_state > TaskState::Running {
+            let has_failed =
+                new.status.state > TaskState::Running && new.desired_state <= TaskState::Running;
+            if !has_failed {
                 return false;
             }
+
             let image = &new.spec.container.image;
             let service = new.service_id.and_then(|id| store.service(id));
             let is_current =

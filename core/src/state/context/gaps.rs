@@ -8,7 +8,7 @@ use crate::base::time::SimTime;
 
 /// Further details of one kind and subject become `...`: a loop can make up any number of them.
 const DETAILS_MAX: usize = 3;
-/// The same for routes: one proxy has the doubts about all services behind it.
+/// Routes keep more details, because one proxy has the gaps of all services behind it.
 const ROUTE_DETAILS_MAX: usize = 200;
 
 /// Where the simulation has to do without knowledge.
@@ -47,31 +47,42 @@ pub(crate) enum GapKind {
 pub(crate) struct Gaps(Arc<FlatMap<(GapKind, String), GapDetails>>);
 
 /// When a gap was first met, and what is missing.
-type GapDetails = (SimTime, Vec<String>);
+#[derive(Clone, Debug)]
+struct GapDetails {
+    first_at: SimTime,
+    details: Vec<String>,
+}
 
 impl Gaps {
     /// Notes a gap of a service, a container or a machine.
     pub(crate) fn note(&mut self, now: SimTime, kind: GapKind, subject: &str, detail: &str) {
-        let most = if kind == GapKind::Route {
+        let limit = if kind == GapKind::Route {
             ROUTE_DETAILS_MAX
         } else {
             DETAILS_MAX
         };
+
         let key = (kind, subject.to_owned());
-        let is_known =
-            |(_, known): &GapDetails| known.len() > most || known.iter().any(|it| it == detail);
-        if !self.0.get(&key).is_some_and(is_known) {
-            let (_, details) = Arc::make_mut(&mut self.0)
-                .entry(key)
-                .or_insert((now, Vec::new()));
-            details.push(if details.len() < most { detail } else { "..." }.to_owned());
+        if let Some(gap) = self.0.get(&key) {
+            let is_full = gap.details.len() > limit;
+            if is_full || gap.details.iter().any(|noted| noted == detail) {
+                return;
+            }
         }
+
+        let gap = Arc::make_mut(&mut self.0).entry(key).or_insert(GapDetails {
+            first_at: now,
+            details: Vec::new(),
+        });
+        let has_room = gap.details.len() < limit;
+        let text = if has_room { detail } else { "..." };
+        gap.details.push(text.to_owned());
     }
 
     /// Each kind and subject, in this order, with the time of the first note and the details.
     pub(crate) fn iter(&self) -> impl Iterator<Item = (GapKind, &str, SimTime, &[String])> {
         self.0
             .iter()
-            .map(|((kind, subject), (at, details))| (*kind, subject.as_str(), *at, &details[..]))
+            .map(|((kind, subject), gap)| (*kind, subject.as_str(), gap.first_at, &gap.details[..]))
     }
 }

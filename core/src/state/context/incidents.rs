@@ -14,14 +14,15 @@ use crate::state::model::Task;
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct LeftData {
     pub(crate) service: String,
-    /// `db.1`
+    /// The name of the task, such as `db.1`.
     pub(crate) task: String,
     pub(crate) volume: String,
     /// The node that runs it now.
     pub(crate) new: String,
     /// The node that has its data.
     pub(crate) old: String,
-    /// If not, it finds what an earlier task has left on the new node.
+    /// Whether the volume on the new node is empty. Otherwise the task finds what an earlier one
+    /// has left there.
     pub(crate) is_empty: bool,
 }
 
@@ -101,7 +102,7 @@ impl Incidents {
         Arc::make_mut(&mut self.on_slow_nodes).insert(service.to_owned());
     }
 
-    /// Whether a service has lost a task in that way.
+    /// Whether a service has lost a task because its node did not reach a new leader in time.
     pub(crate) fn has_slow_node(&self, service: &str) -> bool {
         self.on_slow_nodes.iter().any(|it| it == service)
     }
@@ -112,7 +113,8 @@ impl Incidents {
         Arc::make_mut(&mut self.displaced).insert(task, (now, job.to_owned()));
     }
 
-    /// Returns when a task was rejected in that way, and the name of the job.
+    /// Returns when a task was rejected to make room for a job's completed tasks, and the name of
+    /// that job.
     pub(crate) fn displacement(&self, task: TaskId) -> Option<(SimTime, &str)> {
         let (at, job) = self.displaced.get(&task)?;
         Some((*at, job))
@@ -129,11 +131,8 @@ impl Incidents {
 
     /// Ends the wait of a task that would not run from `now` on anyway.
     pub(crate) fn end_network_wait(&mut self, task: TaskId, now: SimTime) {
-        if self
-            .network_wait(task)
-            .is_some_and(|wait| now < wait.time.end)
-            && let Some(wait) = Arc::make_mut(&mut self.network_waits).get_mut(&task)
-        {
+        let is_waiting = self.network_wait(task).is_some_and(|it| now < it.time.end);
+        if is_waiting && let Some(wait) = Arc::make_mut(&mut self.network_waits).get_mut(&task) {
             wait.time.end = now;
         }
     }
@@ -148,8 +147,9 @@ impl Incidents {
 
     /// The bugs whose conditions were met, each with the name of its subject.
     pub(crate) fn triggers(&self) -> impl Iterator<Item = (EngineBug, &str)> {
-        let all = self.triggers.iter();
-        all.map(|((bug, _), name)| (*bug, name.as_str()))
+        self.triggers
+            .iter()
+            .map(|((bug, _), name)| (*bug, name.as_str()))
     }
 
     /// The tasks that have left their data since a moment, by service.

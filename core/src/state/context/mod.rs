@@ -27,14 +27,14 @@ pub use recent::RecentChanges;
 pub use record::{RaftStep, Record, RecordKind, Trace};
 pub use settings::{Amendment, Components, Settings, Ties};
 
-use crate::base::collections::BTreeMap;
-use crate::base::mask::ValueMask;
 use std::sync::Arc;
 
 use crate::base::budget::Meter;
+use crate::base::collections::BTreeMap;
 use crate::base::ids::{IdTexts, NodeId, ServiceId, TaskId};
 #[doc(hidden)]
 pub use crate::base::kernel::{EventQueue, Timer};
+use crate::base::mask::ValueMask;
 use crate::base::rng::Stream;
 use crate::base::time::{SECOND, SimTime};
 use crate::shell::HostShells;
@@ -156,6 +156,7 @@ impl Context {
         if let Some(recorded) = &settings.choices {
             chance.follow(recorded.listed().collect());
         }
+
         Self {
             now: SimTime::ZERO,
             queue: EventQueue::new(),
@@ -202,11 +203,10 @@ impl Context {
     /// The machine of a node. For an engine outside of the swarm, that at which the current command
     /// runs.
     pub fn machine(&self, at: NodeId) -> &NodeDescription {
-        let known = self
-            .store
+        self.store
             .node(at)
-            .and_then(|node| node.description.as_ref());
-        known.unwrap_or(&self.hosts.current)
+            .and_then(|node| node.description.as_ref())
+            .unwrap_or(&self.hosts.current)
     }
 
     /// The hostname that docker shows for a node. In an imported cluster, several can have the
@@ -220,15 +220,17 @@ impl Context {
     pub(crate) fn own_endpoints(
         &self,
     ) -> impl DoubleEndedIterator<Item = (ServiceId, &ServiceEndpoints)> {
-        let all = self.endpoints.services();
-        all.filter(|&(id, it)| it.lane == self.queue.lane() || self.store.service(id).is_some())
+        self.endpoints.services().filter(|&(id, service)| {
+            service.lane == self.queue.lane() || self.store.service(id).is_some()
+        })
     }
 
     /// The Raft group, with everything it needs from the simulation.
     pub fn raft_mut(&mut self) -> (&mut Group, Surroundings<'_, Event>) {
         let raft = &self.store.cluster().spec.raft;
         let is_seeded = self.is_seeded();
-        let around = Surroundings {
+
+        let surroundings = Surroundings {
             now: self.now,
             queue: &mut self.queue,
             stream: &mut self.streams.raft,
@@ -237,7 +239,7 @@ impl Context {
                 interval: raft.snapshot_interval,
                 kept_count: raft.log_entries_for_slow_followers,
             },
-            elections: (self.followed.as_ref()).map(|followed| Elections {
+            elections: self.followed.as_ref().map(|followed| Elections {
                 next: followed.election_after(self.now),
                 store: &self.store,
                 sessions: followed.sessions(),
@@ -249,7 +251,7 @@ impl Context {
                 now: self.now,
             }),
         };
-        (&mut self.raft, around)
+        (&mut self.raft, surroundings)
     }
 
     /// Whether orders and races are drawn. Callers can change the settings in the middle of a run.
@@ -275,8 +277,8 @@ impl Context {
             self.chance.reseed(seed);
         }
         self.chance.follow(list);
-        let (raft, mut around) = self.raft_mut();
-        raft.choose_timeouts_again(seed.is_some(), &mut around);
+        let (raft, mut surroundings) = self.raft_mut();
+        raft.choose_timeouts_again(seed.is_some(), &mut surroundings);
     }
 
     /// Whether the engine of the leader has a bug.
@@ -304,7 +306,8 @@ impl Context {
         self.recent.note(commit);
         self.changed.note(commit);
         self.note_awaited_names(commit);
-        (self.chance).on_changes(&self.store, commit.at, &commit.changes);
+        self.chance
+            .on_changes(&self.store, commit.at, &commit.changes);
         if let Some(followed) = &mut self.followed {
             followed.on_changes(&self.store, &commit.changes);
         }

@@ -35,7 +35,7 @@ pub(crate) struct ServiceOverrides {
 pub(crate) struct AwaitedName {
     pub(crate) kind: AwaitedKind,
     pub(crate) name: String,
-    /// The change.
+    /// The change, as the user has written it.
     pub(crate) written: String,
 }
 
@@ -67,8 +67,8 @@ impl AwaitedName {
                 service.name() == self.name || context.ids.text(service.id).starts_with(&self.name)
             }
             AwaitedKind::Upstream => {
-                service.name() == self.name
-                    || (task.networks.iter()).any(|it| it.aliases.contains(&self.name))
+                let mut aliases = task.networks.iter().flat_map(|network| &network.aliases);
+                service.name() == self.name || aliases.any(|alias| *alias == self.name)
             }
             AwaitedKind::Image => familiar_name(&task.container.image) == familiar_name(&self.name),
             AwaitedKind::NodeOrId
@@ -87,41 +87,53 @@ impl AwaitedName {
     /// Whether the store has a task with this name. The name of a task depends on its service and
     /// its node.
     fn is_of_stored_task(&self, context: &Context) -> bool {
-        self.kind == AwaitedKind::Task
-            && (context
-                .store
-                .tasks_named(TaskName::parse(&self.name))
-                .next())
-            .is_some()
+        if self.kind != AwaitedKind::Task {
+            return false;
+        }
+        let name = TaskName::parse(&self.name);
+        context.store.tasks_named(name).next().is_some()
     }
 
     fn is_named(&self, kind: AwaitedKind, annotations: &Annotations) -> bool {
         self.kind == kind && annotations.name == self.name
     }
 
+    /// Whether a change writes an object with this name.
     fn is_in(&self, context: &Context, change: &Change) -> bool {
         match change {
-            Change::Service(it) => (it.before().into_iter().chain(it.present()))
-                .any(|it| self.is_of_service(context, it)),
-            Change::Node(it) => self.is_of_node(context, it.object()),
-            Change::Network(it) => {
-                self.is_named(AwaitedKind::Network, &it.object().spec.annotations)
+            Change::Service(delta) => {
+                let mut versions = delta.before().into_iter().chain(delta.present());
+                versions.any(|service| self.is_of_service(context, service))
             }
-            Change::Secret(it) => self.is_named(AwaitedKind::Secret, &it.object().annotations),
-            Change::Config(it) => self.is_named(AwaitedKind::Config, &it.object().annotations),
+            Change::Node(delta) => self.is_of_node(context, delta.object()),
+            Change::Network(delta) => {
+                self.is_named(AwaitedKind::Network, &delta.object().spec.annotations)
+            }
+            Change::Secret(delta) => {
+                self.is_named(AwaitedKind::Secret, &delta.object().annotations)
+            }
+            Change::Config(delta) => {
+                self.is_named(AwaitedKind::Config, &delta.object().annotations)
+            }
             _ => false,
         }
     }
 
+    /// Whether the store has an object with this name.
     fn exists(&self, context: &Context) -> bool {
         let store = &context.store;
-        store.services().any(|it| self.is_of_service(context, it))
-            || store.nodes().any(|it| self.is_of_node(context, it))
-            || self.is_of_stored_task(context)
-            || (store.networks())
-                .any(|it| self.is_named(AwaitedKind::Network, &it.spec.annotations))
-            || (store.secrets()).any(|it| self.is_named(AwaitedKind::Secret, &it.annotations))
-            || (store.configs()).any(|it| self.is_named(AwaitedKind::Config, &it.annotations))
+        let has_name = |annotations: &Annotations| annotations.name == self.name;
+        match self.kind {
+            AwaitedKind::Service
+            | AwaitedKind::ServiceOrId
+            | AwaitedKind::Upstream
+            | AwaitedKind::Image => store.services().any(|it| self.is_of_service(context, it)),
+            AwaitedKind::NodeOrId => store.nodes().any(|it| self.is_of_node(context, it)),
+            AwaitedKind::Task => self.is_of_stored_task(context),
+            AwaitedKind::Network => store.networks().any(|it| has_name(&it.spec.annotations)),
+            AwaitedKind::Secret => store.secrets().any(|it| has_name(&it.annotations)),
+            AwaitedKind::Config => store.configs().any(|it| has_name(&it.annotations)),
+        }
     }
 }
 
@@ -137,7 +149,7 @@ pub(crate) struct SpecOverride {
     pub(crate) service: String,
     /// `SERVICE.FLAG=VALUE`.
     pub(crate) written: String,
-    /// The same as flags of `docker service update`. None if only `create` has them.
+    /// The change as flags of `docker service update`. None if only `create` has them.
     pub(crate) update_flags: Option<String>,
     pub(crate) change: Arc<dyn SpecChange>,
     /// Whether the change removes an item of a list. If such a change has no effect, the service
@@ -148,7 +160,7 @@ pub(crate) struct SpecOverride {
 
 impl PartialEq for SpecOverride {
     fn eq(&self, other: &Self) -> bool {
-        (&self.written, &self.effect) == (&other.written, &other.effect)
+        self.written == other.written && self.effect == other.effect
     }
 }
 
@@ -186,11 +198,12 @@ impl Context {
     #[inline(never)]
     fn apply_overrides(&mut self, spec: &mut ServiceSpec) {
         for index in 0..self.overrides.specs.len() {
-            let one = &self.overrides.specs[index];
-            if one.service != spec.annotations.name {
+            let spec_override = &self.overrides.specs[index];
+            if spec_override.service != spec.annotations.name {
                 continue;
             }
-            let effect = match one.change.changed(self, spec) {
+
+            let effect = match spec_override.change.changed(self, spec) {
                 Ok(new) => {
                     let old = std::mem::replace(spec, new);
                     if with_defaults(&old) == with_defaults(spec) {
@@ -201,7 +214,8 @@ impl Context {
                 }
                 Err(why) => OverrideEffect::Refused(why),
             };
-            if effect > one.effect {
+
+            if effect > spec_override.effect {
                 Arc::make_mut(&mut self.overrides).specs[index].effect = effect;
             }
         }
@@ -212,52 +226,55 @@ impl Context {
         let has_come = |name: &AwaitedName| {
             name.is_of_stored_task(self) || commit.changes.iter().any(|it| name.is_in(self, it))
         };
-        if self.overrides.awaited.iter().any(has_come) {
-            let left = self.overrides.awaited.iter().filter(|it| !has_come(it));
-            let left = left.cloned().collect();
-            Arc::make_mut(&mut self.overrides).awaited = left;
+        let awaited = &self.overrides.awaited;
+        if awaited.iter().any(has_come) {
+            let still_awaited = awaited.iter().filter(|it| !has_come(it)).cloned().collect();
+            Arc::make_mut(&mut self.overrides).awaited = still_awaited;
         }
     }
 
     /// Returns a sentence for each change that was to remove an item which its service has never
     /// had.
     pub(crate) fn idle_removals(&self) -> impl Iterator<Item = String> {
-        let specs = self.overrides.specs.iter();
-        let idle = specs.filter(|it| it.is_removal && it.effect == OverrideEffect::Unchanged);
-        idle.map(|it| {
-            let written = self.mask.text(&it.written);
-            format!("`{written}` was not tried: {} has no such item", it.service)
-        })
+        self.overrides
+            .specs
+            .iter()
+            .filter(|change| change.is_removal && change.effect == OverrideEffect::Unchanged)
+            .map(|removal| {
+                let why = format!("{} has no such item", removal.service);
+                self.not_tried(&removal.written, &why)
+            })
     }
 
     /// Returns a sentence for each change that has had no effect so far, because docker refuses it
     /// or because it names something that the run has never had.
     pub(crate) fn untried_changes(&self) -> Vec<String> {
-        let of_specs = self
-            .overrides
-            .specs
-            .iter()
-            .filter_map(|it| match &it.effect {
-                OverrideEffect::NoService => Some((
-                    &it.written,
-                    self.why_missing(AwaitedKind::Service, &it.service),
-                )),
-                OverrideEffect::Refused(why) => {
-                    Some((&it.written, self.mask.text(why).into_owned()))
+        let mut sentences = Vec::new();
+        for change in &self.overrides.specs {
+            let why = match &change.effect {
+                OverrideEffect::NoService => {
+                    self.why_missing(AwaitedKind::Service, &change.service)
                 }
-                OverrideEffect::Unchanged | OverrideEffect::Changed => None,
-            });
-        let mut missing: Vec<_> = (self.overrides.awaited.iter())
-            .filter(|it| !it.exists(self))
-            .collect();
+                OverrideEffect::Refused(why) => self.mask.text(why).into_owned(),
+                OverrideEffect::Unchanged | OverrideEffect::Changed => continue,
+            };
+            sentences.push(self.not_tried(&change.written, &why));
+        }
+
+        let awaited = &self.overrides.awaited;
+        let mut missing: Vec<_> = awaited.iter().filter(|name| !name.exists(self)).collect();
         // One reason is enough for a change, and the task of a missing service would only repeat
         // it.
         missing.dedup_by(|a, b| a.written == b.written);
-        let of_steps =
-            (missing.into_iter()).map(|it| (&it.written, self.why_missing(it.kind, &it.name)));
-        (of_specs.chain(of_steps))
-            .map(|(written, why)| format!("`{}` was not tried: {why}", self.mask.text(written)))
-            .collect()
+        for awaited in missing {
+            let why = self.why_missing(awaited.kind, &awaited.name);
+            sentences.push(self.not_tried(&awaited.written, &why));
+        }
+        sentences
+    }
+
+    fn not_tried(&self, change: &str, why: &str) -> String {
+        format!("`{}` was not tried: {why}", self.mask.text(change))
     }
 
     /// Says that the run has never had an object with a name, and which services, tasks or nodes it
@@ -274,22 +291,15 @@ impl Context {
                 ("has no node", names.collect())
             }
             AwaitedKind::Task => {
-                let service = store.service_by_name(TaskName::parse(name).service);
-                let tasks = service
-                    .into_iter()
-                    .flat_map(|it| store.tasks_of_service(it.id));
-                let mut seen = FlatSet::new();
-                let tasks = tasks.filter(|it| seen.insert(it.slot_key()));
-                (
-                    "creates no task",
-                    tasks.map(|it| store.task_name(it)).collect(),
-                )
+                let service = TaskName::parse(name).service;
+                ("creates no task", self.task_names_of(service))
             }
             AwaitedKind::Image => return format!("no service of the run has the image `{name}`"),
             AwaitedKind::Network => ("creates no network", Vec::new()),
             AwaitedKind::Secret => ("creates no secret", Vec::new()),
             AwaitedKind::Config => ("creates no config", Vec::new()),
         };
+
         let name = self.mask.text(name);
         if others.is_empty() {
             format!("the run {what} `{name}`")
@@ -298,13 +308,30 @@ impl Context {
         }
     }
 
-    /// What a slow image adds to the start of a task. The first tasks are spared, or the story
-    /// would begin without them.
+    /// Returns the names of the tasks of a service, one for each slot.
+    fn task_names_of(&self, service: &str) -> Vec<String> {
+        let Some(service) = self.store.service_by_name(service) else {
+            return Vec::new();
+        };
+        let mut seen_slots = FlatSet::new();
+        self.store
+            .tasks_of_service(service.id)
+            .filter(|task| seen_slots.insert(task.slot_key()))
+            .map(|task| self.store.task_name(task))
+            .collect()
+    }
+
+    /// What a slow image adds to the start of a task. The first tasks are spared, or the steps of
+    /// the scenario would begin without them.
     pub(crate) fn start_delay_ns(&self, task: TaskId) -> u64 {
-        let is_first = || self.is_first_task(self.store.task(task)?);
-        match self.overrides.start_delay_ns {
-            delay_ns @ 1.. if is_first() == Some(false) => delay_ns,
-            _ => 0,
+        let delay_ns = self.overrides.start_delay_ns;
+        if delay_ns > 0
+            && let Some(task) = self.store.task(task)
+            && self.is_first_task(task) == Some(false)
+        {
+            delay_ns
+        } else {
+            0
         }
     }
 

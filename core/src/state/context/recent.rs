@@ -23,6 +23,7 @@ impl RecentChanges {
                 Change::Task(_) | Change::Volume(_) | Change::Cluster(_)
             )
         });
+
         let excess = shown.clone().count().saturating_sub(COUNT_MAX);
         for change in shown.skip(excess) {
             if self.0.len() == COUNT_MAX {

@@ -9,12 +9,25 @@ use crate::base::ids::{NodeId, ObjectId};
 use crate::base::kernel::{self, Encode, Encoder};
 use crate::base::mask::ValueMask;
 use crate::state::message::Message;
-use crate::state::model::{Certificate, Labels, NetworkAttachment, Node, Service, Task};
+use crate::state::model::{Certificate, Engine, Labels, NetworkAttachment, Node, Service, Task};
 use crate::state::request_stats::Interval;
 use crate::state::store::{Change, Commit, Delta};
 
 /// Incremented when the encoding changes; fingerprints of different versions are not comparable.
 pub(super) const FORMAT_VERSION: u8 = 2;
+
+/// The first byte of the encoding of each kind of record.
+mod tag {
+    pub(super) const CHANGE: u8 = 0;
+    pub(super) const COMMAND: u8 = 1;
+    pub(super) const OUTPUT: u8 = 2;
+    pub(super) const EXIT: u8 = 3;
+    pub(super) const FAULT: u8 = 4;
+    pub(super) const EXPECTATION: u8 = 5;
+    pub(super) const RAFT: u8 = 6;
+    pub(super) const TRAFFIC: u8 = 7;
+    pub(super) const OTHER_SWARM: u8 = 8;
+}
 
 /// The trace of a swarm.
 pub type Trace = kernel::Trace<RecordKind>;
@@ -120,6 +133,7 @@ impl ValueMask {
         if self.is_empty() {
             return Cow::Borrowed(record);
         }
+
         let mut shown = record.clone();
         match &mut shown.what {
             RecordKind::Command { line: text, .. } | RecordKind::Output { text, .. } => {
@@ -163,7 +177,7 @@ impl Encode for RecordKind {
                 host,
                 line,
             } => {
-                encoder.u8(1);
+                encoder.u8(tag::COMMAND);
                 encoder.u32(*process);
                 encoder.option_u32(node.map(|node| node.0));
                 if let Some(host) = host {
@@ -176,40 +190,40 @@ impl Encode for RecordKind {
                 is_error,
                 text,
             } => {
-                encoder.u8(2);
+                encoder.u8(tag::OUTPUT);
                 encoder.u32(*process);
                 encoder.u8(u8::from(*is_error));
                 encoder.text(text);
             }
             Self::Exit { process, code } => {
-                encoder.u8(3);
+                encoder.u8(tag::EXIT);
                 encoder.u32(*process);
                 encoder.u32(code.cast_unsigned());
             }
             // `lost` is left out: the text already names the node.
             Self::Fault { what, .. } => {
-                encoder.u8(4);
+                encoder.u8(tag::FAULT);
                 encoder.text(&what.to_string());
             }
             Self::Expectation { index, holds, seen } => {
-                encoder.u8(5);
+                encoder.u8(tag::EXPECTATION);
                 encoder.u32(*index);
                 encoder.u8(u8::from(*holds));
                 encoder.text(&seen.to_string());
             }
             Self::Raft { node, term, step } => {
-                encoder.u8(6);
+                encoder.u8(tag::RAFT);
                 encoder.u32(node.0);
                 encoder.u64(*term);
                 encoder.u8(*step as u8);
             }
             Self::OtherSwarm { swarm, change } => {
-                encoder.u8(8);
+                encoder.u8(tag::OTHER_SWARM);
                 encoder.u32(*swarm);
                 change.encode(encoder);
             }
             Self::Traffic(interval) => {
-                encoder.u8(7);
+                encoder.u8(tag::TRAFFIC);
                 encode_interval(encoder, interval);
             }
         }
@@ -232,6 +246,7 @@ fn encode_interval(encoder: &mut Encoder<'_>, interval: &Interval) {
         interval.tasks.len() as u64,
         interval.nodes.len() as u64,
     ]);
+
     for &(bucket, count) in &interval.latencies {
         encoder.numbers([u64::from(bucket), count]);
     }
@@ -241,6 +256,7 @@ fn encode_interval(encoder: &mut Encoder<'_>, interval: &Interval) {
     for &(node, count) in &interval.nodes {
         encoder.numbers([u64::from(node.0), count]);
     }
+
     for &(cause, count) in &interval.causes {
         encoder.numbers([cause as u64, count]);
     }
@@ -248,6 +264,7 @@ fn encode_interval(encoder: &mut Encoder<'_>, interval: &Interval) {
         encoder.numbers([u64::from(fault.status), fault.cause as u64, *count]);
         encoder.text(&fault.service);
     }
+
     for request in &interval.requests {
         encoder.numbers([
             request.sent_ns.0,
@@ -273,8 +290,9 @@ impl Encode for Change {
             ObjectId::Config(id) => (6, id.0),
             ObjectId::Volume(id) => (7, id.0),
         };
-        encoder.bytes([0, kind]);
+        encoder.bytes([tag::CHANGE, kind]);
         encoder.u32(id);
+
         match self {
             Self::Task(delta) => encode_delta(encoder, delta, encode_task),
             Self::Node(delta) => encode_delta(encoder, delta, encode_node),
@@ -319,6 +337,7 @@ fn encode_task(encoder: &mut Encoder<'_>, task: &Task) {
         task.spec_version.map_or(u64::MAX, |version| version.index),
         u64::from(exit_code.cast_unsigned()),
     ]);
+
     encoder.text(&status.message);
     encoder.text(&status.err);
     if let Some(iteration) = task.job_iteration {
@@ -341,7 +360,9 @@ fn encode_node(encoder: &mut Encoder<'_>, node: &Node) {
     let resources = description.and_then(|description| description.resources.as_ref());
     let platform = description.and_then(|description| description.platform.as_ref());
     let engine = description.and_then(|description| description.engine.as_ref());
-    let bytes = [
+
+    // The fields of fixed size: states, which parts are present, amounts and lengths of lists.
+    let flags = [
         node.status.state as u8,
         node.spec.availability as u8,
         node.role as u8,
@@ -351,48 +372,60 @@ fn encode_node(encoder: &mut Encoder<'_>, node: &Node) {
         u8::from(platform.is_some()),
         u8::from(engine.is_some()),
     ];
-    let count = |length: usize| length as u64;
     encoder.numbers([
-        u64::from_le_bytes(bytes),
+        u64::from_le_bytes(flags),
         resources.map_or(0, |resources| resources.cpu_nano.cast_unsigned()),
         resources.map_or(0, |resources| resources.memory_bytes.cast_unsigned()),
-        resources.map_or(0, |resources| count(resources.generic.len())),
-        engine.map_or(0, |engine| count(engine.plugins.len())),
-        description.map_or(0, |description| count(description.csi_info.len())),
+        resources.map_or(0, |resources| resources.generic.len() as u64),
+        engine.map_or(0, |engine| engine.plugins.len() as u64),
+        description.map_or(0, |description| description.csi_info.len() as u64),
     ]);
+
     encoder.text(&node.status.message);
     encoder.text(&node.status.addr);
     encoder.text(node.hostname());
     encode_labels(encoder, &node.spec.annotations.labels);
+
+    // The optional parts add nothing if they are absent or have their defaults.
     if let Some(platform) = platform {
         encoder.text(&platform.os);
         encoder.text(&platform.architecture);
     }
     if let Some(engine) = engine {
-        encoder.text(&engine.engine_version);
-        encode_labels(encoder, &engine.labels);
-        for plugin in &engine.plugins {
-            encoder.text(&plugin.kind);
-            encoder.text(&plugin.name);
-        }
+        encode_engine(encoder, engine);
     }
     for resource in resources.iter().flat_map(|resources| &resources.generic) {
         encoder.json(resource);
     }
     encode_attachments(encoder, &node.attachments);
     if node.certificate != Certificate::default() {
-        let Certificate {
-            issuer,
-            trusts,
-            is_rotating,
-        } = node.certificate;
-        encoder.u32(issuer);
-        encoder.u32(trusts);
-        encoder.u8(u8::from(is_rotating));
+        encode_certificate(encoder, node.certificate);
     }
-    if let Some(description) = description.filter(|description| !description.csi_info.is_empty()) {
+    if let Some(description) = description
+        && !description.csi_info.is_empty()
+    {
         encoder.json(&description.csi_info);
     }
+}
+
+fn encode_engine(encoder: &mut Encoder<'_>, engine: &Engine) {
+    encoder.text(&engine.engine_version);
+    encode_labels(encoder, &engine.labels);
+    for plugin in &engine.plugins {
+        encoder.text(&plugin.kind);
+        encoder.text(&plugin.name);
+    }
+}
+
+fn encode_certificate(encoder: &mut Encoder<'_>, certificate: Certificate) {
+    let Certificate {
+        issuer,
+        trusts,
+        is_rotating,
+    } = certificate;
+    encoder.u32(issuer);
+    encoder.u32(trusts);
+    encoder.u8(u8::from(is_rotating));
 }
 
 fn encode_labels(encoder: &mut Encoder<'_>, labels: &Labels) {

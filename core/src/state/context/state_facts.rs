@@ -1,32 +1,34 @@
 //! What the future of the context and of the objects in its store depends on.
 
 use super::{Context, Streams};
-use crate::state::engine::Behaviour;
+use crate::base::rng::Stream;
+use crate::state::engine::{Behaviour, LocalVolumes};
 use crate::state::facts::{HasStateFacts, StateFacts};
 use crate::state::model::{Node, NodeSpec, Service, ServiceMode, Task, TaskState};
+use crate::state::store::Store;
+
+/// The length of the generated name of an anonymous volume.
+const ANONYMOUS_NAME_LENGTH: usize = 64;
 
 impl HasStateFacts for Context {
     fn add_facts(&self, facts: &mut StateFacts<'_>) {
         let Self {
-            // Times are told as ages.
+            // The facts have ages instead of times.
             now: _,
             queue,
             store,
-            settings,
-            streams:
-                Streams {
-                    ties,
-                    heartbeats,
-                    raft: of_raft,
-                },
+            // `add_draw_facts` adds these.
+            settings: _,
+            streams: _,
             chance,
             network,
             raft,
             expired,
             volumes,
-            // The search asks for those that take time to pull.
-            images: _,
             followed,
+            absences,
+            // The search itself asks for the images that take time to pull.
+            images: _,
             // These do not change after the start, or only by a command, which a search takes for a
             // state of its own.
             ids: _,
@@ -39,9 +41,8 @@ impl HasStateFacts for Context {
             observed: _,
             hosts: _,
             client: _,
-            // They follow from the containers that run.
+            // The ports follow from the containers that run.
             ports: _,
-            absences,
             // Only requests see these.
             endpoints: _,
             // These are about the past, or about the present event.
@@ -56,48 +57,75 @@ impl HasStateFacts for Context {
             meter: _,
             container_news: _,
         } = self;
-        facts.require(
-            queue.is_quiet() && followed.is_none() && network.partitions().next().is_none(),
-        );
+
+        facts.require(queue.is_quiet() && followed.is_none());
+        facts.require(network.partitions().next().is_none());
+        // Cluster volumes are published and taken back in steps of their own.
+        facts.require(store.volumes().next().is_none());
+
         // A task can wait for its network on an engine that has just started. Only requests see the
         // other absences.
         for (node, _) in absences.starting(self.now) {
             facts.of_node(node, "starting", ());
         }
-        // Cluster volumes are published and taken back in steps of their own.
-        facts.require(store.volumes().next().is_none());
-        if facts.is_one_draw {
-            let streams = [ties, heartbeats, of_raft].map(crate::base::rng::Stream::position);
-            facts.of_swarm("draws", (settings.seed, streams));
-            // The lot of a task for crashes and races goes by its ID.
-            let mut images = settings.images.values();
-            if self.is_seeded()
-                || images.any(|it| matches!(it.behaviour, Behaviour::Crashes { .. }))
-            {
-                facts.of_swarm("lots", store.next_task_id());
-            }
-        }
+
         for node in store.nodes() {
             node.add_facts(facts);
             facts.of_node(node.id, "expired", expired.contains_key(&node.id));
-            let own = volumes.get(node.hostname()).into_iter().flatten();
-            // Each task gets a new anonymous volume, which nothing uses again.
-            for (name, _) in own.filter(|(name, _)| name.len() != 64) {
-                facts.of_node(node.id, "volume", name);
-            }
+            add_volume_facts(node, volumes, facts);
         }
-        store.services().for_each(|it| it.add_facts(facts));
-        let tasks = store
-            .tasks()
-            .filter(|it| it.status.state <= TaskState::Running || it.is_wanted());
-        for (age, task) in tasks.enumerate() {
-            task.add_facts(facts);
-            if facts.is_one_draw {
-                facts.of_task(task, "age", age);
-            }
+        for service in store.services() {
+            service.add_facts(facts);
+        }
+        add_task_facts(store, facts);
+
+        if facts.is_one_draw {
+            add_draw_facts(self, facts);
         }
         chance.add_facts(facts);
         raft.add_facts(facts);
+    }
+}
+
+/// Adds what determines the next random numbers.
+fn add_draw_facts(context: &Context, facts: &mut StateFacts<'_>) {
+    let Streams {
+        ties,
+        heartbeats,
+        raft,
+    } = &context.streams;
+    let positions = [ties, heartbeats, raft].map(Stream::position);
+    facts.of_swarm("draws", (context.settings.seed, positions));
+
+    // The lot of a task for crashes and races goes by its ID.
+    let mut images = context.settings.images.values();
+    let draws_lots = context.is_seeded()
+        || images.any(|image| matches!(image.behaviour, Behaviour::Crashes { .. }));
+    if draws_lots {
+        facts.of_swarm("lots", context.store.next_task_id());
+    }
+}
+
+/// Adds the named local volumes of a node.
+fn add_volume_facts(node: &Node, volumes: &LocalVolumes, facts: &mut StateFacts<'_>) {
+    for (name, _) in volumes.get(node.hostname()).into_iter().flatten() {
+        // Each task gets a new anonymous volume, which nothing uses again.
+        if name.len() != ANONYMOUS_NAME_LENGTH {
+            facts.of_node(node.id, "volume", name);
+        }
+    }
+}
+
+/// Adds the tasks that have not ended or that should still run.
+fn add_task_facts(store: &Store, facts: &mut StateFacts<'_>) {
+    let tasks = store
+        .tasks()
+        .filter(|task| task.status.state <= TaskState::Running || task.is_wanted());
+    for (rank, task) in tasks.enumerate() {
+        task.add_facts(facts);
+        if facts.is_one_draw {
+            facts.of_task(task, "age", rank);
+        }
     }
 }
 
@@ -119,16 +147,17 @@ impl HasStateFacts for Node {
             attachments: _,
             meta: _,
         } = self;
+
         let states = [
             *desired_role as u8,
             *role as u8,
             *availability as u8,
             status.state as u8,
         ];
-        // The search says which machines are equal, but a restart can change these.
+        // The search says which machines are equal, but a restart can change their engine labels.
         let engine_labels = description
             .as_ref()
-            .and_then(|it| Some(&it.engine.as_ref()?.labels));
+            .and_then(|description| Some(&description.engine.as_ref()?.labels));
         facts.of_node(*id, "node", (&annotations.labels, engine_labels, states));
     }
 }
@@ -141,8 +170,8 @@ impl HasStateFacts for Service {
             spec,
             // A task says whether it has this version.
             spec_version: _,
-            // Each operation that rolls back has updated first. The search asks for it if a command
-            // may not have.
+            // Each operation that rolls back has updated first. If a command may roll back without
+            // that, the search itself asks for the previous spec.
             previous_spec: _,
             previous_spec_version: _,
             previous_form: _,
@@ -153,17 +182,16 @@ impl HasStateFacts for Service {
             endpoint: _,
             meta: _,
         } = self;
+
         let replicas = match spec.mode {
             ServiceMode::Replicated { replicas } => Some(replicas),
             _ => None,
         };
-        let unfinished = update_status
+        let unfinished_update = update_status
             .as_ref()
-            .filter(|it| it.completed_at.is_none());
-        facts.of_swarm(
-            "service",
-            (id, replicas, unfinished.map(|it| it.state as u8)),
-        );
+            .filter(|status| status.completed_at.is_none())
+            .map(|status| status.state as u8);
+        facts.of_swarm("service", (id, replicas, unfinished_update));
     }
 }
 
@@ -187,19 +215,21 @@ impl HasStateFacts for Task {
             networks: _,
             log_driver: _,
             volumes: _,
-            // Only its rank matters, and that only where it breaks ties.
+            // Only the order of creation matters, and only where it breaks ties.
             id: _,
             meta: _,
         } = self;
-        let service = service_id.and_then(|it| facts.store.service(it));
-        let is_current = service.is_some_and(|it| Some(it.spec_version) == *spec_version);
-        let is_of_job = service
-            .and_then(|it| it.job_status.as_ref())
-            .map(|it| Some(it.iteration) == *job_iteration);
+
+        let service = service_id.and_then(|id| facts.store.service(id));
+        let has_current_spec = service.is_some_and(|it| Some(it.spec_version) == *spec_version);
+        let is_current_iteration = service
+            .and_then(|service| service.job_status.as_ref())
+            .map(|job| Some(job.iteration) == *job_iteration);
+        let resource_count = assigned_generic_resources.len();
         facts.of_task(
             self,
             "version",
-            (is_current, is_of_job, assigned_generic_resources.len()),
+            (has_current_spec, is_current_iteration, resource_count),
         );
     }
 }

@@ -13,8 +13,8 @@ use crate::base::time::{MILLISECOND, SECOND, SimTime};
 const LEAVE_NS: u64 = 650 * MILLISECOND;
 /// From the first session of an engine until it has the endpoints of the others.
 const JOIN_NS: u64 = 820 * MILLISECOND;
-/// The same for a manager that finds no other one to ask. It waits for a bulk sync, which each peer
-/// does every 30 s.
+/// How long a manager that finds no other one to ask takes to get the endpoints. It waits for a
+/// bulk sync, which each peer does every 30 s.
 const BULK_SYNC_NS: u64 = 14 * SECOND;
 /// How long an engine that has started is busy joining its first networks.
 const STARTING_NS: u64 = 3 * SECOND;
@@ -53,24 +53,23 @@ impl Absences {
 
     /// The latest absence of each engine.
     pub(crate) fn latest(&self) -> impl Iterator<Item = &Absence> {
-        self.by_node.values().filter_map(|all| all.last())
+        self.by_node.values().filter_map(|absences| absences.last())
     }
 
     /// Returns the nodes whose engines hang or were killed. Their load balancers go on with what
     /// they knew last.
     pub(crate) fn silent_nodes(&self) -> impl Iterator<Item = NodeId> {
         let is_silent = |it: &Absence| it.back_at == SimTime::MAX && it.from < it.wiped_at;
-        let nodes = self
-            .by_node
+        self.by_node
             .iter()
-            .filter(move |(_, all)| all.last().is_some_and(is_silent));
-        nodes.map(|(&node, _)| node)
+            .filter(move |(_, absences)| absences.last().is_some_and(is_silent))
+            .map(|(&node, _)| node)
     }
 
     /// Returns from when until when engines have hung and then gone on without a restart.
     pub(crate) fn ended_freezes(&self) -> impl Iterator<Item = (NodeId, SimTime, SimTime)> {
-        self.by_node.iter().flat_map(|(&node, all)| {
-            let ended = all.iter().filter(|it| it.back_at < it.wiped_at);
+        self.by_node.iter().flat_map(|(&node, absences)| {
+            let ended = absences.iter().filter(|it| it.back_at < it.wiped_at);
             ended.map(move |it| (node, it.from, it.back_at))
         })
     }
@@ -78,9 +77,8 @@ impl Absences {
     /// Returns the start of an absence that has no end yet. For an engine that is stopping, that is
     /// in the future.
     pub(crate) fn absent_from(&self, node: NodeId) -> Option<SimTime> {
-        let last = self.of(node).last();
-        last.filter(|it| it.back_at == SimTime::MAX)
-            .map(|it| it.from)
+        let last = self.of(node).last()?;
+        (last.back_at == SimTime::MAX).then_some(last.from)
     }
 
     /// The number of changes so far.
@@ -103,9 +101,11 @@ impl Absences {
 
     /// From when a node that has lost its tables can answer other nodes again.
     pub(crate) fn knows_peers_at(&self, node: NodeId) -> SimTime {
-        let last = self.of(node).last().filter(|it| it.wiped_at <= it.back_at);
-        let last = last.filter(|it| it.back_at < SimTime::MAX);
-        last.map_or(SimTime::ZERO, |it| it.synced_at)
+        let has_restarted = |it: &Absence| it.wiped_at <= it.back_at && it.back_at < SimTime::MAX;
+        match self.of(node).last() {
+            Some(absence) if has_restarted(absence) => absence.synced_at,
+            _ => SimTime::ZERO,
+        }
     }
 
     /// The engine hangs or is killed.
@@ -127,7 +127,8 @@ impl Absences {
         let absence = self.begin(node, now);
         absence.wiped_at = absence.wiped_at.min(at);
         if !was_away {
-            (absence.from, absence.is_announced) = (at, true);
+            absence.from = at;
+            absence.is_announced = true;
         }
     }
 
@@ -142,7 +143,8 @@ impl Absences {
     /// A frozen engine continues.
     pub(crate) fn thaw(&mut self, node: NodeId, now: SimTime) {
         if let Some(absence) = self.last_mut(node).filter(|it| it.back_at > now) {
-            (absence.back_at, absence.synced_at) = (now, now);
+            absence.back_at = now;
+            absence.synced_at = now;
         }
     }
 
@@ -151,7 +153,8 @@ impl Absences {
         self.note_start(node, now);
         let absence = self.begin(node, now);
         absence.keeps_rules = absence.wiped_at == SimTime::MAX;
-        (absence.wiped_at, absence.back_at) = (absence.wiped_at.min(now), now);
+        absence.wiped_at = absence.wiped_at.min(now);
+        absence.back_at = now;
     }
 
     /// An engine starts to gossip, and to join the ingress network.
@@ -159,26 +162,25 @@ impl Absences {
         self.started_at.insert(node, now);
     }
 
-    /// Whether an engine may still be at that.
+    /// Whether an engine may still be joining its first networks.
     pub(crate) fn is_starting(&self, node: NodeId, now: SimTime) -> bool {
         let at = self.started_at.get(&node);
         at.is_some_and(|at| now.since(*at) < STARTING_NS)
     }
 
-    /// Returns the engines that may still be at that, each with the time until which.
+    /// Returns the engines that may still be joining their first networks, and until when.
     pub(crate) fn starting(&self, now: SimTime) -> impl Iterator<Item = (NodeId, SimTime)> {
-        let all = self
-            .started_at
+        self.started_at
             .iter()
-            .map(|(&node, &at)| (node, at + STARTING_NS));
-        all.filter(move |it| now < it.1)
+            .map(|(&node, &at)| (node, at + STARTING_NS))
+            .filter(move |&(_, until)| now < until)
     }
 
     /// An engine has a session, which gives it the keys and the addresses of the managers to gossip
     /// with.
     pub(crate) fn join(&mut self, node: NodeId, now: SimTime, has_peer: bool) {
-        let awaits = |it: &Absence| it.back_at <= now && it.synced_at == SimTime::MAX;
-        if self.of(node).last().is_some_and(awaits)
+        let awaits_sync = |it: &Absence| it.back_at <= now && it.synced_at == SimTime::MAX;
+        if self.of(node).last().is_some_and(awaits_sync)
             && let Some(absence) = self.last_mut(node)
         {
             absence.synced_at = now + if has_peer { JOIN_NS } else { BULK_SYNC_NS };
@@ -193,12 +195,12 @@ impl Absences {
     /// The absence that is going on, or a new one.
     fn begin(&mut self, node: NodeId, now: SimTime) -> &mut Absence {
         self.changes += 1;
-        let all = self.by_node.entry(node).or_default();
-        if all.last().is_none_or(|it| it.back_at <= now) {
-            if let Some(last) = all.last_mut() {
+        let absences = self.by_node.entry(node).or_default();
+        if absences.last().is_none_or(|it| it.back_at <= now) {
+            if let Some(last) = absences.last_mut() {
                 last.synced_at = last.synced_at.min(now);
             }
-            all.push(Absence {
+            absences.push(Absence {
                 from: now,
                 wiped_at: SimTime::MAX,
                 back_at: SimTime::MAX,
@@ -207,8 +209,10 @@ impl Absences {
                 keeps_rules: false,
             });
         }
-        let place = all.len() - 1;
-        all[place].from = all[place].from.min(now);
-        &mut all[place]
+
+        let last_index = absences.len() - 1;
+        let absence = &mut absences[last_index];
+        absence.from = absence.from.min(now);
+        absence
     }
 }

@@ -5,8 +5,10 @@
 /// Whether a text has the form of an IPv6 address, with or without brackets, a port or a prefix
 /// length.
 pub fn is_address(text: &str) -> bool {
-    let is_part = |it: char| it.is_ascii_hexdigit() || "[]:./".contains(it);
-    (text.contains("::") || text.matches(':').count() >= 7) && text.chars().all(is_part)
+    let is_allowed = |c: char| c.is_ascii_hexdigit() || "[]:./".contains(c);
+    // An address that is not abbreviated has eight groups.
+    let has_all_groups = text.contains("::") || text.matches(':').count() >= 7;
+    has_all_groups && text.chars().all(is_allowed)
 }
 
 /// The error for a flag or an address that needs IPv6.

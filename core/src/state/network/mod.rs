@@ -55,7 +55,8 @@ impl Partition {
     /// neither.
     pub(crate) fn side_of(&self, node: NodeId) -> Option<bool> {
         let is_first = self.from.contains(&node);
-        (is_first || self.to.as_ref().is_none_or(|it| it.contains(&node))).then_some(is_first)
+        let has_side = is_first || self.to.as_ref().is_none_or(|side| side.contains(&node));
+        has_side.then_some(is_first)
     }
 
     fn stops(&self, from: NodeId, to: NodeId) -> bool {
@@ -79,6 +80,12 @@ struct GossipCut {
     from: SimTime,
     /// [`SimTime::MAX`] while it lasts.
     until: SimTime,
+}
+
+impl GossipCut {
+    fn is_ongoing(&self) -> bool {
+        self.until == SimTime::MAX
+    }
 }
 
 /// The network between hosts.
@@ -138,14 +145,16 @@ impl HostNetwork {
         if a == b {
             return None;
         }
-        let cuts = self.cuts_between(a, b);
-        let cuts = cuts.filter(|cut| cut.name.is_some() && cut.until == SimTime::MAX);
-        cuts.map(|cut| cut.from).min()
+        self.cuts_between(a, b)
+            .filter(|cut| cut.name.is_some() && cut.is_ongoing())
+            .map(|cut| cut.from)
+            .min()
     }
 
     fn cuts_between(&self, a: NodeId, b: NodeId) -> impl Iterator<Item = &GossipCut> {
-        let cuts = self.gossip_cuts.iter();
-        cuts.filter(move |cut| cut.partition.stops(a, b) || cut.partition.stops(b, a))
+        self.gossip_cuts
+            .iter()
+            .filter(move |cut| cut.partition.stops(a, b) || cut.partition.stops(b, a))
     }
 
     /// From when until when two hosts could not gossip, and whether the first was cut off from all.
@@ -163,13 +172,15 @@ impl HostNetwork {
 
     /// Returns the cuts of gossip that have ended, each with its start and its end.
     pub(crate) fn ended_gossip_cuts(&self) -> impl Iterator<Item = (&Partition, SimTime, SimTime)> {
+        // A cut that was replaced by one of the same hosts goes on, with the same start.
         let goes_on = |cut: &GossipCut| {
-            let mut open = self.open_cuts();
-            open.any(|it| it.from == cut.from && it.partition.from == cut.partition.from)
+            self.open_cuts()
+                .any(|open| open.from == cut.from && open.partition.from == cut.partition.from)
         };
-        let cuts = self.gossip_cuts.iter();
-        let ended = cuts.filter(move |it| !goes_on(it));
-        ended.map(|it| (&it.partition, it.from, it.until))
+        self.gossip_cuts
+            .iter()
+            .filter(move |cut| !goes_on(cut))
+            .map(|cut| (&cut.partition, cut.from, cut.until))
     }
 
     /// Returns the hosts that are partitioned or have a closed port, perhaps repeated.
@@ -180,15 +191,17 @@ impl HostNetwork {
 
     /// Returns since when the gossip of a host has not reached the other hosts, if it does not now.
     pub(crate) fn gossip_cut_since(&self, host: NodeId) -> Option<SimTime> {
-        let own = self
-            .open_cuts()
-            .filter(|it| it.partition.from.contains(&host));
-        own.map(|it| it.from).min()
+        self.open_cuts()
+            .filter(|cut| cut.partition.from.contains(&host))
+            .map(|cut| cut.from)
+            .min()
     }
 
+    /// Returns the ongoing cuts that separate some hosts from all others.
     fn open_cuts(&self) -> impl Iterator<Item = &GossipCut> {
-        let cuts = self.gossip_cuts.iter();
-        cuts.filter(|it| it.until == SimTime::MAX && it.partition.to.is_none())
+        self.gossip_cuts
+            .iter()
+            .filter(|cut| cut.is_ongoing() && cut.partition.to.is_none())
     }
 
     /// Whether messages from one host arrive at another.
@@ -244,17 +257,19 @@ impl HostNetwork {
     pub fn partition_at(&mut self, name: impl Into<String>, partition: Partition, now: SimTime) {
         let name = name.into();
         self.changes += 1;
+
         // A partition that replaces one with the same sides goes on from its start.
-        let mut from = now;
+        let mut started_at = now;
         for cut in &mut self.gossip_cuts {
-            if cut.until == SimTime::MAX && cut.name.as_ref() == Some(&name) {
+            if cut.is_ongoing() && cut.name.as_ref() == Some(&name) {
                 cut.until = now;
-                if (&cut.partition.from, &cut.partition.to) == (&partition.from, &partition.to) {
-                    from = cut.from;
+                if cut.partition.from == partition.from && cut.partition.to == partition.to {
+                    started_at = cut.from;
                 }
             }
         }
-        self.cut_gossip(partition.clone(), Some(name.clone()), from);
+
+        self.cut_gossip(partition.clone(), Some(name.clone()), started_at);
         self.partitions.insert(name, partition);
     }
 
@@ -293,7 +308,7 @@ impl HostNetwork {
     pub fn heal(&mut self, name: &str) -> bool {
         self.changes += 1;
         self.gossip_cuts
-            .retain(|cut| cut.until < SimTime::MAX || cut.name.as_deref() != Some(name));
+            .retain(|cut| !cut.is_ongoing() || cut.name.as_deref() != Some(name));
         self.partitions.remove(name).is_some()
     }
 
@@ -303,18 +318,17 @@ impl HostNetwork {
         self.heal_all_at(SimTime::ZERO)
     }
 
-    /// The same at a time, after which gossip has to catch up.
+    /// Heals everything like [`Self::heal_all`], at a time from which gossip has to catch up.
     pub(crate) fn heal_all_at(&mut self, now: SimTime) -> bool {
         let mut was_cut = false;
         for cut in &mut self.gossip_cuts {
-            was_cut |= cut.until == SimTime::MAX;
-            cut.until = if cut.until == SimTime::MAX {
-                now
-            } else {
-                cut.until
-            };
+            if cut.is_ongoing() {
+                cut.until = now;
+                was_cut = true;
+            }
         }
         let had_any = was_cut || self.slow.edge_count() > 0 || !self.data_blocked.is_empty();
+
         self.data_blocked.clear();
         self.changes += 1;
         self.partitions.clear();
@@ -323,34 +337,37 @@ impl HostNetwork {
     }
 
     /// Changes the ID of a host, keeping its partitions and latencies.
-    pub fn renumber(&mut self, before: NodeId, now: NodeId) {
-        if self.data_blocked.remove(&before) {
-            self.data_blocked.insert(now);
+    pub fn renumber(&mut self, old: NodeId, new: NodeId) {
+        if self.data_blocked.remove(&old) {
+            self.data_blocked.insert(new);
         }
+
         let cuts = self.gossip_cuts.iter_mut().map(|cut| &mut cut.partition);
         for partition in self.partitions.values_mut().chain(cuts) {
             for side in std::iter::once(&mut partition.from).chain(&mut partition.to) {
-                if side.remove(&before) {
-                    side.insert(now);
+                if side.remove(&old) {
+                    side.insert(new);
                 }
             }
         }
+
         let links: Vec<(NodeId, NodeId, u64)> = self
             .slow
             .all_edges()
             .map(|(a, b, &ns)| (a, b, ns))
             .collect();
-        self.slow.remove_node(before);
-        let number = |node| if node == before { now } else { node };
+        self.slow.remove_node(old);
+        let new_id = |node| if node == old { new } else { node };
         for (from, to, latency_ns) in links {
-            self.slow.add_edge(number(from), number(to), latency_ns);
+            self.slow.add_edge(new_id(from), new_id(to), latency_ns);
         }
     }
 
     /// The partitions, by name.
     pub fn partitions(&self) -> impl Iterator<Item = (&str, &Partition)> {
-        let partitions = self.partitions.iter();
-        partitions.map(|(name, partition)| (name.as_str(), partition))
+        self.partitions
+            .iter()
+            .map(|(name, partition)| (name.as_str(), partition))
     }
 
     /// Sets the latency between two hosts; `None` resets it to the default.
@@ -358,9 +375,9 @@ impl HostNetwork {
         self.changes += 1;
         for (from, to) in [(a, b), (b, a)] {
             match latency_ns {
-                Some(latency_ns) => drop(self.slow.add_edge(from, to, latency_ns)),
-                None => drop(self.slow.remove_edge(from, to)),
-            }
+                Some(latency_ns) => self.slow.add_edge(from, to, latency_ns),
+                None => self.slow.remove_edge(from, to),
+            };
         }
     }
 }

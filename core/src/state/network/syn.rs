@@ -12,18 +12,30 @@ const EQUAL_PAUSES: u32 = 5;
 pub const SYN_RETRIES: u32 = 10;
 /// When the attempt times out.
 pub const SYN_TIMEOUT_NS: u64 = 131 * SECOND;
+/// How often the interval between SYN packets doubles. A longer one would exceed the timeout.
+const SYN_DOUBLINGS_MAX: u32 = 6;
+
+/// `TCP_RTO_MIN`.
+const RESEND_MIN_NS: u64 = 200 * MILLISECOND;
+/// `TCP_RTO_MAX`.
+const RESEND_MAX_NS: u64 = 120 * SECOND;
+/// After this many doublings, [`RESEND_MIN_NS`] exceeds [`RESEND_MAX_NS`].
+const RESEND_DOUBLINGS_MAX: u32 = 10;
 
 /// The interval after a number of retries.
 pub const fn syn_pause_ns(retries: u32) -> u64 {
     let doublings = (retries + 1).saturating_sub(EQUAL_PAUSES);
-    // Longer intervals would exceed the timeout.
-    SECOND << if doublings > 6 { 6 } else { doublings }
+    if doublings > SYN_DOUBLINGS_MAX {
+        SECOND << SYN_DOUBLINGS_MAX
+    } else {
+        SECOND << doublings
+    }
 }
 
 /// The interval after a number of retransmissions on an open connection: from `TCP_RTO_MIN`,
 /// doubling up to `TCP_RTO_MAX`.
 pub(crate) fn resend_pause_ns(retries: u32) -> u64 {
-    ((200 * MILLISECOND) << retries.min(10)).min(120 * SECOND)
+    (RESEND_MIN_NS << retries.min(RESEND_DOUBLINGS_MAX)).min(RESEND_MAX_NS)
 }
 
 #[cfg(test)]

@@ -27,6 +27,7 @@ fn bucket(latency_ns: u64) -> usize {
     let place = if micros < 1 << DETAIL_BITS {
         micros
     } else {
+        // The highest bit selects a group of buckets, and the next `DETAIL_BITS` one of that group.
         let power = micros.ilog2();
         let shift = power - DETAIL_BITS;
         (u64::from(shift) << DETAIL_BITS) + (micros >> shift)
@@ -63,13 +64,10 @@ impl Histogram {
 
     /// The counts with their buckets, without the empty ones at both ends.
     fn filled(&self) -> impl Iterator<Item = (u16, u64)> {
-        let filled = |bucket| {
-            (
-                u16::try_from(bucket).unwrap_or(u16::MAX),
-                self.counts[bucket],
-            )
-        };
-        self.used.clone().map(filled)
+        self.used.clone().map(|index| {
+            let bucket = u16::try_from(index).unwrap_or(u16::MAX);
+            (bucket, self.counts[index])
+        })
     }
 
     /// The number of latencies.

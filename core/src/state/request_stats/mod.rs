@@ -137,7 +137,7 @@ pub struct Interval {
     /// Failed requests by cause.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub causes: Vec<(Cause, u64)>,
-    /// Those of them that failed further on in a chain of services.
+    /// The requests that failed further on in a chain of services.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub upstream: Vec<(UpstreamFault, u64)>,
     /// The single requests, for a client with `log: true`.
@@ -158,7 +158,7 @@ pub struct Sums {
     pub nodes: BTreeMap<NodeId, u64>,
     /// Failed requests by cause.
     pub causes: BTreeMap<Cause, u64>,
-    /// Those of them that failed further on in a chain of services.
+    /// The requests that failed further on in a chain of services.
     pub upstream: FlatMap<UpstreamFault, u64>,
 }
 
@@ -167,8 +167,10 @@ impl Sums {
     pub fn add(&mut self, interval: &Interval) {
         self.counts.add(&interval.counts);
         self.latencies.merge(&interval.latencies);
+
         for &(task, node, count) in &interval.tasks {
-            self.tasks.entry(task).or_insert((node, 0)).1 += count;
+            let (_, answered) = self.tasks.entry(task).or_insert((node, 0));
+            *answered += count;
         }
         for &(node, count) in &interval.nodes {
             *self.nodes.entry(node).or_default() += count;
@@ -185,8 +187,10 @@ impl Sums {
     pub(crate) fn merge(&mut self, other: &Self) {
         self.counts.add(&other.counts);
         self.latencies.merge(&other.latencies.clone().take());
+
         for (&task, &(node, count)) in &other.tasks {
-            self.tasks.entry(task).or_insert((node, 0)).1 += count;
+            let (_, answered) = self.tasks.entry(task).or_insert((node, 0));
+            *answered += count;
         }
         for (&node, count) in &other.nodes {
             *self.nodes.entry(node).or_default() += count;

@@ -55,18 +55,29 @@ impl JobTasks {
     /// Updates the index after a write.
     pub(super) fn write(&mut self, old: Option<&Arc<Task>>, new: Option<&Arc<Task>>) {
         let part = |task: Option<&Arc<Task>>| task.and_then(|task| IndexPart::of(task));
-        let (old, new) = (part(old), part(new));
-        if old == new {
+        let old_part = part(old);
+        let new_part = part(new);
+        if old_part == new_part {
             return;
         }
-        match old {
-            Some(IndexPart::Open(slot, id)) => {
+
+        if let Some(part) = old_part {
+            self.remove(part);
+        }
+        if let Some(part) = new_part {
+            self.insert(part);
+        }
+    }
+
+    fn remove(&mut self, part: IndexPart) {
+        match part {
+            IndexPart::Open(slot, id) => {
                 self.open.remove(&(slot, id));
             }
-            Some(IndexPart::Done(iteration, slot, id)) => {
+            IndexPart::Done(iteration, slot, id) => {
                 self.done.entry(iteration).or_default().remove(slot, id);
             }
-            Some(IndexPart::Replaced(iteration, id)) => {
+            IndexPart::Replaced(iteration, id) => {
                 if let Some(replaced) = self.replaced.get_mut(&iteration) {
                     replaced.remove(&id);
                     if replaced.is_empty() {
@@ -74,19 +85,20 @@ impl JobTasks {
                     }
                 }
             }
-            None => {}
         }
-        match new {
-            Some(IndexPart::Open(slot, id)) => {
+    }
+
+    fn insert(&mut self, part: IndexPart) {
+        match part {
+            IndexPart::Open(slot, id) => {
                 self.open.insert((slot, id));
             }
-            Some(IndexPart::Done(iteration, slot, id)) => {
+            IndexPart::Done(iteration, slot, id) => {
                 self.done.entry(iteration).or_default().insert(slot, id);
             }
-            Some(IndexPart::Replaced(iteration, id)) => {
+            IndexPart::Replaced(iteration, id) => {
                 self.replaced.entry(iteration).or_default().insert(id);
             }
-            None => {}
         }
     }
 
@@ -102,8 +114,9 @@ impl JobTasks {
         let replaced = self
             .replaced
             .iter()
-            .filter(move |(own, _)| **own != iteration);
-        let replaced = replaced.flat_map(|(_, tasks)| tasks).copied();
+            .filter(move |(other, _)| **other != iteration)
+            .flat_map(|(_, tasks)| tasks)
+            .copied();
         open.chain(done.map(|&(_, task)| task)).chain(replaced)
     }
 }

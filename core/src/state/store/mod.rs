@@ -47,14 +47,15 @@ pub struct Store {
     configs: ObjectTable<Config>,
     volumes: ObjectTable<Volume>,
     services_by_name: CopyOnWrite<FlatMap<String, ServiceId>>,
-    /// The same names in lower case.
+    /// The names of all services, in lower case.
     service_names: CopyOnWrite<BTreeSet<String>>,
-    /// By the published ports that they ask for or were given.
+    /// Services by the published ports that they ask for or were given.
     services_by_port: FlatSet<(u32, ServiceId)>,
-    /// By name in lower case.
+    /// Networks by their names in lower case.
     networks_by_name: CopyOnWrite<FlatSet<(String, NetworkId)>>,
     /// Incremented by every write to a task or to the name of a service.
     write_count: u64,
+    /// The `write_count` when a service was last created, renamed or deleted.
     names_changed_at: u64,
     tasks_by_service: Vec<ServiceTasks>,
     tasks_by_node: Vec<SortedList<TaskId>>,
@@ -67,6 +68,7 @@ struct ServiceTasks {
     by_slot: SortedList<(SlotKey, TaskId)>,
     /// How many tasks were added to a slot that may have had one already.
     refill_count: u64,
+    /// The store's `write_count` when one of these tasks was last written.
     changed_at: u64,
     /// The additional index for jobs.
     job: Option<Box<JobTasks>>,
@@ -132,8 +134,10 @@ impl Store {
 
     /// The services that publish a port, with any protocol and mode, in order of creation.
     pub fn services_by_port(&self, port: u32) -> impl Iterator<Item = &Arc<Service>> {
-        let all = (port, ServiceId(0))..=(port, ServiceId(u32::MAX));
-        (self.services_by_port.range(all)).filter_map(|&(_, id)| self.service(id))
+        let keys = (port, ServiceId(0))..=(port, ServiceId(u32::MAX));
+        self.services_by_port
+            .range(keys)
+            .filter_map(|&(_, id)| self.service(id))
     }
 
     /// The ingress network. There is at most one, usually the first network.
@@ -148,10 +152,10 @@ impl Store {
 
     /// The networks with this name, ignoring case.
     pub fn networks_by_name(&self, name: &str) -> impl Iterator<Item = &Arc<Network>> {
-        let first = (name.to_ascii_lowercase(), NetworkId(0));
-        let networks = self.networks_by_name.range(first.clone()..);
-        networks
-            .take_while(move |(name, _)| *name == first.0)
+        let wanted = name.to_ascii_lowercase();
+        self.networks_by_name
+            .range((wanted.clone(), NetworkId(0))..)
+            .take_while(move |(name, _)| *name == wanted)
             .filter_map(|&(_, id)| self.network(id))
     }
 
@@ -170,29 +174,26 @@ impl Store {
     pub fn task_name(&self, task: &Task) -> String {
         let service = task.service_id.and_then(|id| self.service(id));
         let node = task.node_id.and_then(|id| self.node(id));
-        task.name_in(service.map(|own| &**own), node.map(|own| &**own))
+        task.name_in(service.map(Arc::as_ref), node.map(Arc::as_ref))
     }
 
     /// The current and former tasks with a name.
     pub(crate) fn tasks_named(&self, name: TaskName<'_>) -> impl Iterator<Item = &Arc<Task>> {
         let service = self.service_by_name(name.service);
-        let (is_of_nodes, slot) = (
-            service.is_some_and(|it| it.spec.mode.is_of_nodes()),
-            name.slot(),
-        );
-        let tasks = service
-            .into_iter()
-            .flat_map(|it| self.tasks_of_service(it.id));
-        tasks.filter(move |task| {
-            match task
-                .node_id
-                .filter(|_| is_of_nodes)
-                .and_then(|id| self.node(id))
-            {
-                Some(node) => node.hostname() == name.slot_or_node,
-                None => Some(task.slot) == slot,
+        let is_global = service.is_some_and(|it| it.spec.mode.is_of_nodes());
+        let slot = name.slot();
+        let has_name = move |task: &Task| {
+            if is_global && let Some(node) = task.node_id.and_then(|id| self.node(id)) {
+                node.hostname() == name.slot_or_node
+            } else {
+                Some(task.slot) == slot
             }
-        })
+        };
+
+        service
+            .into_iter()
+            .flat_map(|service| self.tasks_of_service(service.id))
+            .filter(move |task| has_name(task))
     }
 
     /// The number of tasks.
@@ -217,19 +218,19 @@ impl Store {
 
     /// The tasks of a service, by slot, then by age.
     pub fn tasks_of_service(&self, id: ServiceId) -> impl Iterator<Item = &Arc<Task>> {
-        let all = self
+        let tasks = self
             .tasks_by_service
             .get(id.index())
             .into_iter()
             .flat_map(|tasks| tasks.by_slot.iter())
             .filter_map(|&(_, task)| self.task(task));
-        Outlined(all)
+        Outlined(tasks)
     }
 
     /// The tasks of a job that should run or have to be replaced, by slot, then by age.
     pub fn open_tasks_of_job(&self, id: ServiceId) -> impl Iterator<Item = &Arc<Task>> {
-        let tasks = self.job_tasks(id).into_iter();
-        tasks
+        self.job_tasks(id)
+            .into_iter()
             .flat_map(|tasks| &tasks.open)
             .filter_map(|&(_, task)| self.task(task))
     }
@@ -246,9 +247,12 @@ impl Store {
     /// The tasks of a global job except those that were replaced in this execution, by slot and
     /// then by age.
     pub fn tasks_of_global_job(&self, id: ServiceId, iteration: JobIteration) -> Vec<&Arc<Task>> {
-        let tasks = self.job_tasks(id).into_iter();
-        let tasks = tasks.flat_map(|tasks| tasks.relevant(iteration));
-        let mut tasks: Vec<&Arc<Task>> = tasks.filter_map(|task| self.task(task)).collect();
+        let mut tasks: Vec<&Arc<Task>> = self
+            .job_tasks(id)
+            .into_iter()
+            .flat_map(|tasks| tasks.relevant(iteration))
+            .filter_map(|task| self.task(task))
+            .collect();
         tasks.order_by_key(|task| (task.slot_key(), task.id));
         tasks
     }
@@ -259,14 +263,14 @@ impl Store {
 
     /// The tasks in one slot of a service, oldest first.
     pub fn tasks_of_slot(&self, id: ServiceId, slot: SlotKey) -> impl Iterator<Item = &Arc<Task>> {
-        let all = self
+        let tasks = self
             .tasks_by_service
             .get(id.index())
             .into_iter()
             .flat_map(move |tasks| tasks.by_slot.iter_from(&(slot, TaskId(0))))
-            .take_while(move |(own, _)| *own == slot)
+            .take_while(move |(other, _)| *other == slot)
             .filter_map(|&(_, task)| self.task(task));
-        Outlined(all)
+        Outlined(tasks)
     }
 
     /// Whether a slot has more than `count` tasks.
@@ -279,13 +283,13 @@ impl Store {
 
     /// The tasks assigned to a node, oldest first.
     pub fn tasks_of_node(&self, id: NodeId) -> impl Iterator<Item = &Arc<Task>> {
-        let all = self
+        let tasks = self
             .tasks_by_node
             .get(id.index())
             .into_iter()
             .flat_map(SortedList::iter)
             .filter_map(|&task| self.task(task));
-        Outlined(all)
+        Outlined(tasks)
     }
 
     /// Runs `write` as one transaction. On an error all changes are rolled back; otherwise they are

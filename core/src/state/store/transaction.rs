@@ -39,22 +39,29 @@ fn write<T>(table: &mut ObjectTable<T>, index: usize, object: Option<Arc<T>>) ->
     }
 }
 
+/// Declares the methods that create, update and delete each kind of object, and `go_back_to`.
+/// `$index` is the method of the store that maintains the secondary indices of a kind.
 macro_rules! writers {
+    // Reverts one table to its contents in the store `$past`.
     (@back $tx:ident, $past:ident, $kind:ident, $table:ident, $index:ident) => {
         let count = $tx.store.$table.next_index().max($past.$table.next_index());
         for index in 0..count {
-            let now = $tx.store.$table.get(index).cloned();
-            let then = $past.$table.get(index).cloned();
-            if now.as_ref().map(Arc::as_ptr) == then.as_ref().map(Arc::as_ptr) {
+            let current = $tx.store.$table.get(index).cloned();
+            let earlier = $past.$table.get(index).cloned();
+            if current.as_ref().map(Arc::as_ptr) == earlier.as_ref().map(Arc::as_ptr) {
                 continue;
             }
-            $tx.store.$index(now.as_ref(), then.as_ref());
-            if let Some(delta) = write(&mut $tx.store.$table, index, then) {
+            $tx.store.$index(current.as_ref(), earlier.as_ref());
+            if let Some(delta) = write(&mut $tx.store.$table, index, earlier) {
                 $tx.journal.push(Change::$kind(delta));
             }
         }
     };
-    ($($kind:ident, $table:ident, $id:ident, $next:ident, $create:ident, $update:ident, $delete:ident, $index:ident;)*) => {
+
+    ($(
+        $kind:ident, $table:ident, $id:ident, $next:ident,
+        $create:ident, $update:ident, $delete:ident, $index:ident;
+    )*) => {
         $(
             /// The ID of the next new object of this kind.
             pub fn $next(&self) -> $id {
@@ -67,6 +74,7 @@ macro_rules! writers {
                 object.id = id;
                 object.meta =
                     Meta { version: self.version, created_at: self.now, updated_at: self.now };
+
                 let object = Arc::new(object);
                 self.store.$index(None, Some(&object));
                 if let Some(delta) = write(&mut self.store.$table, id.index(), Some(object)) {
@@ -78,6 +86,7 @@ macro_rules! writers {
             /// Replaces an object by an edited copy. False if it does not exist.
             pub fn $update(&mut self, id: $id, edit: impl FnOnce(&mut $kind)) -> bool {
                 let Some(old) = self.store.$table.get(id.index()) else { return false };
+
                 // Clones straight into the new allocation.
                 let mut new = Arc::clone(old);
                 let object = Arc::make_mut(&mut new);
@@ -85,6 +94,7 @@ macro_rules! writers {
                 object.id = id;
                 object.meta.version = self.version;
                 object.meta.updated_at = self.now;
+
                 if let Some(old) = self.store.$table.set(id.index(), Some(Arc::clone(&new))) {
                     self.store.$index(Some(&old), Some(&new));
                     self.journal.push(Change::$kind(Delta::Updated { old, new }));
@@ -163,6 +173,7 @@ impl<'s> Transaction<'s> {
         if self.store.nodes.get(index).is_some() {
             return false;
         }
+
         node.meta = Meta {
             version: self.version,
             created_at: self.now,
@@ -181,6 +192,7 @@ impl<'s> Transaction<'s> {
         edit(&mut new);
         new.meta.version = self.version;
         new.meta.updated_at = self.now;
+
         self.store.cluster = Arc::new(new);
         let new = Arc::clone(&self.store.cluster);
         self.journal
@@ -192,6 +204,7 @@ impl<'s> Transaction<'s> {
         if self.journal.is_empty() {
             return;
         }
+
         self.store.version = self.version;
         let commit = Commit {
             version: self.version,
@@ -210,6 +223,7 @@ impl<'s> Transaction<'s> {
             first_new_node,
             ..
         } = self;
+
         for change in journal.into_iter().rev() {
             match change {
                 Change::Cluster(delta) => {
@@ -217,6 +231,7 @@ impl<'s> Transaction<'s> {
                         store.cluster = Arc::clone(old);
                     }
                 }
+                // Unlike `undo`, this does not free the number of a node that was restored.
                 Change::Node(delta) if delta.object().id < first_new_node => {
                     let index = delta.object().id.index();
                     store.nodes.set(index, delta.before().cloned());
@@ -248,6 +263,7 @@ impl<'s> Transaction<'s> {
     }
 }
 
+/// Reverts a write to a table. The number of an object that was created becomes free again.
 fn undo<T>(table: &mut ObjectTable<T>, index: usize, delta: &Delta<T>) {
     table.set(index, delta.before().cloned());
     if delta.before().is_none() {
@@ -267,6 +283,7 @@ impl Store {
         if old.map(|old| old.name()) == new.map(|new| new.name()) {
             return;
         }
+
         let key = |network: &Arc<Network>| (network.name().to_ascii_lowercase(), network.id);
         if let Some(old) = old {
             self.networks_by_name.remove(&key(old));
@@ -278,7 +295,9 @@ impl Store {
         for key in old.into_iter().flat_map(|old| port_keys(old)) {
             self.services_by_port.remove(&key);
         }
-        (self.services_by_port).extend(new.into_iter().flat_map(|new| port_keys(new)));
+        self.services_by_port
+            .extend(new.into_iter().flat_map(|new| port_keys(new)));
+
         if old.map(|old| old.name()) == new.map(|new| new.name()) {
             return;
         }
@@ -296,8 +315,17 @@ impl Store {
 
     fn index_task(&mut self, old: Option<&Arc<Task>>, new: Option<&Arc<Task>>) {
         self.write_count += 1;
-        let service_key = |task: &Arc<Task>| Some((task.service_id?, task.slot_key(), task.id));
-        let (old_key, new_key) = (old.and_then(service_key), new.and_then(service_key));
+        self.index_task_by_slot(old, new);
+        self.index_task_of_job(old, new);
+        self.index_task_by_node(old, new);
+    }
+
+    #[inline]
+    fn index_task_by_slot(&mut self, old: Option<&Arc<Task>>, new: Option<&Arc<Task>>) {
+        let key = |task: &Arc<Task>| Some((task.service_id?, task.slot_key(), task.id));
+        let old_key = old.and_then(key);
+        let new_key = new.and_then(key);
+
         if let Some((service, slot, id)) = old_key {
             let tasks = &mut self.tasks_by_service[service.index()];
             tasks.changed_at = self.write_count;
@@ -305,29 +333,45 @@ impl Store {
                 tasks.by_slot.remove(&(slot, id));
             }
         }
-        if let Some((service, slot, id)) = new_key.filter(|_| old_key != new_key) {
+
+        if old_key != new_key
+            && let Some((service, slot, id)) = new_key
+        {
             let tasks = row(&mut self.tasks_by_service, service.index());
             tasks.changed_at = self.write_count;
             let is_new_slot = tasks.by_slot.last().is_none_or(|&(last, _)| last < slot);
-            tasks.refill_count += u64::from(!is_new_slot);
+            if !is_new_slot {
+                tasks.refill_count += 1;
+            }
             tasks.by_slot.insert((slot, id));
         }
-        let written = new.or(old);
-        if let Some(task) = written.filter(|task| task.job_iteration.is_some())
+    }
+
+    #[inline]
+    fn index_task_of_job(&mut self, old: Option<&Arc<Task>>, new: Option<&Arc<Task>>) {
+        if let Some(task) = new.or(old)
+            && task.job_iteration.is_some()
             && let Some(service) = task.service_id
         {
             let tasks = row(&mut self.tasks_by_service, service.index());
             tasks.job.get_or_insert_default().write(old, new);
         }
-        let node_key = |task: &Arc<Task>| Some((task.node_id?, task.id));
-        let (old_key, new_key) = (old.and_then(node_key), new.and_then(node_key));
-        if old_key != new_key {
-            if let Some((node, id)) = old_key {
-                self.tasks_by_node[node.index()].remove(&id);
-            }
-            if let Some((node, id)) = new_key {
-                row(&mut self.tasks_by_node, node.index()).insert(id);
-            }
+    }
+
+    #[inline]
+    fn index_task_by_node(&mut self, old: Option<&Arc<Task>>, new: Option<&Arc<Task>>) {
+        let key = |task: &Arc<Task>| Some((task.node_id?, task.id));
+        let old_key = old.and_then(key);
+        let new_key = new.and_then(key);
+        if old_key == new_key {
+            return;
+        }
+
+        if let Some((node, id)) = old_key {
+            self.tasks_by_node[node.index()].remove(&id);
+        }
+        if let Some((node, id)) = new_key {
+            row(&mut self.tasks_by_node, node.index()).insert(id);
         }
     }
 }
@@ -335,7 +379,9 @@ impl Store {
 fn port_keys(service: &Service) -> impl Iterator<Item = (u32, ServiceId)> {
     let wanted = service.spec.endpoint.iter().flat_map(|spec| &spec.ports);
     let allocated = service.endpoint.iter().flat_map(|endpoint| &endpoint.ports);
-    (wanted.chain(allocated)).map(|port| (port.published_port, service.id))
+    wanted
+        .chain(allocated)
+        .map(|port| (port.published_port, service.id))
 }
 
 /// The row at a position, extending the index if necessary.

@@ -50,7 +50,7 @@ impl BrokenConnection {
     ) -> u64 {
         let outage_ns = surroundings.now.since(self.since);
         if self.is_closed || outage_ns >= RETRANSMITS_FOR_NS {
-            // gRPC's pauses grow by a factor of 1.6, so each is the first plus 3/5 of all before it.
+            // gRPC's pauses grow by a factor of 1.6: each is the first plus 3/5 of all before it.
             let bound_ns = REDIAL_MIN_NS.saturating_add(outage_ns.saturating_mul(3) / 5);
             return surroundings.delay_ns(ChoiceKind::Redial, to, bound_ns.min(REDIAL_MAX_NS));
         }

@@ -301,10 +301,8 @@ impl Group {
         let Some(seat) = self.seats.get(&id) else {
             return false;
         };
-        seat.can_propose()
-            && seat
-                .member
-                .is_majority(seat.instant_followers().count() + 1)
+        let followers = seat.instant_followers();
+        seat.can_propose() && seat.member.is_majority(followers.count() + 1)
     }
 
     /// Whether a write of this leader will commit: a quorum is connected.
@@ -317,13 +315,12 @@ impl Group {
 
     /// The extra time that slow links add to a commit.
     pub fn commit_ns(&self, id: MemberId, network: &HostNetwork) -> u64 {
-        let Some(seat) = self
-            .seats
-            .get(&id)
-            .filter(|seat| !seat.slow_contacts.is_empty())
-        else {
+        let Some(seat) = self.seats.get(&id) else {
             return 0;
         };
+        if seat.slow_contacts.is_empty() {
+            return 0;
+        }
 
         let mut round_trips_ns: Vec<u64> = seat
             .contacts
