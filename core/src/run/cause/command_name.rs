@@ -19,20 +19,26 @@ pub(crate) fn shortened(line: &str) -> String {
     let words = match &words[..] {
         ["docker", "service", "scale" | "update" | "rollback", ..] => &words[2..],
         ["docker", _, ..] => &words[1..],
-        all => all,
+        unchanged => unchanged,
     };
+
     let whole = words.join(" ");
     if whole.chars().count() <= COMMAND_LENGTH_MAX || words.len() < 3 {
         return whole;
     }
-    let is_plain = |word: &&&str| {
-        word.chars()
-            .all(|it| it.is_alphanumeric() || "-_.:/".contains(it))
-    };
+
+    // Keep the command and its last argument, as in `service create … nginx`.
     let head = words
         .iter()
         .take(2)
-        .take_while(|it| is_plain(it) && !it.starts_with('-'));
-    let all = head.chain([&"…"]).chain(words.last().filter(is_plain));
-    all.copied().collect::<Vec<_>>().join(" ")
+        .take_while(|word| is_plain(word) && !word.starts_with('-'));
+    let tail = words.last().filter(|word| is_plain(word));
+    let kept: Vec<&str> = head.chain([&"…"]).chain(tail).copied().collect();
+    kept.join(" ")
+}
+
+/// Whether a word looks like a name or a path, without quotes or other syntax of the shell.
+fn is_plain(word: &str) -> bool {
+    word.chars()
+        .all(|it| it.is_alphanumeric() || "-_.:/".contains(it))
 }

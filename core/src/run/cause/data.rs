@@ -38,116 +38,116 @@ impl<'s> SwarmCauseIndex<'s> {
         if let Some(worst) = self.data_losses(service, SimTime::ZERO).first() {
             return Some(worst.fate);
         }
-        let fates = self
-            .services
-            .get(&service)?
-            .slots
-            .values()
-            .filter_map(|tasks| {
-                let last = tasks
-                    .iter()
-                    .rfind(|it| it.ran_at().is_some() && mounts(it).next().is_some())?;
-                let stored = self.swarm.kernel.store.task(last.task.id);
-                let runs = stored.is_some_and(|it| self.swarm.is_alive(it));
-                Some(if runs {
-                    DataFate::Kept
-                } else {
-                    DataFate::Unused
-                })
-            });
-        fates.max()
+
+        let slots = self.services.get(&service)?.slots.values();
+        slots.filter_map(|tasks| self.intact_data_fate(tasks)).max()
+    }
+
+    /// Returns whether the data of a slot that has lost none is still in use.
+    fn intact_data_fate(&self, tasks: &[TaskLifecycle<'s>]) -> Option<DataFate> {
+        let last = tasks
+            .iter()
+            .rfind(|life| life.ran_at().is_some() && local_mounts(life).next().is_some())?;
+        match self.swarm.kernel.store.task(last.task.id) {
+            Some(task) if self.swarm.is_alive(task) => Some(DataFate::Kept),
+            _ => Some(DataFate::Unused),
+        }
     }
 
     /// Returns the data losses of a service from `since` on, the worst first and then in order of
     /// time.
     pub(super) fn data_losses(&self, service: ServiceId, since: SimTime) -> Vec<DataLoss<'s>> {
         let mut losses = Vec::new();
-        for ran in self.runs_by_slot(service).values() {
-            for (index, life) in ran.iter().enumerate() {
-                let next = ran.get(index + 1).copied();
-                let own = mounts(life).flat_map(|it| {
-                    [
-                        self.destruction(life, it),
-                        next.and_then(|next| self.parting(life, next, it)),
-                    ]
-                });
-                losses.extend(own.flatten().filter(|it| it.at >= since));
+        for tasks in self.runs_by_slot(service).values() {
+            for (index, life) in tasks.iter().enumerate() {
+                let successor = tasks.get(index + 1);
+                for mount in local_mounts(life) {
+                    losses.extend(self.destroyed_data(life, mount));
+                    losses.extend(successor.and_then(|it| self.data_left_behind(life, it, mount)));
+                }
             }
         }
+
+        losses.retain(|it| it.at >= since);
         losses.order_by_key(|it| (std::cmp::Reverse(it.fate), it.at));
         losses.dedup_by_key(|it| (it.fate, it.at));
         losses
     }
 
     /// Returns the loss of a mount that has been wiped or removed since a task ran with it.
-    fn destruction(&self, life: &TaskLifecycle<'s>, mount: &Mount) -> Option<DataLoss<'s>> {
-        let (name, storage, node) = (
-            &self.task_name(life),
-            &mount.source,
-            self.hostname(life.node),
-        );
-        let (context, ran_at) = (&self.swarm.kernel, life.ran_at()?);
-        let wipe = self
+    fn destroyed_data(&self, life: &TaskLifecycle<'s>, mount: &Mount) -> Option<DataLoss<'s>> {
+        let context = &self.swarm.kernel;
+        let node = self.hostname(life.node);
+        let ran_at = life.ran_at()?;
+
+        let disk_loss = self
             .setbacks(life.node)
             .iter()
             .find(|it| it.kind == NodeSetback::DiskLost && it.time.start >= ran_at);
-        let volume = context.volumes.get(node).and_then(|it| it.get(storage));
-        if wipe.is_some()
-            || is_local_volume(mount) && volume.is_none_or(|it| it.created_at > ran_at)
-        {
-            return Some(DataLoss {
-                fate: DataFate::Destroyed,
-                at: wipe.map_or(volume.map_or(context.now, |it| it.created_at), |it| {
-                    it.time.start
-                }),
-                message: message::data_destroyed(name, storage, node),
-                triggers: Vec::from_iter(wipe.map(Into::into)),
-            });
-        }
-        None
+        let at = if let Some(disk_loss) = disk_loss {
+            disk_loss.time.start
+        } else if is_local_volume(mount) {
+            // The volume was removed if it is missing, or has been created anew since.
+            match context
+                .volumes
+                .get(node)
+                .and_then(|it| it.get(&mount.source))
+            {
+                None => context.now,
+                Some(volume) if volume.created_at > ran_at => volume.created_at,
+                Some(_) => return None,
+            }
+        } else {
+            return None;
+        };
+
+        Some(DataLoss {
+            fate: DataFate::Destroyed,
+            at,
+            message: message::data_destroyed(&self.task_name(life), &mount.source, node),
+            triggers: Vec::from_iter(disk_loss.map(Trigger::from)),
+        })
     }
 
     /// Returns a data loss if `next`, the successor of a task, no longer has `mount` or runs on
     /// another node.
-    fn parting(
+    fn data_left_behind(
         &self,
         life: &TaskLifecycle<'s>,
         next: &TaskLifecycle<'s>,
         mount: &Mount,
     ) -> Option<DataLoss<'s>> {
-        let (name, storage) = (&self.task_name(life), &mount.source);
-        let (node, new_node) = (self.hostname(life.node), self.hostname(next.node));
-        if self
-            .destruction(life, mount)
-            .is_some_and(|it| it.at <= next.created_at)
-        {
+        let was_already_destroyed = self
+            .destroyed_data(life, mount)
+            .is_some_and(|loss| loss.at <= next.created_at);
+        if was_already_destroyed {
             return None;
         }
-        let (message, triggers) = if next
-            .task
-            .spec
-            .container
-            .mounts
-            .iter()
-            .all(|it| it.source != *storage)
-        {
+
+        let name = &self.task_name(life);
+        let source = &mount.source;
+        let old_node = self.hostname(life.node);
+        let new_node = self.hostname(next.node);
+        let new_mounts = &next.task.spec.container.mounts;
+
+        let (message, triggers) = if new_mounts.iter().all(|it| it.source != *source) {
+            let triggers = self.last_update(next, next.created_at);
+            (message::data_unmounted(name, source), triggers)
+        } else if new_node != old_node {
+            let triggers = match life.shutdown_reason() {
+                // Name no cause after a scale-down, because the log does not say why the slot later
+                // got another node.
+                Some(ShutdownReason::ScaledDown) => Vec::new(),
+                _ => self.why_terminated(life),
+            };
             (
-                message::data_unmounted(name, storage),
-                self.last_update(next, next.created_at),
-            )
-        } else if new_node != node {
-            (
-                message::data_left(name, storage, new_node, node),
-                match life.unwanted() {
-                    // Name no cause after a scale-down, because the log does not say why the slot
-                    // later got another node.
-                    Some((_, ShutdownReason::ScaledDown)) => Vec::new(),
-                    _ => self.why_terminated(life),
-                },
+                message::data_left(name, source, new_node, old_node),
+                triggers,
             )
         } else {
             return None;
         };
+
         Some(DataLoss {
             fate: DataFate::LeftBehind,
             at: next.ran_at()?,
@@ -157,7 +157,7 @@ impl<'s> SwarmCauseIndex<'s> {
     }
 }
 
-fn mounts<'s>(life: &TaskLifecycle<'s>) -> impl Iterator<Item = &'s Mount> {
+fn local_mounts<'s>(life: &TaskLifecycle<'s>) -> impl Iterator<Item = &'s Mount> {
     life.task
         .spec
         .container

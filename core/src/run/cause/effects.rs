@@ -3,13 +3,13 @@
 use std::cell::OnceCell;
 use std::cmp::Reverse;
 
-use super::index::{LeaderGap, SwarmCauseIndex, TaskLifecycle};
+use super::index::{LeaderGap, ServiceCauseIndex, SwarmCauseIndex, TaskLifecycle};
 use super::replicas::UnderReplicatedPeriod;
 use super::triggers::{Trigger, TriggerKind, blames_one_node, merged};
 use super::waits::WaitList;
 use super::{CauseChain, CausePart, CauseTrigger, DataFate, EffectKind, SWARM, reason, rounded};
 use crate::base::collections::{FlatSet, StableSort as _};
-use crate::base::ids::ServiceId;
+use crate::base::ids::{NodeId, ServiceId};
 use crate::base::time::SimTime;
 use crate::run::availability::uptime::ServiceUptime;
 use crate::run::cause::command_name::within_sentence;
@@ -52,16 +52,16 @@ impl<'s> CauseFinder<'s> {
     }
 
     /// Returns the indexed cause log, or `None` if the log is not complete up to `until`.
-    fn past(&self, until: SimTime) -> Option<&SwarmCauseIndex<'s>> {
+    fn cause_index(&self, until: SimTime) -> Option<&SwarmCauseIndex<'s>> {
         self.swarm
             .causes
             .covers(until)
-            .then(|| self.past.get_or_init(|| SwarmCauseIndex::of(self.swarm)))
+            .then(|| self.past.get_or_init(|| SwarmCauseIndex::new(self.swarm)))
     }
 
     /// Returns the indexed cause log, or `None` if it does not cover the whole run.
     pub(super) fn complete_cause_index(&self) -> Option<&SwarmCauseIndex<'s>> {
-        self.past(self.swarm.kernel.now)
+        self.cause_index(self.swarm.kernel.now)
     }
 
     /// Returns the chains of causes of the outages and other problems that began at or after
@@ -72,33 +72,35 @@ impl<'s> CauseFinder<'s> {
         symptoms: &[(&str, ServiceSymptom)],
     ) -> Vec<CauseChain> {
         let periods = self.swarm.degraded_periods();
-        let mut all: Vec<_> = periods
+        let mut chains: Vec<_> = periods
             .of_quorum()
             .iter()
-            .filter_map(|it| self.of_quorum(it))
+            .filter_map(|period| self.explain_quorum_loss(period))
             .collect();
-        let lacking = symptoms
+
+        let lacking_tasks: FlatSet<&str> = symptoms
             .iter()
-            .filter(|it| it.1 == ServiceSymptom::LacksTasks);
-        let lacking: FlatSet<&str> = lacking.map(|it| it.0).collect();
+            .filter(|(_, symptom)| *symptom == ServiceSymptom::LacksTasks)
+            .map(|(name, _)| *name)
+            .collect();
         for service in services {
-            let is_lacking = lacking.contains(&service.service.as_str());
-            all.extend(self.of_start(service, is_lacking));
-            all.extend(self.of_outages(service));
-            all.extend(self.of_shortfalls(service, is_lacking));
+            let is_lacking = lacking_tasks.contains(&service.service.as_str());
+            chains.extend(self.explain_late_start(service, is_lacking));
+            chains.extend(self.explain_outages(service));
+            chains.extend(self.explain_shortfalls(service, is_lacking));
         }
-        all.extend(symptoms.iter().filter_map(|it| self.of_update(it.0, it.1)));
-        all.extend(
-            self.swarm
-                .kernel
-                .store
-                .services()
-                .flat_map(|it| self.of_data(it)),
-        );
-        all.extend(self.of_commands());
-        all.retain(|it| it.from_ns >= self.since);
-        all.order_by_key(|it| it.from_ns);
-        all
+
+        for &(name, symptom) in symptoms {
+            chains.extend(self.explain_update(name, symptom));
+        }
+        for service in self.swarm.kernel.store.services() {
+            chains.extend(self.explain_data_losses(service));
+        }
+        chains.extend(self.explain_failed_commands());
+
+        chains.retain(|it| it.from_ns >= self.since);
+        chains.order_by_key(|it| it.from_ns);
+        chains
     }
 
     /// Returns what has become of the local data of a service. None if it has had none, or the log
@@ -109,12 +111,13 @@ impl<'s> CauseFinder<'s> {
 
     /// Explains why a replica ran twice, if the managers replaced a task whose node was unreachable
     /// but still running.
-    pub(crate) fn of_copies(&self, service: &Service) -> Option<Message> {
+    pub(crate) fn explain_duplicate(&self, service: &Service) -> Option<Message> {
         use NodeSetback::{CutOff, EngineKilled, Frozen, Stalled};
+
         let past = self.complete_cause_index()?;
-        let mut tasks = past.services.get(&service.id)?.slots.values().flatten();
-        tasks.find_map(|life| {
-            let (at, ShutdownReason::NodeDown) = life.ran_at().and(life.unwanted())? else {
+        let tasks = past.services.get(&service.id)?.slots.values().flatten();
+        tasks.filter(|it| it.ran_at().is_some()).find_map(|life| {
+            let (at, ShutdownReason::NodeDown) = life.unwanted()? else {
                 return None;
             };
             let setback =
@@ -122,45 +125,52 @@ impl<'s> CauseFinder<'s> {
             Some(experiment::ran_on(
                 &past.task_name(life),
                 past.hostname(life.node),
-                reason(&self.shown(vec![setback]))?,
+                reason(&self.reported_triggers(vec![setback]))?,
             ))
         })
     }
 
     /// Explains the longest leader election during which the managers kept their quorum. A lost
     /// quorum is explained separately.
-    pub(crate) fn of_election(&self) -> Option<Message> {
+    pub(crate) fn explain_election(&self) -> Option<Message> {
         let now = self.swarm.kernel.now;
-        let past = self.past(now)?;
-        let elections = past.leader_gaps.iter();
-        let elections = elections.filter(|it| it.quorum_losses.is_empty() && it.time.end <= now);
+        let past = self.cause_index(now)?;
         let lasting_ns = |gap: &LeaderGap<'_>| gap.time.end.since(gap.time.start);
-        let gap = elections.max_by_key(|it| lasting_ns(it))?;
+        let gap = past
+            .leader_gaps
+            .iter()
+            .filter(|gap| gap.quorum_losses.is_empty() && gap.time.end <= now)
+            .max_by_key(|gap| lasting_ns(gap))?;
+
         Some(message::because(
             message::leader_was_lost(rounded(lasting_ns(gap))),
-            reason(&self.shown(past.why_no_leader(gap, gap.time.start)))?,
+            reason(&self.reported_triggers(past.why_no_leader(gap, gap.time.start)))?,
         ))
     }
 
     fn cause_index_for_data(&self, service: &Service) -> Option<&SwarmCauseIndex<'s>> {
         let mut specs = service.previous_spec.iter().chain([&service.spec]);
         let has_data = !service.spec.mode.is_job() && specs.any(|it| has_local_data(&it.task));
-        has_data.then(|| self.past(self.swarm.kernel.now))?
+        if !has_data {
+            return None;
+        }
+        self.complete_cause_index()
     }
 
     /// Explains the worst losses of the data of a service, the worst first.
-    pub(crate) fn of_data(&self, service: &Service) -> Vec<CauseChain> {
-        let losses = self
-            .cause_index_for_data(service)
-            .into_iter()
-            .flat_map(|it| it.data_losses(service.id, self.since));
-        let chains = losses.map(|it| {
+    pub(crate) fn explain_data_losses(&self, service: &Service) -> Vec<CauseChain> {
+        let Some(past) = self.cause_index_for_data(service) else {
+            return Vec::new();
+        };
+
+        let losses = past.data_losses(service.id, self.since);
+        let chains = losses.into_iter().map(|loss| {
             self.chain(
                 EffectKind::Data,
                 service.name(),
-                it.at,
-                it.message.masked(&self.swarm.kernel.mask),
-                it.triggers,
+                loss.at,
+                loss.message.masked(&self.swarm.kernel.mask),
+                loss.triggers,
             )
         });
         chains.take(CHAIN_COUNT_MAX).collect()
@@ -182,20 +192,21 @@ impl<'s> CauseFinder<'s> {
         }
     }
 
-    fn of_period(
+    fn explain_period(
         &self,
         effect: EffectKind,
         service: &str,
         period: UnderReplicatedPeriod,
         sentence: Message,
     ) -> Option<CauseChain> {
-        let (triggers, parts) = self.past(period.until)?.explain_period(period);
+        let (triggers, parts) = self.cause_index(period.until)?.explain_period(period);
         let chain = self.chain(effect, service, period.from, sentence, triggers);
         Some(chain.lasting(period.until, period.is_over, parts))
     }
 
-    fn of_start(&self, service: &ServiceUptime, is_lacking: bool) -> Option<CauseChain> {
-        let (name, from) = (&service.service, service.desired_at_ns?);
+    fn explain_late_start(&self, service: &ServiceUptime, is_lacking: bool) -> Option<CauseChain> {
+        let name = &service.service;
+        let from = service.desired_at_ns?;
         let sentence = match service.startup_ns {
             Some(startup_ns) if service.has_delayed_start => {
                 message::started_late(name, rounded(startup_ns))
@@ -205,196 +216,166 @@ impl<'s> CauseFinder<'s> {
             }
             _ => return None,
         };
-        let period = self.period(service.id, from, service.startup_ns.map(|it| from + it), 0);
-        self.of_period(EffectKind::LateStart, name, period, sentence)
+
+        let available_at = service.startup_ns.map(|startup_ns| from + startup_ns);
+        let period = self.period(service.id, from, available_at, 0);
+        self.explain_period(EffectKind::LateStart, name, period, sentence)
     }
 
-    fn of_outages(&self, service: &ServiceUptime) -> Vec<CauseChain> {
-        let (mut ended, open): (Vec<_>, Vec<_>) = service
+    /// Explains the longest past outages of a service, and the current one.
+    fn explain_outages(&self, service: &ServiceUptime) -> Vec<CauseChain> {
+        let (mut ended, ongoing): (Vec<_>, Vec<_>) = service
             .outages
             .iter()
             .filter(|it| it.from_ns >= self.since)
             .partition(|it| it.until_ns.is_some());
         ended.order_by_key(|it| Reverse(it.lasting_ns));
-        let chains = ended
-            .into_iter()
-            .take(CHAIN_COUNT_MAX)
-            .chain(open)
-            .filter_map(|outage| {
-                let period = self.period(service.id, outage.from_ns, outage.until_ns, 0);
-                let say = if period.is_over {
-                    message::was_down
-                } else {
-                    message::is_down
-                };
-                let sentence = outage.with_place(say(&service.service, rounded(outage.lasting_ns)));
-                self.of_period(EffectKind::Outage, &service.service, period, sentence)
-            });
-        chains.collect()
+        ended.truncate(CHAIN_COUNT_MAX);
+
+        let name = &service.service;
+        let mut chains = Vec::new();
+        for outage in ended.into_iter().chain(ongoing) {
+            let period = self.period(service.id, outage.from_ns, outage.until_ns, 0);
+            let lasting = rounded(outage.lasting_ns);
+            let problem = if period.is_over {
+                message::was_down(name, lasting)
+            } else {
+                message::is_down(name, lasting)
+            };
+            let sentence = outage.with_place(problem);
+            chains.extend(self.explain_period(EffectKind::Outage, name, period, sentence));
+        }
+        chains
     }
 
     /// Explains a service's longest period with the fewest available tasks, and the current period
     /// if tasks are still missing. Skips periods without any available task, which are outages.
-    fn of_shortfalls(&self, service: &ServiceUptime, is_lacking: bool) -> Vec<CauseChain> {
+    fn explain_shortfalls(&self, service: &ServiceUptime, is_lacking: bool) -> Vec<CauseChain> {
         let series = &service.series;
-        let period = |index: usize| {
-            let until = series.get(index + 1).map(|it| it.at_ns);
-            self.period(
-                service.id,
-                series[index].at_ns,
-                until,
-                series[index].available,
-            )
-        };
-        let short = (0..series.len())
-            .filter(|&it| series[it].is_under_replicated() && series[it].at_ns >= self.since);
-        let worst = short.min_by_key(|&it| {
-            (
-                series[it].available,
-                Reverse(period(it).until.since(series[it].at_ns)),
-            )
-        });
-        let last = series.len().checked_sub(1).filter(|&it| {
-            Some(it) != worst
-                && (series[it].is_under_replicated()
-                    || is_lacking && series[it].available < series[it].desired)
-        });
-        let chains = worst
-            .into_iter()
-            .chain(last)
-            .filter(|&it| series[it].available > 0)
-            .filter_map(|index| {
-                let (period, name) = (period(index), &service.service);
-                let (available, desired) = (period.available, series[index].desired);
-                let sentence = if period.is_over {
-                    message::was_short(
-                        name,
-                        available,
-                        desired,
-                        rounded(period.until.since(period.from)),
-                    )
-                } else {
-                    message::is_short(name, available, desired, rounded(period.from.as_nanos()))
-                };
-                self.of_period(EffectKind::Shortfall, name, period, sentence)
+        let worst = series
+            .iter()
+            .enumerate()
+            .filter(|(_, point)| point.is_under_replicated() && point.at_ns >= self.since)
+            .map(|(index, _)| index)
+            .min_by_key(|&index| {
+                let period = self.period_of_point(service, index);
+                (period.available, Reverse(period.until.since(period.from)))
             });
-        chains.collect()
+
+        let still_lacks_tasks = series.last().is_some_and(|point| {
+            point.is_under_replicated() || (is_lacking && point.available < point.desired)
+        });
+        let current = still_lacks_tasks
+            .then(|| series.len() - 1)
+            .filter(|&index| Some(index) != worst);
+
+        worst
+            .into_iter()
+            .chain(current)
+            .filter(|&index| series[index].available > 0)
+            .filter_map(|index| self.explain_shortfall(service, index))
+            .collect()
+    }
+
+    /// Returns the period from the point at `index` of a service's series to the next point.
+    fn period_of_point(&self, service: &ServiceUptime, index: usize) -> UnderReplicatedPeriod {
+        let point = &service.series[index];
+        let until = service.series.get(index + 1).map(|next| next.at_ns);
+        self.period(service.id, point.at_ns, until, point.available)
+    }
+
+    fn explain_shortfall(&self, service: &ServiceUptime, index: usize) -> Option<CauseChain> {
+        let name = &service.service;
+        let period = self.period_of_point(service, index);
+        let desired = service.series[index].desired;
+
+        let sentence = if period.is_over {
+            let lasting = rounded(period.until.since(period.from));
+            message::was_short(name, period.available, desired, lasting)
+        } else {
+            let since = rounded(period.from.as_nanos());
+            message::is_short(name, period.available, desired, since)
+        };
+        self.explain_period(EffectKind::Shortfall, name, period, sentence)
     }
 
     /// Explains a paused or rolled-back update by its first task that ended, and a stuck one by the
     /// oldest task that it waits for.
-    fn of_update(&self, name: &str, symptom: ServiceSymptom) -> Option<CauseChain> {
+    fn explain_update(&self, name: &str, symptom: ServiceSymptom) -> Option<CauseChain> {
         let say = match symptom {
             ServiceSymptom::UpdateStuck => message::update_stuck,
             ServiceSymptom::UpdatePaused => message::update_paused,
             ServiceSymptom::RolledBack => message::update_rolled_back,
             ServiceSymptom::LacksTasks => return None,
         };
-        let now = self.swarm.kernel.now;
-        let past = self.past(now)?;
-        let service = past
-            .services
-            .get(&self.swarm.kernel.store.service_by_name(name)?.id)?;
-        let mut updates = service
-            .specs
-            .iter()
-            .rev()
-            .filter(|it| it.event != SpecEvent::Scaled);
-        if symptom == ServiceSymptom::RolledBack {
-            updates.find(|it| it.event == SpecEvent::RolledBackItself)?;
-        }
-        let from = updates.next()?.at;
-        let tasks = service
-            .slots
-            .values()
-            .flatten()
-            .filter(|it| it.created_at >= from);
-        let tasks = tasks.filter(|it| {
-            !matches!(
-                it.unwanted(),
-                Some((_, ShutdownReason::Updated | ShutdownReason::ScaledDown))
-            )
-        });
-        let culprit: &TaskLifecycle<'s> = if symptom == ServiceSymptom::UpdateStuck {
-            tasks
-                .filter(|it| it.ended().is_none() && !it.was_reported_running())
-                .min_by_key(|it| it.task.id)?
-        } else {
-            tasks
-                .filter_map(|it| Some((it.ended()?.0, it)))
-                .min_by_key(|(at, _)| *at)?
-                .1
+
+        let past = self.complete_cause_index()?;
+        let service_id = self.swarm.kernel.store.service_by_name(name)?.id;
+        let service = past.services.get(&service_id)?;
+        let from = failed_update_time(service, symptom)?;
+        let culprit = update_culprit(service, symptom, from)?;
+
+        let mut triggers = match culprit.unplaced() {
+            Some((at, error)) if culprit.assigned_at().is_none() => {
+                let mut triggers = past.why_no_node(culprit, at);
+                triggers.push(past.task_trigger(culprit, at, TriggerKind::Unplaced(error)));
+                triggers
+            }
+            _ => past.why_terminated(culprit),
         };
-        let mut triggers = match culprit
-            .unplaced()
-            .filter(|_| culprit.assigned_at().is_none())
-        {
-            Some((at, error)) => [
-                past.why_no_node(culprit, at),
-                vec![past.of_task(culprit, at, TriggerKind::Unplaced(error))],
-            ]
-            .concat(),
-            None => past.why_terminated(culprit),
-        };
+
         // Leave the update out of the "because" clause, since the sentence is about it. The
         // `triggers` field still lists it.
-        triggers.retain(|it| !matches!(it.kind, TriggerKind::Spec(_)));
-        (!triggers.is_empty()).then(|| CauseChain {
+        triggers.retain(|it| !it.is_spec_change());
+        if triggers.is_empty() {
+            return None;
+        }
+        let with_update = [past.last_update(culprit, from), triggers.clone()].concat();
+
+        Some(CauseChain {
             is_over: symptom == ServiceSymptom::RolledBack,
-            triggers: self.shown([past.last_update(culprit, from), triggers.clone()].concat()),
+            triggers: self.reported_triggers(with_update),
             ..self.chain(EffectKind::Update, name, from, say(name), triggers)
         })
     }
 
-    fn of_quorum(&self, period: &DegradedPeriod) -> Option<CauseChain> {
+    fn explain_quorum_loss(&self, period: &DegradedPeriod) -> Option<CauseChain> {
         let Degradation::NoQuorum(quorum, _) = &period.kind else {
             return None;
         };
-        let (from, until) = (period.from, period.until.unwrap_or(self.swarm.kernel.now));
-        let past = self.past(until)?;
+        let from = period.from;
+        let until = period.until.unwrap_or(self.swarm.kernel.now);
+        let is_over = period.until.is_some();
+        let past = self.cause_index(until)?;
         let gap = past.leader_gaps.iter().find(|it| it.time.contains(&from))?;
+
         let mut waits = WaitList::new(past, from, until);
-        let say = if period.until.is_some() {
-            let managers = gap
-                .quorum_losses
-                .iter()
-                .flat_map(|(_, managers)| managers.iter().copied());
-            let repaired_at = |node| {
-                past.setbacks(Some(node))
-                    .iter()
-                    .filter(|it| it.silences() && it.time.end <= until)
-                    .map(|it| it.time.end)
-                    .max()
-            };
-            waits.await_node(managers.max_by_key(|&it| repaired_at(it)), until);
-            waits.reach(until, message::until_majority());
-            message::quorum_was_lost
+        if is_over {
+            waits.await_node(past.last_repaired_manager(gap, until), until);
+            waits.wait_until(until, message::until_majority());
+        }
+
+        let lasting = rounded(until.since(from));
+        let left = quorum.left() as u64;
+        let total = quorum.total as u64;
+        let needed = quorum.majority() as u64;
+        let sentence = if is_over {
+            message::quorum_was_lost(lasting, left, total, needed)
         } else {
-            message::quorum_is_lost
+            message::quorum_is_lost(lasting, left, total, needed)
         };
-        let [left, total, needed] =
-            [quorum.left(), quorum.total, quorum.majority()].map(|it| it as u64);
-        let sentence = say(rounded(until.since(from)), left, total, needed);
-        let chain = self.chain(
-            EffectKind::Quorum,
-            SWARM,
-            from,
-            sentence,
-            [past.why_no_leader(gap, from), past.failed_boots(gap, until)].concat(),
-        );
+
+        let triggers = [past.why_no_leader(gap, from), past.failed_boots(gap, until)].concat();
+        let chain = self.chain(EffectKind::Quorum, SWARM, from, sentence, triggers);
         Some(CauseChain {
-            final_effect: period
-                .until
-                .is_none()
-                .then(|| message::quorum_stays_lost(left, total, needed)),
-            ..chain.lasting(until, period.until.is_some(), waits.parts)
+            final_effect: (!is_over).then(|| message::quorum_stays_lost(left, total, needed)),
+            ..chain.lasting(until, is_over, waits.parts)
         })
     }
 
     /// Explains the first time that each command line was lost or refused, because its engine was
     /// down or there was no leader.
-    fn of_commands(&self) -> Vec<CauseChain> {
-        use NodeSetback::{DiskLost, EngineKilled, EngineStopped, PowerLost};
+    fn explain_failed_commands(&self) -> Vec<CauseChain> {
         let mut seen = FlatSet::new();
         let chains = self.swarm.causes.entries().filter_map(|&(at, ref entry)| {
             let &CauseEntry::Refused {
@@ -406,34 +387,23 @@ impl<'s> CauseFinder<'s> {
             else {
                 return None;
             };
-            let past = self.past(at).filter(|_| seen.insert((step, command)))?;
+            let past = self.cause_index(at)?;
+            if !seen.insert((step, command)) {
+                return None;
+            }
+
             let command = &self.swarm.kernel.mask.text(command);
-            let (line, host) = (
-                CommandLine::typed(&within_sentence(command)),
-                past.hostname(Some(node)),
-            );
+            let line = CommandLine::typed(&within_sentence(command));
+            let host = past.hostname(Some(node));
+            let typed_at = rounded(step.at.as_nanos());
             let (sentence, triggers) = if lacks_leader {
-                let gap = past
-                    .leader_gaps
-                    .iter()
-                    .rfind(|it| it.time.start <= at && step.at <= it.time.end);
-                let mut triggers = gap.map_or_else(Vec::new, |it| past.why_no_leader(it, at));
-                triggers.extend(past.silence(Some(node), at).map(Into::into));
-                (
-                    message::command_without_leader(line, host, rounded(step.at.as_nanos())),
-                    triggers,
-                )
+                let sentence = message::command_without_leader(line, host, typed_at);
+                (sentence, past.why_no_leader_answered(node, step.at, at))
             } else {
-                let setback = past.setback_at(
-                    Some(node),
-                    at,
-                    &[PowerLost, DiskLost, EngineKilled, EngineStopped],
-                );
-                (
-                    message::command_lost(line, host, rounded(step.at.as_nanos())),
-                    Vec::from_iter(setback),
-                )
+                let sentence = message::command_lost(line, host, typed_at);
+                (sentence, past.why_no_engine_answered(node, at))
             };
+
             Some(CauseChain {
                 is_over: true,
                 ..self.chain(EffectKind::Command, command, step.at, sentence, triggers)
@@ -444,7 +414,7 @@ impl<'s> CauseFinder<'s> {
 
     /// Merges the causing events for display, and masks hidden values in the task errors that they
     /// quote.
-    fn shown(&self, triggers: Vec<Trigger<'_>>) -> Vec<CauseTrigger> {
+    fn reported_triggers(&self, triggers: Vec<Trigger<'_>>) -> Vec<CauseTrigger> {
         let mut shown = merged(triggers);
         for trigger in &mut shown {
             trigger.message = trigger.message.masked(&self.swarm.kernel.mask);
@@ -452,6 +422,7 @@ impl<'s> CauseFinder<'s> {
         shown
     }
 
+    /// Builds the chain of a problem that has no duration yet, and is not over.
     fn chain(
         &self,
         effect: EffectKind,
@@ -460,18 +431,15 @@ impl<'s> CauseFinder<'s> {
         sentence: Message,
         triggers: Vec<Trigger<'_>>,
     ) -> CauseChain {
-        let blames_node = triggers
-            .iter()
-            .any(|it| matches!(it.kind, TriggerKind::Node(_)));
-        let blames_update = triggers
-            .iter()
-            .any(|it| matches!(it.kind, TriggerKind::Spec(_)));
+        let blames_node = triggers.iter().any(Trigger::is_about_node);
+        let blames_update = triggers.iter().any(Trigger::is_spec_change);
         let blames_one_node = blames_one_node(&triggers);
-        let remedy = triggers.iter().find_map(|it| match it.kind {
+        let remedy = triggers.iter().find_map(|trigger| match trigger.kind {
             TriggerKind::Displaced(job) => Some(advice::release_reservations(job)),
             _ => None,
         });
-        let triggers = self.shown(triggers);
+
+        let triggers = self.reported_triggers(triggers);
         let reason = reason(&triggers);
         CauseChain {
             effect,
@@ -493,6 +461,88 @@ impl<'s> CauseFinder<'s> {
             triggers,
             parts: Vec::new(),
         }
+    }
+}
+
+/// Returns when the update began that is stuck or paused, or that was rolled back.
+fn failed_update_time(service: &ServiceCauseIndex<'_>, symptom: ServiceSymptom) -> Option<SimTime> {
+    let mut newest_first = service
+        .specs
+        .iter()
+        .rev()
+        .filter(|change| change.event != SpecEvent::Scaled);
+    if symptom == ServiceSymptom::RolledBack {
+        // Skip to the update before the rollback.
+        newest_first.find(|change| change.event == SpecEvent::RolledBackItself)?;
+    }
+    Some(newest_first.next()?.at)
+}
+
+/// Returns the oldest task that a stuck update waits for, or else the update's first task that has
+/// ended.
+fn update_culprit<'p, 's>(
+    service: &'p ServiceCauseIndex<'s>,
+    symptom: ServiceSymptom,
+    updated_at: SimTime,
+) -> Option<&'p TaskLifecycle<'s>> {
+    use ShutdownReason::{ScaledDown, Updated};
+
+    let new_tasks = service
+        .slots
+        .values()
+        .flatten()
+        .filter(|life| life.created_at >= updated_at)
+        .filter(|life| !matches!(life.shutdown_reason(), Some(Updated | ScaledDown)));
+
+    if symptom == ServiceSymptom::UpdateStuck {
+        new_tasks
+            .filter(|life| life.end().is_none() && !life.was_reported_running())
+            .min_by_key(|life| life.task.id)
+    } else {
+        new_tasks
+            .filter_map(|life| Some((life.end()?.at, life)))
+            .min_by_key(|(ended_at, _)| *ended_at)
+            .map(|(_, life)| life)
+    }
+}
+
+impl<'s> SwarmCauseIndex<'s> {
+    /// Returns the manager that was the last to return, up to `by`, of those that lost the quorum.
+    fn last_repaired_manager(&self, gap: &LeaderGap<'s>, by: SimTime) -> Option<NodeId> {
+        let repaired_at = |node| {
+            self.setbacks(Some(node))
+                .iter()
+                .filter(|setback| setback.silences() && setback.time.end <= by)
+                .map(|setback| setback.time.end)
+                .max()
+        };
+        gap.quorum_losses
+            .iter()
+            .flat_map(|(_, managers)| managers.iter().copied())
+            .max_by_key(|&manager| repaired_at(manager))
+    }
+
+    /// Returns why a command on `node` has reached no leader.
+    fn why_no_leader_answered(
+        &self,
+        node: NodeId,
+        typed_at: SimTime,
+        refused_at: SimTime,
+    ) -> Vec<Trigger<'s>> {
+        let gap = self
+            .leader_gaps
+            .iter()
+            .rfind(|gap| gap.time.start <= refused_at && typed_at <= gap.time.end);
+        let mut triggers = gap.map_or_else(Vec::new, |gap| self.why_no_leader(gap, refused_at));
+        triggers.extend(self.silence(Some(node), refused_at).map(Trigger::from));
+        triggers
+    }
+
+    fn why_no_engine_answered(&self, node: NodeId, at: SimTime) -> Vec<Trigger<'s>> {
+        use NodeSetback::{DiskLost, EngineKilled, EngineStopped, PowerLost};
+
+        let kinds = [PowerLost, DiskLost, EngineKilled, EngineStopped];
+        Vec::from_iter(self.setback_at(Some(node), at, &kinds))
     }
 }
 

@@ -100,8 +100,8 @@ impl CauseFinder<'_> {
         let nodes = past
             .nodes
             .keys()
-            .flat_map(|&id| past.node_fates(id, &slots));
-        let nodes = nodes.collect();
+            .flat_map(|&id| past.node_fates(id, &slots))
+            .collect();
         Some(RunFates { slots, nodes })
     }
 }
@@ -121,6 +121,17 @@ fn first_event_of<'t>(
     later.or(events.first()).copied()
 }
 
+/// The tasks of a slot, and the two of them that its fate compares.
+struct ComparedSlot<'t> {
+    service: ServiceId,
+    /// The slot's tasks, oldest first.
+    tasks: &'t [TaskLifecycle<'t>],
+    /// The task that the slot had on a node before the first event.
+    old: Option<&'t TaskLifecycle<'t>>,
+    /// The newest task that the managers count on at the end.
+    current: Option<&'t Task>,
+}
+
 impl SwarmCauseIndex<'_> {
     fn slot_fate(
         &self,
@@ -129,68 +140,85 @@ impl SwarmCauseIndex<'_> {
         first_event: Option<SimTime>,
         is_looping: bool,
     ) -> Option<SlotFate> {
-        let store = &self.swarm.kernel.store;
-        let last = tasks.last().filter(|it| it.task.job_iteration.is_none())?;
+        let is_job = tasks.last()?.task.job_iteration.is_some();
+        if is_job {
+            return None;
+        }
+
         let old = match first_event {
             Some(moment) => tasks.iter().find(|it| it.was_placed_before(moment)),
             None => tasks
                 .iter()
                 .find(|it| it.is_imported() || it.assigned_at().is_some()),
         };
-        let old_task = old.and_then(|it| store.task(it.task.id));
-        let is_old_alive = old_task.is_some_and(|it| self.swarm.is_alive(it));
-
         let current = tasks.iter().rev().find_map(|it| self.wanted_task(it));
-        let is_placed = current.is_some_and(|it| it.status.state >= TaskState::Assigned);
-        let is_unallocated = current.is_some_and(|it| it.status.state == TaskState::New);
-        let is_removed = store.service(service).is_none()
-            || matches!(last.unwanted(), Some((_, ShutdownReason::ScaledDown)));
-        // In a loop, the newest task may not have ended yet.
-        let last_exit = tasks
-            .iter()
-            .rev()
-            .take(2)
-            .find_map(TaskLifecycle::exit_state);
-
-        let fate = if is_removed {
-            old.map_or(TaskFate::AddedAndRemoved, |_| TaskFate::Removed)
-        } else if let Some(task) = old.and_then(|it| self.wanted_task(it)) {
-            if is_old_alive || task.status.state < TaskState::Running {
-                TaskFate::Kept
-            } else {
-                TaskFate::StoppedUnnoticed
-            }
-        } else if is_looping && let Some(state) = last_exit {
-            match state {
-                TaskState::Complete => TaskFate::KeepsCompleting,
-                _ => TaskFate::KeepsFailing,
-            }
-        } else if current.is_none() {
-            match last.exit_state() {
-                Some(TaskState::Complete) => TaskFate::Completed,
-                _ => TaskFate::NotReplaced,
-            }
-        } else {
-            match (old, is_placed) {
-                (None, false) if is_unallocated => TaskFate::Unallocated,
-                (None, false) => TaskFate::Pending,
-                (None, true) => TaskFate::Added,
-                (Some(_), false) => TaskFate::AwaitsReplacement,
-                (Some(_), true) if is_old_alive => TaskFate::Duplicated,
-                (Some(old), true) if self.was_only_cut_off(old) => TaskFate::ReplacedWhileCutOff,
-                (Some(_), true) => TaskFate::Replaced,
-            }
+        let slot = ComparedSlot {
+            service,
+            tasks,
+            old,
+            current,
         };
 
         let old_node = old.and_then(|it| self.last_known_node(it.node?));
         let new_node = current.and_then(|it| self.last_known_node(it.node_id?));
         Some(SlotFate {
             service: self.service_name(Some(service)).to_owned(),
-            fate,
+            fate: self.task_fate(&slot, is_looping),
             old_node: old_node.map(|it| it.hostname().to_owned()),
             was_on_manager: old_node.is_some_and(|it| it.role == NodeRole::Manager),
             new_node: new_node.map(|it| it.hostname().to_owned()),
         })
+    }
+
+    fn task_fate(&self, slot: &ComparedSlot<'_>, is_looping: bool) -> TaskFate {
+        let store = &self.swarm.kernel.store;
+        let newest = slot.tasks.last();
+
+        let is_scaled_away =
+            newest.and_then(TaskLifecycle::shutdown_reason) == Some(ShutdownReason::ScaledDown);
+        if store.service(slot.service).is_none() || is_scaled_away {
+            return match slot.old {
+                Some(_) => TaskFate::Removed,
+                None => TaskFate::AddedAndRemoved,
+            };
+        }
+
+        let old_task = slot.old.and_then(|it| store.task(it.task.id));
+        let is_old_alive = old_task.is_some_and(|it| self.swarm.is_alive(it));
+        if let Some(task) = slot.old.and_then(|it| self.wanted_task(it)) {
+            return if is_old_alive || task.status.state < TaskState::Running {
+                TaskFate::Kept
+            } else {
+                TaskFate::StoppedUnnoticed
+            };
+        }
+
+        // In a loop, the newest task may not have ended yet.
+        let mut newest_two = slot.tasks.iter().rev().take(2);
+        if is_looping && let Some(state) = newest_two.find_map(TaskLifecycle::exit_state) {
+            return match state {
+                TaskState::Complete => TaskFate::KeepsCompleting,
+                _ => TaskFate::KeepsFailing,
+            };
+        }
+
+        let Some(current) = slot.current else {
+            return match newest.and_then(TaskLifecycle::exit_state) {
+                Some(TaskState::Complete) => TaskFate::Completed,
+                _ => TaskFate::NotReplaced,
+            };
+        };
+
+        let is_placed = current.status.state >= TaskState::Assigned;
+        match slot.old {
+            None if is_placed => TaskFate::Added,
+            None if current.status.state == TaskState::New => TaskFate::Unallocated,
+            None => TaskFate::Pending,
+            Some(_) if !is_placed => TaskFate::AwaitsReplacement,
+            Some(_) if is_old_alive => TaskFate::Duplicated,
+            Some(old) if self.was_only_cut_off(old) => TaskFate::ReplacedWhileCutOff,
+            Some(_) => TaskFate::Replaced,
+        }
     }
 
     /// Whether the managers gave a task up because of a partition, which did not stop its
@@ -276,7 +304,7 @@ impl SwarmCauseIndex<'_> {
         }
 
         let history = self.nodes.get(&node.id)?;
-        if history.marks.iter().any(|&(_, is_down)| is_down) {
+        if history.marks.iter().any(|mark| mark.is_down) {
             return Some(NodeFate::Back);
         }
         let mut setbacks = history.setbacks.iter();
@@ -312,7 +340,7 @@ impl TaskLifecycle<'_> {
 
     /// Returns the state in which the task has ended, unless the managers had shut it down.
     fn exit_state(&self) -> Option<TaskState> {
-        let (_, (state, _)) = self.ended()?;
-        self.unwanted().is_none().then_some(state)
+        let end = self.end()?;
+        self.unwanted().is_none().then_some(end.state)
     }
 }

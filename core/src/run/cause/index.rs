@@ -59,11 +59,16 @@ impl SetbackPeriod<'_> {
     }
 }
 
+/// A moment at which the managers marked a node as down or as ready.
+pub(super) struct NodeStatusMark {
+    at: SimTime,
+    pub(super) is_down: bool,
+}
+
 #[derive(Default)]
 pub(crate) struct NodeCauseIndex<'s> {
     pub(crate) setbacks: Vec<SetbackPeriod<'s>>,
-    /// When the managers marked the node as down (true) or as ready (false).
-    pub(super) marks: Vec<(SimTime, bool)>,
+    pub(super) marks: Vec<NodeStatusMark>,
     /// When the node lost a dispatcher session, each time with the manager that it was connected
     /// to.
     pub(crate) lost_sessions: Vec<(SimTime, NodeId)>,
@@ -85,6 +90,24 @@ pub(crate) struct LeaderGap<'s> {
     pub(crate) quorum_losses: Vec<(SimTime, &'s [NodeId])>,
 }
 
+/// The end of a task, as the managers have learnt of it.
+#[derive(Clone, Copy)]
+pub(super) struct ReportedTaskEnd<'s> {
+    pub(super) at: SimTime,
+    pub(super) state: TaskState,
+    /// Docker's error; empty if there was none.
+    pub(super) error: &'s str,
+}
+
+/// A moment at which a task became available, or ceased to be.
+#[derive(Clone, Copy)]
+pub(super) struct TaskAvailabilityChange {
+    pub(super) at: SimTime,
+    /// Why the task is unavailable from then on. `None` if it has become available.
+    pub(super) obstacle: Option<TaskObstacle>,
+}
+
+/// Everything that the log says about one task.
 pub(crate) struct TaskLifecycle<'s> {
     /// The task as it was created.
     pub(crate) task: &'s Task,
@@ -94,6 +117,22 @@ pub(crate) struct TaskLifecycle<'s> {
 }
 
 impl<'s> TaskLifecycle<'s> {
+    fn new(task: &'s Task, created_at: SimTime) -> Self {
+        Self {
+            task,
+            created_at,
+            node: task.node_id,
+            events: Vec::new(),
+        }
+    }
+
+    fn record(&mut self, at: SimTime, event: &'s TaskEvent) {
+        if let TaskEvent::Assigned(node) = event {
+            self.node = Some(*node);
+        }
+        self.events.push((at, event));
+    }
+
     /// Returns the time of the first event for which `pick` returns a value, and that value.
     pub(crate) fn find<T>(
         &self,
@@ -104,8 +143,8 @@ impl<'s> TaskLifecycle<'s> {
             .find_map(|&(at, event)| Some((at, pick(event)?)))
     }
 
-    pub(crate) fn time_of(&self, is_meant: fn(&TaskEvent) -> bool) -> Option<SimTime> {
-        self.find(|it| is_meant(it).then_some(()))
+    pub(crate) fn time_of(&self, predicate: fn(&TaskEvent) -> bool) -> Option<SimTime> {
+        self.find(|event| predicate(event).then_some(()))
             .map(|(at, ())| at)
     }
 
@@ -130,16 +169,25 @@ impl<'s> TaskLifecycle<'s> {
             .is_some()
     }
 
+    /// Returns when and why the managers decided to shut the task down.
     pub(crate) fn unwanted(&self) -> Option<(SimTime, ShutdownReason)> {
-        self.find(|it| match it {
+        self.find(|event| match event {
             TaskEvent::Unwanted(reason) => Some(*reason),
             _ => None,
         })
     }
 
-    pub(crate) fn ended(&self) -> Option<(SimTime, (TaskState, &'s str))> {
-        self.find(|it| match it {
-            TaskEvent::Ended(state, error) => Some((*state, error.as_str())),
+    pub(crate) fn shutdown_reason(&self) -> Option<ShutdownReason> {
+        self.unwanted().map(|(_, reason)| reason)
+    }
+
+    pub(super) fn end(&self) -> Option<ReportedTaskEnd<'s>> {
+        self.events.iter().find_map(|&(at, event)| match event {
+            TaskEvent::Ended(state, error) => Some(ReportedTaskEnd {
+                at,
+                state: *state,
+                error: error.as_str(),
+            }),
             _ => None,
         })
     }
@@ -151,7 +199,7 @@ impl<'s> TaskLifecycle<'s> {
 
     /// Returns when the scheduler first found no node for the task, with docker's error.
     pub(crate) fn unplaced(&self) -> Option<(SimTime, &'s str)> {
-        self.find(|it| match it {
+        self.find(|event| match event {
             TaskEvent::Unplaced(error) => Some(error.as_str()),
             _ => None,
         })
@@ -159,31 +207,48 @@ impl<'s> TaskLifecycle<'s> {
 
     /// Returns the scheduling error that the task had for the longest time before it got a node.
     pub(crate) fn longest_error(&self) -> Option<&'s str> {
+        // Each error lasts until the next one, and the last one until the assignment.
         let mut until = self.assigned_at()?;
-        let errors = self
-            .events
-            .iter()
-            .rev()
-            .filter_map(|&(at, event)| match event {
-                TaskEvent::Unplaced(error) => {
-                    Some((std::mem::replace(&mut until, at).since(at), error.as_str()))
-                }
-                _ => None,
-            });
+        let errors = self.events.iter().rev().filter_map(|&(at, event)| {
+            let TaskEvent::Unplaced(error) = event else {
+                return None;
+            };
+            let lasting_ns = until.since(at);
+            until = at;
+            Some((lasting_ns, error.as_str()))
+        });
+
         errors
             .max_by_key(|(lasting_ns, _)| *lasting_ns)
             .map(|(_, error)| error)
     }
 
-    /// Returns when the task last became available or unavailable, up to `by`. In the latter case,
-    /// also returns why.
-    pub(crate) fn last_change(&self, by: SimTime) -> Option<(SimTime, Option<TaskObstacle>)> {
+    /// Returns the last time up to `by` that the task became available or unavailable.
+    pub(super) fn last_availability_change(&self, by: SimTime) -> Option<TaskAvailabilityChange> {
         let mut earlier = self.events.iter().rev().filter(|(at, _)| *at <= by);
-        earlier.find_map(|&(at, event)| match event {
-            TaskEvent::Available { .. } => Some((at, None)),
-            TaskEvent::Unavailable(obstacle) => Some((at, Some(*obstacle))),
-            _ => None,
+        earlier.find_map(|&(at, event)| {
+            let obstacle = match event {
+                TaskEvent::Available { .. } => None,
+                TaskEvent::Unavailable(obstacle) => Some(*obstacle),
+                _ => return None,
+            };
+            Some(TaskAvailabilityChange { at, obstacle })
         })
+    }
+
+    /// Whether the task has been available at any time up to `by`.
+    pub(super) fn has_been_available(&self, by: SimTime) -> bool {
+        self.last_availability_change(by).is_some()
+    }
+
+    pub(super) fn is_available_at(&self, at: SimTime) -> bool {
+        self.last_availability_change(at)
+            .is_some_and(|change| change.obstacle.is_none())
+    }
+
+    /// Whether the task takes the place of a node, as in a global service, and has no slot number.
+    pub(super) fn is_global(&self) -> bool {
+        matches!(self.task.slot_key(), SlotKey::Node(_))
     }
 }
 
@@ -204,128 +269,109 @@ pub(crate) struct SwarmCauseIndex<'s> {
 }
 
 impl<'s> SwarmCauseIndex<'s> {
-    pub(crate) fn of(swarm: &'s Swarm) -> Self {
-        let mut past = Self {
+    pub(crate) fn new(swarm: &'s Swarm) -> Self {
+        let services = swarm.degraded_periods().availability.services();
+        let mut index = Self {
             swarm,
             nodes: FlatMap::new(),
             services: FlatMap::new(),
             leader_gaps: Vec::new(),
-            names: swarm
-                .degraded_periods()
-                .availability
-                .services()
-                .map(|(id, it)| (id, it.name.clone()))
-                .collect(),
+            names: services.map(|(id, it)| (id, it.name.clone())).collect(),
         };
-        let (mut tasks, mut leader) = (FlatMap::<TaskId, TaskLifecycle<'s>>::new(), None);
+
+        let mut tasks = FlatMap::<TaskId, TaskLifecycle<'s>>::new();
+        let mut leader = None;
         for &(at, ref entry) in swarm.causes.entries() {
             match *entry {
                 CauseEntry::TaskCreated(ref task) => {
-                    tasks.insert(
-                        task.id,
-                        TaskLifecycle {
-                            task,
-                            created_at: at,
-                            node: task.node_id,
-                            events: Vec::new(),
-                        },
-                    );
+                    tasks.insert(task.id, TaskLifecycle::new(task, at));
                 }
                 CauseEntry::Task(id, ref event) => {
-                    if let Some(task) = tasks.get_mut(&id) {
-                        if let TaskEvent::Assigned(node) = event {
-                            task.node = Some(*node);
-                        }
-                        task.events.push((at, event));
+                    if let Some(life) = tasks.get_mut(&id) {
+                        life.record(at, event);
                     }
                 }
-                CauseEntry::Leader(None) => past.leader_gaps.push(LeaderGap {
+                CauseEntry::Leader(None) => index.leader_gaps.push(LeaderGap {
                     time: at..SimTime::MAX,
                     last_leader: leader.take(),
                     quorum_losses: Vec::new(),
                 }),
-                CauseEntry::Leader(next) => {
-                    leader = next;
-                    if let Some(gap) = past.leader_gaps.last_mut() {
+                CauseEntry::Leader(new_leader) => {
+                    leader = new_leader;
+                    if let Some(gap) = index.leader_gaps.last_mut() {
                         gap.time.end = gap.time.end.min(at);
                     }
                 }
                 CauseEntry::QuorumLost(ref managers) => {
-                    if let Some(gap) = past.leader_gaps.last_mut() {
+                    if let Some(gap) = index.leader_gaps.last_mut() {
                         gap.quorum_losses.push((at, managers));
                     }
                 }
-                CauseEntry::SessionLost { node, manager } => past
-                    .nodes
-                    .entry(node)
-                    .or_default()
-                    .lost_sessions
-                    .push((at, manager)),
-                _ => past.note_change(at, entry),
+                _ => index.note_change(at, entry),
             }
         }
+
         for life in tasks.into_values() {
             if let Some(service) = life.task.service_id {
-                let slots = &mut past.services.entry(service).or_default().slots;
+                let slots = &mut index.services.entry(service).or_default().slots;
                 slots.entry(life.task.slot_key()).or_default().push(life);
             }
         }
-        past
+        index
     }
 
     /// Files an entry of the cause log under the nodes or the service that it concerns.
     fn note_change(&mut self, at: SimTime, entry: &'s CauseEntry) {
         match *entry {
             CauseEntry::Setback(ref node, kind, step) => {
-                let time = at..if kind == NodeSetback::NewCluster {
+                // No repair follows a new cluster, so it lasts for only an instant.
+                let end = if kind == NodeSetback::NewCluster {
                     at + 1
                 } else {
                     SimTime::MAX
                 };
-                self.nodes
-                    .entry(node.id)
-                    .or_default()
-                    .setbacks
-                    .push(SetbackPeriod {
-                        node,
-                        kind,
-                        step,
-                        time,
-                    });
+                self.node_mut(node.id).setbacks.push(SetbackPeriod {
+                    node,
+                    kind,
+                    step,
+                    time: at..end,
+                });
             }
-            CauseEntry::Repair(node, repair) => self
-                .nodes
-                .entry(node)
-                .or_default()
-                .repair(at, &|it| it.is_ended_by(repair)),
+            CauseEntry::Repair(node, repair) => {
+                self.node_mut(node)
+                    .repair(at, &|setback| setback.is_ended_by(repair));
+            }
             CauseEntry::Healed => {
                 use NodeSetback::{CutOff, DataBlocked, GossipBlocked};
                 for node in self.nodes.values_mut() {
-                    node.repair(at, &|it| {
-                        matches!(it.kind, CutOff | DataBlocked | GossipBlocked)
+                    node.repair(at, &|setback| {
+                        matches!(setback.kind, CutOff | DataBlocked | GossipBlocked)
                     });
                 }
             }
-            CauseEntry::Marked { node, is_down } => self
-                .nodes
-                .entry(node)
-                .or_default()
-                .marks
-                .push((at, is_down)),
+            CauseEntry::Marked { node, is_down } => {
+                self.node_mut(node)
+                    .marks
+                    .push(NodeStatusMark { at, is_down });
+            }
+            CauseEntry::SessionLost { node, manager } => {
+                self.node_mut(node).lost_sessions.push((at, manager));
+            }
             CauseEntry::Spec(service, event, ref before, step) => {
-                self.services
-                    .entry(service)
-                    .or_default()
-                    .specs
-                    .push(PastSpecChange {
-                        at,
-                        event,
-                        before,
-                        step,
-                    });
+                let change = PastSpecChange {
+                    at,
+                    event,
+                    before,
+                    step,
+                };
+                self.services.entry(service).or_default().specs.push(change);
             }
             _ => {}
         }
+    }
+
+    fn node_mut(&mut self, node: NodeId) -> &mut NodeCauseIndex<'s> {
+        self.nodes.entry(node).or_default()
     }
 
     /// Returns the tasks that have run in each slot of a service, and of earlier services with its
@@ -334,15 +380,14 @@ impl<'s> SwarmCauseIndex<'s> {
         &self,
         service: ServiceId,
     ) -> FlatMap<SlotKey, Vec<&TaskLifecycle<'s>>> {
-        let (name, mut slots) = (
-            self.service_name(Some(service)),
-            FlatMap::<_, Vec<_>>::new(),
-        );
+        let name = self.service_name(Some(service));
         let namesakes = self
             .names
             .iter()
-            .filter(|(_, it)| ***it == *name)
+            .filter(|(_, other_name)| ***other_name == *name)
             .filter_map(|(id, _)| self.services.get(id));
+
+        let mut slots = FlatMap::<_, Vec<_>>::new();
         for (&slot, tasks) in namesakes.flat_map(|it| &it.slots) {
             slots
                 .entry(slot)
@@ -368,17 +413,14 @@ impl<'s> SwarmCauseIndex<'s> {
 
     /// Returns when the managers marked a node as down, if it still is at a moment.
     pub(crate) fn down_since(&self, node: Option<NodeId>, at: SimTime) -> Option<SimTime> {
-        let marks = self
-            .nodes
-            .get(&node?)?
-            .marks
+        let marks = &self.nodes.get(&node?)?.marks;
+        marks
             .iter()
             .rev()
-            .filter(|(since, _)| *since <= at);
-        marks
-            .take_while(|(_, is_down)| *is_down)
+            .filter(|mark| mark.at <= at)
+            .take_while(|mark| mark.is_down)
             .last()
-            .map(|(since, _)| *since)
+            .map(|mark| mark.at)
     }
 
     pub(crate) fn hostname(&self, node: Option<NodeId>) -> &'s str {

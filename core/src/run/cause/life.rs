@@ -14,7 +14,7 @@ use std::sync::Arc;
 use serde::Serialize;
 
 use crate::base::collections::FlatMap;
-use crate::base::ids::{IdTexts, NodeId, TaskId};
+use crate::base::ids::{IdTexts, NodeId, ServiceId, TaskId};
 use crate::base::time::{SECOND, SimTime};
 use crate::base::units::Duration;
 use crate::manager::scheduler::explain::PlacementReason;
@@ -113,12 +113,15 @@ pub struct Predecessor {
 /// The history of a task. Absent if no record mentions it.
 pub fn of(records: &[Record], task: TaskId, ids: &IdTexts) -> Option<Life> {
     let (reader, chapters) = read(records, task, ids)?;
-    let last = reader.place.get(&task)?;
-    let before = reader.place.range(..task).rev().take(PREDECESSOR_COUNT_MAX);
-    let predecessors = before.map(|(&id, other)| {
-        let chapters = read(records, id, ids).map(|(_, chapters)| chapters);
-        let mut chapters = chapters.into_iter().flatten().rev();
-        let cause = chapters.find_map(|chapter| chapter.is_end.then_some(chapter.cause)?);
+    let last = reader.slot_tasks.get(&task)?;
+
+    let earlier_tasks = reader
+        .slot_tasks
+        .range(..task)
+        .rev()
+        .take(PREDECESSOR_COUNT_MAX);
+    let predecessors = earlier_tasks.map(|(&id, other)| {
+        let cause = cause_of_end(records, id, ids);
         Predecessor {
             id: ids.text(id),
             state: other.status.state,
@@ -127,6 +130,7 @@ pub fn of(records: &[Record], task: TaskId, ids: &IdTexts) -> Option<Life> {
             cause,
         }
     });
+
     Some(Life {
         id: ids.text(task),
         state: last.status.state,
@@ -135,6 +139,16 @@ pub fn of(records: &[Record], task: TaskId, ids: &IdTexts) -> Option<Life> {
         successor: reader.successor(task).map(|id| ids.text(id)),
         predecessors: predecessors.collect(),
     })
+}
+
+/// Returns why a task ended or was shut down.
+fn cause_of_end(records: &[Record], task: TaskId, ids: &IdTexts) -> Option<Message> {
+    let (_, chapters) = read(records, task, ids)?;
+    chapters
+        .into_iter()
+        .rev()
+        .filter(|chapter| chapter.is_end)
+        .find_map(|chapter| chapter.cause)
 }
 
 /// Returns the events of `task`, and a reader that holds the other tasks of its slot (of its node
@@ -148,23 +162,11 @@ fn read(
     for record in records {
         reader.read(record, task);
     }
-    let last = Arc::clone(reader.place.get(&task)?);
+
+    let last = Arc::clone(reader.slot_tasks.get(&task)?);
     let mut chapters = std::mem::take(&mut reader.chapters);
-    let successor = reader.successor(task).and_then(|id| reader.place.get(&id));
-    if let Some(chapter) = reader.ended_at.and_then(|ended| chapters.get_mut(ended)) {
-        let policy = restart_policy(&last);
-        chapter.set_cause(Some(match successor {
-            Some(next) if reader.is_restart(&last, next) => {
-                let delay_ns = last.spec.restart.unwrap_or_default().delay_ns;
-                message::replaced(&ids.text(next.id), Duration(delay_ns), policy)
-            }
-            Some(next) if may_give_up(&last) => {
-                message::updated_after_giving_up(&ids.text(next.id), policy)
-            }
-            Some(next) => message::replaced_in_update(&ids.text(next.id)),
-            None if may_give_up(&last) => message::given_up(policy),
-            None => message::not_replaced_yet(),
-        }));
+    if let Some(chapter) = reader.end_chapter.and_then(|index| chapters.get_mut(index)) {
+        chapter.set_cause(Some(reader.describe_replacement(&last, ids)));
         chapter.is_end = true;
     }
     Some((reader, chapters))
@@ -180,19 +182,19 @@ pub fn render(life: &Life) -> String {
         }
         out.push('\n');
     }
+
     for (index, earlier) in life.predecessors.iter().enumerate() {
         let head = if index == 0 { "before it" } else { "" };
         let _ = write!(out, "{head:>9}  {} {}", earlier.id, earlier.state);
-        for more in [Some(&earlier.err), earlier.why.as_ref()]
-            .into_iter()
-            .flatten()
-        {
-            if !more.is_empty() {
-                let _ = write!(out, ": {more}");
+        let why = earlier.why.as_deref().unwrap_or_default();
+        for detail in [earlier.err.as_str(), why] {
+            if !detail.is_empty() {
+                let _ = write!(out, ": {detail}");
             }
         }
         out.push('\n');
     }
+
     if let Some(successor) = &life.successor {
         let _ = writeln!(out, "{:>9}  {successor}", "after it");
     }
@@ -203,20 +205,40 @@ pub fn render(life: &Life) -> String {
 #[derive(Default)]
 struct TaskHistoryReader {
     nodes: FlatMap<NodeId, Arc<Node>>,
-    services: FlatMap<crate::base::ids::ServiceId, Arc<Service>>,
+    services: FlatMap<ServiceId, Arc<Service>>,
     /// The requested task and the others of its slot or node.
-    place: FlatMap<TaskId, Arc<Task>>,
+    slot_tasks: FlatMap<TaskId, Arc<Task>>,
     /// All tasks seen before the requested task is created. At that point, those of its slot or
-    /// node move to `place`.
+    /// node move to `slot_tasks`.
     others: FlatMap<TaskId, Arc<Task>>,
     chapters: Vec<Chapter>,
     /// The index of the event in which the task ended by itself.
-    ended_at: Option<usize>,
-    /// The service as it was at that event.
+    end_chapter: Option<usize>,
+    /// The service as it was when the task ended by itself.
     service_at_end: Option<Arc<Service>>,
 }
 
 impl TaskHistoryReader {
+    /// Says whether and how a task that has ended by itself was replaced.
+    fn describe_replacement(&self, ended: &Task, ids: &IdTexts) -> Message {
+        let policy = restart_policy(ended);
+        let successor = self
+            .successor(ended.id)
+            .and_then(|id| self.slot_tasks.get(&id));
+        match successor {
+            Some(next) if self.is_restart(ended, next) => {
+                let delay_ns = ended.spec.restart.unwrap_or_default().delay_ns;
+                message::replaced(&ids.text(next.id), Duration(delay_ns), policy)
+            }
+            Some(next) if may_give_up(ended) => {
+                message::updated_after_giving_up(&ids.text(next.id), policy)
+            }
+            Some(next) => message::replaced_in_update(&ids.text(next.id)),
+            None if may_give_up(ended) => message::given_up(policy),
+            None => message::not_replaced_yet(),
+        }
+    }
+
     /// Returns whether the restart policy has created `next` for the task that has ended, and not
     /// an update. A restart takes the current spec of the service, so another spec counts only if
     /// it is from that very moment.
@@ -229,7 +251,7 @@ impl TaskHistoryReader {
 
     /// Returns the task that came after `task` in its slot, or on its node for a global service.
     fn successor(&self, task: TaskId) -> Option<TaskId> {
-        let mut after = self.place.range(task..);
+        let mut after = self.slot_tasks.range(task..);
         after.find(|(id, _)| **id != task).map(|(id, _)| *id)
     }
 
@@ -260,13 +282,13 @@ impl TaskHistoryReader {
             if let Delta::Created(task) = delta {
                 let mut others = std::mem::take(&mut self.others);
                 others.retain(|_, other| is_same_place(other, task));
-                self.place = others;
+                self.slot_tasks = others;
             }
             self.add_chapters(at, delta);
-            self.place.insert(id, Arc::clone(object));
-        } else if let Some(task) = self.place.get(&id) {
+            self.slot_tasks.insert(id, Arc::clone(object));
+        } else if let Some(task) = self.slot_tasks.get(&id) {
             if is_same_place(object, task) {
-                self.place.insert(object.id, Arc::clone(object));
+                self.slot_tasks.insert(object.id, Arc::clone(object));
             }
         } else {
             self.others.insert(object.id, Arc::clone(object));
@@ -275,103 +297,108 @@ impl TaskHistoryReader {
 
     fn add_chapters(&mut self, at: SimTime, delta: &Delta<Task>) {
         match delta {
-            Delta::Created(task) => {
-                let what = if self.place.is_empty() {
-                    message::created()
-                } else {
-                    message::created_as_replacement()
-                };
-                let service = task.service_id.and_then(|it| self.services.get(&it));
-                let order = service
-                    .and_then(|it| it.spec.update)
-                    .unwrap_or_default()
-                    .order;
-                let starts_first = order == UpdateOrder::StartFirst
-                    && self.place.values().any(|it| it.is_wanted());
-                let waits = task.desired_state == TaskState::Ready && !starts_first;
-                self.push(at, what, waits.then(message::waits_for_predecessor));
-            }
-            Delta::Deleted(task) => {
-                let is_gone = task
-                    .service_id
-                    .is_none_or(|id| !self.services.contains_key(&id));
-                let why = if is_gone {
-                    message::service_removed()
-                } else if task.desired_state == TaskState::Remove {
-                    message::scaled_away()
-                } else {
-                    message::history_limit()
-                };
-                self.push(at, message::deleted(), Some(why));
-            }
-            Delta::Updated { old, new } => self.add_changes(at, old, new),
-        }
-    }
-
-    fn add_changes(&mut self, at: SimTime, old: &Task, new: &Task) {
-        let (state, err) = (new.status.state, new.status.err.as_str());
-        let with_error = |what: Message| match err {
-            "" => what,
-            err => message::with_error(what, err),
-        };
-        if old.status.state != state {
-            let node = new.node_id.map_or("no node", |node| self.hostname(node));
-            let what = with_error(match state {
-                TaskState::Assigned => message::assigned(node),
-                TaskState::Running => message::running(node),
-                _ => message::state(state),
-            });
-            self.push(at, what, None);
-            let by_itself = matches!(
-                state,
-                TaskState::Complete | TaskState::Failed | TaskState::Rejected
-            );
-            if by_itself && old.desired_state <= TaskState::Running {
-                self.ended_at = Some(self.chapters.len() - 1);
-                self.service_at_end = new
-                    .service_id
-                    .and_then(|id| self.services.get(&id))
-                    .cloned();
-            }
-        } else if old.status.err != new.status.err && !err.is_empty() {
-            self.push(at, with_error(message::state(state)), None);
-        }
-        if old.desired_state != new.desired_state {
-            let what = match new.desired_state {
-                TaskState::Running => message::may_start(),
-                TaskState::Shutdown => message::shut_down(),
-                TaskState::Remove => message::remove(),
-                other => message::desired(other),
-            };
-            let why = (new.desired_state > TaskState::Running)
-                .then(|| self.why_unwanted(new))
-                .flatten();
-            // Add no shutdown event for a task that ended by itself, because the event of its end
-            // already has the reason.
-            if why.is_some() || new.desired_state <= TaskState::Running {
-                let is_end = why.is_some();
-                self.push(at, what, why);
-                if let Some(chapter) = self.chapters.last_mut() {
-                    chapter.is_end = is_end;
+            Delta::Created(task) => self.add_creation(at, task),
+            Delta::Deleted(task) => self.add_deletion(at, task),
+            Delta::Updated { old, new } => {
+                self.add_status_change(at, old, new);
+                if old.desired_state != new.desired_state {
+                    self.add_desired_state_change(at, new);
                 }
             }
         }
     }
 
+    fn add_creation(&mut self, at: SimTime, task: &Task) {
+        let what = if self.slot_tasks.is_empty() {
+            message::created()
+        } else {
+            message::created_as_replacement()
+        };
+
+        let update_config = self.service_of(task).and_then(|it| it.spec.update);
+        let starts_first = update_config.unwrap_or_default().order == UpdateOrder::StartFirst
+            && self.slot_tasks.values().any(|it| it.is_wanted());
+        let waits = task.desired_state == TaskState::Ready && !starts_first;
+        self.push(at, what, waits.then(message::waits_for_predecessor));
+    }
+
+    fn add_deletion(&mut self, at: SimTime, task: &Task) {
+        let why = if self.service_of(task).is_none() {
+            message::service_removed()
+        } else if task.desired_state == TaskState::Remove {
+            message::scaled_away()
+        } else {
+            message::history_limit()
+        };
+        self.push(at, message::deleted(), Some(why));
+    }
+
+    /// Adds an event if the task has a new state or a new error.
+    fn add_status_change(&mut self, at: SimTime, old: &Task, new: &Task) {
+        let state = new.status.state;
+        let err = new.status.err.as_str();
+        if old.status.state == state {
+            if old.status.err != new.status.err && !err.is_empty() {
+                self.push(at, message::with_error(message::state(state), err), None);
+            }
+            return;
+        }
+
+        let node = new.node_id.map_or("no node", |node| self.hostname(node));
+        let mut what = match state {
+            TaskState::Assigned => message::assigned(node),
+            TaskState::Running => message::running(node),
+            _ => message::state(state),
+        };
+        if !err.is_empty() {
+            what = message::with_error(what, err);
+        }
+        self.push(at, what, None);
+
+        let has_ended_by_itself = old.desired_state <= TaskState::Running
+            && matches!(
+                state,
+                TaskState::Complete | TaskState::Failed | TaskState::Rejected
+            );
+        if has_ended_by_itself {
+            self.end_chapter = Some(self.chapters.len() - 1);
+            self.service_at_end = self.service_of(new).cloned();
+        }
+    }
+
+    fn add_desired_state_change(&mut self, at: SimTime, task: &Task) {
+        let what = match task.desired_state {
+            TaskState::Running => message::may_start(),
+            TaskState::Shutdown => message::shut_down(),
+            TaskState::Remove => message::remove(),
+            other => message::desired(other),
+        };
+        if task.desired_state <= TaskState::Running {
+            self.push(at, what, None);
+            return;
+        }
+
+        // Add no shutdown event for a task that ended by itself, because the event of its end
+        // already has the reason.
+        let Some(why) = self.why_unwanted(task) else {
+            return;
+        };
+        self.push(at, what, Some(why));
+        if let Some(chapter) = self.chapters.last_mut() {
+            chapter.is_end = true;
+        }
+    }
+
     /// Returns why a task is shut down or removed. Absent if it ended by itself.
     fn why_unwanted(&self, task: &Task) -> Option<Message> {
-        let service = task
-            .service_id
-            .and_then(|id| self.services.get(&id))
-            .map(|it| &**it);
+        let service = self.service_of(task).map(Arc::as_ref);
         let node = task
             .node_id
             .and_then(|id| self.nodes.get(&id))
-            .map(|it| &**it);
-        let (name, hostname) = (
-            service.map_or("", Service::name),
-            node.map_or("its node", Node::hostname),
-        );
+            .map(Arc::as_ref);
+        let name = service.map_or("", Service::name);
+        let hostname = node.map_or("its node", Node::hostname);
+
         Some(match ShutdownReason::of(task, service, node)? {
             ShutdownReason::ServiceRemoved => message::service_removed(),
             ShutdownReason::ScaledDown => match service?.spec.mode {
@@ -383,6 +410,10 @@ impl TaskHistoryReader {
             ShutdownReason::Updated => message::service_updated(name),
             ShutdownReason::Unsuited => message::not_wanted_on_node(name, hostname),
         })
+    }
+
+    fn service_of(&self, task: &Task) -> Option<&Arc<Service>> {
+        self.services.get(&task.service_id?)
     }
 
     fn hostname(&self, node: NodeId) -> &str {
@@ -425,7 +456,8 @@ pub(crate) fn may_give_up(task: &Task) -> bool {
 /// `restart condition is any, with at most 3 attempts`.
 pub(crate) fn restart_policy(task: &Task) -> Message {
     let policy = task.spec.restart.unwrap_or_default();
-    let (condition, attempts) = (policy.condition, policy.max_attempts);
+    let condition = policy.condition;
+    let attempts = policy.max_attempts;
     if condition == RestartCondition::None || attempts == 0 {
         service::restart_policy(condition)
     } else if policy.window_ns == 0 {

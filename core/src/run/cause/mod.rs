@@ -27,6 +27,7 @@ use std::fmt;
 use serde::Serialize;
 
 pub(crate) use data::DataFate;
+pub(crate) use departures::DepartedTasks;
 pub(crate) use effects::{CauseFinder, ServiceSymptom};
 
 use crate::base::time::{SimTime, brief_unit_ns, briefly};
@@ -149,13 +150,15 @@ pub struct CausePart {
 impl CauseChain {
     /// Returns the problem, its causes and the waits that it consisted of, as one message.
     pub fn summary(&self) -> Message {
-        let parts = self
-            .rounded_parts()
-            .map(|(lasting, wait)| message::part(lasting, wait.clone()));
-        match parts.collect::<Vec<_>>() {
-            parts if parts.is_empty() => self.message.clone(),
-            parts => message::with_parts(self.message.clone(), parts),
+        if self.parts.is_empty() {
+            return self.message.clone();
         }
+
+        let parts: Vec<_> = self
+            .rounded_parts()
+            .map(|(lasting, wait)| message::part(lasting, wait.clone()))
+            .collect();
+        message::with_parts(self.message.clone(), parts)
     }
 
     /// Returns a line for each wait in `parts`, with the durations aligned.
@@ -169,6 +172,7 @@ impl CauseChain {
             .map(|(lasting, _)| lasting.len())
             .max()
             .unwrap_or(0);
+
         parts
             .iter()
             .map(|(lasting, wait)| format!("{lasting:>width$}  {wait}"))
@@ -180,10 +184,13 @@ impl CauseChain {
     /// more of the end state than the log does.
     pub(crate) fn final_part_lines(&self, obstacle: Option<&Message>) -> Vec<String> {
         let mut lines = self.part_lines();
-        let state = self.parts.last().and_then(|it| it.message.arg("state"));
-        let state = state.map(|it| obstacle.map_or_else(|| it.to_string(), Message::to_string));
-        if let Some((line, state)) = lines.last_mut().zip(state) {
-            *line = format!("at the end, {state}");
+        if let Some(logged_state) = self.parts.last().and_then(|it| it.message.arg("state"))
+            && let Some(last_line) = lines.last_mut()
+        {
+            *last_line = match obstacle {
+                Some(obstacle) => format!("at the end, {obstacle}"),
+                None => format!("at the end, {logged_state}"),
+            };
         }
         lines
     }
@@ -194,12 +201,10 @@ impl CauseChain {
         let unit_ns = brief_unit_ns(self.lasting_ns);
         let mut end_ns = 0;
         self.parts.iter().map(move |part| {
-            let start = end_ns / unit_ns;
+            let start_units = end_ns / unit_ns;
             end_ns += part.lasting_ns;
-            (
-                Duration((end_ns / unit_ns - start) * unit_ns),
-                &part.message,
-            )
+            let end_units = end_ns / unit_ns;
+            (Duration((end_units - start_units) * unit_ns), &part.message)
         })
     }
 }
@@ -216,15 +221,13 @@ impl fmt::Display for CauseChain {
 /// Joins the causing events into the clause that follows "because". Events beyond
 /// `TRIGGER_COUNT_MAX` are only counted.
 pub(super) fn reason(triggers: &[CauseTrigger]) -> Option<Message> {
-    let more = triggers.len().saturating_sub(TRIGGER_COUNT_MAX);
     let named = triggers
         .iter()
         .take(TRIGGER_COUNT_MAX)
-        .map(|it| it.message.clone());
-    joined(
-        named.chain((more > 0).then(|| message::more_events(more as u64))),
-        message::and,
-    )
+        .map(|trigger| trigger.message.clone());
+    let omitted_count = triggers.len().saturating_sub(TRIGGER_COUNT_MAX);
+    let omitted = (omitted_count > 0).then(|| message::more_events(omitted_count as u64));
+    joined(named.chain(omitted), message::and)
 }
 
 pub(super) fn rounded(duration_ns: u64) -> Duration {

@@ -2,13 +2,12 @@
 //! first came back.
 
 use super::CausePart;
-use super::index::{SwarmCauseIndex, TaskLifecycle};
+use super::index::{SetbackPeriod, SwarmCauseIndex, TaskLifecycle};
 use super::triggers::{Trigger, TriggerKind};
 use super::waits::WaitList;
 use crate::base::collections::FlatSet;
-use crate::base::ids::ServiceId;
+use crate::base::ids::{NodeId, ServiceId};
 use crate::base::time::{SECOND, SimTime};
-use crate::state::model::SlotKey;
 use crate::swarm::TaskObstacle;
 use crate::swarm::cause_log::{NodeSetback, ShutdownReason, TaskEvent};
 
@@ -35,29 +34,32 @@ struct EmptySlot<'p, 's> {
 }
 
 impl<'p, 's> EmptySlot<'p, 's> {
-    fn of(tasks: &'p [TaskLifecycle<'s>], period: UnderReplicatedPeriod) -> Option<Self> {
+    /// Returns `None` if the slot with these tasks has an available one at the start of the period,
+    /// or does not need one.
+    fn new(tasks: &'p [TaskLifecycle<'s>], period: UnderReplicatedPeriod) -> Option<Self> {
         let tasks = &tasks[..tasks.partition_point(|it| it.created_at <= period.until)];
-        // Ignore the earlier history of a slot that was emptied by scaling down. Do the same for a
-        // global service's lost node, as long as tasks on other nodes still answer.
-        let is_retired =
-            |it: &TaskLifecycle<'s>| match it.unwanted().filter(|(at, _)| *at <= period.from) {
-                Some((_, ShutdownReason::ScaledDown)) => true,
-                Some((_, ShutdownReason::Updated)) | None => false,
-                Some(_) => matches!(it.task.slot_key(), SlotKey::Node(_)) && period.available > 0,
-            };
-        let (mut first, mut loss) = (0, None);
+
+        let mut first = 0;
+        let mut loss = None;
         for (index, life) in tasks.iter().enumerate() {
-            match life.last_change(period.from) {
-                Some((_, None)) => return None,
-                change if is_retired(life) && change.is_none_or(|(at, _)| at < period.from) => {
-                    (first, loss) = (index + 1, None);
-                }
-                Some((at, Some(obstacle))) if loss.is_none_or(|(known, _)| known <= at) => {
-                    (first, loss) = (index, Some((at, obstacle)));
-                }
-                _ => {}
+            let change = life.last_availability_change(period.from);
+            let is_available = change.is_some_and(|it| it.obstacle.is_none());
+            if is_available {
+                return None;
+            }
+
+            if is_retired(life, period) && change.is_none_or(|it| it.at < period.from) {
+                first = index + 1;
+                loss = None;
+            } else if let Some(change) = change
+                && let Some(obstacle) = change.obstacle
+                && loss.is_none_or(|(lost_at, _)| lost_at <= change.at)
+            {
+                first = index;
+                loss = Some((change.at, obstacle));
             }
         }
+
         (first < tasks.len()).then(|| Self {
             tasks: &tasks[first..],
             loss,
@@ -65,180 +67,290 @@ impl<'p, 's> EmptySlot<'p, 's> {
             matters_until: period.until,
         })
     }
+
+    fn lost_at(&self) -> Option<SimTime> {
+        self.loss.map(|(at, _)| at)
+    }
+
+    /// Returns the tasks that were created to fill the slot: all but the one that was lost.
+    fn attempts(&self) -> &'p [TaskLifecycle<'s>] {
+        if self.loss.is_some() {
+            &self.tasks[1..]
+        } else {
+            self.tasks
+        }
+    }
+
+    fn is_slot_of(&self, life: &TaskLifecycle<'s>) -> bool {
+        self.tasks[0].task.slot_key() == life.task.slot_key()
+    }
 }
 
+/// Whether a task was shut down before the period and needs no successor, so that the earlier
+/// history of its slot does not matter. That holds after scaling down, and for a global service's
+/// lost node as long as tasks on other nodes still answer.
+fn is_retired(life: &TaskLifecycle<'_>, period: UnderReplicatedPeriod) -> bool {
+    match life.unwanted().filter(|(at, _)| *at <= period.from) {
+        Some((_, ShutdownReason::ScaledDown)) => true,
+        Some((_, ShutdownReason::Updated)) | None => false,
+        Some(_) => life.is_global() && period.available > 0,
+    }
+}
+
+/// The slot whose task ended a period by becoming available.
+struct RecoveredSlot<'p, 's> {
+    /// The slot's tasks, up to and including `life`.
+    tasks: &'p [TaskLifecycle<'s>],
+    life: &'p TaskLifecycle<'s>,
+    started_at: SimTime,
+    /// The obstacle that has ended by itself at that moment, such as a warm-up.
+    last_obstacle: Option<TaskObstacle>,
+}
+
+impl<'p, 's> RecoveredSlot<'p, 's> {
+    /// Returns `None` unless one of a slot's `tasks` became available at `recovered_at`.
+    fn new(tasks: &'p [TaskLifecycle<'s>], recovered_at: SimTime) -> Option<Self> {
+        for (index, life) in tasks.iter().enumerate() {
+            for &(at, event) in &life.events {
+                if let TaskEvent::Available { started_at, after } = *event
+                    && at == recovered_at
+                {
+                    return Some(Self {
+                        tasks: &tasks[..=index],
+                        life,
+                        started_at,
+                        last_obstacle: after,
+                    });
+                }
+            }
+        }
+        None
+    }
+
+    /// Skips all but the last two tasks from before the period, because older ones cannot have
+    /// delayed the recovery.
+    fn recent_tasks(&self, period: UnderReplicatedPeriod) -> &'p [TaskLifecycle<'s>] {
+        let earlier_count = self.tasks.partition_point(|it| it.created_at < period.from);
+        &self.tasks[earlier_count.saturating_sub(2)..]
+    }
+
+    /// Removes from the empty slots whatever cannot have delayed this recovery.
+    fn drop_unrelated(&self, slots: &mut Vec<EmptySlot<'p, 's>>, period: UnderReplicatedPeriod) {
+        // Ignore later failures in other slots, because they did not delay the task that ended the
+        // period.
+        for other in slots.iter_mut().filter(|it| !it.is_slot_of(self.life)) {
+            other.matters_until = period.from;
+        }
+
+        // If a new task ended the period, ignore tasks created after it, because they would not
+        // have started sooner.
+        if !self.life.has_been_available(period.from) {
+            for slot in slots.iter_mut() {
+                let count = slot
+                    .tasks
+                    .partition_point(|it| it.task.id <= self.life.task.id);
+                slot.tasks = &slot.tasks[..count.max(1)];
+            }
+        }
+
+        // Ignore slots that never had an available task, except the slot that ended the period.
+        // Nothing shows that their tasks would have started sooner.
+        slots.retain(|slot| slot.loss.is_some() || slot.is_slot_of(self.life));
+    }
+}
+
+/// The scheduling failures that have been explained, by their time and the node that the task is
+/// bound to. Tasks that wait together share their reasons, so each is looked up only once.
+type ExplainedPendings = FlatSet<(SimTime, Option<NodeId>)>;
+
 impl<'s> SwarmCauseIndex<'s> {
+    /// Returns the events that caused a period, and the waits that it consisted of.
     pub(super) fn explain_period(
         &self,
         period: UnderReplicatedPeriod,
     ) -> (Vec<Trigger<'s>>, Vec<CausePart>) {
-        let all = || {
-            self.services
-                .get(&period.service)
-                .into_iter()
-                .flat_map(|it| it.slots.values())
+        let Some(service) = self.services.get(&period.service) else {
+            return (Vec::new(), Vec::new());
         };
-        let mut slots: Vec<_> = all().filter_map(|it| EmptySlot::of(it, period)).collect();
+        let mut empty_slots: Vec<_> = service
+            .slots
+            .values()
+            .filter_map(|tasks| EmptySlot::new(tasks, period))
+            .collect();
+
+        // The waits are those of the slot that has recovered, or else of the one that was lost last.
         let mut waits = WaitList::new(self, period.from, period.until);
-        let returned = all().filter(|_| period.is_over).find_map(|tasks| {
-            tasks.iter().enumerate().find_map(|(index, life)| {
-                life.events.iter().find_map(|&(at, event)| match *event {
-                    TaskEvent::Available { started_at, after } if at == period.until => {
-                        Some((&tasks[..=index], life, started_at, after))
-                    }
-                    _ => None,
-                })
-            })
-        });
-        if let Some((tasks, life, started_at, after)) = returned {
-            // Skip all but the last two tasks from before the period, because older ones cannot
-            // have delayed the recovery.
-            waits.follow(
-                &tasks[tasks
-                    .partition_point(|it| it.created_at < period.from)
-                    .saturating_sub(2)..],
+        if period.is_over
+            && let Some(recovered) = service
+                .slots
+                .values()
+                .find_map(|tasks| RecoveredSlot::new(tasks, period.until))
+        {
+            waits.await_tasks(recovered.recent_tasks(period));
+            waits.end_with(
+                recovered.life,
+                recovered.started_at,
+                recovered.last_obstacle,
             );
-            waits.end_with(life, started_at, after);
-            // Ignore later failures in other slots, because they did not delay the task that ended
-            // the period.
-            for other in slots
-                .iter_mut()
-                .filter(|it| it.tasks[0].task.slot_key() != life.task.slot_key())
-            {
-                other.matters_until = period.from;
-            }
-            // If a new task ended the period, ignore tasks created after it, because they would not
-            // have started sooner.
-            if life.last_change(period.from).is_none() {
-                for slot in &mut slots {
-                    let count = slot.tasks.partition_point(|it| it.task.id <= life.task.id);
-                    slot.tasks = &slot.tasks[..count.max(1)];
-                }
-            }
-            // Ignore slots that never had an available task, except the slot that ended the period.
-            // Nothing shows that their tasks would have started sooner.
-            slots.retain(|it| {
-                it.loss.is_some() || it.tasks[0].task.slot_key() == life.task.slot_key()
-            });
-        } else if let Some(slot) = slots
-            .iter()
-            .rev()
-            .max_by_key(|it| it.loss.map(|(at, _)| at))
+            recovered.drop_unrelated(&mut empty_slots, period);
+        } else if let Some(slot) = empty_slots.iter().rev().max_by_key(|it| it.lost_at())
             && let Some(newest) = slot.tasks.last()
         {
-            waits.follow(slot.tasks);
+            waits.await_tasks(slot.tasks);
             if period.is_over {
                 waits.end_without_task(newest);
             } else {
                 waits.leave_open(newest);
             }
         }
-        let mut triggers = self.why_empty(&slots, period);
+
+        let mut triggers = self.why_empty(&empty_slots, period);
         triggers.extend(waits.triggers);
         (triggers, waits.parts)
     }
 
+    /// Returns the events that emptied the slots, and those that kept them empty.
     fn why_empty(
         &self,
         slots: &[EmptySlot<'_, 's>],
         period: UnderReplicatedPeriod,
     ) -> Vec<Trigger<'s>> {
-        let (mut all, mut asked) = (Vec::new(), FlatSet::new());
-        for slot in slots {
-            let first = &slot.tasks[0];
-            let mut own = match slot.loss {
-                Some((at, obstacle)) => self.why_lost(first, at, obstacle),
-                // Blame a scale-up only if some tasks are available, since a new replica cannot be
-                // why the others are down.
-                None => Vec::from_iter(
-                    self.last_scaling(first, first.created_at)
-                        .filter(|_| period.available > 0),
-                ),
-            };
-            // A global service has no pending task for a node that is down.
-            if matches!(first.task.slot_key(), SlotKey::Node(_)) {
-                own.extend(self.stranded_nodes(first, period.from..period.until));
-            }
-            if period.available == 0
-                && slots.len() > 1
-                && own.iter().any(|it| matches!(it.kind, TriggerKind::Node(_)))
-            {
-                own.extend(self.why_moved(slot, period.from));
-            }
-            // Skip tasks that listen on the wrong port, which would never have answered, and tasks
-            // that an update might have replaced anyway. Losing them did not cause the period.
-            for life in slot.tasks[usize::from(slot.loss.is_some())..]
-                .iter()
-                .filter(|it| {
-                    !it.has_wrong_port()
-                        && !self.is_superseded_by_update(it, period.from..period.until)
-                })
-            {
-                // Look up why a task had no node only once per moment, because tasks that wait
-                // together share their reasons.
-                if let Some((at, _)) = life.unplaced()
-                    && life
-                        .assigned_at()
-                        .or(life.terminated_at())
-                        .is_none_or(|end| end > period.from)
-                    && asked.insert((at, life.task.node_id))
-                {
-                    // Blame only nodes that were ruled out by the time that scheduling first
-                    // failed. A node that was ruled out later had already been unable to take the
-                    // task.
-                    let closures = self.why_no_node(life, at.max(period.from)).into_iter();
-                    own.extend(closures.filter(|it| it.at <= at));
+        let has_lost_all_of_several = period.available == 0 && slots.len() > 1;
+        let mut triggers = Vec::new();
+        let mut explained = ExplainedPendings::new();
 
-                    let pending_until = life.assigned_at().unwrap_or(period.until);
-                    own.extend(self.stranded_nodes(life, at.max(period.from)..pending_until));
-                }
-                // Also blame a drain or pause of the node that finally took the task, if the task
-                // got it right after that ended.
-                if let Some(((since, _), at)) = life.unplaced().zip(life.assigned_at()) {
-                    let setbacks = self
-                        .setbacks(life.node)
-                        .iter()
-                        .filter(|it| matches!(it.kind, NodeSetback::Drained | NodeSetback::Paused));
-                    own.extend(
-                        setbacks
-                            .filter(|it| {
-                                since.max(period.from) < it.time.end
-                                    && (it.time.end..it.time.end + SECOND).contains(&at)
-                            })
-                            .map(Into::into),
-                    );
-                }
-                for &(at, event) in &life.events {
-                    if let TaskEvent::Unreachable(obstacle) = *event
-                        && at <= period.until
-                    {
-                        own.extend(self.why_lost(life, at, obstacle));
-                    }
-                }
-                if let Some(at) = life.terminated_at().filter(|at| *at <= period.until) {
-                    let has_failed = own.iter().any(Trigger::is_failure);
-                    let has_run_on = life.events.iter().any(|(_, event)| {
-                        matches!(event, TaskEvent::Available { started_at, .. } if *started_at < at)
-                    }) && life.last_change(period.until) == Some((period.until, None));
-                    let is_new = |it: &Trigger<'s>| match it.kind {
-                        // Do not blame a stalled agent if the container had started, since it
-                        // became available without the agent.
-                        TriggerKind::Node(NodeSetback::Stalled) if has_run_on => false,
-                        // An update during the period is an attempt at a repair, not a cause.
-                        TriggerKind::Spec(_) => at <= period.from,
-                        _ => !(has_failed && it.is_failure()),
-                    };
-                    own.extend(self.why_terminated(life).into_iter().filter(is_new));
-                } else if life.last_change(period.until).is_none()
-                    && life.assigned_at().is_some_and(|at| at <= period.until)
-                {
-                    own.extend(self.silence(life.node, period.until).map(Into::into));
-                }
+        for slot in slots {
+            let mut slot_triggers = self.why_emptied(slot, period);
+            if has_lost_all_of_several && slot_triggers.iter().any(Trigger::is_about_node) {
+                slot_triggers.extend(self.why_moved(slot, period.from));
             }
-            all.extend(own.into_iter().filter(|it| it.at <= slot.matters_until));
+
+            for life in slot.attempts() {
+                // Skip tasks that listen on the wrong port, which would never have answered, and
+                // tasks that an update might have replaced anyway. Losing them did not cause the
+                // period.
+                if life.has_wrong_port()
+                    || self.is_superseded_by_update(life, period.from..period.until)
+                {
+                    continue;
+                }
+                slot_triggers.extend(self.why_pending(life, period, &mut explained));
+                self.add_why_attempt_failed(life, period, &mut slot_triggers);
+            }
+
+            slot_triggers.retain(|trigger| trigger.at <= slot.matters_until);
+            triggers.extend(slot_triggers);
         }
-        all.retain(|it| it.at < period.until || it.at <= period.from);
-        all
+
+        // An event at the very end of the period is no cause, unless the period has no length.
+        triggers.retain(|trigger| trigger.at < period.until || trigger.at <= period.from);
+        triggers
+    }
+
+    /// Returns why a slot had no available task when the period began.
+    fn why_emptied(
+        &self,
+        slot: &EmptySlot<'_, 's>,
+        period: UnderReplicatedPeriod,
+    ) -> Vec<Trigger<'s>> {
+        let first = &slot.tasks[0];
+        let mut triggers = match slot.loss {
+            Some((at, obstacle)) => self.why_lost(first, at, obstacle),
+            // Blame a scale-up only if some tasks are available, since a new replica cannot be why
+            // the others are down.
+            None if period.available > 0 => {
+                Vec::from_iter(self.last_scaling(first, first.created_at))
+            }
+            None => Vec::new(),
+        };
+
+        // A global service has no pending task for a node that is down.
+        if first.is_global() {
+            triggers.extend(self.stranded_nodes(first, period.from..period.until));
+        }
+        triggers
+    }
+
+    /// Returns the events that kept a task without a node during the period.
+    fn why_pending(
+        &self,
+        life: &TaskLifecycle<'s>,
+        period: UnderReplicatedPeriod,
+        explained: &mut ExplainedPendings,
+    ) -> Vec<Trigger<'s>> {
+        let Some((unplaced_at, _)) = life.unplaced() else {
+            return Vec::new();
+        };
+        let pending_from = unplaced_at.max(period.from);
+        let assigned_at = life.assigned_at();
+        let was_pending_in_period = assigned_at
+            .or(life.terminated_at())
+            .is_none_or(|end| end > period.from);
+
+        let mut triggers = Vec::new();
+        if was_pending_in_period && explained.insert((unplaced_at, life.task.node_id)) {
+            // Blame only nodes that were ruled out by the time that scheduling first failed. A node
+            // that was ruled out later had already been unable to take the task.
+            triggers = self.why_no_node(life, pending_from);
+            triggers.retain(|trigger| trigger.at <= unplaced_at);
+
+            let pending_until = assigned_at.unwrap_or(period.until);
+            triggers.extend(self.stranded_nodes(life, pending_from..pending_until));
+        }
+
+        // Also blame a drain or pause of the node that finally took the task, if the task got it
+        // right after that ended.
+        if let Some(assigned_at) = assigned_at {
+            let has_delayed_task = |setback: &&SetbackPeriod<'s>| {
+                let activated_at = setback.time.end;
+                matches!(setback.kind, NodeSetback::Drained | NodeSetback::Paused)
+                    && pending_from < activated_at
+                    && (activated_at..activated_at + SECOND).contains(&assigned_at)
+            };
+            let delays = self.setbacks(life.node).iter().filter(has_delayed_task);
+            triggers.extend(delays.map(Trigger::from));
+        }
+        triggers
+    }
+
+    /// Adds to the `triggers` of a slot why a task has not filled it: the task was unreachable, has
+    /// ended, or is on a silent node.
+    fn add_why_attempt_failed(
+        &self,
+        life: &TaskLifecycle<'s>,
+        period: UnderReplicatedPeriod,
+        triggers: &mut Vec<Trigger<'s>>,
+    ) {
+        for &(at, event) in &life.events {
+            if let TaskEvent::Unreachable(obstacle) = *event
+                && at <= period.until
+            {
+                triggers.extend(self.why_lost(life, at, obstacle));
+            }
+        }
+
+        let Some(terminated_at) = life.terminated_at().filter(|at| *at <= period.until) else {
+            let is_still_starting = !life.has_been_available(period.until)
+                && life.assigned_at().is_some_and(|at| at <= period.until);
+            if is_still_starting {
+                triggers.extend(self.silence(life.node, period.until).map(Trigger::from));
+            }
+            return;
+        };
+
+        let has_earlier_failure = triggers.iter().any(Trigger::is_failure);
+        let is_blamed = |trigger: &Trigger<'s>| match trigger.kind {
+            // Do not blame a stalled agent if the container had started, since it became available
+            // without the agent.
+            TriggerKind::Node(NodeSetback::Stalled) => {
+                !(has_started_before(life, terminated_at) && has_ended_period(life, period))
+            }
+            // An update during the period is an attempt at a repair, not a cause.
+            TriggerKind::Spec(_) => terminated_at <= period.from,
+            // Name only the first of the failures in a slot.
+            _ => !(has_earlier_failure && trigger.is_failure()),
+        };
+        triggers.extend(self.why_terminated(life).into_iter().filter(is_blamed));
     }
 
     /// Returns the event that moved a replica off a node on which it would have survived the outage
@@ -247,11 +359,28 @@ impl<'s> SwarmCauseIndex<'s> {
         let old = slot
             .predecessor
             .filter(|it| it.node != slot.tasks[0].node)?;
-        let mut triggers = self.why_terminated(old).into_iter();
-        let trigger = triggers.find(|it| matches!(it.kind, TriggerKind::Node(_)))?;
-        let mut setbacks = self.setbacks(old.node).iter();
-        let has_failed_since =
-            setbacks.any(|it| it.silences() && trigger.at < it.time.start && it.time.start <= at);
-        (!has_failed_since).then(|| trigger.with_moved_task(self.task_name(old)))
+        let trigger = self
+            .why_terminated(old)
+            .into_iter()
+            .find(Trigger::is_about_node)?;
+
+        let has_old_node_failed_since = self.setbacks(old.node).iter().any(|setback| {
+            setback.silences() && trigger.at < setback.time.start && setback.time.start <= at
+        });
+        (!has_old_node_failed_since).then(|| trigger.with_moved_task(self.task_name(old)))
     }
+}
+
+/// Whether a task has become available with a container that was started before `moment`.
+fn has_started_before(life: &TaskLifecycle<'_>, moment: SimTime) -> bool {
+    life.events.iter().any(|(_, event)| match event {
+        TaskEvent::Available { started_at, .. } => *started_at < moment,
+        _ => false,
+    })
+}
+
+/// Whether a task became available at the very end of a period.
+fn has_ended_period(life: &TaskLifecycle<'_>, period: UnderReplicatedPeriod) -> bool {
+    life.last_availability_change(period.until)
+        .is_some_and(|change| change.at == period.until && change.obstacle.is_none())
 }

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use super::index::{LeaderGap, PastSpecChange, SetbackPeriod, SwarmCauseIndex, TaskLifecycle};
 use super::{BlamedStep, CauseTrigger, rounded};
-use crate::base::collections::{FlatMap, StableSort as _};
+use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
 use crate::manager::orchestrator::task::{node_meets, parse_constraints};
@@ -59,6 +59,15 @@ impl Trigger<'_> {
         }
     }
 
+    /// Returns whether this event is a failure of a node, or a command about one.
+    pub(super) const fn is_about_node(&self) -> bool {
+        matches!(self.kind, TriggerKind::Node(_))
+    }
+
+    pub(super) const fn is_spec_change(&self) -> bool {
+        matches!(self.kind, TriggerKind::Spec(_))
+    }
+
     /// Returns whether this event is a task failing by itself: it exited, became unhealthy or
     /// reported an error.
     pub(crate) const fn is_failure(&self) -> bool {
@@ -93,12 +102,13 @@ impl<'s> SwarmCauseIndex<'s> {
         obstacle: TaskObstacle,
     ) -> Vec<Trigger<'s>> {
         use NodeSetback as Kind;
-        let of_node = |kinds: &[Kind]| Vec::from_iter(self.setback_at(life.node, at, kinds));
-        let own = match obstacle {
-            TaskObstacle::NodeOff => return of_node(&[Kind::PowerLost]),
-            TaskObstacle::CutOff => return of_node(&[Kind::CutOff]),
+
+        let node_setback = |kinds: &[Kind]| Vec::from_iter(self.setback_at(life.node, at, kinds));
+        let failure = match obstacle {
+            TaskObstacle::NodeOff => return node_setback(&[Kind::PowerLost]),
+            TaskObstacle::CutOff => return node_setback(&[Kind::CutOff]),
             TaskObstacle::OffMesh => {
-                return of_node(&[
+                return node_setback(&[
                     Kind::DataBlocked,
                     Kind::GossipBlocked,
                     Kind::Frozen,
@@ -106,53 +116,83 @@ impl<'s> SwarmCauseIndex<'s> {
                 ]);
             }
             TaskObstacle::Paused => {
-                return Vec::from_iter(self.last_container_fault(life, at, true));
+                let pause =
+                    self.last_container_fault(life, at, |it| it == ContainerSetback::Paused);
+                return Vec::from_iter(pause);
             }
             TaskObstacle::Exited(code) => Some(TriggerKind::Exited(code)),
             TaskObstacle::Unhealthy => Some(TriggerKind::Unhealthy),
             _ => None,
         };
-        let failure = || Some(self.why_failed(life, at, own?));
+
         self.why_stopped(life, at)
-            .or_else(failure)
+            .or_else(|| failure.map(|kind| self.why_failed(life, at, kind)))
             .unwrap_or_default()
     }
 
     /// Returns why a task ended or was shut down, whether or not it had been available.
     pub(crate) fn why_terminated(&self, life: &TaskLifecycle<'s>) -> Vec<Trigger<'s>> {
         let Some(at) = life.terminated_at() else {
-            return Vec::from_iter(
-                self.silence(life.node, self.swarm.kernel.now)
-                    .map(Into::into),
-            );
+            let silence = self.silence(life.node, self.swarm.kernel.now);
+            return Vec::from_iter(silence.map(Trigger::from));
         };
-        let is_rejected = matches!(life.ended(), Some((_, (TaskState::Rejected, _))));
-        self.why_stopped(life, at)
-            .filter(|it| !it.is_empty() || !is_rejected)
-            .unwrap_or_else(|| match life.ended() {
-                Some((_, (TaskState::Complete, _))) => {
-                    self.why_failed(life, at, TriggerKind::Exited(0))
-                }
-                Some((_, (_, error))) if !error.is_empty() => {
-                    let container = &life.task.spec.container;
-                    let kind = if lacked_login(&self.swarm.kernel, container, error) {
-                        TriggerKind::LacksLogin(error)
-                    } else {
-                        TriggerKind::Failed(error)
-                    };
-                    self.why_failed(life, at, kind)
-                }
-                _ => Vec::new(),
-            })
+
+        // If no event explains why the managers have rejected a task, its error has to.
+        let is_rejected = life.end().is_some_and(|it| it.state == TaskState::Rejected);
+        if let Some(triggers) = self.why_stopped(life, at)
+            && !(is_rejected && triggers.is_empty())
+        {
+            return triggers;
+        }
+
+        match self.reported_failure(life) {
+            Some(kind) => self.why_failed(life, at, kind),
+            None => Vec::new(),
+        }
+    }
+
+    /// Returns how a task has ended by itself, according to its last state and its error.
+    fn reported_failure(&self, life: &TaskLifecycle<'s>) -> Option<TriggerKind<'s>> {
+        let end = life.end()?;
+        if end.state == TaskState::Complete {
+            Some(TriggerKind::Exited(0))
+        } else if end.error.is_empty() {
+            None
+        } else if lacked_login(&self.swarm.kernel, &life.task.spec.container, end.error) {
+            Some(TriggerKind::LacksLogin(end.error))
+        } else {
+            Some(TriggerKind::Failed(end.error))
+        }
     }
 
     /// Returns the failures or commands that had stopped a task by the time `by`. Returns `None` if
     /// there were none, which means that the task ended by itself.
     fn why_stopped(&self, life: &TaskLifecycle<'s>, by: SimTime) -> Option<Vec<Trigger<'s>>> {
+        let node_fault = self.fatal_setback(life, by).map(Trigger::from);
+        let container_fault =
+            self.last_container_fault(life, by, |it| it != ContainerSetback::Paused);
+        if let Some(latest_fault) = node_fault.into_iter().chain(container_fault).max() {
+            return Some(vec![latest_fault]);
+        }
+
+        if let Some((at, job)) = self.swarm.kernel.incidents.displacement(life.task.id)
+            && at <= by
+        {
+            let displacement = self.task_trigger(life, at, TriggerKind::Displaced(job));
+            return Some(vec![displacement]);
+        }
+
+        let (at, reason) = life.unwanted().filter(|(at, _)| *at <= by)?;
+        Some(self.why_unwanted(life, at, reason))
+    }
+
+    /// Returns the first setback of a task's node that has ended its container, up to `by`.
+    fn fatal_setback(&self, life: &TaskLifecycle<'s>, by: SimTime) -> Option<&SetbackPeriod<'s>> {
         use NodeSetback as Kind;
+
         let since = life.assigned_at().unwrap_or(SimTime::MAX);
-        let of_node = self.setbacks(life.node).iter().find(|it| {
-            let is_fatal = match it.kind {
+        self.setbacks(life.node).iter().find(|setback| {
+            let is_fatal = match setback.kind {
                 Kind::PowerLost
                 | Kind::DiskLost
                 | Kind::EngineStopped
@@ -161,56 +201,47 @@ impl<'s> SwarmCauseIndex<'s> {
                 | Kind::NewCluster => true,
                 // Blame a killed engine only once it has restarted, because its containers keep
                 // running until then.
-                Kind::EngineKilled => it.time.end <= by,
+                Kind::EngineKilled => setback.time.end <= by,
                 _ => false,
             };
-            is_fatal && (since..=by).contains(&it.time.start)
-        });
-        let direct = of_node
-            .map(Into::into)
-            .into_iter()
-            .chain(self.last_container_fault(life, by, false))
-            .max();
-        let displacement = self.swarm.kernel.incidents.displacement(life.task.id);
-        let displacement = displacement.filter(|(at, _)| *at <= by);
-        let direct = direct.or_else(|| {
-            displacement.map(|(at, job)| self.of_task(life, at, TriggerKind::Displaced(job)))
-        });
-        match (life.unwanted().filter(|(at, _)| *at <= by), direct) {
-            (_, Some(direct)) => Some(vec![direct]),
-            (unwanted, None) => unwanted.map(|(at, reason)| self.why_unwanted(life, at, reason)),
-        }
+            is_fatal && (since..=by).contains(&setback.time.start)
+        })
     }
 
+    /// Returns the events behind the managers' decision to shut a task down.
     fn why_unwanted(
         &self,
         life: &TaskLifecycle<'s>,
         at: SimTime,
         reason: ShutdownReason,
     ) -> Vec<Trigger<'s>> {
-        Vec::from_iter(match reason {
-            ShutdownReason::ServiceRemoved => None,
-            ShutdownReason::ScaledDown => self.last_scaling(life, at),
+        match reason {
+            ShutdownReason::ServiceRemoved => Vec::new(),
+            ShutdownReason::ScaledDown => Vec::from_iter(self.last_scaling(life, at)),
             ShutdownReason::NodeDown => match self.why_down(life.node, at) {
-                Some(setback) => Some(setback.into()),
-                None => return self.why_no_session(life, at),
+                Some(setback) => vec![setback.into()],
+                None => self.why_no_session(life, at),
             },
-            ShutdownReason::NodeDrained => self.setback_at(life.node, at, &[NodeSetback::Drained]),
+            ShutdownReason::NodeDrained => {
+                Vec::from_iter(self.setback_at(life.node, at, &[NodeSetback::Drained]))
+            }
             ShutdownReason::Updated | ShutdownReason::Unsuited => {
+                if let Some(node_change) = self.disqualification(life.node, &life.task.spec, at) {
+                    return vec![node_change.into()];
+                }
+
                 // The update that has created a task is not why its node no longer suits it.
-                let is_later = |it: &PastSpecChange<'s>| {
-                    it.at > life.created_at
-                        || it.at == life.created_at && reason == ShutdownReason::Updated
-                };
-                match self.disqualification(life.node, &life.task.spec, at) {
-                    Some(change) => Some(change.into()),
-                    None if self.updates(life, at).any(is_later) => {
-                        return self.last_update(life, at);
-                    }
-                    None => None,
+                let was_updated_since = self.updates(life, at).any(|update| {
+                    update.at > life.created_at
+                        || (update.at == life.created_at && reason == ShutdownReason::Updated)
+                });
+                if was_updated_since {
+                    self.last_update(life, at)
+                } else {
+                    Vec::new()
                 }
             }
-        })
+        }
     }
 
     /// Returns why the managers have marked the node of a task as down although the node was
@@ -219,19 +250,28 @@ impl<'s> SwarmCauseIndex<'s> {
         let at = self.down_since(life.node, at).unwrap_or(at);
         let mut triggers = vec![Trigger {
             subject: self.hostname(life.node).to_owned(),
-            ..self.of_task(life, at, TriggerKind::MarkedDown)
+            ..self.task_trigger(life, at, TriggerKind::MarkedDown)
         }];
-        let node = life.node.and_then(|it| self.nodes.get(&it));
-        if let Some(&(lost_at, manager)) =
-            node.and_then(|it| it.lost_sessions.iter().rfind(|(lost_at, _)| *lost_at <= at))
-        {
-            let ends = [life.node, Some(manager)].map(|it| self.silence(it, lost_at));
-            triggers.extend(ends.into_iter().flatten().map(Into::into));
-            let gaps = self
-                .leader_gaps
-                .iter()
-                .filter(|it| lost_at <= it.time.end && it.time.start <= at);
-            triggers.extend(gaps.flat_map(|it| self.why_no_leader(it, at)));
+
+        let last_lost_session = life
+            .node
+            .and_then(|id| self.nodes.get(&id))
+            .and_then(|node| {
+                node.lost_sessions
+                    .iter()
+                    .rfind(|(lost_at, _)| *lost_at <= at)
+            });
+        let Some(&(lost_at, manager)) = last_lost_session else {
+            return triggers;
+        };
+
+        // Blame what has silenced either end of the session, and each loss of the leader since.
+        triggers.extend(self.silence(life.node, lost_at).map(Trigger::from));
+        triggers.extend(self.silence(Some(manager), lost_at).map(Trigger::from));
+        for gap in &self.leader_gaps {
+            if lost_at <= gap.time.end && gap.time.start <= at {
+                triggers.extend(self.why_no_leader(gap, at));
+            }
         }
         triggers
     }
@@ -246,12 +286,15 @@ impl<'s> SwarmCauseIndex<'s> {
     ) -> Vec<Trigger<'s>> {
         // If the container had become unhealthy, report that instead of the exit code, because the
         // agent stopped it.
-        let unhealthy_at = life
-            .time_of(|it| matches!(it, TaskEvent::Unhealthy))
-            .filter(|it| *it <= at);
-        let (at, kind) = unhealthy_at.map_or((at, kind), |at| (at, TriggerKind::Unhealthy));
-        let update = self.program_change_trigger(life).into_iter();
-        update.chain([self.of_task(life, at, kind)]).collect()
+        let failure = match life.time_of(|it| matches!(it, TaskEvent::Unhealthy)) {
+            Some(unhealthy_at) if unhealthy_at <= at => {
+                self.task_trigger(life, unhealthy_at, TriggerKind::Unhealthy)
+            }
+            _ => self.task_trigger(life, at, kind),
+        };
+
+        let update = self.program_change_trigger(life);
+        update.into_iter().chain([failure]).collect()
     }
 
     /// Returns the update that has given a task another image, command or health check than its
@@ -267,48 +310,55 @@ impl<'s> SwarmCauseIndex<'s> {
                 &container.healthcheck,
             )
         };
+
         let spec = &*life.task.spec;
-        let mut updates = self.updates(life, life.created_at);
-        let update = updates.rfind(|it| {
-            it.before.container.image != spec.container.image || program(it.before) != program(spec)
-        });
+        let update = self.updates(life, life.created_at).rfind(|update| {
+            update.before.container.image != spec.container.image
+                || program(update.before) != program(spec)
+        })?;
+
         // If an update only changed to an image that behaves alike, blame it only if the task never
         // ran.
-        let update =
-            update.filter(|it| program(it.before) != program(spec) || life.ran_at().is_none());
-        update.map(|it| self.of_spec(life, it))
+        let is_blamed = program(update.before) != program(spec) || life.ran_at().is_none();
+        is_blamed.then(|| self.spec_trigger(life, update))
     }
 
     /// Returns the events, such as crashes and drains, that ruled out nodes that could otherwise
     /// have taken a pending task at a moment.
     pub(crate) fn why_no_node(&self, life: &TaskLifecycle<'s>, at: SimTime) -> Vec<Trigger<'s>> {
         let spec = &life.task.spec;
-        let nodes = self
-            .nodes
+        self.nodes
             .keys()
-            .filter(|&&it| life.task.node_id.is_none_or(|own| own == it));
-        let closures = nodes.filter_map(|&node| {
-            let mut own = self
-                .setbacks(Some(node))
-                .iter()
-                .filter(|it| it.time.contains(&at));
-            let closed = own.find(|it| {
-                matches!(
-                    it.kind,
-                    NodeSetback::Drained | NodeSetback::Paused | NodeSetback::Removed
-                )
-            });
-            let all = [
-                closed,
-                self.why_down(Some(node), at),
-                self.disqualification(Some(node), spec, at),
-            ];
-            let first = all.into_iter().flatten().min_by_key(|it| it.time.start)?;
-            (first.node.spec.availability == Availability::Active
-                && self.can_run_spec(first.node, spec))
-            .then(|| first.into())
+            .filter(|&&node| life.task.node_id.is_none_or(|bound_to| bound_to == node))
+            .filter_map(|&node| self.first_exclusion(node, spec, at))
+            .filter(|setback| {
+                setback.node.spec.availability == Availability::Active
+                    && self.can_run_spec(setback.node, spec)
+            })
+            .map(Trigger::from)
+            .collect()
+    }
+
+    /// Returns the oldest of the setbacks that keep the scheduler from choosing a node at `at`.
+    fn first_exclusion(
+        &self,
+        node: NodeId,
+        spec: &TaskSpec,
+        at: SimTime,
+    ) -> Option<&SetbackPeriod<'s>> {
+        use NodeSetback::{Drained, Paused, Removed};
+
+        let node = Some(node);
+        let by_command = self.setbacks(node).iter().find(|setback| {
+            setback.time.contains(&at) && matches!(setback.kind, Drained | Paused | Removed)
         });
-        closures.collect()
+        let by_failure = self.why_down(node, at);
+        let by_constraint = self.disqualification(node, spec, at);
+
+        [by_command, by_failure, by_constraint]
+            .into_iter()
+            .flatten()
+            .min_by_key(|setback| setback.time.start)
     }
 
     /// Returns the events that kept nodes which suit a task from returning during `period`, because
@@ -335,12 +385,12 @@ impl<'s> SwarmCauseIndex<'s> {
     /// Returns what has cost the managers their leader or their quorum, up to a moment.
     pub(crate) fn why_no_leader(&self, gap: &LeaderGap<'s>, by: SimTime) -> Vec<Trigger<'s>> {
         let losses = gap.quorum_losses.iter().filter(|(at, _)| *at <= by);
-        let of_quorum = losses.flat_map(|&(at, managers)| {
+        let silent_managers = losses.flat_map(|&(at, managers)| {
             managers
                 .iter()
-                .filter_map(move |&it| self.silence(Some(it), at))
+                .filter_map(move |&manager| self.silence(Some(manager), at))
         });
-        of_quorum
+        silent_managers
             .chain(self.silence(gap.last_leader, gap.time.start))
             .map(Into::into)
             .chain(self.failed_boots(gap, by))
@@ -380,9 +430,13 @@ impl<'s> SwarmCauseIndex<'s> {
         };
         let last_suited =
             changes().rfind(|it| it.time.start <= at && self.can_run_spec(it.node, spec))?;
-        let then = changes().find(|it| it.time.start > at).map(|it| it.node);
-        let then = then.or_else(|| Some(self.swarm.kernel.store.node(node?)?))?;
-        (!self.can_run_spec(then, spec)).then_some(last_suited)
+
+        // A change has the node as it was before, so the next change shows the node as of `at`.
+        let node_then: &Node = match changes().find(|it| it.time.start > at) {
+            Some(next_change) => next_change.node,
+            None => self.swarm.kernel.store.node(node?)?,
+        };
+        (!self.can_run_spec(node_then, spec)).then_some(last_suited)
     }
 
     /// Whether a node meets the constraints of a spec, and is large enough for its reservations.
@@ -392,55 +446,56 @@ impl<'s> SwarmCauseIndex<'s> {
             .description
             .as_ref()
             .and_then(|it| it.resources.as_ref());
-        size.is_none_or(|it| {
-            it.cpu_nano >= reserved.cpu_nano && it.memory_bytes >= reserved.memory_bytes
-        }) && node_meets(
-            &parse_constraints(&spec.placement.constraints),
-            node,
-            &self.swarm.kernel.ids,
-        )
+        let is_large_enough = size.is_none_or(|size| {
+            size.cpu_nano >= reserved.cpu_nano && size.memory_bytes >= reserved.memory_bytes
+        });
+        if !is_large_enough {
+            return false;
+        }
+
+        let constraints = parse_constraints(&spec.placement.constraints);
+        node_meets(&constraints, node, &self.swarm.kernel.ids)
     }
 
+    /// Returns the oldest setback of one of `kinds` that a node has at `at`, or that ends just then.
     pub(crate) fn setback_at(
         &self,
         node: Option<NodeId>,
         at: SimTime,
         kinds: &[NodeSetback],
     ) -> Option<Trigger<'s>> {
-        let mut own = self.setbacks(node).iter();
-        own.find(|it| kinds.contains(&it.kind) && (it.time.start..=it.time.end).contains(&at))
-            .map(Into::into)
+        self.setbacks(node)
+            .iter()
+            .filter(|setback| kinds.contains(&setback.kind))
+            .find(|setback| (setback.time.start..=setback.time.end).contains(&at))
+            .map(Trigger::from)
     }
 
-    /// Returns the last time up to `by` that the task's container was paused if `is_pause`, and
-    /// otherwise the last attempt to end the container.
+    /// Returns the last fault of a task's container up to `by` whose kind matches.
     fn last_container_fault(
         &self,
         life: &TaskLifecycle<'s>,
         by: SimTime,
-        is_pause: bool,
+        matches_kind: fn(ContainerSetback) -> bool,
     ) -> Option<Trigger<'s>> {
         life.events
             .iter()
             .rev()
             .find_map(|&(at, event)| match *event {
-                TaskEvent::Struck(kind, step)
-                    if at <= by && is_pause == (kind == ContainerSetback::Paused) =>
-                {
-                    Some(Trigger {
-                        step,
-                        ..self.of_task(life, at, TriggerKind::Container(kind))
-                    })
-                }
+                TaskEvent::Struck(kind, step) if at <= by && matches_kind(kind) => Some(Trigger {
+                    step,
+                    ..self.task_trigger(life, at, TriggerKind::Container(kind))
+                }),
                 _ => None,
             })
     }
 
     fn spec_changes(&self, life: &TaskLifecycle<'s>, by: SimTime) -> &[PastSpecChange<'s>] {
-        let service = life.task.service_id.and_then(|it| self.services.get(&it));
-        service.map_or(&[], |it| {
-            &it.specs[..it.specs.partition_point(|change| change.at <= by)]
-        })
+        let Some(service) = life.task.service_id.and_then(|id| self.services.get(&id)) else {
+            return &[];
+        };
+        let count = service.specs.partition_point(|change| change.at <= by);
+        &service.specs[..count]
     }
 
     fn updates(
@@ -461,13 +516,13 @@ impl<'s> SwarmCauseIndex<'s> {
         life: &TaskLifecycle<'s>,
         period: Range<SimTime>,
     ) -> bool {
-        let due = life.find(|it| match it {
+        let due = life.find(|event| match event {
             TaskEvent::AvailableAt(at) => Some(*at),
             _ => None,
         });
         due.is_some_and(|(_, due_at)| {
             self.updates(life, due_at.min(period.end))
-                .any(|it| life.created_at.max(period.start) < it.at)
+                .any(|update| life.created_at.max(period.start) < update.at)
         })
     }
 
@@ -479,7 +534,7 @@ impl<'s> SwarmCauseIndex<'s> {
         rollback
             .into_iter()
             .chain(updates.next())
-            .map(|it| self.of_spec(life, it))
+            .map(|it| self.spec_trigger(life, it))
             .collect()
     }
 
@@ -491,10 +546,10 @@ impl<'s> SwarmCauseIndex<'s> {
         let mut changes = self.spec_changes(life, by).iter();
         changes
             .rfind(|it| it.event == SpecEvent::Scaled)
-            .map(|it| self.of_spec(life, it))
+            .map(|it| self.spec_trigger(life, it))
     }
 
-    fn of_spec(&self, life: &TaskLifecycle<'s>, change: &PastSpecChange<'s>) -> Trigger<'s> {
+    fn spec_trigger(&self, life: &TaskLifecycle<'s>, change: &PastSpecChange<'s>) -> Trigger<'s> {
         Trigger {
             at: change.at,
             kind: TriggerKind::Spec(change.event),
@@ -504,7 +559,7 @@ impl<'s> SwarmCauseIndex<'s> {
         }
     }
 
-    pub(crate) fn of_task(
+    pub(crate) fn task_trigger(
         &self,
         life: &TaskLifecycle<'s>,
         at: SimTime,
@@ -524,65 +579,83 @@ impl<'s> SwarmCauseIndex<'s> {
 /// only moved a replica to that node does not count.
 pub(crate) fn blames_one_node(triggers: &[Trigger<'_>]) -> bool {
     let mut direct = triggers.iter().filter(|it| it.moved.is_none());
-    let first = direct.clone().next();
-    first.is_some_and(|first| {
-        direct.all(|it| matches!(it.kind, TriggerKind::Node(_)) && it.subject == first.subject)
-    })
+    let Some(first) = direct.next() else {
+        return false;
+    };
+    first.is_about_node() && direct.all(|it| it.is_about_node() && it.subject == first.subject)
 }
 
 /// Sorts the causing events by time, and merges those of the same kind and time. Task failures and
 /// heartbeat timeouts are merged even if their times differ.
 pub(crate) fn merged(mut triggers: Vec<Trigger<'_>>) -> Vec<CauseTrigger> {
     triggers.order();
-    let mut failures = FlatMap::new();
-    for one in triggers
-        .iter_mut()
-        .rev()
-        .filter(|it| it.is_failure() || it.kind == TriggerKind::MarkedDown)
-    {
-        let (last, are_spread) = failures.entry(one.kind).or_insert((one.at, false));
-        *are_spread |= std::mem::replace(&mut one.at, *last) != *last;
-    }
+    let spread_kinds = align_repeated_failures(&mut triggers);
     triggers.order();
     triggers.dedup();
-    let groups = triggers
+
+    triggers
         .chunk_by(|a, b| (a.at, a.kind) == (b.at, b.kind))
-        .map(|group| {
-            let mut subjects: Vec<String> = group.iter().map(|it| it.subject.clone()).collect();
-            subjects.dedup();
-            let mut steps: Vec<StepOrigin> = group.iter().filter_map(|it| it.step).collect();
-            steps.order();
-            steps.dedup();
-            let are_spread = failures
-                .get(&group[0].kind)
-                .is_some_and(|&(_, are_spread)| are_spread);
-            let say = if are_spread {
-                message::last_at
-            } else {
-                message::at
-            };
-            let event = say(
-                group[0].kind.message(&subjects),
-                rounded(group[0].at.as_nanos()),
-            );
-            let moved: Option<Vec<String>> = group.iter().map(|it| it.moved.clone()).collect();
-            let blamed = |step: StepOrigin| BlamedStep {
-                at_ns: step.at,
-                line: Some(step.line).filter(|it| *it > 0),
-            };
-            CauseTrigger {
-                at_ns: group[0].at,
-                message: match moved {
-                    Some(tasks) => message::moved(event, &tasks),
-                    None if matches!(group[0].kind, TriggerKind::LacksLogin(_)) => {
-                        message::without_login(event)
-                    }
-                    None => event,
-                },
-                steps: steps.into_iter().map(blamed).collect(),
-            }
-        });
-    groups.collect()
+        .map(|group| CauseTrigger {
+            at_ns: group[0].at,
+            message: describe_group(group, &spread_kinds),
+            steps: blamed_steps(group),
+        })
+        .collect()
+}
+
+/// Gives each task failure and heartbeat timeout in the sorted `triggers` the time of the last one
+/// of its kind. Returns the kinds that were spread over several times.
+fn align_repeated_failures<'s>(triggers: &mut [Trigger<'s>]) -> FlatSet<TriggerKind<'s>> {
+    let mut last_times = FlatMap::new();
+    let mut spread_kinds = FlatSet::new();
+    let failures = triggers
+        .iter_mut()
+        .filter(|it| it.is_failure() || it.kind == TriggerKind::MarkedDown);
+
+    for failure in failures.rev() {
+        let last_at = *last_times.entry(failure.kind).or_insert(failure.at);
+        if failure.at != last_at {
+            failure.at = last_at;
+            spread_kinds.insert(failure.kind);
+        }
+    }
+    spread_kinds
+}
+
+/// Describes events of one kind and time in one clause.
+fn describe_group<'s>(group: &[Trigger<'s>], spread_kinds: &FlatSet<TriggerKind<'s>>) -> Message {
+    let kind = group[0].kind;
+    let time = rounded(group[0].at.as_nanos());
+    let mut subjects: Vec<String> = group.iter().map(|it| it.subject.clone()).collect();
+    subjects.dedup();
+
+    let event = if spread_kinds.contains(&kind) {
+        message::last_at(kind.message(&subjects), time)
+    } else {
+        message::at(kind.message(&subjects), time)
+    };
+
+    // The moved tasks are named only if each of the events has moved one.
+    let moved_tasks: Option<Vec<String>> = group.iter().map(|it| it.moved.clone()).collect();
+    match moved_tasks {
+        Some(tasks) => message::moved(event, &tasks),
+        None if matches!(kind, TriggerKind::LacksLogin(_)) => message::without_login(event),
+        None => event,
+    }
+}
+
+fn blamed_steps(group: &[Trigger<'_>]) -> Vec<BlamedStep> {
+    let mut steps: Vec<StepOrigin> = group.iter().filter_map(|it| it.step).collect();
+    steps.order();
+    steps.dedup();
+
+    steps
+        .into_iter()
+        .map(|step| BlamedStep {
+            at_ns: step.at,
+            line: (step.line > 0).then_some(step.line),
+        })
+        .collect()
 }
 
 impl TriggerKind<'_> {

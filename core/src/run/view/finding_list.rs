@@ -15,15 +15,16 @@ impl Verdict {
         obvious.order_by_key(|it| Reverse((it.fails, it.kind == FindingKind::Outage, it.severity)));
         let mut services = FlatSet::new();
         obvious.retain(|&it| services.insert(it.service()));
+
         let ranked = self
             .ranked()
             .into_iter()
             .flatten()
             .map(|it| (it, !it.is_notable()));
-        let mut all: Vec<_> = ranked
+        let mut findings: Vec<_> = ranked
             .chain(obvious.into_iter().map(|it| (it, false)))
             .collect();
-        all.order_by_key(|(_, is_minor)| *is_minor);
-        all
+        findings.order_by_key(|(_, is_minor)| *is_minor);
+        findings
     }
 }

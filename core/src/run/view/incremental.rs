@@ -29,6 +29,7 @@ pub struct IncrementalView {
     nodes: Vec<NodeViewInputs>,
     /// The view without its nodes, and the state that it was made from.
     surroundings: Option<(ViewCacheKey, View)>,
+    /// The last rows of the tasks, and the version of the store that they were made from.
     tasks: Option<(Version, Vec<u32>)>,
 }
 
@@ -42,45 +43,55 @@ struct ViewCacheKey {
     stopped_machines: Vec<String>,
 }
 
+impl ViewCacheKey {
+    fn new(simulation: &Simulation, scenario: &Scenario) -> Self {
+        let context = &simulation.swarm().kernel;
+        Self {
+            store: context.store.version(),
+            is_quiet: simulation.is_quiet(),
+            cuts: view::cuts(&context.network),
+            stopped_machines: view::stopped_machines(simulation, scenario),
+        }
+    }
+}
+
 impl IncrementalView {
     /// Returns the current view, usually with only the nodes that changed since the last call.
     /// Returns `None` if nothing has changed.
     pub fn look(&mut self, simulation: &Simulation, scenario: &Scenario) -> Option<News> {
         let nodes = view::node_view_inputs(simulation);
-        let is_whole = self.surroundings.is_none()
-            || self
-                .nodes
-                .iter()
-                .any(|one| find(&nodes, one.node.id).is_none());
-        let is_new =
-            |one: &&NodeViewInputs| is_whole || find(&self.nodes, one.node.id) != Some(*one);
-        let changed: Vec<NodeView> = nodes
+        let has_lost_node = self
+            .nodes
             .iter()
-            .filter(is_new)
+            .any(|old| find_node(&nodes, old.node.id).is_none());
+        let is_whole = self.surroundings.is_none() || has_lost_node;
+        let changed_nodes: Vec<NodeView> = nodes
+            .iter()
+            .filter(|&new| is_whole || find_node(&self.nodes, new.node.id) != Some(new))
             .map(NodeViewInputs::view)
             .collect();
         self.nodes = nodes;
-        let context = &simulation.swarm().kernel;
-        let stand = ViewCacheKey {
-            store: context.store.version(),
-            is_quiet: simulation.is_quiet(),
-            cuts: view::cuts(&context.network),
-            stopped_machines: view::stopped_machines(simulation, scenario),
-        };
-        let before = self.surroundings.take();
-        let is_still = |(known, _): &(ViewCacheKey, View)| changed.is_empty() && *known == stand;
-        if before.as_ref().is_some_and(is_still) {
-            self.surroundings = before;
+
+        let key = ViewCacheKey::new(simulation, scenario);
+        if changed_nodes.is_empty()
+            && let Some((last_key, _)) = &self.surroundings
+            && *last_key == key
+        {
             return None;
         }
-        let now = view::view_without_nodes(simulation, scenario);
-        let is_same = before.is_some_and(|(_, before)| before == now);
-        self.surroundings = Some((stand, now.clone()));
+
+        // The store also changes in ways that the view does not show.
+        let current = view::view_without_nodes(simulation, scenario);
+        let last = self.surroundings.replace((key, current.clone()));
+        if changed_nodes.is_empty() && last.is_some_and(|(_, last_view)| last_view == current) {
+            return None;
+        }
+
         let view = View {
-            nodes: changed,
-            ..now
+            nodes: changed_nodes,
+            ..current
         };
-        (!is_same || !view.nodes.is_empty()).then_some(News { is_whole, view })
+        Some(News { is_whole, view })
     }
 
     /// The tasks at the current time as rows of numbers (see [`view::task_rows`]). Absent if they
@@ -91,6 +102,7 @@ impl IncrementalView {
         if self.tasks.as_ref().is_some_and(|(at, _)| *at == version) {
             return None;
         }
+
         let rows = view::task_rows(store);
         let before = self.tasks.replace((version, rows.clone()));
         before
@@ -99,7 +111,7 @@ impl IncrementalView {
     }
 }
 
-fn find(nodes: &[NodeViewInputs], id: NodeId) -> Option<&NodeViewInputs> {
-    let place = nodes.binary_search_by_key(&id, |one| one.node.id);
-    place.ok().map(|place| &nodes[place])
+fn find_node(nodes: &[NodeViewInputs], id: NodeId) -> Option<&NodeViewInputs> {
+    let index = nodes.binary_search_by_key(&id, |it| it.node.id);
+    index.ok().map(|index| &nodes[index])
 }

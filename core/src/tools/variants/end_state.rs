@@ -13,7 +13,7 @@ use crate::docker::cli::print::{
     ManagerStatus, familiar_image, host_ports, ingress_ports, natural,
 };
 use crate::docker::daemon::{container_state, manager_status, service_row};
-use crate::run::cause::CauseFinder;
+use crate::run::cause::{CauseFinder, DepartedTasks};
 use crate::run::scenario::{NodeSetup, Scenario};
 use crate::state::message::{Message, compare, experiment as message};
 use crate::state::model::{
@@ -331,7 +331,7 @@ fn stated_text(text: &str, say: fn(&str) -> Message) -> Option<Message> {
 /// Returns which tasks of a service were replaced, and which were removed.
 fn of_tasks(service: &Service, finder: &CauseFinder<'_>) -> Vec<OutcomeFact> {
     let name = service.name();
-    let Some([replaced, removed]) = finder.departed_tasks(service) else {
+    let Some(DepartedTasks { replaced, removed }) = finder.departed_tasks(service) else {
         return Vec::new();
     };
     let fact = |topic, title, tasks: &[String]| {

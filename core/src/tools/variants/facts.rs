@@ -351,7 +351,7 @@ impl<'r> FactSource<'r> {
         };
         self.facts.push(OutcomeFact {
             amount,
-            cause: (amount > 0).then(|| finder.of_election()).flatten(),
+            cause: (amount > 0).then(|| finder.explain_election()).flatten(),
             ..OutcomeFact::new(FactTopic::Leader, "", message::leader(), value)
         });
     }

@@ -339,7 +339,11 @@ impl<'r> FactSource<'r> {
             .map(|it| it.message.clone());
         let (fate, chain) = (
             finder.data_fate(service),
-            finder.of_data(service).into_iter().next().map(Arc::new),
+            finder
+                .explain_data_losses(service)
+                .into_iter()
+                .next()
+                .map(Arc::new),
         );
         let harm = Some(FactHarm {
             is_lasting: true,
@@ -380,7 +384,7 @@ impl<'r> FactSource<'r> {
                     value,
                     it.lasting_ns,
                     finder
-                        .of_copies(service)
+                        .explain_duplicate(service)
                         .or_else(|| Some(it.message.clone())),
                 )
                 .with_harm(Some(FactHarm::of(it))),

@@ -43,36 +43,40 @@ pub(super) struct PastCampaign<'s> {
 impl<'s> PastCampaign<'s> {
     /// Returns the campaigns in order of time.
     pub(super) fn list(log: &'s CauseLog) -> Vec<Self> {
-        let (mut all, mut settled_count) = (Vec::<Self>::new(), 0);
+        let mut campaigns = Vec::<Self>::new();
+        // The number of campaigns before the last change of the leader.
+        let mut settled_count = 0;
+
         for &(at, ref entry) in log.entries() {
             match *entry {
                 CauseEntry::Campaign {
                     candidate,
                     term,
                     ref others,
-                } => all.push(Self {
-                    at,
-                    candidate,
-                    term,
-                    others,
-                    votes: Vec::new(),
-                    won_at: None,
-                    is_retry: all[settled_count..]
-                        .iter()
-                        .rev()
-                        .any(|it| it.candidate == candidate),
-                }),
+                } => {
+                    let unsettled = &campaigns[settled_count..];
+                    let is_retry = unsettled.iter().rev().any(|it| it.candidate == candidate);
+                    campaigns.push(Self {
+                        at,
+                        candidate,
+                        term,
+                        others,
+                        votes: Vec::new(),
+                        won_at: None,
+                        is_retry,
+                    });
+                }
                 CauseEntry::Vote {
                     candidate,
                     term,
                     voter,
                     is_granted,
                 } => {
-                    if let Some(own) = all
+                    let campaign = campaigns
                         .iter_mut()
-                        .rfind(|it| (it.candidate, it.term) == (candidate, term))
-                    {
-                        own.votes.push(PastVote {
+                        .rfind(|it| it.candidate == candidate && it.term == term);
+                    if let Some(campaign) = campaign {
+                        campaign.votes.push(PastVote {
                             at,
                             voter,
                             is_granted,
@@ -80,22 +84,23 @@ impl<'s> PastCampaign<'s> {
                     }
                 }
                 CauseEntry::Leader(Some(leader)) => {
-                    let own = all.iter_mut().rfind(|it| it.candidate == leader);
                     // `--force-new-cluster` makes a leader of a manager whose campaigns have all
                     // failed.
-                    if let Some(own) = own.filter(|it| it.tally(at).is_majority()) {
-                        own.won_at.get_or_insert(at);
+                    if let Some(campaign) = campaigns.iter_mut().rfind(|it| it.candidate == leader)
+                        && campaign.tally(at).is_majority()
+                    {
+                        campaign.won_at.get_or_insert(at);
                     }
-                    settled_count = all.len();
+                    settled_count = campaigns.len();
                 }
                 _ => {}
             }
         }
-        all
+        campaigns
     }
 
-    /// Whether the narrator stops at it. A manager without a majority campaigns for ever, and only
-    /// its first attempt is news.
+    /// Whether the narrator stops at this campaign. A manager without a majority campaigns for
+    /// ever, and only its first attempt is worth a mention.
     pub(super) const fn is_narrated(&self) -> bool {
         !self.is_retry || self.won_at.is_some()
     }

@@ -10,7 +10,7 @@ use crate::run::cause::index::{SwarmCauseIndex, TaskLifecycle};
 use crate::run::cause::triggers::{Trigger, TriggerKind};
 use crate::run::cause::{CauseChain, EffectKind};
 use crate::state::context::{Record, RecordKind};
-use crate::state::model::{NodeRole, Service, TaskState, UpdateState};
+use crate::state::model::{Node, NodeRole, Service, TaskState, UpdateState};
 use crate::state::store::{Change, Delta};
 use crate::swarm::TaskObstacle;
 use crate::swarm::cause_log::{
@@ -86,6 +86,10 @@ impl<'s> NarratedEvent<'s> {
             causes: Vec::new(),
         }
     }
+
+    fn on_node(self, node: Option<NodeId>) -> Self {
+        Self { node, ..self }
+    }
 }
 
 /// Returns the events in order of time.
@@ -108,6 +112,14 @@ pub(super) fn list<'s>(
     for campaign in campaigns.iter().filter(|it| it.is_narrated()) {
         past.add_events_of_campaign(campaign, &mut events);
     }
+    add_ends_of_chains(chains, &mut events);
+
+    events.order_by_key(|it| it.at);
+    events
+}
+
+/// Adds an event for each loss of data, and for the end of each outage and each loss of the quorum.
+fn add_ends_of_chains(chains: &[CauseChain], events: &mut Vec<NarratedEvent<'_>>) {
     let times: BTreeSet<SimTime> = events.iter().map(|it| it.at).collect_tree();
     for (index, chain) in chains.iter().enumerate() {
         let at = chain.from_ns + chain.lasting_ns;
@@ -117,7 +129,7 @@ pub(super) fn list<'s>(
             // Leave out the outages in the later rounds of a restart loop, whose events are left
             // out too.
             EffectKind::Outage => {
-                let around = SimTime(at.0.saturating_sub(GAP_MAX_NS))..=at + GAP_MAX_NS;
+                let around = SimTime(at.as_nanos().saturating_sub(GAP_MAX_NS))..=at + GAP_MAX_NS;
                 chain.is_over && times.range(around).next().is_some()
             }
             _ => false,
@@ -126,51 +138,57 @@ pub(super) fn list<'s>(
             events.push(NarratedEvent::new(at, NarratedKind::Chain(index), ""));
         }
     }
-    events.order_by_key(|it| it.at);
-    events
 }
 
 /// Returns the event for a node that joins or changes, or a service that is created, removed or
 /// changes its update state. These are only in the trace, not in the cause log.
 fn event_of_record<'s>(record: &Record) -> Option<NarratedEvent<'s>> {
-    let state = |it: &Service| it.update_status.as_ref().map(|it| it.state);
+    let at = record.at;
+    let node_event =
+        |kind, node: &Node| NarratedEvent::new(at, kind, node.hostname()).on_node(Some(node.id));
+
     match &record.what {
-        RecordKind::Change(Change::Node(Delta::Created(node))) if record.at > SimTime::ZERO => {
-            Some(NarratedEvent {
-                node: Some(node.id),
-                ..NarratedEvent::new(record.at, NarratedKind::Joined, node.hostname())
-            })
+        RecordKind::Change(Change::Node(Delta::Created(node))) if at > SimTime::ZERO => {
+            Some(node_event(NarratedKind::Joined, node))
         }
         RecordKind::Change(Change::Node(Delta::Updated { old, new })) => {
-            let kind = match (old.spec.desired_role, new.spec.desired_role) {
-                (NodeRole::Worker, NodeRole::Manager) => NarratedKind::Promoted,
-                (NodeRole::Manager, NodeRole::Worker) => NarratedKind::Demoted,
-                _ if old.spec.annotations.labels == new.spec.annotations.labels => return None,
-                _ => NarratedKind::Relabelled,
-            };
-            Some(NarratedEvent {
-                node: Some(new.id),
-                ..NarratedEvent::new(record.at, kind, new.hostname())
-            })
+            Some(node_event(node_update_kind(old, new)?, new))
         }
         RecordKind::Change(Change::Service(delta)) => {
             let kind = match delta {
                 Delta::Created(_) => NarratedKind::Created,
                 Delta::Deleted(_) => NarratedKind::Removed,
-                Delta::Updated { old, new } => match state(new)
-                    .filter(|it| state(old) != Some(*it))?
-                {
-                    UpdateState::Updating => NarratedKind::UpdateBegan,
-                    UpdateState::RollbackStarted => NarratedKind::RollbackBegan,
-                    UpdateState::Paused | UpdateState::RollbackPaused => NarratedKind::UpdatePaused,
-                    UpdateState::Completed => NarratedKind::UpdateCompleted,
-                    UpdateState::RollbackCompleted => NarratedKind::RollbackCompleted,
-                },
+                Delta::Updated { old, new } => service_update_kind(old, new)?,
             };
-            Some(NarratedEvent::new(record.at, kind, delta.object().name()))
+            Some(NarratedEvent::new(at, kind, delta.object().name()))
         }
         _ => None,
     }
+}
+
+fn node_update_kind(old: &Node, new: &Node) -> Option<NarratedKind<'static>> {
+    match (old.spec.desired_role, new.spec.desired_role) {
+        (NodeRole::Worker, NodeRole::Manager) => Some(NarratedKind::Promoted),
+        (NodeRole::Manager, NodeRole::Worker) => Some(NarratedKind::Demoted),
+        _ if old.spec.annotations.labels == new.spec.annotations.labels => None,
+        _ => Some(NarratedKind::Relabelled),
+    }
+}
+
+fn service_update_kind(old: &Service, new: &Service) -> Option<NarratedKind<'static>> {
+    let old_state = old.update_status.as_ref().map(|it| it.state);
+    let new_state = new.update_status.as_ref()?.state;
+    if old_state == Some(new_state) {
+        return None;
+    }
+
+    Some(match new_state {
+        UpdateState::Updating => NarratedKind::UpdateBegan,
+        UpdateState::RollbackStarted => NarratedKind::RollbackBegan,
+        UpdateState::Paused | UpdateState::RollbackPaused => NarratedKind::UpdatePaused,
+        UpdateState::Completed => NarratedKind::UpdateCompleted,
+        UpdateState::RollbackCompleted => NarratedKind::RollbackCompleted,
+    })
 }
 
 impl<'s> SwarmCauseIndex<'s> {
@@ -178,61 +196,45 @@ impl<'s> SwarmCauseIndex<'s> {
     /// if there is one.
     fn event_of_entry(&self, at: SimTime, entry: &'s CauseEntry) -> Option<NarratedEvent<'s>> {
         use NarratedKind as Kind;
-        let mut causes = Vec::new();
-        let (kind, node) = match *entry {
+
+        let event = |kind, node| self.node_event(at, kind, node);
+        Some(match *entry {
             // Only the trace says what has changed.
             CauseEntry::Setback(_, NodeSetback::Changed, _) => return None,
             CauseEntry::Setback(ref node, kind, _) => {
-                (Kind::Trigger(TriggerKind::Node(kind)), Some(node.id))
+                event(Kind::Trigger(TriggerKind::Node(kind)), Some(node.id))
             }
             CauseEntry::Spec(service, SpecEvent::Scaled, ..) => {
                 let kind = Kind::Trigger(TriggerKind::Spec(SpecEvent::Scaled));
-                return Some(NarratedEvent::new(
-                    at,
-                    kind,
-                    self.service_name(Some(service)),
-                ));
+                NarratedEvent::new(at, kind, self.service_name(Some(service)))
             }
-            // Do not narrate the entries at time zero, which only set up the scenario's initial
-            // swarm.
+
+            // Do not narrate the other entries at time zero, which only set up the scenario's
+            // initial swarm.
             _ if at == SimTime::ZERO => return None,
+
             CauseEntry::Repair(node, NodeRepair::EngineStarted) => {
-                (Kind::EngineStarted, Some(node))
+                event(Kind::EngineStarted, Some(node))
             }
-            CauseEntry::Repair(node, NodeRepair::Thawed) => (Kind::Thawed, Some(node)),
-            CauseEntry::Repair(node, NodeRepair::Activated) => (Kind::Activated, Some(node)),
-            CauseEntry::Healed => (Kind::Healed, None),
+            CauseEntry::Repair(node, NodeRepair::Thawed) => event(Kind::Thawed, Some(node)),
+            CauseEntry::Repair(node, NodeRepair::Activated) => event(Kind::Activated, Some(node)),
+            CauseEntry::Healed => event(Kind::Healed, None),
             CauseEntry::Marked {
                 node,
                 is_down: true,
-            } => {
-                causes.extend(self.silence(Some(node), at).map(Trigger::from));
-                (Kind::Trigger(TriggerKind::MarkedDown), Some(node))
+            } => NarratedEvent {
+                causes: Vec::from_iter(self.silence(Some(node), at).map(Trigger::from)),
+                ..event(Kind::Trigger(TriggerKind::MarkedDown), Some(node))
+            },
+            CauseEntry::Marked { node, .. } if self.was_down_just_before(node, at) => {
+                event(Kind::MarkedReady, Some(node))
             }
-            CauseEntry::Marked { node, .. } => {
-                self.down_since(Some(node), SimTime(at.0 - 1))?;
-                (Kind::MarkedReady, Some(node))
+
+            CauseEntry::Leader(None) => event(Kind::LeaderLost, None),
+            CauseEntry::Leader(node) if self.is_leader_narrated(at, entry) => {
+                event(Kind::Elected, node)
             }
-            CauseEntry::Leader(None) => (Kind::LeaderLost, None),
-            CauseEntry::Leader(node) => {
-                // A manager can also lead without a campaign. That is no news if it has founded the
-                // swarm, or is replaced at once.
-                let mut changes = self
-                    .swarm
-                    .causes
-                    .entries()
-                    .filter(|it| matches!(it.1, CauseEntry::Leader(_)));
-                let index = changes.position(|it| std::ptr::eq(&raw const it.1, entry))?;
-                if index == 0
-                    || changes
-                        .next()
-                        .is_some_and(|it| it.0.since(at) <= GAP_MAX_NS)
-                {
-                    return None;
-                }
-                (Kind::Elected, node)
-            }
-            CauseEntry::QuorumLost(_) => (Kind::QuorumLost, None),
+            CauseEntry::QuorumLost(_) => event(Kind::QuorumLost, None),
             CauseEntry::Refused {
                 ref command,
                 node,
@@ -240,18 +242,43 @@ impl<'s> SwarmCauseIndex<'s> {
                 step,
             } => {
                 let shown = within_sentence(&self.swarm.kernel.mask.text(command));
-                return Some(NarratedEvent {
-                    node: Some(node),
-                    ..NarratedEvent::new(at, Kind::Refused(command, step.at), &shown)
-                });
+                NarratedEvent::new(at, Kind::Refused(command, step.at), &shown).on_node(Some(node))
             }
             _ => return None,
-        };
-        Some(NarratedEvent {
-            node,
-            causes,
-            ..NarratedEvent::new(at, kind, self.hostname(node))
         })
+    }
+
+    fn node_event(
+        &self,
+        at: SimTime,
+        kind: NarratedKind<'s>,
+        node: Option<NodeId>,
+    ) -> NarratedEvent<'s> {
+        NarratedEvent::new(at, kind, self.hostname(node)).on_node(node)
+    }
+
+    fn was_down_just_before(&self, node: NodeId, at: SimTime) -> bool {
+        let just_before = SimTime(at.as_nanos() - 1);
+        self.down_since(Some(node), just_before).is_some()
+    }
+
+    /// Whether the new leader in `entry` is worth a mention, even if it leads without a campaign.
+    /// It is not if it has founded the swarm, or is replaced at once.
+    fn is_leader_narrated(&self, at: SimTime, entry: &CauseEntry) -> bool {
+        let mut leader_changes = self
+            .swarm
+            .causes
+            .entries()
+            .filter(|(_, other)| matches!(other, CauseEntry::Leader(_)));
+        let Some(index) = leader_changes.position(|(_, other)| std::ptr::eq(other, entry)) else {
+            return false;
+        };
+
+        let is_founder = index == 0;
+        !is_founder
+            && leader_changes
+                .next()
+                .is_none_or(|(replaced_at, _)| replaced_at.since(at) > GAP_MAX_NS)
     }
 
     fn add_events_of_campaign(
@@ -259,75 +286,82 @@ impl<'s> SwarmCauseIndex<'s> {
         campaign: &PastCampaign<'s>,
         events: &mut Vec<NarratedEvent<'s>>,
     ) {
-        let event = |at, kind, node| NarratedEvent {
-            node: Some(node),
-            ..NarratedEvent::new(at, kind, self.hostname(Some(node)))
-        };
         let candidate = campaign.candidate;
-        events.push(event(campaign.at, NarratedKind::Campaigned, candidate));
-        events.extend(
-            campaign
-                .won_at
-                .map(|at| event(at, NarratedKind::Elected, candidate)),
-        );
-        // A vote that arrives after the victory decides nothing.
-        let votes = campaign.votes.iter();
-        for vote in votes.filter(|it| campaign.won_at.is_none_or(|won_at| it.at <= won_at)) {
-            let is_refused = !vote.is_granted;
-            events.push(event(
-                vote.at,
-                NarratedKind::Voted {
-                    is_refused,
-                    candidate,
-                },
-                vote.voter,
-            ));
+        events.push(self.node_event(campaign.at, NarratedKind::Campaigned, Some(candidate)));
+        if let Some(won_at) = campaign.won_at {
+            events.push(self.node_event(won_at, NarratedKind::Elected, Some(candidate)));
+        }
+
+        for vote in &campaign.votes {
+            // A vote that arrives after the victory decides nothing.
+            if campaign.won_at.is_some_and(|won_at| won_at < vote.at) {
+                continue;
+            }
+            let kind = NarratedKind::Voted {
+                is_refused: !vote.is_granted,
+                candidate,
+            };
+            events.push(self.node_event(vote.at, kind, Some(vote.voter)));
         }
     }
 
+    /// Adds the events of the tasks of a slot. Of the later rounds of a restart loop, only faults
+    /// and the managers' shutdowns are added.
     fn add_events_of_slot(&self, tasks: &[TaskLifecycle<'s>], events: &mut Vec<NarratedEvent<'s>>) {
         let mut round_count = 0;
         for (index, life) in tasks.iter().enumerate() {
-            // A job that runs again replaces no task.
-            let old = tasks[..index]
-                .last()
-                .filter(|it| it.task.job_iteration == life.task.job_iteration)
-                .filter(|it| !matches!(it.unwanted(), Some((_, ShutdownReason::ScaledDown))));
-            let mut causes = old.map_or_else(Vec::new, |it| self.why_terminated(it));
+            let old = tasks[..index].last().filter(|old| replaces(life, old));
+            let start_causes = old.map_or_else(Vec::new, |old| self.why_replaced(old, life));
+
             let is_retry = old.is_some_and(|it| it.task.spec_version == life.task.spec_version)
-                && causes.iter().any(Trigger::is_failure);
-            if old.is_some_and(|it| it.task.spec != life.task.spec) {
-                causes.extend(self.last_update(life, life.created_at));
-            }
+                && start_causes.iter().any(Trigger::is_failure);
             round_count = if is_retry { round_count + 1 } else { 0 };
+            let is_looping = round_count >= ROUND_COUNT_MAX;
+
             for &(at, event) in &life.events {
+                if is_looping && !matches!(event, TaskEvent::Struck(..) | TaskEvent::Unwanted(_)) {
+                    continue;
+                }
                 let Some(kind) = kind_of(life, at, event, old.is_some()) else {
                     continue;
                 };
-                if round_count < ROUND_COUNT_MAX
-                    || matches!(event, TaskEvent::Struck(..) | TaskEvent::Unwanted(_))
-                {
-                    let names_node = matches!(
-                        kind,
-                        NarratedKind::Assigned
-                            | NarratedKind::Started
-                            | NarratedKind::Replaced
-                            | NarratedKind::ReportedLate
-                    );
-                    events.push(NarratedEvent {
-                        node: life.node.filter(|_| names_node),
-                        task: Some(life.task.id),
-                        causes: match event {
-                            TaskEvent::Running => causes.clone(),
-                            TaskEvent::Unplaced(_) => self.why_no_node(life, at),
-                            _ => Vec::new(),
-                        },
-                        ..NarratedEvent::new(at, kind, &self.task_name(life))
-                    });
-                }
+
+                let causes = match event {
+                    TaskEvent::Running => start_causes.clone(),
+                    TaskEvent::Unplaced(_) => self.why_no_node(life, at),
+                    _ => Vec::new(),
+                };
+                events.push(NarratedEvent {
+                    node: if names_node(kind) { life.node } else { None },
+                    task: Some(life.task.id),
+                    causes,
+                    ..NarratedEvent::new(at, kind, &self.task_name(life))
+                });
             }
         }
     }
+
+    /// Returns what has ended the task `old`, and the update if `new` has another spec.
+    fn why_replaced(&self, old: &TaskLifecycle<'s>, new: &TaskLifecycle<'s>) -> Vec<Trigger<'s>> {
+        let mut causes = self.why_terminated(old);
+        if old.task.spec != new.task.spec {
+            causes.extend(self.last_update(new, new.created_at));
+        }
+        causes
+    }
+}
+
+/// Whether a task replaces the one before it in its slot. A job that runs again replaces no task,
+/// and neither does a service that is scaled up again.
+fn replaces(new: &TaskLifecycle<'_>, old: &TaskLifecycle<'_>) -> bool {
+    old.task.job_iteration == new.task.job_iteration
+        && old.shutdown_reason() != Some(ShutdownReason::ScaledDown)
+}
+
+/// Whether the sentence about a task's event names its node.
+const fn names_node(kind: NarratedKind<'_>) -> bool {
+    use NarratedKind::{Assigned, Replaced, ReportedLate, Started};
+    matches!(kind, Assigned | Started | Replaced | ReportedLate)
 }
 
 /// Returns how to narrate a task's event, or `None` for an intermediate step such as the pull of
@@ -339,6 +373,8 @@ fn kind_of<'s>(
     is_replacement: bool,
 ) -> Option<NarratedKind<'s>> {
     use NarratedKind as Kind;
+
+    let is_first_unplaced = || life.unplaced().is_some_and(|(first_at, _)| first_at == at);
     Some(match event {
         TaskEvent::Assigned(_) => Kind::Assigned,
         TaskEvent::Running if is_replacement => Kind::Replaced,
@@ -347,7 +383,7 @@ fn kind_of<'s>(
             after: Some(TaskObstacle::WarmingUp),
             ..
         } => Kind::Listening,
-        TaskEvent::Unplaced(error) if life.unplaced()?.0 == at => {
+        TaskEvent::Unplaced(error) if is_first_unplaced() => {
             Kind::Trigger(TriggerKind::Unplaced(error.as_str()))
         }
         TaskEvent::Unhealthy => Kind::Trigger(TriggerKind::Unhealthy),

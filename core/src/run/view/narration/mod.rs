@@ -110,38 +110,48 @@ pub fn narration(simulation: &Simulation) -> Narration {
     narrate(simulation, |_| true)
 }
 
-fn narrate(simulation: &Simulation, is_meant: fn(NarratedKind<'_>) -> bool) -> Narration {
-    let (swarm, records) = (simulation.swarm(), simulation.records());
-    let mut past = SwarmCauseIndex::of(swarm);
+/// Indexes the cause log of a run, with the names of all its services.
+fn cause_index(simulation: &Simulation) -> SwarmCauseIndex<'_> {
+    let swarm = simulation.swarm();
+    let records = simulation.records();
+    let mut past = SwarmCauseIndex::new(swarm);
+
     // Add the names of jobs, which `past` lacks because it names only services that can have an
     // outage. A job's name is in the store, or in the trace if the job was removed.
-    let recorded = records.iter().filter_map(|it| match &it.what {
+    let removed = records.iter().filter_map(|record| match &record.what {
         RecordKind::Change(Change::Service(Delta::Deleted(service))) => Some(service),
         _ => None,
     });
-    for service in swarm.kernel.store.services().chain(recorded) {
+    for service in swarm.kernel.store.services().chain(removed) {
         past.names
             .entry(service.id)
             .or_insert_with(|| service.name().into());
     }
-    let (past, chains, campaigns) = (
-        &past,
-        &causes::of(simulation),
-        &PastCampaign::list(&swarm.causes),
-    );
-    let mut events = events::list(past, records, chains, campaigns);
-    events.retain(|it| is_meant(it.kind));
+    past
+}
+
+fn narrate(simulation: &Simulation, includes: fn(NarratedKind<'_>) -> bool) -> Narration {
+    let swarm = simulation.swarm();
+    let past = &cause_index(simulation);
+    let chains = &causes::of(simulation);
+    let campaigns = &PastCampaign::list(&swarm.causes);
+
+    let mut events = events::list(past, simulation.records(), chains, campaigns);
+    events.retain(|it| includes(it.kind));
+
     let writer = StopWriter {
         past,
         chains,
         campaigns,
     };
-    let (mut stops, mut rest) = (Vec::new(), &mut events[..]);
-    while !rest.is_empty() {
-        let (group, later) = rest.split_at_mut(stop_length(rest));
+    let mut stops = Vec::new();
+    let mut remaining = &mut events[..];
+    while !remaining.is_empty() {
+        let (group, later) = remaining.split_at_mut(stop_length(remaining));
         stops.push(writer.stop(group));
-        rest = later;
+        remaining = later;
     }
+
     Narration {
         stops,
         messages: wires::list(&swarm.causes, campaigns),
@@ -152,38 +162,46 @@ fn narrate(simulation: &Simulation, is_meant: fn(NarratedKind<'_>) -> bool) -> N
 /// [`narration`], without the assignments and the votes.
 pub fn turning_points(simulation: &Simulation) -> Vec<TurningPoint> {
     use NarratedKind::{Assigned, Campaigned, Voted};
-    let point = |stop: NarratorStop| TurningPoint {
-        at_ns: stop.at_ns,
-        sentences: stop.details,
-        nodes: stop.nodes,
-        tasks: stop.tasks,
-    };
-    let stops = narrate(simulation, |it| {
-        !matches!(it, Assigned | Campaigned | Voted { .. })
-    })
-    .stops;
-    stops.into_iter().map(point).collect()
+
+    let narration = narrate(simulation, |kind| {
+        !matches!(kind, Assigned | Campaigned | Voted { .. })
+    });
+    narration
+        .stops
+        .into_iter()
+        .map(|stop| TurningPoint {
+            at_ns: stop.at_ns,
+            sentences: stop.details,
+            nodes: stop.nodes,
+            tasks: stop.tasks,
+        })
+        .collect()
 }
 
 /// Returns how many of the events belong to the first stop. The events of one moment are never
 /// divided.
 fn stop_length(events: &[NarratedEvent<'_>]) -> usize {
-    let (mut length, mut scene, mut is_down) = (0, None, false);
+    let mut length = 0;
+    let mut scene = None;
+    let mut marks_node_down = false;
+
     for moment in events.chunk_by(|a, b| a.at == b.at) {
         if let Some(last) = events[..length].last() {
-            let is_far =
-                |it: &NarratedEvent<'_>| it.at.since(last.at) > it.kind.gap_max_ns(is_down);
-            if scene_of(moment) != scene
-                || moment.iter().any(is_far)
-                || moment[0].at.since(events[0].at) > SPAN_MAX_NS
-            {
+            let gap_ns = moment[0].at.since(last.at);
+            let is_too_late = moment
+                .iter()
+                .any(|event| gap_ns > event.kind.gap_max_ns(marks_node_down));
+            let is_stop_full = moment[0].at.since(events[0].at) > SPAN_MAX_NS;
+            if scene_of(moment) != scene || is_too_late || is_stop_full {
                 break;
             }
         }
-        is_down |= moment
+
+        marks_node_down |= moment
             .iter()
             .any(|it| it.kind == NarratedKind::Trigger(TriggerKind::MarkedDown));
-        (length, scene) = (length + moment.len(), scene_of(moment));
+        length += moment.len();
+        scene = scene_of(moment);
     }
     length
 }
@@ -203,13 +221,13 @@ impl NarratedKind<'_> {
         })
     }
 
-    /// Returns how closely such an event has to follow a stop to join it. `is_down` is whether that
-    /// stop marks a node as down.
-    const fn gap_max_ns(self, is_down: bool) -> u64 {
+    /// Returns how closely such an event has to follow a stop to join it, which depends on whether
+    /// that stop marks a node as down.
+    const fn gap_max_ns(self, marks_node_down: bool) -> u64 {
         // An event that can undo earlier ones starts a new stop, so that the playground still shows
         // their effect.
         match self {
-            Self::MarkedReady | Self::EngineStarted | Self::Healed if is_down => 0,
+            Self::MarkedReady | Self::EngineStarted | Self::Healed if marks_node_down => 0,
             Self::Trigger(TriggerKind::Node(_) | TriggerKind::Spec(_))
             | Self::Activated
             | Self::Promoted

@@ -5,6 +5,7 @@ use super::events::{NarratedEvent, NarratedKind as Kind};
 use super::{NarratorStop, StopScene, VoteTally, scene_of};
 use crate::base::collections::{BTreeSet, FlatSet, StableSort as _};
 use crate::base::ids::NodeId;
+use crate::base::time::SimTime;
 use crate::docker::cli::print::natural;
 use crate::run::cause::index::SwarmCauseIndex;
 use crate::run::cause::triggers::{TriggerKind, merged};
@@ -29,43 +30,22 @@ pub(super) struct StopWriter<'w, 's> {
 impl<'s> StopWriter<'_, 's> {
     /// Merges events, which must be sorted by time, into one stop.
     pub(super) fn stop(&self, events: &mut [NarratedEvent<'s>]) -> NarratorStop {
-        let (from_ns, at_ns) = (events[0].at, events[events.len() - 1].at);
-        let (scene, mask) = (scene_of(events), &self.past.swarm.kernel.mask);
-        // Sort the events by importance, but name the creation of a service first, since nothing
-        // can precede it. What happens to a node comes before what follows for its tasks.
-        events.order_by(|a, b| natural(&a.subject, &b.subject));
-        events.order_by_key(|it| {
-            let is_of_node = matches!(
-                it.kind,
-                Kind::Trigger(TriggerKind::Node(_) | TriggerKind::MarkedDown)
-            );
-            (it.kind != Kind::Created, !is_of_node, it.kind)
-        });
-        let lacks_quorum = events.iter().any(|it| it.kind == Kind::QuorumLost);
-        let groups: Vec<_> = events
-            .chunk_by(|a, b| a.kind == b.kind)
-            .filter(|it| !(lacks_quorum && it[0].kind == Kind::LeaderLost))
-            .collect();
-        let candidates = events.iter().filter_map(|it| match it.kind {
-            Kind::Campaigned | Kind::Elected => it.node,
-            Kind::Voted { candidate, .. } => Some(candidate),
+        let from_ns = events[0].at;
+        let at_ns = events[events.len() - 1].at;
+        let scene = scene_of(events);
+
+        sort_by_importance(events);
+        let groups = group_by_kind(events);
+        let tallies = self.tallies(events, from_ns, at_ns);
+        let explained_task = match scene {
+            Some(StopScene::Placement) => events
+                .iter()
+                .filter(|event| event.kind.scene() == scene)
+                .find_map(|event| event.task),
             _ => None,
-        });
-        let tallies = candidates
-            .collect::<FlatSet<NodeId>>()
-            .into_iter()
-            .filter_map(|node| {
-                let mut own = self.campaigns.iter().filter(|it| it.candidate == node);
-                let last = own.rfind(|it| it.at <= at_ns)?;
-                // A leader that gets its majority back leads again without an election.
-                let is_current = scene != Some(StopScene::Victory)
-                    || last.won_at.is_some_and(|it| from_ns <= it);
-                is_current.then(|| last.tally(at_ns))
-            });
-        let tallies: Vec<_> = tallies.collect();
-        let placed = events
-            .iter()
-            .filter(|it| scene == Some(StopScene::Placement) && it.kind.scene() == scene);
+        };
+
+        let mask = &self.past.swarm.kernel.mask;
         let mut stop = NarratorStop {
             from_ns,
             at_ns,
@@ -74,46 +54,93 @@ impl<'s> StopWriter<'_, 's> {
             nodes: Vec::new(),
             tasks: Vec::new(),
             scene,
-            explained_task: placed.filter_map(|it| it.task).map(|it| it.0).next(),
+            explained_task: explained_task.map(|id| id.0),
             tallies,
         };
+        self.add_details(&mut stop, &groups);
+        stop
+    }
+
+    /// Returns the votes of each candidate that the events of a stop are about.
+    fn tallies(
+        &self,
+        events: &[NarratedEvent<'s>],
+        from: SimTime,
+        until: SimTime,
+    ) -> Vec<VoteTally> {
+        let is_victory = scene_of(events) == Some(StopScene::Victory);
+        let candidates: FlatSet<NodeId> = events
+            .iter()
+            .filter_map(|event| match event.kind {
+                Kind::Campaigned | Kind::Elected => event.node,
+                Kind::Voted { candidate, .. } => Some(candidate),
+                _ => None,
+            })
+            .collect();
+
+        let last_campaign = |candidate: NodeId| {
+            self.campaigns
+                .iter()
+                .rfind(|campaign| campaign.candidate == candidate && campaign.at <= until)
+        };
+        candidates
+            .into_iter()
+            .filter_map(last_campaign)
+            // A leader that gets its majority back leads again without an election.
+            .filter(|campaign| !is_victory || campaign.won_at.is_some_and(|at| from <= at))
+            .map(|campaign| campaign.tally(until))
+            .collect()
+    }
+
+    /// Adds a sentence for each of the first groups, with the nodes and tasks that it is about.
+    fn add_details(&self, stop: &mut NarratorStop, groups: &[&[NarratedEvent<'s>]]) {
+        let mask = &self.past.swarm.kernel.mask;
         // Add at most one "because" clause to a stop, and none if it has a chain of causes, which
         // already gives a reason.
-        let mut has_reason = events.iter().any(|it| matches!(it.kind, Kind::Chain(_)));
+        let mut has_reason = groups.iter().any(|it| matches!(it[0].kind, Kind::Chain(_)));
+
         for group in groups.iter().take(SENTENCE_COUNT_MAX) {
             let mut sentence = self.sentence(group);
             let causes: Vec<_> = group.iter().flat_map(|it| it.causes.clone()).collect();
+            let has_earlier_cause = causes.iter().any(|it| it.at < stop.from_ns);
             if !has_reason
-                && causes.iter().any(|it| it.at < from_ns)
+                && has_earlier_cause
                 && let Some(reason) = reason(&merged(causes))
             {
-                (sentence, has_reason) = (cause::because(sentence, reason), true);
+                sentence = cause::because(sentence, reason);
+                has_reason = true;
             }
             stop.details.push(sentence.masked(mask));
+
             let nodes: FlatSet<NodeId> = group.iter().filter_map(|it| it.node).collect();
-            stop.nodes.extend(nodes.iter().map(|it| it.0));
-            stop.tasks
-                .extend(group.iter().filter_map(|it| Some(it.task?.0)));
+            let tasks = group.iter().filter_map(|it| it.task);
+            stop.nodes.extend(nodes.iter().map(|id| id.0));
+            stop.tasks.extend(tasks.map(|id| id.0));
         }
-        stop
     }
 
     /// Returns the clause of the most important events, joined with that of the next if the
     /// sentence stays short.
     fn headline(&self, groups: &[&[NarratedEvent<'s>]], tallies: &[VoteTally]) -> Message {
-        let index = groups.iter().position(|it| self.leads(&it[0])).unwrap_or(0);
+        let index = groups
+            .iter()
+            .position(|group| self.takes_headline(&group[0]))
+            .unwrap_or(0);
         let first = self.clause(groups[index], tallies);
-        let second = groups
-            .get(index + 1)
-            .filter(|_| index == 0)
-            .map(|it| self.clause(it, tallies));
-        let both = second.map(|it| message::both(first.clone(), it));
-        both.filter(|it| word_count(&it.to_string()) <= WORD_COUNT_MAX)
-            .unwrap_or(first)
+
+        if index == 0
+            && let Some(next_group) = groups.get(1)
+        {
+            let both = message::both(first.clone(), self.clause(next_group, tallies));
+            if word_count(&both.to_string()) <= WORD_COUNT_MAX {
+                return both;
+            }
+        }
+        first
     }
 
     /// Whether this event takes the headline from those that are sorted before it.
-    fn leads(&self, event: &NarratedEvent<'s>) -> bool {
+    fn takes_headline(&self, event: &NarratedEvent<'s>) -> bool {
         match event.kind {
             // The loss of data matters more than the start of the task that lacks it.
             Kind::Chain(index) => self.chains[index].effect == EffectKind::Data,
@@ -161,8 +188,9 @@ impl<'s> StopWriter<'_, 's> {
     fn sentence(&self, group: &[NarratedEvent<'s>]) -> Message {
         let subjects = &distinct(group.iter().map(|it| it.subject.as_str()));
         // The nodes are in the order of the subjects, because readers pair the two lists.
-        let nodes = group.iter().filter(|it| it.node.is_some());
-        let nodes = &distinct(nodes.map(|it| self.past.hostname(it.node)));
+        let on_nodes = group.iter().filter(|it| it.node.is_some());
+        let nodes = &distinct(on_nodes.map(|it| self.past.hostname(it.node)));
+
         match group[0].kind {
             // Say only that the nodes were marked down. The usual message for this event says that
             // they found no manager, which is wrong for nodes that have failed.
@@ -211,6 +239,29 @@ impl<'s> StopWriter<'_, 's> {
             Kind::ReportedLate => message::reported_late(subjects, nodes),
         }
     }
+}
+
+/// Sorts events by their kind, and then by name. The creation of a service comes first, since
+/// nothing can precede it. What happens to a node comes before what follows for its tasks.
+fn sort_by_importance(events: &mut [NarratedEvent<'_>]) {
+    events.order_by(|a, b| natural(&a.subject, &b.subject));
+    events.order_by_key(|event| {
+        let rank = match event.kind {
+            Kind::Created => 0,
+            Kind::Trigger(TriggerKind::Node(_) | TriggerKind::MarkedDown) => 1,
+            _ => 2,
+        };
+        (rank, event.kind)
+    });
+}
+
+/// Groups sorted events by their kind. The loss of the leader is left out if the quorum is lost too.
+fn group_by_kind<'e, 's>(events: &'e [NarratedEvent<'s>]) -> Vec<&'e [NarratedEvent<'s>]> {
+    let lacks_quorum = events.iter().any(|it| it.kind == Kind::QuorumLost);
+    events
+        .chunk_by(|a, b| a.kind == b.kind)
+        .filter(|group| !(lacks_quorum && group[0].kind == Kind::LeaderLost))
+        .collect()
 }
 
 fn word_count(text: &str) -> usize {

@@ -42,41 +42,28 @@ pub enum WireMessageKind {
     Refusal,
 }
 
+impl WireMessage {
+    const fn new(at_ns: SimTime, kind: WireMessageKind, from: NodeId, to: NodeId) -> Self {
+        Self {
+            at_ns,
+            kind,
+            from: from.0,
+            to: to.0,
+            task: None,
+        }
+    }
+}
+
 /// Returns the messages in order of time.
 pub(super) fn list(log: &CauseLog, campaigns: &[PastCampaign<'_>]) -> Vec<WireMessage> {
     use WireMessageKind as Kind;
-    let mut all = Vec::new();
-    let mut add = |at_ns, kind, NodeId(from), NodeId(to), task| {
-        all.push(WireMessage {
-            at_ns,
-            kind,
-            from,
-            to,
-            task,
-        });
-    };
-    // The log notes a new leader at the end of a moment, which can be after its first assignments.
-    let leaders = log.entries().filter_map(|(at, entry)| match entry {
-        CauseEntry::Leader(Some(node)) => Some((*at, *node)),
-        _ => None,
-    });
-    let leaders: Vec<_> = leaders.collect();
-    for &(at, ref entry) in log.entries() {
-        if let CauseEntry::Task(task, TaskEvent::Assigned(node)) = *entry
-            && let Some(&(_, leader)) = leaders[..leaders.partition_point(|it| it.0 <= at)].last()
-        {
-            add(at, Kind::Assignment, leader, node, Some(task.0));
-        }
-    }
+
+    let mut messages = assignments(log);
     for campaign in campaigns {
+        let candidate = campaign.candidate;
         for &other in campaign.others {
-            add(
-                campaign.at,
-                Kind::VoteRequest,
-                campaign.candidate,
-                other,
-                None,
-            );
+            let request = WireMessage::new(campaign.at, Kind::VoteRequest, candidate, other);
+            messages.push(request);
         }
         for vote in &campaign.votes {
             let kind = if vote.is_granted {
@@ -84,9 +71,38 @@ pub(super) fn list(log: &CauseLog, campaigns: &[PastCampaign<'_>]) -> Vec<WireMe
             } else {
                 Kind::Refusal
             };
-            add(vote.at, kind, vote.voter, campaign.candidate, None);
+            messages.push(WireMessage::new(vote.at, kind, vote.voter, candidate));
         }
     }
-    all.order_by_key(|it| it.at_ns);
-    all
+
+    messages.order_by_key(|it| it.at_ns);
+    messages
+}
+
+fn assignments(log: &CauseLog) -> Vec<WireMessage> {
+    // The log notes a new leader at the end of a moment, which can be after its first assignments.
+    let leaders: Vec<_> = log
+        .entries()
+        .filter_map(|(at, entry)| match entry {
+            CauseEntry::Leader(Some(node)) => Some((*at, *node)),
+            _ => None,
+        })
+        .collect();
+    let leader_at = |at: SimTime| {
+        let count = leaders.partition_point(|&(elected_at, _)| elected_at <= at);
+        leaders[..count].last().map(|&(_, leader)| leader)
+    };
+
+    let mut messages = Vec::new();
+    for &(at, ref entry) in log.entries() {
+        if let CauseEntry::Task(task, TaskEvent::Assigned(node)) = *entry
+            && let Some(leader) = leader_at(at)
+        {
+            messages.push(WireMessage {
+                task: Some(task.0),
+                ..WireMessage::new(at, WireMessageKind::Assignment, leader, node)
+            });
+        }
+    }
+    messages
 }
