@@ -47,19 +47,30 @@ impl<'d> Checker<'d> {
         self.diagnostics.last_mut().unwrap_or(&mut self.overflow)
     }
 
+    /// Adds an error with a help text.
+    pub(super) fn error_with_help(
+        &mut self,
+        code: Code,
+        span: Span,
+        message: impl Into<String>,
+        help: impl Into<String>,
+    ) {
+        self.error(code, span, message).help = Some(help.into());
+    }
+
     /// Adds an error about an unknown word, with a suggestion or the list of known words.
     pub(super) fn unknown_word<'a>(
         &mut self,
         span: Span,
         message: String,
         word: &str,
-        known: impl Iterator<Item = &'a str> + Clone,
+        candidates: impl Iterator<Item = &'a str> + Clone,
     ) {
-        let help = match nearest(word, known.clone()) {
+        let help = match nearest(word, candidates.clone()) {
             Some(near) => Some(format!("did you mean `{near}`?")),
             // There are no known words to list.
-            None if known.clone().next().is_none() => None,
-            None => Some(format!("expected {}", quoted_list(known))),
+            None if candidates.clone().next().is_none() => None,
+            None => Some(format!("expected {}", quoted_list(candidates))),
         };
         self.error(Code::UnknownWord, span, message).help = help;
     }
@@ -85,11 +96,10 @@ impl DefinedNames {
 
     /// Reports a client that does not exist.
     pub(super) fn check_client(&self, name: &str, span: Span, checker: &mut Checker<'_>) {
-        let mut known = self.clients.iter();
-        if !known.any(|client| client == name) {
+        if !self.clients.iter().any(|client| client == name) {
             let message = format!("there is no client `{name}`");
-            let known = self.clients.iter().map(String::as_str);
-            checker.unknown_word(span, message, name, known);
+            let clients = self.clients.iter().map(String::as_str);
+            checker.unknown_word(span, message, name, clients);
         }
     }
 
@@ -101,7 +111,7 @@ impl DefinedNames {
     pub(super) fn check_node_pattern(&self, pattern: &str, span: Span, checker: &mut Checker<'_>) {
         if !self.nodes.is_empty() && !self.nodes.iter().any(|it| matches_pattern(pattern, it)) {
             let message = format!("no node matches `{pattern}`");
-            checker.error(Code::UnknownNode, span, message).help = Some(self.node_list());
+            checker.error_with_help(Code::UnknownNode, span, message, self.node_list());
         }
     }
 
@@ -116,7 +126,7 @@ impl DefinedNames {
             match role_hint(name) {
                 Some(hint) if !self.has_node(name) => {
                     let message = format!("there is no node `{name}`");
-                    checker.error(Code::UnknownNode, span, message).help = Some(hint);
+                    checker.error_with_help(Code::UnknownNode, span, message, hint);
                 }
                 _ => self.check_node(name, span, checker),
             }
@@ -128,15 +138,18 @@ impl DefinedNames {
         if self.nodes.contains(name) || self.nodes.is_empty() {
             return;
         }
+
         let message = format!("there is no node `{name}`");
         if checker.diagnostics.is_full() {
+            // This error is only counted, so it needs no search for a similar name.
             checker.error(Code::UnknownNode, span, message);
             return;
         }
+
         let help = match nearest(name, self.nodes.iter().map(String::as_str)) {
             Some(near) => format!("did you mean `{near}`?"),
             None => self.node_list(),
         };
-        checker.error(Code::UnknownNode, span, message).help = Some(help);
+        checker.error_with_help(Code::UnknownNode, span, message, help);
     }
 }

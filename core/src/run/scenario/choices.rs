@@ -55,13 +55,13 @@ impl FromStr for Choice {
             return Err(NTH_IS_ZERO.to_owned());
         }
 
-        let is =
-            value(&file, kind).ok_or_else(|| format!("`{name}` needs {}", kind.options_text()))?;
+        let value = parse_value(&file, kind)
+            .ok_or_else(|| format!("`{name}` needs {}", kind.options_text()))?;
         Ok(Self {
             kind,
             of: file.of,
             nth: file.nth,
-            is,
+            is: value,
             span: Span::default(),
         })
     }
@@ -73,9 +73,11 @@ pub(super) fn from_file(
     names: &DefinedNames,
     checker: &mut Checker<'_>,
 ) -> ChoiceList {
-    let entries = files.iter().zip(tree.elements());
-    let entries = entries.filter_map(|(file, tree)| entry_from_file(file, tree, names, checker));
-    entries.collect()
+    files
+        .iter()
+        .zip(tree.elements())
+        .filter_map(|(file, tree)| entry_from_file(file, tree, names, checker))
+        .collect()
 }
 
 fn entry_from_file(
@@ -86,11 +88,12 @@ fn entry_from_file(
 ) -> Option<Choice> {
     let name = &file.choice;
     let Some(kind) = ChoiceKind::parse(name) else {
-        let known = ChoiceKind::ALL.iter().map(|it| it.as_str());
+        let kinds = ChoiceKind::ALL.iter().map(|it| it.as_str());
         let message = format!("there is no choice `{name}`");
-        checker.unknown_word(tree.value_span("choice"), message, name, known);
+        checker.unknown_word(tree.value_span("choice"), message, name, kinds);
         return None;
     };
+
     match (&file.of, kind.subject()) {
         (Some(node), ChoiceScope::Node) => names.check_node(node, tree.value_span("of"), checker),
         (Some(_), ChoiceScope::Swarm) => {
@@ -106,22 +109,24 @@ fn entry_from_file(
         checker.error(Code::InvalidValue, tree.key_span("seed"), message);
         return None;
     }
-    let Some(is) = value(file, kind) else {
+
+    let Some(value) = parse_value(file, kind) else {
         let key = if file.is.is_some() { "is" } else { "choice" };
         let message = format!("`{name}` needs {}", kind.options_text());
         checker.error(Code::InvalidValue, tree.value_span(key), message);
         return None;
     };
-    if let (ChoiceForm::Node, ChoiceValue::Word(node)) = (kind.form(), &is) {
+    if let (ChoiceForm::Node, ChoiceValue::Word(node)) = (kind.form(), &value) {
         // A machine that has joined again is `NAME~2`.
         let machine = node.split('~').next().unwrap_or(node);
         names.check_node(machine, tree.value_span("is"), checker);
     }
+
     Some(Choice {
         kind,
         of: file.of.clone(),
         nth: file.nth,
-        is,
+        is: value,
         span: tree.span(),
     })
 }
@@ -139,10 +144,11 @@ fn misplaced_seed(file: &ChoiceFile, kind: ChoiceKind) -> Option<&'static str> {
 }
 
 /// The option, if it is written as its kind demands.
-fn value(file: &ChoiceFile, kind: ChoiceKind) -> Option<ChoiceValue> {
+fn parse_value(file: &ChoiceFile, kind: ChoiceKind) -> Option<ChoiceValue> {
     if let Some(seed) = file.seed {
         return Some(ChoiceValue::Seeded(seed));
     }
+
     Some(match (kind.form(), file.is.as_deref(), &file.order[..]) {
         (ChoiceForm::Order, None, [_, ..]) => ChoiceValue::Order(file.order.clone()),
         (ChoiceForm::Delay, Some(EARLIEST), []) => ChoiceValue::Earliest,
@@ -165,6 +171,7 @@ pub(super) fn to_file(choice: &Choice) -> ChoiceFile {
         ChoiceValue::Latest => (Some(LATEST.to_owned()), Vec::new()),
         ChoiceValue::Seeded(_) => (None, Vec::new()),
     };
+
     ChoiceFile {
         choice: choice.kind.as_str().to_owned(),
         of: choice.of.clone(),

@@ -52,41 +52,39 @@ pub(super) fn from_file(
     checker: &mut Checker<'_>,
 ) -> Existing {
     let mut existing = Existing {
-        networks: placed(&file.networks, tree, "networks"),
-        configs: placed(&file.configs, tree, "configs"),
-        secrets: placed(&file.secrets, tree, "secrets"),
-        services: placed(&file.services, tree, "services"),
+        networks: with_spans(&file.networks, tree, "networks"),
+        configs: with_spans(&file.configs, tree, "configs"),
+        secrets: with_spans(&file.secrets, tree, "secrets"),
+        services: with_spans(&file.services, tree, "services"),
         tasks: None,
         snapshot: file.snapshot.clone(),
     };
-    let tasks = tree.and_then(|tree| tree.get("tasks"));
-    existing.tasks = running::from_file(file.tasks.as_ref(), tasks, &existing, nodes, checker);
-    if let Some((snapshot, tree)) =
-        (file.snapshot.as_ref()).zip(tree.and_then(|it| it.get("snapshot")))
+
+    let tasks_tree = tree.and_then(|tree| tree.get("tasks"));
+    existing.tasks = running::from_file(file.tasks.as_ref(), tasks_tree, &existing, nodes, checker);
+
+    if let Some(snapshot) = &file.snapshot
+        && let Some(snapshot_tree) = tree.and_then(|tree| tree.get("snapshot"))
     {
-        snapshot::check(snapshot, tree, &existing, nodes, checker);
+        snapshot::check(snapshot, snapshot_tree, &existing, nodes, checker);
     }
-    let configs = existing.configs.iter();
-    let secrets = existing.secrets.iter();
-    let data = configs
-        .map(|one| (&one.what.data, one.span))
-        .chain(secrets.map(|one| (&one.what.data, one.span)));
-    for (data, span) in data {
-        if api::from_base64(data).is_none() {
-            let message = "`Data` is not base64";
-            checker.error(Code::InvalidValue, span, message);
+
+    for object in existing.configs.iter().chain(&existing.secrets) {
+        if api::from_base64(&object.what.data).is_none() {
+            checker.error(Code::InvalidValue, object.span, "`Data` is not base64");
         }
     }
     existing
 }
 
-fn placed<T: Clone>(list: &[T], tree: Option<NodeRef<'_>>, key: &str) -> Vec<Located<T>> {
-    let trees = tree.and_then(|tree| tree.get(key));
-    let spans = trees
+fn with_spans<T: Clone>(list: &[T], tree: Option<NodeRef<'_>>, key: &str) -> Vec<Located<T>> {
+    let spans = tree
+        .and_then(|tree| tree.get(key))
         .into_iter()
         .flat_map(NodeRef::elements)
-        .map(NodeRef::head_span);
-    let spans = spans.chain(std::iter::repeat(Span::default()));
+        .map(NodeRef::head_span)
+        .chain(std::iter::repeat(Span::default()));
+
     list.iter()
         .zip(spans)
         .map(|(what, span)| Located {
@@ -99,27 +97,35 @@ fn placed<T: Clone>(list: &[T], tree: Option<NodeRef<'_>>, key: &str) -> Vec<Loc
 impl Existing {
     /// The optional parts of the spec of one of its services, if a snapshot has kept them.
     pub(crate) fn form_of(&self, service: &api::ServiceSpec) -> SpecForm {
-        let past = self
+        let is_as_sent = self
             .snapshot
             .as_ref()
-            .and_then(|it| it.services.get(&service.name));
-        let form = past.filter(|it| it.as_sent).map(|_| service.form());
-        // `docker service inspect` fills these in, and they replace no task.
-        let form = form.unwrap_or_default().without(SpecPart::UpdateMonitor);
-        form.without(SpecPart::RollbackMonitor)
+            .and_then(|snapshot| snapshot.services.get(&service.name))
+            .is_some_and(|imported| imported.as_sent);
+        let form = if is_as_sent {
+            service.form()
+        } else {
+            SpecForm::default()
+        };
+
+        // `docker service inspect` fills the monitors in, and they replace no task.
+        form.without(SpecPart::UpdateMonitor)
+            .without(SpecPart::RollbackMonitor)
     }
 }
 
 /// Converts the objects back to their file form, without defaults.
 pub(super) fn to_file(existing: &Existing, file: &mut ClusterFile) {
-    file.networks = bare(&existing.networks);
-    file.configs = bare(&existing.configs);
-    file.secrets = bare(&existing.secrets);
-    file.services = bare(&existing.services);
+    file.networks = without_spans(&existing.networks);
+    file.configs = without_spans(&existing.configs);
+    file.secrets = without_spans(&existing.secrets);
+    file.services = without_spans(&existing.services);
     file.tasks = running::to_file(existing);
     file.snapshot.clone_from(&existing.snapshot);
-    let data = file.configs.iter_mut().chain(&mut file.secrets);
-    data.for_each(api::DataSpec::drop_defaults);
+
+    for spec in file.configs.iter_mut().chain(&mut file.secrets) {
+        spec.drop_defaults();
+    }
     for service in &mut file.services {
         let form = existing.form_of(service);
         service.drop_defaults();
@@ -127,6 +133,6 @@ pub(super) fn to_file(existing: &Existing, file: &mut ClusterFile) {
     }
 }
 
-fn bare<T: Clone>(list: &[Located<T>]) -> Vec<T> {
-    list.iter().map(|one| one.what.clone()).collect()
+fn without_spans<T: Clone>(list: &[Located<T>]) -> Vec<T> {
+    list.iter().map(|object| object.what.clone()).collect()
 }

@@ -20,30 +20,61 @@ pub(crate) enum LessonObjectKind {
 pub(crate) const EXISTS: &str = "exists";
 
 impl LessonObjectKind {
-    /// Each kind in order, with its word and its properties.
-    const ROWS: [(Self, &str, &str); 9] = [
-        (Self::Swarm, "swarm", "exists autolock settings"),
-        (Self::Node, "node", "exists role availability labels"),
-        (
-            Self::Service,
-            "service",
-            "exists image build command mode replicas env labels mounts secrets configs networks ports placement \
-             reservations limits restart health settings",
-        ),
-        (Self::Container, "container", "exists"),
-        (Self::Network, "network", "exists settings"),
-        (Self::Secret, "secret", "exists content"),
-        (Self::Config, "config", "exists content"),
-        (Self::Volume, "volume", "exists content"),
-        (Self::File, "file", "exists content"),
+    const ALL: [Self; 9] = [
+        Self::Swarm,
+        Self::Node,
+        Self::Service,
+        Self::Container,
+        Self::Network,
+        Self::Secret,
+        Self::Config,
+        Self::Volume,
+        Self::File,
     ];
 
     pub(crate) const fn as_str(self) -> &'static str {
-        Self::ROWS[self as usize].1
+        match self {
+            Self::Swarm => "swarm",
+            Self::Node => "node",
+            Self::Service => "service",
+            Self::Container => "container",
+            Self::Network => "network",
+            Self::Secret => "secret",
+            Self::Config => "config",
+            Self::Volume => "volume",
+            Self::File => "file",
+        }
     }
 
-    fn properties(self) -> impl Iterator<Item = &'static str> {
-        Self::ROWS[self as usize].2.split(' ')
+    const fn properties(self) -> &'static [&'static str] {
+        match self {
+            Self::Swarm => &[EXISTS, "autolock", "settings"],
+            Self::Node => &[EXISTS, "role", "availability", "labels"],
+            Self::Service => &[
+                EXISTS,
+                "image",
+                "build",
+                "command",
+                "mode",
+                "replicas",
+                "env",
+                "labels",
+                "mounts",
+                "secrets",
+                "configs",
+                "networks",
+                "ports",
+                "placement",
+                "reservations",
+                "limits",
+                "restart",
+                "health",
+                "settings",
+            ],
+            Self::Container => &[EXISTS],
+            Self::Network => &[EXISTS, "settings"],
+            Self::Secret | Self::Config | Self::Volume | Self::File => &[EXISTS, "content"],
+        }
     }
 }
 
@@ -51,54 +82,83 @@ impl LessonObjectKind {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct AllowedChange {
     kind: LessonObjectKind,
-    /// `*` for all. The swarm has none.
+    /// The name of the object, or `*` for all. The swarm has none.
     name: String,
-    /// All if it is empty. With a key, only the values `KEY=...` are meant.
-    properties: Vec<(&'static str, Option<String>)>,
+    /// An empty list allows all properties.
+    properties: Vec<AllowedProperty>,
+}
+
+/// A property that may change, such as `replicas` or `env=DEBUG`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct AllowedProperty {
+    name: &'static str,
+    /// With a key, only the values `KEY=...` may change.
+    key: Option<String>,
+}
+
+/// Why an entry of `free` cannot be read.
+#[derive(Debug)]
+pub(super) struct AllowedChangeError {
+    pub(super) message: String,
+    pub(super) help: String,
+}
+
+impl AllowedProperty {
+    fn parse(word: &str, kind: LessonObjectKind) -> Result<Self, AllowedChangeError> {
+        let (name, key) = match word.split_once('=') {
+            Some((name, key)) => (name, Some(key.to_owned())),
+            None => (word, None),
+        };
+
+        match kind.properties().iter().find(|it| **it == name) {
+            Some(name) => Ok(Self { name, key }),
+            None => Err(AllowedChangeError {
+                message: format!("a {} has no `{name}`", kind.as_str()),
+                help: format!("expected one of: {}", kind.properties().join(", ")),
+            }),
+        }
+    }
+
+    fn covers(&self, property: &str, value: &str) -> bool {
+        self.name == property
+            && (self.key.is_none() || self.key.as_deref() == value.split('=').next())
+    }
 }
 
 impl AllowedChange {
-    /// The error says what is wrong, and what would be right.
-    pub(super) fn parse(text: &str) -> Result<Self, (String, String)> {
+    /// Reads `KIND NAME [PROPERTY...]`.
+    pub(super) fn parse(text: &str) -> Result<Self, AllowedChangeError> {
         let mut words = text.split_whitespace();
-        let first = words.next().unwrap_or_default();
-        let Some(&(kind, ..)) = LessonObjectKind::ROWS.iter().find(|it| it.1 == first) else {
-            let kinds = LessonObjectKind::ROWS.map(|it| it.1).join(", ");
-            return Err((
-                format!("`{first}` cannot be free"),
-                format!("begin with one of: {kinds}"),
-            ));
+
+        let kind_word = words.next().unwrap_or_default();
+        let kinds = LessonObjectKind::ALL;
+        let Some(kind) = kinds.into_iter().find(|kind| kind.as_str() == kind_word) else {
+            let kind_list = kinds.map(LessonObjectKind::as_str).join(", ");
+            return Err(AllowedChangeError {
+                message: format!("`{kind_word}` cannot be free"),
+                help: format!("begin with one of: {kind_list}"),
+            });
         };
+
         let name = match kind {
             LessonObjectKind::Swarm => "",
-            _ => words.next().ok_or_else(|| {
-                (
-                    format!("`{first}` needs a name"),
-                    format!("write `{first} NAME`, or `{first} *` for all"),
-                )
+            _ => words.next().ok_or_else(|| AllowedChangeError {
+                message: format!("`{kind_word}` needs a name"),
+                help: format!("write `{kind_word} NAME`, or `{kind_word} *` for all"),
             })?,
         };
-        let property = |word: &str| {
-            let (name, key) = word
-                .split_once('=')
-                .map_or((word, None), |(name, key)| (name, Some(key.to_owned())));
-            let known = kind.properties().find(|it| *it == name).ok_or_else(|| {
-                let all = kind.properties().collect::<Vec<_>>().join(", ");
-                (
-                    format!("a {first} has no `{name}`"),
-                    format!("expected one of: {all}"),
-                )
-            });
-            known.map(|it| (it, key))
-        };
+
+        let properties = words
+            .map(|word| AllowedProperty::parse(word, kind))
+            .collect::<Result<_, _>>()?;
         Ok(Self {
             kind,
             name: name.to_owned(),
-            properties: words.map(property).collect::<Result<_, _>>()?,
+            properties,
         })
     }
 
-    /// Whether it frees a value of a property of a thing.
+    /// Whether this entry lets a learner change a value of a property of an object.
     pub(crate) fn covers(
         &self,
         kind: LessonObjectKind,
@@ -106,23 +166,23 @@ impl AllowedChange {
         property: &str,
         value: &str,
     ) -> bool {
-        let is_named = |(own, key): &(&str, Option<String>)| {
-            *own == property && (key.is_none() || key.as_deref() == value.split('=').next())
-        };
-        self.kind == kind
-            && (self.name == "*" || self.name == name)
-            && (self.properties.is_empty() || self.properties.iter().any(is_named))
+        let names_object = self.kind == kind && (self.name == "*" || self.name == name);
+        if !names_object {
+            return false;
+        }
+        self.properties.is_empty() || self.properties.iter().any(|it| it.covers(property, value))
     }
 }
 
 impl fmt::Display for AllowedChange {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str([self.kind.as_str(), &self.name].join(" ").trim_end())?;
-        self.properties
-            .iter()
-            .try_for_each(|(name, key)| match key {
-                Some(key) => write!(f, " {name}={key}"),
-                None => write!(f, " {name}"),
-            })
+        for AllowedProperty { name, key } in &self.properties {
+            match key {
+                Some(key) => write!(f, " {name}={key}")?,
+                None => write!(f, " {name}")?,
+            }
+        }
+        Ok(())
     }
 }

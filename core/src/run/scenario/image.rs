@@ -1,10 +1,10 @@
 //! The images section: how containers behave.
 
-use crate::base::collections::BTreeMap;
-
 use serde::{Deserialize, Serialize};
 
+use super::PORT_RANGE;
 use super::check::{Checker, DefinedNames};
+use crate::base::collections::BTreeMap;
 use crate::base::diagnostic::Code;
 use crate::base::units::{Bytes, Duration, Probability};
 use crate::base::yaml::NodeRef;
@@ -131,13 +131,13 @@ struct CrashesFile {
     /// The probability that a container is affected.
     probability: Probability,
     /// The exit code.
-    #[serde(default = "one")]
+    #[serde(default = "default_crash_code")]
     code: u8,
     /// How long the process runs before it exits.
     after: Duration,
 }
 
-const fn one() -> u8 {
+const fn default_crash_code() -> u8 {
     1
 }
 
@@ -169,72 +169,23 @@ pub(super) fn from_file(
     checker: &mut Checker<'_>,
 ) -> Image {
     check_tags(name, &file.tags, tree, checker);
-    let behaviours = [
-        ("runs", file.runs.is_some()),
-        ("exits", file.exits.is_some()),
-        ("crashes", file.crashes.is_some()),
-    ];
-    refuse_several(&behaviours, tree, checker);
-    let behaviour = match (&file.exits, &file.crashes) {
-        (Some(exits), _) => Behaviour::Exits {
-            code: exits.code,
-            after: exits.after,
-        },
-        (None, Some(crashes)) => Behaviour::Crashes {
-            probability: crashes.probability,
-            code: crashes.code,
-            after: crashes.after,
-        },
-        (None, None) => Behaviour::Forever,
-    };
+    let behaviour = behaviour_from_file(file, tree, checker);
+
     let preloaded = file.preloaded.unwrap_or(false);
     let missing = file.missing.unwrap_or(false);
-    refuse_several(
-        &[
-            ("tags", !file.tags.is_empty()),
-            ("preloaded", preloaded),
-            ("missing", missing),
-        ],
-        tree,
-        checker,
-    );
-    let health = file.health.as_ref().and_then(|health| {
-        let tree = tree.get("health").unwrap_or(tree);
-        let never = health.never_passes == Some(true);
-        let given = [
-            ("passes_after", health.passes_after.is_some()),
-            ("fails_after", health.fails_after.is_some()),
-            ("never_passes", never),
-        ];
-        refuse_several(&given, tree, checker);
-        if never {
-            return Some(Health::Never);
-        }
-        let passes = health.passes_after.map(Health::PassesAfter);
-        let known = passes.or(health.fails_after.map(Health::FailsAfter));
-        let known = known.or(health.takes.map(|_| Health::PassesAfter(Duration(0))));
-        if known.is_none() {
-            let message = "the health check does not say when it passes";
-            checker.error(Code::MissingKey, tree.span(), message).help = Some(
-                "add `passes_after: 5s`, `fails_after: 5s` or `never_passes: true`".to_owned(),
-            );
-        }
-        known
-    });
-    if file.port.is_some_and(|port| !(1..=65_535).contains(&port)) {
-        let message = "ports are numbers from 1 to 65535";
-        checker.error(Code::InvalidValue, tree.value_span("port"), message);
-    }
-    if file.capacity == Some(0) {
-        let message = "a process with a capacity of 0 would never answer";
-        checker.error(Code::InvalidValue, tree.value_span("capacity"), message);
-    }
-    let median = file.service_time.unwrap_or(SERVICE_TIME);
-    if file.service_time_p99.is_some_and(|p99| p99 < median) {
-        let message = format!("the 99th percentile must not be below the median, {median}");
-        let span = tree.value_span("service_time_p99");
-        checker.error(Code::InvalidValue, span, message);
-    }
+    let sources = [
+        ("tags", !file.tags.is_empty()),
+        ("preloaded", preloaded),
+        ("missing", missing),
+    ];
+    refuse_several(&sources, tree, checker);
+
+    let health = file
+        .health
+        .as_ref()
+        .and_then(|health| health_from_file(health, tree.get("health").unwrap_or(tree), checker));
+    let serving = serving_from_file(file, tree, checker);
+
     Image {
         size: file.size,
         start: file.start,
@@ -245,21 +196,99 @@ pub(super) fn from_file(
         probe: file.health.as_ref().and_then(|health| health.takes),
         command: file.command.clone(),
         output: file.output.clone(),
-        serving: Serving {
-            service_time: file.service_time,
-            service_time_on: file.service_time_on.clone(),
-            service_time_p99: file.service_time_p99,
-            port: file.port,
-            answer: file.answer.clone(),
-            capacity: file.capacity,
-            warm_up: file.warm_up,
-            on_sigterm: file.on_sigterm.unwrap_or_default(),
-        },
+        serving,
         preloaded,
         preloaded_on: file.preloaded_on.clone(),
         private: file.private.unwrap_or(false),
         missing,
         tags: file.tags.clone(),
+    }
+}
+
+/// Reads whether and how the process exits by itself.
+fn behaviour_from_file(
+    file: &ImageFile,
+    tree: NodeRef<'_>,
+    checker: &mut Checker<'_>,
+) -> Behaviour {
+    let behaviours = [
+        ("runs", file.runs.is_some()),
+        ("exits", file.exits.is_some()),
+        ("crashes", file.crashes.is_some()),
+    ];
+    refuse_several(&behaviours, tree, checker);
+
+    match (&file.exits, &file.crashes) {
+        (Some(exits), _) => Behaviour::Exits {
+            code: exits.code,
+            after: exits.after,
+        },
+        (None, Some(crashes)) => Behaviour::Crashes {
+            probability: crashes.probability,
+            code: crashes.code,
+            after: crashes.after,
+        },
+        (None, None) => Behaviour::Forever,
+    }
+}
+
+/// Reads when the health check passes.
+fn health_from_file(
+    file: &HealthFile,
+    tree: NodeRef<'_>,
+    checker: &mut Checker<'_>,
+) -> Option<Health> {
+    let never_passes = file.never_passes == Some(true);
+    let outcomes = [
+        ("passes_after", file.passes_after.is_some()),
+        ("fails_after", file.fails_after.is_some()),
+        ("never_passes", never_passes),
+    ];
+    refuse_several(&outcomes, tree, checker);
+
+    if never_passes {
+        Some(Health::Never)
+    } else if let Some(age) = file.passes_after {
+        Some(Health::PassesAfter(age))
+    } else if let Some(age) = file.fails_after {
+        Some(Health::FailsAfter(age))
+    } else if file.takes.is_some() {
+        Some(Health::PassesAfter(Duration(0)))
+    } else {
+        let message = "the health check does not say when it passes";
+        let help = "add `passes_after: 5s`, `fails_after: 5s` or `never_passes: true`";
+        checker.error_with_help(Code::MissingKey, tree.span(), message, help);
+        None
+    }
+}
+
+/// Reads how the process answers requests.
+fn serving_from_file(file: &ImageFile, tree: NodeRef<'_>, checker: &mut Checker<'_>) -> Serving {
+    if file.port.is_some_and(|port| !PORT_RANGE.contains(&port)) {
+        let message = "ports are numbers from 1 to 65535";
+        checker.error(Code::InvalidValue, tree.value_span("port"), message);
+    }
+    if file.capacity == Some(0) {
+        let message = "a process with a capacity of 0 would never answer";
+        checker.error(Code::InvalidValue, tree.value_span("capacity"), message);
+    }
+
+    let median = file.service_time.unwrap_or(SERVICE_TIME);
+    if file.service_time_p99.is_some_and(|p99| p99 < median) {
+        let message = format!("the 99th percentile must not be below the median, {median}");
+        let span = tree.value_span("service_time_p99");
+        checker.error(Code::InvalidValue, span, message);
+    }
+
+    Serving {
+        service_time: file.service_time,
+        service_time_on: file.service_time_on.clone(),
+        service_time_p99: file.service_time_p99,
+        port: file.port,
+        answer: file.answer.clone(),
+        capacity: file.capacity,
+        warm_up: file.warm_up,
+        on_sigterm: file.on_sigterm.unwrap_or_default(),
     }
 }
 
@@ -274,6 +303,7 @@ pub(super) fn check_nodes(
     let Some(list) = tree.get("preloaded_on") else {
         return;
     };
+
     if name == ALL_OTHER_IMAGES || !file.tags.is_empty() {
         let message = "`preloaded_on` needs a single image, such as `app:1`";
         checker.error(Code::KeyConflict, tree.key_span("preloaded_on"), message);
@@ -286,6 +316,7 @@ pub(super) fn check_nodes(
         tree,
         checker,
     );
+
     for (node, tree) in file.preloaded_on.iter().zip(list.elements()) {
         names.check_node(node, tree.span(), checker);
     }
@@ -296,42 +327,47 @@ fn check_tags(name: &str, tags: &[String], tree: NodeRef<'_>, checker: &mut Chec
     let Some(list) = tree.get("tags") else {
         return;
     };
+
     if tags.is_empty() {
         let message = "an image without any tag cannot be pulled";
-        checker.error(Code::InvalidValue, list.span(), message).help =
-            Some("write `missing: true` if that is what you mean".to_owned());
+        let help = "write `missing: true` if that is what you mean";
+        checker.error_with_help(Code::InvalidValue, list.span(), message, help);
     }
     if name == ALL_OTHER_IMAGES {
         let message = "`*` stands for images with any tag, so it cannot list `tags`";
         checker.error(Code::KeyConflict, tree.key_span("tags"), message);
         return;
     }
+
     // A colon after the last slash starts a tag; before it, it belongs to the registry's port.
-    let path = name.rfind('/').map_or(0, |slash| slash + 1);
-    if let Some(at) = name[path..].find([':', '@']) {
-        let repository = &name[..path + at];
+    let last_part_start = name.rfind('/').map_or(0, |slash| slash + 1);
+    if let Some(tag_offset) = name[last_part_start..].find([':', '@']) {
+        let repository = &name[..last_part_start + tag_offset];
         let message = format!("`{name}` already has a tag, so it cannot list `tags`");
-        let span = tree.key_span("tags");
-        checker.error(Code::KeyConflict, span, message).help =
-            Some(format!("list them under `{repository}`"));
+        let help = format!("list them under `{repository}`");
+        checker.error_with_help(Code::KeyConflict, tree.key_span("tags"), message, help);
         return;
     }
+
     for (tag, tree) in tags.iter().zip(list.elements()) {
-        let start = tag.strip_suffix('*').unwrap_or(tag);
-        if !is_image_reference(&format!("{name}:{start}")) {
+        let prefix = tag.strip_suffix('*').unwrap_or(tag);
+        if !is_image_reference(&format!("{name}:{prefix}")) {
             let message = format!("`{tag}` is not a valid tag");
-            let own = tag.rsplit(':').next().unwrap_or_default();
-            let help = format!("write only the part after the colon, such as `{own}`");
-            checker.error(Code::InvalidValue, tree.span(), message).help =
-                Some(help).filter(|_| tag.contains(':'));
+            let error = checker.error(Code::InvalidValue, tree.span(), message);
+            if let Some((_, bare_tag)) = tag.rsplit_once(':') {
+                let help = format!("write only the part after the colon, such as `{bare_tag}`");
+                error.help = Some(help);
+            }
         }
     }
 }
 
-/// Reports the second of several mutually exclusive keys.
-fn refuse_several(given: &[(&str, bool)], tree: NodeRef<'_>, checker: &mut Checker<'_>) {
-    let mut there = given.iter().filter(|(_, given)| *given);
-    if let (Some((first, _)), Some((second, _))) = (there.next(), there.next()) {
+/// Reports the second of several mutually exclusive keys. Each key comes with whether it is given.
+fn refuse_several(keys: &[(&str, bool)], tree: NodeRef<'_>, checker: &mut Checker<'_>) {
+    let mut given_keys = keys.iter().filter(|(_, is_given)| *is_given);
+    if let Some((first, _)) = given_keys.next()
+        && let Some((second, _)) = given_keys.next()
+    {
         let message = format!("`{second}` cannot be combined with `{first}`");
         checker.error(Code::KeyConflict, tree.key_span(second), message);
     }
@@ -361,6 +397,7 @@ pub(super) fn to_file(image: &Image) -> ImageFile {
         tags: image.tags.clone(),
         ..ImageFile::default()
     };
+
     match image.behaviour {
         Behaviour::Forever => {}
         Behaviour::Exits { code, after } => file.exits = Some(ExitsFile { code, after }),
@@ -376,6 +413,7 @@ pub(super) fn to_file(image: &Image) -> ImageFile {
             });
         }
     }
+
     file.health = image.health.map(|health| {
         let mut check = HealthFile {
             takes: image.probe,

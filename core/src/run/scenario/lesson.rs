@@ -29,9 +29,11 @@ pub struct Translated(pub BTreeMap<String, String>);
 impl Translated {
     /// The text in a language, or else in English, or else in any language that it has.
     pub fn in_language(&self, language: &str) -> &str {
-        let text = self.0.get(language).or_else(|| self.0.get(ENGLISH));
-        let text = text.or_else(|| self.0.values().next());
-        text.map_or("", String::as_str)
+        self.0
+            .get(language)
+            .or_else(|| self.0.get(ENGLISH))
+            .or_else(|| self.0.values().next())
+            .map_or("", String::as_str)
     }
 
     /// Whether there is no text in any language.
@@ -210,6 +212,8 @@ pub(super) struct LessonFile {
 impl LessonFile {
     pub(super) fn teaching(&self) -> Teaching {
         let because = self.ask.as_ref().map(|ask| ask.because.clone());
+        let records_help = self.hints_used.is_some() || self.solution_seen;
+
         Teaching {
             id: self.id.clone(),
             revision: self.revision,
@@ -225,7 +229,7 @@ impl LessonFile {
             free: Vec::new(),
             programs: self.programs.clone(),
             stacks: self.stacks.clone(),
-            help: (self.hints_used.is_some() || self.solution_seen).then(|| HelpUsed {
+            help: records_help.then(|| HelpUsed {
                 hint_count: self.hints_used.unwrap_or(0),
                 has_seen_solution: self.solution_seen,
             }),
@@ -336,33 +340,13 @@ pub(super) fn from_file(
     names: &DefinedNames,
     checker: &mut Checker<'_>,
 ) -> Lesson {
-    let ask = file.ask.as_ref().map(|ask| {
-        let tree = tree.and_then(|tree| tree.get("ask"));
-        let get = |key: &str| tree.and_then(|tree| tree.get(key));
-        let steps = step::from_file(&ask.steps, get("steps"), names, checker);
-        let mut answers = Vec::new();
-        let trees = get("answers").into_iter().flat_map(NodeRef::elements);
-        for (answer, tree) in ask.answers.iter().zip(trees) {
-            let when = expect::entry_from_file(&answer.when, tree.get("when"), names, checker);
-            answers.extend(when.map(|when| (answer.text.clone(), when)));
-        }
-        Question {
-            question: ask.question.clone(),
-            answers,
-            steps,
-        }
-    });
-    let countdown = file.countdown.as_ref().and_then(|countdown| {
-        let span = tree?.get("countdown")?.value_span("to");
-        let to = countdown.to.into_sim_time(span, checker);
-        if to <= file.begins() {
-            let message = "the countdown is over when the lesson begins";
-            checker.error(Code::EmptyRange, span, message).help =
-                Some("write a later time, such as `begins+1m`".to_owned());
-        }
-        let text = countdown.text.clone();
-        Some(Countdown { to, text })
-    });
+    let ask_tree = tree.and_then(|tree| tree.get("ask"));
+    let ask = file
+        .ask
+        .as_ref()
+        .map(|ask| question_from_file(ask, ask_tree, names, checker));
+    let countdown = countdown_from_file(file, tree, checker);
+
     Lesson {
         chapter: file.chapter,
         minutes: file.minutes,
@@ -380,12 +364,54 @@ pub(super) fn from_file(
     }
 }
 
-pub(super) fn to_file(lesson: &Lesson, teaching: &Teaching, scenario: &Scenario) -> LessonFile {
-    let first_manager = scenario.first_manager();
-    // Without the fault that it is about, as in a scenario that was cut short, `any_of` is an
-    // error.
-    let has_fault = teaching.struck(&scenario.steps, lesson.begins).is_some();
-    let ask = lesson.ask.as_ref().map(|ask| AskFile {
+fn question_from_file(
+    file: &AskFile,
+    tree: Option<NodeRef<'_>>,
+    names: &DefinedNames,
+    checker: &mut Checker<'_>,
+) -> Question {
+    let subtree = |key: &str| tree.and_then(|tree| tree.get(key));
+    let steps = step::from_file(&file.steps, subtree("steps"), names, checker);
+
+    let mut answers = Vec::new();
+    let answer_trees = subtree("answers").into_iter().flat_map(NodeRef::elements);
+    for (answer, tree) in file.answers.iter().zip(answer_trees) {
+        let expectation = expect::entry_from_file(&answer.when, tree.get("when"), names, checker);
+        if let Some(expectation) = expectation {
+            answers.push((answer.text.clone(), expectation));
+        }
+    }
+
+    Question {
+        question: file.question.clone(),
+        answers,
+        steps,
+    }
+}
+
+fn countdown_from_file(
+    lesson: &LessonFile,
+    lesson_tree: Option<NodeRef<'_>>,
+    checker: &mut Checker<'_>,
+) -> Option<Countdown> {
+    let countdown = lesson.countdown.as_ref()?;
+    let span = lesson_tree?.get("countdown")?.value_span("to");
+
+    let to = countdown.to.into_sim_time(span, checker);
+    if to <= lesson.begins() {
+        let message = "the countdown is over when the lesson begins";
+        let help = "write a later time, such as `begins+1m`";
+        checker.error_with_help(Code::EmptyRange, span, message, help);
+    }
+
+    Some(Countdown {
+        to,
+        text: countdown.text.clone(),
+    })
+}
+
+fn question_to_file(ask: &Question, teaching: &Teaching, first_manager: &str) -> AskFile {
+    AskFile {
         because: teaching.because.clone(),
         question: ask.question.clone(),
         answers: ask
@@ -401,18 +427,32 @@ pub(super) fn to_file(lesson: &Lesson, teaching: &Teaching, scenario: &Scenario)
             .iter()
             .map(|step| step::to_file(step, first_manager))
             .collect(),
-    });
+    }
+}
+
+/// Converts a lesson back to its file form, without defaults.
+pub(super) fn to_file(lesson: &Lesson, teaching: &Teaching, scenario: &Scenario) -> LessonFile {
+    // Without the fault that it is about, as in a scenario that was cut short, `any_of` is an
+    // error.
+    let has_fault = teaching.struck(&scenario.steps, lesson.begins).is_some();
+    let any_of = if has_fault {
+        teaching.any_of.clone()
+    } else {
+        Vec::new()
+    };
+
+    let ask = lesson
+        .ask
+        .as_ref()
+        .map(|ask| question_to_file(ask, teaching, scenario.first_manager()));
+
     LessonFile {
         id: teaching.id.clone(),
         revision: teaching.revision,
         concept: teaching.concept.clone(),
         demo: teaching.demo.clone(),
         explanation: teaching.explanation.clone(),
-        any_of: if has_fault {
-            teaching.any_of.clone()
-        } else {
-            Vec::new()
-        },
+        any_of,
         exempt: teaching.exempt.clone(),
         chapter_title: teaching.chapter_title.clone(),
         captions: teaching.captions.clone(),

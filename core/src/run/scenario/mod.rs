@@ -51,6 +51,8 @@ mod timing;
 mod traffic;
 mod variant;
 
+use std::ops::RangeInclusive;
+
 use serde::{Deserialize, Serialize};
 
 pub(crate) use action::{
@@ -99,8 +101,8 @@ use crate::base::time::SimTime;
 use crate::base::yaml::NodeRef;
 use crate::node::traffic::ClientSetup;
 use crate::shell::HostShells;
-use crate::state::chance::TieRule;
-use crate::state::context::Ties;
+use crate::state::chance::{ChoiceList, TieRule};
+use crate::state::context::{ServiceOverrides, Ties};
 use crate::state::engine::Image;
 use crate::state::model::{Availability, GenericResource, Labels, NodeRole, Platform, Plugin};
 
@@ -110,6 +112,10 @@ pub const VERSION: u32 = 1;
 pub const NODE_COUNT_MAX: u32 = 10_000;
 /// Maximum number of steps, of expectations, and of choices.
 pub const STEP_COUNT_MAX: u32 = 100_000;
+/// The seed of a scenario that names none.
+const SEED_DEFAULT: u64 = 1;
+/// The valid numbers of ports.
+const PORT_RANGE: RangeInclusive<u32> = 1..=65_535;
 
 /// The cluster, steps, traffic and expectations of a [`ParsedScenario`], with all names resolved
 /// and all defaults filled in. Programs can build one field by field, and convert it with [`From`].
@@ -279,8 +285,9 @@ impl Scenario {
         let addresses = self
             .nodes
             .iter()
-            .map(|it| (it.name.clone(), it.address.clone()));
+            .map(|node| (node.name.clone(), node.address.clone()));
         let mut client = HostShells::with_addresses(addresses.collect_tree());
+
         for (name, content) in &self.files {
             client.give(name, content.as_str());
         }
@@ -314,14 +321,11 @@ fn check_version_and_limits(
         && version != VERSION
     {
         let message = format!("version {version} is not supported");
-        checker
-            .error(
-                Code::UnsupportedVersion,
-                root.value_span("version"),
-                message,
-            )
-            .help = Some(format!("this program supports `version: {VERSION}`"));
+        let help = format!("this program supports `version: {VERSION}`");
+        let span = root.value_span("version");
+        checker.error_with_help(Code::UnsupportedVersion, span, message, help);
     }
+
     for (key, count) in [
         ("steps", file.steps.len()),
         ("expect", file.expect.len()),
@@ -342,52 +346,126 @@ fn from_file(
 ) -> ParsedScenario {
     let mut checker = check::Checker::new(diagnostics);
     check_version_and_limits(file, root, &mut checker);
-    let cluster_tree = root.get("cluster");
-    let (nodes, engine_versions) = cluster::from_file(&file.cluster, cluster_tree, &mut checker);
-    let cluster_is_whole =
-        cluster_tree.is_none_or(|tree| !tree.has_dropped_below()) && !root.has_dropped("cluster");
-    let cluster_span = match root.entry("cluster") {
+
+    let (nodes, engine_versions) =
+        cluster::from_file(&file.cluster, root.get("cluster"), &mut checker);
+    let mut names = check_nodes(&nodes, root, &mut checker);
+    check_task_history_limit(file, root, &mut checker);
+    let scenario = scenario_from_file(file, root, nodes, &mut names, &mut checker);
+
+    let mut teaching = match &file.lesson {
+        Some(lesson) => lesson.teaching(),
+        None => Teaching::default(),
+    };
+    if let Some(tree) = root.get("lesson") {
+        teaching.read_allowed_changes(tree, &mut checker);
+        teaching.check(&scenario, tree, &names, &mut checker);
+    }
+
+    let operations = match (&file.operations, root.get("operations")) {
+        (Some(operations), Some(tree)) => {
+            OperationFilter::from_file(operations, tree, &mut checker)
+        }
+        _ => OperationFilter::default(),
+    };
+    let choices = match root.get("choices") {
+        Some(tree) if !file.choices.is_empty() => {
+            choices::from_file(&file.choices, tree, &names, &mut checker)
+        }
+        _ => ChoiceList::default(),
+    };
+
+    warn_about_the_end(&scenario, diagnostics);
+    let overrides = match root.get("overrides") {
+        Some(tree) => edit::overrides_from_file(&file.overrides, tree, diagnostics),
+        None => ServiceOverrides::default(),
+    };
+
+    ParsedScenario {
+        scenario,
+        uses_well_known_images: file.well_known_images,
+        engine_versions,
+        choices,
+        fixes_ties: file.ties == Some(TieRule::ByName),
+        has_realistic_ties: file.ties == Some(TieRule::Realistic),
+        join_order: file.cluster.join_order,
+        edits: Vec::new(),
+        mask: ValueMask::default(),
+        overrides,
+        variants: Vec::new(),
+        hides_outcomes: file.hide_outcomes,
+        operations,
+        teaching,
+    }
+}
+
+/// Checks the nodes as a whole, and returns the names that the rest of the file may use.
+fn check_nodes(
+    nodes: &[NodeSetup],
+    root: NodeRef<'_>,
+    checker: &mut check::Checker<'_>,
+) -> check::DefinedNames {
+    let is_incomplete =
+        root.get("cluster").is_some_and(NodeRef::has_dropped_below) || root.has_dropped("cluster");
+    if is_incomplete {
+        // With an incomplete cluster, valid names would be reported as unknown.
+        return check::DefinedNames::new(&[]);
+    }
+
+    let span = match root.entry("cluster") {
         Some((key, _)) => key.span(),
         None => root.head_span(),
     };
-    let mut names = if cluster_is_whole {
-        cluster::check(&nodes, cluster_span, &mut checker)
-    } else {
-        // With an incomplete cluster, valid names would be reported as unknown.
-        check::DefinedNames::new(&[])
-    };
-    if file
-        .cluster
-        .task_history_limit
-        .is_some_and(|limit| limit < 0)
-        && let Some(tree) = cluster_tree
+    cluster::check(nodes, span, checker)
+}
+
+fn check_task_history_limit(
+    file: &ScenarioFile,
+    root: NodeRef<'_>,
+    checker: &mut check::Checker<'_>,
+) {
+    if let Some(limit) = file.cluster.task_history_limit
+        && limit < 0
+        && let Some(tree) = root.get("cluster")
     {
         let span = tree.value_span("task_history_limit");
         let message = "the number of old tasks to keep cannot be negative";
         checker.error(Code::InvalidValue, span, message);
     }
-    let existing = existing::from_file(&file.cluster, cluster_tree, &nodes, &mut checker);
-    let images = images_from_file(file, root, &names, &mut checker);
+}
+
+/// Converts the sections that [`Scenario`] has fields for, and adds the clients to `names`.
+fn scenario_from_file(
+    file: &ScenarioFile,
+    root: NodeRef<'_>,
+    nodes: Vec<NodeSetup>,
+    names: &mut check::DefinedNames,
+    checker: &mut check::Checker<'_>,
+) -> Scenario {
+    let existing = existing::from_file(&file.cluster, root.get("cluster"), &nodes, checker);
+    let images = images_from_file(file, root, names, checker);
+
+    // All times may be relative to the beginning of the lesson, so that is read first.
     checker.begins = file.lesson.as_ref().map(lesson::LessonFile::begins);
     let until = checker.time(file.until, root, "until");
-    let traffic_tree = root.get("traffic");
-    let traffic = traffic::from_file(&file.traffic, traffic_tree, until, &names, &mut checker);
+
+    let traffic = traffic::from_file(&file.traffic, root.get("traffic"), until, names, checker);
     names.clients = traffic.iter().map(|client| client.name.clone()).collect();
-    let mut steps = step::calls_from_file(&file.calls, root.get("calls"), &mut checker);
-    steps.extend(step::from_file(
-        &file.steps,
-        root.get("steps"),
-        &names,
-        &mut checker,
-    ));
-    let expectations = expect::from_file(&file.expect, root.get("expect"), &names, &mut checker);
-    let lesson = file.lesson.as_ref();
-    let lesson =
-        lesson.map(|file| lesson::from_file(file, root.get("lesson"), &names, &mut checker));
-    let scenario = Scenario {
+
+    let mut steps = step::calls_from_file(&file.calls, root.get("calls"), checker);
+    let listed_steps = step::from_file(&file.steps, root.get("steps"), names, checker);
+    steps.extend(listed_steps);
+
+    let expectations = expect::from_file(&file.expect, root.get("expect"), names, checker);
+    let lesson = file
+        .lesson
+        .as_ref()
+        .map(|lesson| lesson::from_file(lesson, root.get("lesson"), names, checker));
+
+    Scenario {
         title: file.title.clone(),
         description: file.description.clone(),
-        seed: file.seed.unwrap_or(1),
+        seed: file.seed.unwrap_or(SEED_DEFAULT),
         ties: file.ties.unwrap_or_default().into(),
         until,
         nodes,
@@ -401,37 +479,6 @@ fn from_file(
         steps,
         lesson,
         expectations,
-    };
-    let teaching = file.lesson.as_ref().map(lesson::LessonFile::teaching);
-    let mut teaching = teaching.unwrap_or_default();
-    if let Some(tree) = root.get("lesson") {
-        teaching.read_allowed_changes(tree, &mut checker);
-        teaching.check(&scenario, tree, &names, &mut checker);
-    }
-    let operations = file.operations.as_ref().zip(root.get("operations"));
-    let operations =
-        operations.map(|(file, tree)| OperationFilter::from_file(file, tree, &mut checker));
-    let choices = root.get("choices").filter(|_| !file.choices.is_empty());
-    let choices = choices.map(|tree| choices::from_file(&file.choices, tree, &names, &mut checker));
-    warn_about_the_end(&scenario, diagnostics);
-    let overrides = root
-        .get("overrides")
-        .map(|tree| edit::overrides_from_file(&file.overrides, tree, diagnostics));
-    ParsedScenario {
-        scenario,
-        uses_well_known_images: file.well_known_images,
-        engine_versions,
-        choices: choices.unwrap_or_default(),
-        fixes_ties: file.ties == Some(TieRule::ByName),
-        has_realistic_ties: file.ties == Some(TieRule::Realistic),
-        join_order: file.cluster.join_order,
-        edits: Vec::new(),
-        mask: ValueMask::default(),
-        overrides: overrides.unwrap_or_default(),
-        variants: Vec::new(),
-        hides_outcomes: file.hide_outcomes,
-        operations: operations.unwrap_or_default(),
-        teaching,
     }
 }
 
@@ -461,18 +508,19 @@ fn warn_about_the_end(scenario: &Scenario, diagnostics: &mut Diagnostics) {
     let Some(until) = scenario.until else {
         return;
     };
-    let late = |time: SimTime| time > until;
-    if let Some(step) = scenario.steps.iter().find(|step| late(step.at)) {
+
+    if let Some(step) = scenario.steps.iter().find(|step| step.at > until) {
         let message = format!("the run ends at {until}, before this step at {}", step.at);
         diagnostics.push(Diagnostic::new(Code::AfterEnd, step.span, message));
     }
+
     for expectation in &scenario.expectations {
         let last = match expectation.when {
             When::At(time) | When::Eventually(time) => time,
             When::Always { from, to } | When::Within { from, to } => to.unwrap_or(from),
             When::End => continue,
         };
-        if late(last) {
+        if last > until {
             let message = format!("the run ends at {until}, before this is checked at {last}");
             diagnostics.push(Diagnostic::new(Code::AfterEnd, expectation.span, message));
         }
@@ -498,6 +546,7 @@ fn to_file(parsed: &ParsedScenario) -> ScenarioFile {
         operations,
         teaching,
     } = parsed;
+
     let first_manager = scenario.first_manager();
     let mut cluster = cluster::to_file(
         &scenario.nodes,
@@ -506,19 +555,20 @@ fn to_file(parsed: &ParsedScenario) -> ScenarioFile {
     );
     cluster.join_order = *join_order;
     existing::to_file(&scenario.existing, &mut cluster);
+
     ScenarioFile {
         version: Some(VERSION),
         operations: operations.to_file(),
         overrides: edit::overrides_to_file(overrides),
         variants: variants
             .iter()
-            .map(|it| variant::to_file(it, first_manager))
+            .map(|variant| variant::to_file(variant, first_manager))
             .collect(),
         hide_outcomes: *hides_outcomes,
         choices: choices.entries().iter().map(choices::to_file).collect(),
         title: scenario.title.clone(),
         description: scenario.description.clone(),
-        seed: (scenario.seed != 1).then_some(scenario.seed),
+        seed: (scenario.seed != SEED_DEFAULT).then_some(scenario.seed),
         ties: (scenario.ties != Ties::default() || *fixes_ties).then_some(parsed.tie_rule()),
         until: scenario.until.map(Into::into),
         cluster,
@@ -531,7 +581,7 @@ fn to_file(parsed: &ParsedScenario) -> ScenarioFile {
         well_known_images: *uses_well_known_images,
         files: scenario.files.clone(),
         environment: scenario.environment.clone(),
-        // They are among the steps.
+        // The calls are among the steps.
         calls: BTreeMap::new(),
         traffic: scenario
             .traffic

@@ -48,6 +48,14 @@ impl OperationKind {
         Self::Drain,
     ];
 
+    /// Reads the word of a kind. Any name of a power failure means an outage.
+    fn from_word(word: &str) -> Option<Self> {
+        if FaultKind::named(word) == Some(FaultKind::Power) {
+            return Some(Self::Outage);
+        }
+        Self::ALL.into_iter().find(|kind| kind.as_str() == word)
+    }
+
     /// Its word in files and reports.
     pub const fn as_str(self) -> &'static str {
         match self {
@@ -77,7 +85,7 @@ pub struct Operation {
 }
 
 impl Operation {
-    /// Returns it for a report, with the values in its command hidden.
+    /// Returns this operation for a report, with the values in its command hidden.
     pub(crate) fn masked(&self, mask: &ValueMask) -> Self {
         let mut shown = self.clone();
         if self.kind == OperationKind::Run {
@@ -169,7 +177,7 @@ impl Operation {
 
     /// Whether it selects another one. Without a subject, it selects all of its kind.
     fn selects(&self, other: &Self) -> bool {
-        self == other || self.kind == other.kind && self.subject.is_empty()
+        self == other || (self.kind == other.kind && self.subject.is_empty())
     }
 }
 
@@ -177,21 +185,13 @@ impl FromStr for Operation {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let (word, subject) = text.trim().split_once(' ').unwrap_or((text.trim(), ""));
-        let kind = if FaultKind::named(word) == Some(FaultKind::Power) {
-            Some(OperationKind::Outage)
-        } else {
-            OperationKind::ALL
-                .into_iter()
-                .find(|kind| kind.as_str() == word)
+        let text = text.trim();
+        let (word, subject) = text.split_once(' ').unwrap_or((text, ""));
+        let Some(kind) = OperationKind::from_word(word) else {
+            let words = quoted_list(OperationKind::ALL.map(OperationKind::as_str));
+            return Err(format!("there is no operation `{word}`: expected {words}"));
         };
-        kind.map(|kind| Self::new(kind, subject.trim()))
-            .ok_or_else(|| {
-                format!(
-                    "there is no operation `{word}`: expected {}",
-                    quoted_list(OperationKind::ALL.map(OperationKind::as_str))
-                )
-            })
+        Ok(Self::new(kind, subject.trim()))
     }
 }
 
@@ -234,21 +234,54 @@ pub(super) struct OperationsFile {
 /// The key `operations` of a scenario file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct OperationFilter {
-    only: Option<Vec<(Operation, Span)>>,
-    except: Vec<(Operation, Span)>,
+    only: Option<Vec<FilterEntry>>,
+    except: Vec<FilterEntry>,
     commands: Vec<String>,
+}
+
+/// An entry of `only` or `except`. An operation without a subject stands for all of its kind.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct FilterEntry {
+    operation: Operation,
+    span: Span,
+}
+
+fn entries_from_file(
+    texts: &[String],
+    list: Option<NodeRef<'_>>,
+    checker: &mut Checker<'_>,
+) -> Vec<FilterEntry> {
+    let mut entries = Vec::new();
+    let trees = list.into_iter().flat_map(NodeRef::elements);
+    for (text, tree) in texts.iter().zip(trees) {
+        let span = tree.span();
+        match text.parse::<Operation>() {
+            Ok(operation) => entries.push(FilterEntry { operation, span }),
+            Err(why) => {
+                checker.error(Code::UnknownWord, span, why);
+            }
+        }
+    }
+    entries
+}
+
+fn entries_to_file(entries: &[FilterEntry]) -> Vec<String> {
+    entries.iter().map(|it| it.operation.to_string()).collect()
+}
+
+fn is_listed(operation: &Operation, entries: &[FilterEntry]) -> bool {
+    entries.iter().any(|it| it.operation.selects(operation))
 }
 
 impl OperationFilter {
     /// Exactly these operations.
     pub(crate) fn only(operations: impl IntoIterator<Item = Operation>) -> Self {
+        let entries = operations.into_iter().map(|operation| FilterEntry {
+            operation,
+            span: Span::default(),
+        });
         Self {
-            only: Some(
-                operations
-                    .into_iter()
-                    .map(|it| (it, Span::default()))
-                    .collect(),
-            ),
+            only: Some(entries.collect()),
             ..Self::default()
         }
     }
@@ -258,39 +291,25 @@ impl OperationFilter {
         tree: NodeRef<'_>,
         checker: &mut Checker<'_>,
     ) -> Self {
-        let mut read = |key, texts: &[String]| {
-            let spans = tree
-                .get(key)
-                .into_iter()
-                .flat_map(NodeRef::elements)
-                .map(NodeRef::span);
-            texts
-                .iter()
-                .zip(spans)
-                .filter_map(|(text, span)| match text.parse() {
-                    Ok(operation) => Some((operation, span)),
-                    Err(why) => {
-                        checker.error(Code::UnknownWord, span, why);
-                        None
-                    }
-                })
-                .collect()
-        };
         Self {
-            only: file.only.as_ref().map(|it| read("only", it)),
-            except: read("except", &file.except),
+            only: file
+                .only
+                .as_ref()
+                .map(|texts| entries_from_file(texts, tree.get("only"), checker)),
+            except: entries_from_file(&file.except, tree.get("except"), checker),
             commands: file.commands.clone(),
         }
     }
 
     /// The key as a file has it; none if it says nothing.
     pub(super) fn to_file(&self) -> Option<OperationsFile> {
-        let texts =
-            |list: &Vec<(Operation, Span)>| list.iter().map(|(it, _)| it.to_string()).collect();
-        let is_empty = self.only.is_none() && self.except.is_empty() && self.commands.is_empty();
-        (!is_empty).then(|| OperationsFile {
-            only: self.only.as_ref().map(texts),
-            except: texts(&self.except),
+        if self.only.is_none() && self.except.is_empty() && self.commands.is_empty() {
+            return None;
+        }
+
+        Some(OperationsFile {
+            only: self.only.as_deref().map(entries_to_file),
+            except: entries_to_file(&self.except),
             commands: self.commands.clone(),
         })
     }
@@ -306,66 +325,69 @@ impl OperationFilter {
     }
 
     pub(crate) fn allows(&self, operation: &Operation) -> bool {
-        let is_in =
-            |list: &Vec<(Operation, Span)>| list.iter().any(|(it, _)| it.selects(operation));
+        if is_listed(operation, &self.except) {
+            return false;
+        }
+        if let Some(only) = &self.only {
+            return is_listed(operation, only);
+        }
+
         // What must not be done for a while must not be done for good either.
         let temporary = match operation.kind {
             OperationKind::Grow => Operation::scale(&operation.subject),
             OperationKind::Drain => Operation::maintain(&operation.subject),
-            _ => operation.clone(),
+            _ => return true,
         };
-        let is_implied = || !self.except.iter().any(|(it, _)| it.selects(&temporary));
-        self.only.as_ref().map_or_else(is_implied, is_in) && !is_in(&self.except)
+        !is_listed(&temporary, &self.except)
+    }
+
+    /// The entries of `only`, and then those of `except`.
+    fn entries(&self) -> impl Iterator<Item = &FilterEntry> {
+        self.only.iter().flatten().chain(&self.except)
     }
 
     /// Selects from the usual operations. `check` says why one that the file names is impossible.
     pub(crate) fn select(
         &self,
-        mut all: Vec<Operation>,
+        mut operations: Vec<Operation>,
         check: impl Fn(&Operation) -> Result<(), String>,
     ) -> Result<Vec<Operation>, Diagnostics> {
+        // The file may name operations that are not among the usual ones.
         let mut errors = Diagnostics::new();
-        for (named, span) in self
-            .only
-            .iter()
-            .flatten()
-            .chain(&self.except)
-            .filter(|(it, _)| !it.subject.is_empty())
-        {
-            match check(named) {
-                Err(why) => errors.push(Diagnostic::new(
-                    Code::InvalidValue,
-                    *span,
-                    format!("{named}: {why}"),
-                )),
-                Ok(()) if !all.contains(named) => all.push(named.clone()),
-                Ok(()) => {}
+        for FilterEntry { operation, span } in self.entries() {
+            if operation.subject.is_empty() {
+                continue;
+            }
+            if let Err(why) = check(operation) {
+                let message = format!("{operation}: {why}");
+                errors.push(Diagnostic::new(Code::InvalidValue, *span, message));
+            } else if !operations.contains(operation) {
+                operations.push(operation.clone());
             }
         }
-        all.retain(|operation| self.allows(operation));
-        all.extend(self.commands.iter().map(|line| Operation::run(line)));
+
+        operations.retain(|operation| self.allows(operation));
+        operations.extend(self.commands.iter().map(|line| Operation::run(line)));
+
         if errors.has_errors() {
             Err(errors)
         } else {
-            Ok(all)
+            Ok(operations)
         }
     }
 
     /// The nodes, labels and services that it names.
     pub(crate) fn subjects(&self) -> impl Iterator<Item = &str> {
-        let named = self.only.iter().flatten().chain(&self.except);
-        named.map(|(it, _)| it.subject.as_str())
+        self.entries().map(|entry| entry.operation.subject.as_str())
     }
 
     /// The commands that it may add.
     pub(crate) fn commands(&self) -> impl Iterator<Item = &str> {
-        let named = self
-            .only
+        self.only
             .iter()
             .flatten()
-            .filter(|(it, _)| it.kind == OperationKind::Run);
-        named
-            .map(|(it, _)| &it.subject)
+            .filter(|entry| entry.operation.kind == OperationKind::Run)
+            .map(|entry| &entry.operation.subject)
             .chain(&self.commands)
             .map(String::as_str)
     }

@@ -58,7 +58,7 @@ pub struct ParsedScenario {
     pub(crate) variants: Vec<ScenarioVariant>,
     pub(crate) hides_outcomes: bool,
     pub(crate) operations: OperationFilter,
-    /// It is written only with [`Scenario::lesson`].
+    /// The further keys of a lesson. They are written only with [`Scenario::lesson`].
     pub(crate) teaching: Teaching,
 }
 
@@ -108,29 +108,45 @@ impl<'t> ScenarioText<'t> {
         for setting in self.settings {
             setting.put_into(&mut document, self.files, &all_settings, &mut later)?;
         }
+
         let mut diagnostics = Diagnostics::new();
         let file: Option<ScenarioFile> = document.decode(&mut diagnostics);
-        let parsed = file.map(|file| {
-            let mut parsed = super::from_file(&file, document.root(), &mut diagnostics);
-            // A change may name a service of a stack file.
-            for (name, content) in self.files {
-                let own = parsed.files.entry(name.clone());
-                own.or_insert_with(|| content.clone());
-            }
-            let has_changes = !self.settings.is_empty() || !file.variants.is_empty();
-            if has_changes
-                && !diagnostics.has_errors()
-                && let Err(error) = parsed.finish(&file, document.root(), &later, &mut diagnostics)
-            {
-                diagnostics.push(error.at(Setting::place(self.text)));
-            }
-            parsed
-        });
+        let parsed =
+            file.map(|file| self.resolve(&file, document.root(), &later, &mut diagnostics));
+
         diagnostics.sort();
         match parsed {
             Some(parsed) if !diagnostics.has_errors() => Ok((parsed, diagnostics)),
             _ => Err(diagnostics),
         }
+    }
+
+    /// Converts the decoded file, and applies the settings that could not be made in its text.
+    fn resolve(
+        self,
+        file: &ScenarioFile,
+        root: NodeRef<'_>,
+        later: &LaterSettings,
+        diagnostics: &mut Diagnostics,
+    ) -> ParsedScenario {
+        let mut parsed = super::from_file(file, root, diagnostics);
+
+        // A change may name a service of a stack file.
+        for (name, content) in self.files {
+            parsed
+                .files
+                .entry(name.clone())
+                .or_insert_with(|| content.clone());
+        }
+
+        let has_changes = !self.settings.is_empty() || !file.variants.is_empty();
+        if has_changes
+            && !diagnostics.has_errors()
+            && let Err(error) = parsed.apply_edits_and_variants(file, root, later, diagnostics)
+        {
+            diagnostics.push(error.at(Setting::place(self.text)));
+        }
+        parsed
     }
 }
 
@@ -150,19 +166,22 @@ impl ParsedScenario {
     }
 
     /// Makes the changes among the settings, and reads the variants, which build on them.
-    fn finish(
+    fn apply_edits_and_variants(
         &mut self,
         file: &ScenarioFile,
         root: NodeRef<'_>,
         later: &LaterSettings,
         diagnostics: &mut Diagnostics,
     ) -> Result<(), EditError> {
-        let (chosen, manager_count) = (later.variant.as_ref(), self.manager_count());
-        let position = chosen.map_or(later.edits.len(), |it| it.position);
-        let (before, after) = later.edits.split_at(position);
+        let manager_count_in_text = self.manager_count();
+
+        // The changes of the variant that `variant=NAME` selects take the place of that setting.
+        let chosen = later.variant.as_ref();
+        let position = chosen.map_or(later.edits.len(), |variant| variant.position);
+        let (edits_before, edits_after) = later.edits.split_at(position);
 
         let mut sequence = EditSequence::default();
-        for edit in before {
+        for edit in edits_before {
             sequence.apply(edit, self)?;
         }
 
@@ -173,17 +192,18 @@ impl ParsedScenario {
             self.variants =
                 variant::from_file(&file.variants, tree, self, &inherited, chosen, diagnostics);
         }
+
         if let Some(chosen) = chosen
             && !diagnostics.has_errors()
         {
             *self = self.only_variant(&chosen.name)?;
-            for edit in after {
+            for edit in edits_after {
                 sequence.apply(edit, self)?;
             }
         }
 
         for (edit, error) in sequence.errors(self) {
-            // A node that the story lacks is enough if every variant adds it.
+            // An event may name a node that the scenario lacks, if every variant adds the node.
             let is_in_every_variant = !self.variants.is_empty()
                 && self.plain_variants().all(|it| it.check_nodes(edit).is_ok());
             if !is_in_every_variant {
@@ -191,16 +211,18 @@ impl ParsedScenario {
             }
         }
 
-        // That warning has counted the managers of the text.
-        if self.manager_count() != manager_count {
+        // The warning about an even number of managers has counted those of the text.
+        if self.manager_count() != manager_count_in_text {
             diagnostics.withdraw(Code::EvenManagers);
         }
         Ok(())
     }
 
     fn manager_count(&self) -> usize {
-        let nodes = self.nodes.iter();
-        nodes.filter(|it| it.role == NodeRole::Manager).count()
+        self.nodes
+            .iter()
+            .filter(|node| node.role == NodeRole::Manager)
+            .count()
     }
 
     /// Writes YAML that parses to the same scenario. Comments, anchors and the order of steps with

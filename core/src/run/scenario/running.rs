@@ -57,6 +57,18 @@ pub(super) struct FullTaskFile {
     complete: Option<bool>,
 }
 
+impl TaskFile {
+    fn to_full(&self) -> FullTaskFile {
+        match self {
+            Self::Node(node) => FullTaskFile {
+                node: node.clone(),
+                ..FullTaskFile::default()
+            },
+            Self::Full(full) => full.clone(),
+        }
+    }
+}
+
 impl<'de> Deserialize<'de> for TaskFile {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         struct Reader;
@@ -93,6 +105,14 @@ const fn first_slot(mode: ServiceMode) -> u64 {
     }
 }
 
+fn modes_by_service(existing: &Existing) -> FlatMap<&str, ServiceMode> {
+    existing
+        .services
+        .iter()
+        .map(|service| (service.what.name.as_str(), service.what.mode.to_model()))
+        .collect_tree()
+}
+
 /// Resolves the tasks and checks that each has a service, a node and a slot of its own.
 pub(super) fn from_file(
     file: Option<&TasksFile>,
@@ -101,97 +121,114 @@ pub(super) fn from_file(
     nodes: &[NodeSetup],
     checker: &mut Checker<'_>,
 ) -> Option<Vec<ExistingTask>> {
-    let (file, tree) = (file?, tree?);
-    let services: FlatMap<&str, ServiceMode> = existing
-        .services
+    let file = file?;
+    let tree = tree?;
+    let modes = modes_by_service(existing);
+    let hostnames: BTreeSet<&str> = nodes
         .iter()
-        .map(|placed| (placed.what.name.as_str(), placed.what.mode.to_model()))
+        .filter(|node| node.joined)
+        .map(|node| node.name.as_str())
         .collect_tree();
-    let joined = nodes.iter().filter(|node| node.joined);
-    let hostnames: BTreeSet<&str> = joined.map(|node| node.name.as_str()).collect_tree();
-    let mut tasks = Vec::new();
+
     // In the order of the services' names, so that a saved file gives the same run.
-    for (service, own) in file {
-        let service = service.as_str();
+    let mut tasks = Vec::new();
+    for (service, task_files) in file {
         let Some((key, list)) = tree.entry(service) else {
             continue;
         };
-        let Some(&mode) = services.get(service) else {
+        let Some(&mode) = modes.get(service.as_str()) else {
             let message = format!("`cluster.services` has no service `{service}`");
-            checker.unknown_word(key.span(), message, service, services.keys().copied());
+            checker.unknown_word(key.span(), message, service, modes.keys().copied());
             continue;
         };
-        let mut taken: BTreeSet<String> = BTreeSet::new();
-        let mut next = first_slot(mode);
-        for (task, tree) in own.iter().zip(list.elements()) {
-            let full = match task {
-                TaskFile::Node(node) => FullTaskFile {
-                    node: node.clone(),
-                    ..FullTaskFile::default()
-                },
-                TaskFile::Full(full) => full.clone(),
-            };
-            let slot = full.slot.unwrap_or(next);
-            next = slot.saturating_add(1);
-            let is_complete = full.complete.unwrap_or(false);
-            if !hostnames.contains(full.node.as_str()) {
-                let message = format!("no node `{}` is part of the swarm", full.node);
-                let known = hostnames.iter().copied();
-                checker.unknown_word(tree.span(), message, &full.node, known);
-                continue;
-            }
-            if is_complete && !mode.is_job() {
-                let message = format!("`{service}` is not a job, so its tasks are never complete");
-                checker.error(Code::InvalidValue, tree.value_span("complete"), message);
-            }
-            let (slot, place) = if mode.is_of_nodes() {
-                (0, format!("on {}", full.node))
-            } else {
-                (slot, format!("in slot {slot}"))
-            };
-            if !taken.insert(place.clone()) {
-                let message = format!("`{service}` has two tasks {place}");
-                checker.error(Code::InvalidValue, tree.span(), message);
-            }
-            tasks.push(ExistingTask {
-                service: service.to_owned(),
-                slot,
-                node: full.node,
-                is_complete,
-            });
-        }
+
+        let service_tasks = tasks_of_service(service, mode, task_files, list, &hostnames, checker);
+        tasks.extend(service_tasks);
     }
     Some(tasks)
+}
+
+/// Resolves the tasks of one service. A task on an unknown node is reported and left out.
+fn tasks_of_service(
+    service: &str,
+    mode: ServiceMode,
+    files: &[TaskFile],
+    list: NodeRef<'_>,
+    hostnames: &BTreeSet<&str>,
+    checker: &mut Checker<'_>,
+) -> Vec<ExistingTask> {
+    let mut tasks = Vec::new();
+    let mut taken_places: BTreeSet<String> = BTreeSet::new();
+    let mut next_slot = first_slot(mode);
+
+    for (file, tree) in files.iter().zip(list.elements()) {
+        let task = file.to_full();
+        let slot = task.slot.unwrap_or(next_slot);
+        next_slot = slot.saturating_add(1);
+
+        if !hostnames.contains(task.node.as_str()) {
+            let message = format!("no node `{}` is part of the swarm", task.node);
+            checker.unknown_word(tree.span(), message, &task.node, hostnames.iter().copied());
+            continue;
+        }
+
+        let is_complete = task.complete.unwrap_or(false);
+        if is_complete && !mode.is_job() {
+            let message = format!("`{service}` is not a job, so its tasks are never complete");
+            checker.error(Code::InvalidValue, tree.value_span("complete"), message);
+        }
+
+        // The tasks of a global service have no slots: their nodes tell them apart.
+        let is_global = mode.is_of_nodes();
+        let place = if is_global {
+            format!("on {}", task.node)
+        } else {
+            format!("in slot {slot}")
+        };
+        if !taken_places.insert(place.clone()) {
+            let message = format!("`{service}` has two tasks {place}");
+            checker.error(Code::InvalidValue, tree.span(), message);
+        }
+
+        tasks.push(ExistingTask {
+            service: service.to_owned(),
+            slot: if is_global { 0 } else { slot },
+            node: task.node,
+            is_complete,
+        });
+    }
+    tasks
 }
 
 /// Converts the tasks back to their shortest form in the file.
 pub(super) fn to_file(existing: &Existing) -> Option<TasksFile> {
     let tasks = existing.tasks.as_ref()?;
-    let services = existing.services.iter();
-    let modes: FlatMap<&str, ServiceMode> = services
-        .map(|placed| (placed.what.name.as_str(), placed.what.mode.to_model()))
-        .collect_tree();
+    let modes = modes_by_service(existing);
+
     let mut file = TasksFile::new();
-    let mut next: FlatMap<&str, u64> = FlatMap::new();
+    let mut next_slots: FlatMap<&str, u64> = FlatMap::new();
     for task in tasks {
-        let mode = modes.get(task.service.as_str()).copied();
-        let mode = mode.unwrap_or(ServiceMode::Global);
-        let expected = next
-            .entry(task.service.as_str())
+        let service = task.service.as_str();
+        let mode = modes.get(service).copied().unwrap_or(ServiceMode::Global);
+
+        // A slot is written only if it does not follow that of the task above.
+        let next_slot = next_slots
+            .entry(service)
             .or_insert_with(|| first_slot(mode));
-        let slot = (!mode.is_of_nodes() && *expected != task.slot).then_some(task.slot);
-        *expected = task.slot.saturating_add(1);
+        let needs_slot = !mode.is_of_nodes() && *next_slot != task.slot;
+        *next_slot = task.slot.saturating_add(1);
+
         let node = task.node.clone();
-        let one = if slot.is_none() && !task.is_complete {
+        let entry = if !needs_slot && !task.is_complete {
             TaskFile::Node(node)
         } else {
             TaskFile::Full(FullTaskFile {
                 node,
-                slot,
+                slot: needs_slot.then_some(task.slot),
                 complete: task.is_complete.then_some(true),
             })
         };
-        file.entry(task.service.clone()).or_default().push(one);
+        file.entry(task.service.clone()).or_default().push(entry);
     }
     Some(file)
 }

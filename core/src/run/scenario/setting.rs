@@ -48,19 +48,21 @@ impl ChosenVariant {
 }
 
 impl LaterSettings {
-    /// Puts the value of a setting into the text, at a path.
-    fn put(
-        &mut self,
-        setting: &Setting,
-        document: &mut YamlDocument<'_>,
-        path: &str,
-        is_text: bool,
-    ) -> Result<(), (String, String)> {
-        if let Some(variant) = &mut self.variant {
-            variant.overrides.push(setting.clone());
-        }
-        document.put(path, &setting.value, is_text)
+    const fn is_empty(&self) -> bool {
+        self.edits.is_empty() && self.variant.is_none()
     }
+}
+
+/// Where a setting takes effect.
+enum SettingTarget {
+    /// The environment variable with this name. Its value is text, whatever it looks like.
+    Variable(String),
+    /// The key with this path.
+    Key(String),
+    /// The setting selects a variant.
+    Variant,
+    /// The setting is a change to the parsed scenario.
+    Edit(Box<ScenarioEdit>),
 }
 
 /// A name with the value that overrides it.
@@ -106,14 +108,14 @@ impl Setting {
 
     /// Returns the change that this setting would be in a variant of a scenario.
     pub(crate) fn as_edit(&self, scenario: &ParsedScenario) -> Option<ScenarioEdit> {
-        let edit = ScenarioEdit::of_variant(&self.to_string(), scenario);
-        edit.and_then(|it| scenario.with_full_name(it)).ok()
+        let edit = ScenarioEdit::of_variant(&self.to_string(), scenario).ok()?;
+        scenario.with_full_name(edit).ok()
     }
 
     /// Whether this setting replaces the value of an earlier change to a scenario.
     pub(crate) fn overrules(&self, earlier: &ScenarioEdit, scenario: &ParsedScenario) -> bool {
         self.as_edit(scenario)
-            .is_some_and(|it| it.overrules(earlier))
+            .is_some_and(|edit| edit.overrules(earlier))
     }
 
     /// The place of an error about an override.
@@ -121,113 +123,167 @@ impl Setting {
         SourceText::new(text).span(text.len()..text.len())
     }
 
-    /// Applies the override to the parsed YAML tree, or keeps it for later. `all` are the settings
-    /// that it is one of.
+    /// Applies the override to the parsed YAML tree, or keeps it for later. It is one of
+    /// `all_settings`.
     pub(super) fn put_into(
         &self,
         document: &mut YamlDocument<'_>,
         files: &BTreeMap<String, String>,
-        all: &[Self],
+        all_settings: &[Self],
         later: &mut LaterSettings,
     ) -> Result<(), Diagnostics> {
-        let text = document.source().text();
-        let end = document.source().span(text.len()..text.len());
-        let refusal = |(message, help): (String, String)| {
-            Diagnostics::from(Diagnostic::new(Code::UnknownKey, end, message).help(help))
+        let result = match self.target(document, files, later)? {
+            SettingTarget::Variant => {
+                later.variant = Some(ChosenVariant {
+                    name: self.value.clone(),
+                    position: later.edits.len(),
+                    overrides: Vec::new(),
+                });
+                return Ok(());
+            }
+            SettingTarget::Edit(edit) => {
+                later.edits.push(*edit);
+                return Ok(());
+            }
+            SettingTarget::Variable(name) => {
+                let is_text = true;
+                document.put(&format!("environment.{name}"), &self.value, is_text)
+            }
+            SettingTarget::Key(path) => {
+                if let Some(image_path) = path.strip_prefix("images.") {
+                    declare_image(document, image_path, files, all_settings)?;
+                }
+                let is_text = false;
+                document.put(&path, &self.value, is_text)
+            }
         };
+        result.map_err(|(message, help)| refusal(document, message, help))?;
+
+        // The changes of a variant that was selected earlier must not undo this setting.
+        if let Some(variant) = &mut later.variant {
+            variant.overrides.push(self.clone());
+        }
+        Ok(())
+    }
+
+    /// Decides what the name of this setting stands for. The first meaning that fits wins.
+    fn target(
+        &self,
+        document: &YamlDocument<'_>,
+        files: &BTreeMap<String, String>,
+        later: &LaterSettings,
+    ) -> Result<SettingTarget, Diagnostics> {
         let name = self.name.as_str();
         let variable = name.strip_prefix("environment.").unwrap_or(name);
         let variables = variables(document, files);
         if variables.contains(variable) {
-            let path = format!("environment.{variable}");
-            return later.put(self, document, &path, true).map_err(refusal);
+            return Ok(SettingTarget::Variable(variable.to_owned()));
         }
+
         if self.selects_variant() {
-            later.variant = Some(ChosenVariant {
-                name: self.value.clone(),
-                position: later.edits.len(),
-                overrides: Vec::new(),
-            });
-            return Ok(());
+            return Ok(SettingTarget::Variant);
         }
+
+        let end = end_span(document);
         if !names_file(document, name)
-            && let Some(edit) = ScenarioEdit::parse(self).map_err(|it| it.at(end))?
+            && let Some(edit) = ScenarioEdit::parse(self).map_err(|error| error.at(end))?
         {
-            // The text is changed where the path names a count in it, or where that gives the
-            // total. So its steps may name the new machines.
-            let is_path = name.starts_with("cluster.");
-            if let Some(role) = edit.total_of().filter(|&it| {
-                if has_no_listed_machine(document, it) {
-                    later.edits.is_empty() && later.variant.is_none()
-                } else {
-                    is_path && has_count(document, it)
-                }
-            }) {
-                let path = format!("cluster.{role}s");
-                return later.put(self, document, &path, false).map_err(refusal);
+            // A number of machines goes into the text if it can, so that the steps of the text may
+            // name the new machines.
+            if let Some(role) = edit.total_of()
+                && self.sets_count_in_text(role, document, later)
+            {
+                return Ok(SettingTarget::Key(format!("cluster.{role}s")));
             }
-            later.edits.push(edit);
-            return Ok(());
+            return Ok(SettingTarget::Edit(Box::new(edit)));
         }
-        if variable != name || !(name.contains('.') || KEYS.contains(&name)) {
-            return Err(refusal(self.unknown(text, &variables)));
+
+        let is_key = name.contains('.') || KEYS.contains(&name);
+        if is_key && !name.starts_with("environment.") {
+            return Ok(SettingTarget::Key(name.to_owned()));
         }
-        if let Some(image) = name.strip_prefix("images.") {
-            let values = all.iter().map(|it| &it.value);
-            let texts: Vec<&str> = files.values().chain(values).map(String::as_str).collect();
-            if let Some(image) = undeclared_image(document, &texts, image).map_err(refusal)? {
-                document.add_key("images", image).map_err(refusal)?;
-            }
-        }
-        later.put(self, document, name, false).map_err(refusal)
+
+        let message = format!("`{name}` is neither a change nor a variable that the scenario uses");
+        let help = self.help_for_unknown_name(document.source().text(), &variables);
+        Err(refusal(document, message, help))
     }
 
-    /// The error for an unknown name, with a suggestion.
-    fn unknown(&self, text: &str, variables: &BTreeSet<String>) -> (String, String) {
-        let name = &self.name;
-        let message = format!("`{name}` is neither a change nor a variable that the scenario uses");
-        let known = || variables.iter().map(String::as_str);
-        let key = ["cluster", "timing"].iter().find_map(|parent| {
-            let name = format!("{parent}.{name}");
-            let value = self.value.clone();
-            let setting = Self { name, value };
-            let fits =
-                ParsedScenario::parse(ScenarioText::new(text, std::slice::from_ref(&setting)))
-                    .is_ok();
-            fits.then_some(setting.name)
-        });
-        let near = nearest(
-            name,
-            known().chain(KEYS).chain(edit::names()).chain([VARIANT]),
-        );
-        let help = match key.as_deref().or(near) {
-            Some(near) => format!("did you mean `{near}`?"),
+    /// Whether this number of machines is written to `cluster.managers` or `cluster.workers`.
+    fn sets_count_in_text(
+        &self,
+        role: NodeRole,
+        document: &YamlDocument<'_>,
+        later: &LaterSettings,
+    ) -> bool {
+        if has_no_listed_machine(document, role) {
+            // The count in the text is the total, unless an earlier setting still has to be made.
+            later.is_empty()
+        } else {
+            // The count is only a part of the total, so the setting has to name it by its path.
+            self.name.starts_with("cluster.") && has_count(document, role)
+        }
+    }
+
+    fn help_for_unknown_name(&self, text: &str, variables: &BTreeSet<String>) -> String {
+        let variable_names = || variables.iter().map(String::as_str);
+        let full_path = self.path_in_a_section(text);
+        let candidates = variable_names()
+            .chain(KEYS)
+            .chain(edit::names())
+            .chain([VARIANT]);
+        let similar_name = nearest(&self.name, candidates);
+
+        match full_path.as_deref().or(similar_name) {
+            Some(suggestion) => format!("did you mean `{suggestion}`?"),
             None if variables.is_empty() => {
                 "keys are named by their path, such as `cluster.workers`".to_owned()
             }
             None => format!(
                 "expected {}, or the path of a key such as `cluster.workers`",
-                quoted_list(known())
+                quoted_list(variable_names())
             ),
-        };
-        (message, help)
+        }
     }
+
+    /// Returns `cluster.NAME` or `timing.NAME` if the scenario accepts the value under that path.
+    fn path_in_a_section(&self, text: &str) -> Option<String> {
+        for section in ["cluster", "timing"] {
+            let setting = Self {
+                name: format!("{section}.{}", self.name),
+                value: self.value.clone(),
+            };
+            let trial = ScenarioText::new(text, std::slice::from_ref(&setting));
+            if ParsedScenario::parse(trial).is_ok() {
+                return Some(setting.name);
+            }
+        }
+        None
+    }
+}
+
+/// The end of the text, where errors about overrides are placed.
+fn end_span(document: &YamlDocument<'_>) -> Span {
+    let length = document.source().text().len();
+    document.source().span(length..length)
+}
+
+/// The error for an override whose name does not fit the document.
+fn refusal(document: &YamlDocument<'_>, message: String, help: String) -> Diagnostics {
+    Diagnostic::new(Code::UnknownKey, end_span(document), message)
+        .help(help)
+        .into()
 }
 
 /// Whether `files.config` means a file that the scenario has or reads, and not a flag of the
 /// service `files`.
 fn names_file(document: &YamlDocument<'_>, name: &str) -> bool {
-    name.strip_prefix("files.").is_some_and(|file| {
-        document
-            .root()
-            .get("files")
-            .is_some_and(|it| it.get(file).is_some())
-            || document
-                .source()
-                .text()
-                .split_whitespace()
-                .any(|it| it == file)
-    })
+    let Some(file) = name.strip_prefix("files.") else {
+        return false;
+    };
+
+    let listed_files = document.root().get("files");
+    let mut words = document.source().text().split_whitespace();
+    listed_files.is_some_and(|files| files.get(file).is_some()) || words.any(|word| word == file)
 }
 
 /// Whether a cluster has a number for a role, as in `workers: 3`.
@@ -243,79 +299,118 @@ fn has_no_listed_machine(document: &YamlDocument<'_>, role: NodeRole) -> bool {
         let list = document.root().get("cluster").and_then(|it| it.get(key));
         list.into_iter().flat_map(NodeRef::elements)
     };
-    let mut roles = listed("nodes").map(|it| it.get("role").and_then(NodeRef::text));
-    listed(&format!("{role}s")).next().is_none()
-        && !roles.any(|it| it.unwrap_or(NodeRole::default().as_str()) == role.as_str())
+    if listed(&format!("{role}s")).next().is_some() {
+        return false;
+    }
+
+    listed("nodes").all(|node| {
+        let written_role = node.get("role").and_then(NodeRef::text);
+        written_role.unwrap_or(NodeRole::default().as_str()) != role.as_str()
+    })
 }
 
 /// All variables that the document declares or uses anywhere, and those of the files beside it.
 fn variables(document: &YamlDocument<'_>, files: &BTreeMap<String, String>) -> BTreeSet<String> {
-    let declared = document.root().get("environment");
-    let declared = declared.into_iter().flat_map(NodeRef::entries);
-    let declared = declared.filter_map(|(key, _)| key.text());
-    let texts = files
+    let used = files
         .values()
         .map(String::as_str)
-        .chain([document.source().text()]);
-    let used = texts.flat_map(|text| text.split('$').skip(1));
-    let used = used.filter_map(|rest| {
-        let rest = rest.strip_prefix('{').unwrap_or(rest);
-        let end = rest.find(|letter: char| !letter.is_ascii_alphanumeric() && letter != '_');
-        let name = &rest[..end.unwrap_or(rest.len())];
-        (!name.is_empty() && !name.starts_with(|first: char| first.is_ascii_digit()))
-            .then_some(name)
-    });
-    declared.chain(used).map(str::to_owned).collect_tree()
+        .chain([document.source().text()])
+        .flat_map(|text| text.split('$').skip(1))
+        .filter_map(variable_name);
+    section_keys(document.root(), "environment")
+        .chain(used)
+        .map(str::to_owned)
+        .collect_tree()
 }
 
-/// Returns the image with which a path begins, unless the scenario lists it under `images`. Rejects
-/// one that neither the scenario nor the other texts name, since the override would have no effect.
-fn undeclared_image<'p>(
-    document: &YamlDocument<'_>,
-    others: &[&str],
-    path: &'p str,
-) -> Result<Option<&'p str>, (String, String)> {
-    let images = document.root().get("images");
-    let declared = images.into_iter().flat_map(NodeRef::entries);
-    let mut declared = declared.filter_map(|(key, _)| key.text());
-    let is_meant = |name: &str| {
-        let rest = path.strip_prefix(name);
-        rest.is_some_and(|rest| rest.starts_with('.'))
-    };
-    if declared.any(is_meant) {
-        return Ok(None);
-    }
+/// Returns the name in `NAME...` or `{NAME...`, which is the text after a `$`.
+fn variable_name(after_dollar: &str) -> Option<&str> {
+    let text = after_dollar.strip_prefix('{').unwrap_or(after_dollar);
+    let end = text.find(|letter: char| !letter.is_ascii_alphanumeric() && letter != '_');
+    let name = &text[..end.unwrap_or(text.len())];
 
-    let is_of_name = |letter: char| letter.is_ascii_alphanumeric() || "/.:_-".contains(letter);
-    let texts = others.iter().copied().chain([document.source().text()]);
-    let words = texts.flat_map(|text| text.split(|it| !is_of_name(it)));
+    let is_valid = !name.is_empty() && !name.starts_with(|first: char| first.is_ascii_digit());
+    is_valid.then_some(name)
+}
 
-    // Hosts and tags have dots, so only the names in use tell where the image ends.
-    let name_lengths = words.clone().filter_map(|word| {
-        let name = word.trim_end_matches(":latest");
-        let rest = path.strip_prefix(name)?;
-        let (tag, _) = first_key(rest);
-        // The tag may come from a variable.
-        (!name.is_empty() && (tag.is_empty() || name.ends_with(':')))
-            .then_some(name.len() + tag.len())
+fn section_keys<'a>(root: NodeRef<'a>, section: &str) -> impl Iterator<Item = &'a str> {
+    root.get(section)
+        .into_iter()
+        .flat_map(NodeRef::entries)
+        .filter_map(|(key, _)| key.text())
+}
+
+/// Lists the image with which `path` begins under `images`, unless it is there. Rejects an image
+/// that neither the scenario, its files nor a setting names, since the override would have no
+/// effect.
+fn declare_image(
+    document: &mut YamlDocument<'_>,
+    path: &str,
+    files: &BTreeMap<String, String>,
+    all_settings: &[Setting],
+) -> Result<(), Diagnostics> {
+    let is_declared = section_keys(document.root(), "images").any(|image| {
+        path.strip_prefix(image)
+            .is_some_and(|keys| keys.starts_with('.'))
     });
-    if let Some(length) = name_lengths.max() {
-        return Ok(Some(&path[..length]));
+    if is_declared {
+        return Ok(());
     }
 
-    let host_length = path.find('/').unwrap_or(0);
-    let image = &path[..host_length + first_key(&path[host_length..]).0.len()];
-    if first_key(path).0 == ALL_OTHER_IMAGES {
-        return Ok(Some(ALL_OTHER_IMAGES));
-    }
-
-    let with_tag = format!("{image}:");
-    let tagged = words
-        .clone()
-        .find(|word| word.len() > with_tag.len() && word.starts_with(&with_tag));
-    let help = match tagged.or_else(|| nearest(image, words)) {
-        Some(near) => format!("did you mean `images.{near}`?"),
-        None => "name the image as the command or the change that uses it does, or list it under `images`".to_owned(),
+    let texts: Vec<&str> = files
+        .values()
+        .chain(all_settings.iter().map(|setting| &setting.value))
+        .map(String::as_str)
+        .chain([document.source().text()])
+        .collect();
+    let image = match image_in_use(path, &texts) {
+        Some(image) => image,
+        None if first_key(path).0 == ALL_OTHER_IMAGES => ALL_OTHER_IMAGES,
+        None => return Err(unknown_image(document, path, &texts)),
     };
-    Err((format!("the scenario has no image `{image}`"), help))
+
+    document
+        .add_key("images", image)
+        .map_err(|(message, help)| refusal(document, message, help))
+}
+
+/// Splits texts into the words that could be names of images.
+fn image_words<'t>(texts: &[&'t str]) -> impl Iterator<Item = &'t str> {
+    let is_separator = |letter: char| !letter.is_ascii_alphanumeric() && !"/.:_-".contains(letter);
+    texts.iter().flat_map(move |text| text.split(is_separator))
+}
+
+/// Returns the longest image name that begins `path` and occurs in the texts. Hosts and tags have
+/// dots, so only the names in use tell where the image ends.
+fn image_in_use<'p>(path: &'p str, texts: &[&str]) -> Option<&'p str> {
+    let name_lengths = image_words(texts).filter_map(|word| {
+        let name = word.trim_end_matches(":latest");
+        let (tag, _) = first_key(path.strip_prefix(name)?);
+
+        // The tag may come from a variable, as in `app:$TAG`. Then the word ends with the colon.
+        let is_match = !name.is_empty() && (tag.is_empty() || name.ends_with(':'));
+        is_match.then_some(name.len() + tag.len())
+    });
+    Some(&path[..name_lengths.max()?])
+}
+
+/// The error for a path that begins with no image of the texts, with a suggestion.
+fn unknown_image(document: &YamlDocument<'_>, path: &str, texts: &[&str]) -> Diagnostics {
+    // The dots in the host of a registry do not separate keys.
+    let host_length = path.find('/').unwrap_or(0);
+    let (after_host, _) = first_key(&path[host_length..]);
+    let image = &path[..host_length + after_host.len()];
+
+    let with_colon = format!("{image}:");
+    let tagged = image_words(texts)
+        .find(|word| word.len() > with_colon.len() && word.starts_with(&with_colon));
+    let help = match tagged.or_else(|| nearest(image, image_words(texts))) {
+        Some(near) => format!("did you mean `images.{near}`?"),
+        None => "name the image as the command or the change that uses it does, or list it under \
+                 `images`"
+            .to_owned(),
+    };
+
+    let message = format!("the scenario has no image `{image}`");
+    refusal(document, message, help)
 }

@@ -19,8 +19,8 @@ impl SharedScenario {
         Arc::make_mut(&mut self.parsed)
     }
 
-    /// What [`Scenario::from`] makes of it, for the deprecated methods that return a reference to
-    /// that.
+    /// Returns the result of [`Scenario::from`], for the deprecated methods that return a reference
+    /// to a [`Scenario`].
     pub(crate) fn converted(&self) -> &Scenario {
         self.converted
             .get_or_init(|| Arc::new(ParsedScenario::clone(self).into()))

@@ -10,7 +10,7 @@ use super::check::Checker;
 use super::spec_patch::SpecPatch;
 use super::{Existing, NodeSetup};
 use crate::base::collections::{BTreeMap, FlatSet};
-use crate::base::diagnostic::Code;
+use crate::base::diagnostic::{Code, Span};
 use crate::base::time::{SECOND, format_unix};
 use crate::base::units::Duration;
 use crate::base::yaml::NodeRef;
@@ -18,6 +18,11 @@ use crate::docker::cli::values::parse_date;
 use crate::state::api;
 use crate::state::model::{Cidr, NodeState, TaskState, UpdateState};
 use crate::state::observed::{DefaultedField, FailureStage};
+
+/// The prefix length of the default address pool, `10.0.0.0/8`.
+const POOL_PREFIX_BITS_DEFAULT: u8 = 8;
+const SUBNET_PREFIX_BITS_DEFAULT: u8 = 24;
+const SUBNET_PREFIX_BITS_MAX: u8 = 29;
 
 /// The state of an imported cluster beyond its specs and its running tasks. `swarmlab import`
 /// writes it.
@@ -219,11 +224,11 @@ impl<'de> Deserialize<'de> for WallTime {
 
 impl ImportedTask {
     pub(crate) fn desired_state(&self) -> TaskState {
-        self.desired.unwrap_or(if self.state > TaskState::Running {
-            TaskState::Shutdown
-        } else {
-            TaskState::Running
-        })
+        match self.desired {
+            Some(desired) => desired,
+            None if self.state > TaskState::Running => TaskState::Shutdown,
+            None => TaskState::Running,
+        }
     }
 }
 
@@ -231,7 +236,8 @@ fn is_default<T: Default + PartialEq>(value: &T) -> bool {
     *value == T::default()
 }
 
-/// Checks that everything it names exists.
+/// Checks that the nodes, services and specs which a snapshot names exist, and that its subnets fit
+/// their pools.
 pub(super) fn check(
     snapshot: &ImportedState,
     tree: NodeRef<'_>,
@@ -239,54 +245,89 @@ pub(super) fn check(
     nodes: &[NodeSetup],
     checker: &mut Checker<'_>,
 ) {
-    let joined = nodes.iter().filter(|node| node.joined);
-    let names: FlatSet<&str> = joined.map(|node| node.name.as_str()).collect();
-    let check_node = |checker: &mut Checker<'_>, name: &str, span| {
-        if !names.contains(name) {
-            let message = format!("no node `{name}` is part of the swarm");
-            checker.unknown_word(span, message, name, names.iter().copied());
-        }
-    };
-    let entries = |key| tree.get(key).into_iter().flat_map(NodeRef::entries);
-    for (key, _) in entries("nodes") {
-        check_node(checker, key.text().unwrap_or_default(), key.span());
+    let hostnames: FlatSet<&str> = nodes
+        .iter()
+        .filter(|node| node.joined)
+        .map(|node| node.name.as_str())
+        .collect();
+    for (key, _) in tree.get("nodes").into_iter().flat_map(NodeRef::entries) {
+        let name = key.text().unwrap_or_default();
+        check_node(name, key.span(), &hostnames, checker);
     }
-    let smallest = snapshot.address_pools.iter().map(|it| it.prefix_bits).max();
-    let allowed = smallest.unwrap_or(8)..=29;
-    if !allowed.contains(&snapshot.subnet_size.unwrap_or(24)) {
-        let message = "`subnet_size` must be between the prefix length of each pool and 29";
-        checker.error(Code::InvalidValue, tree.value_span("subnet_size"), message);
-    }
-    let specs = || existing.services.iter().map(|it| &it.what);
-    for (key, _) in entries("services") {
-        let (name, span) = (key.text().unwrap_or_default(), key.span());
+
+    check_subnet_size(snapshot, tree, checker);
+
+    let specs = existing.services.iter().map(|service| &service.what);
+    for (key, _) in tree.get("services").into_iter().flat_map(NodeRef::entries) {
+        let name = key.text().unwrap_or_default();
         let Some(service) = snapshot.services.get(name) else {
             continue;
         };
-        let Some(spec) = specs().find(|it| it.name == name) else {
+        let Some(spec) = specs.clone().find(|spec| spec.name == name) else {
             let message = format!("`cluster.services` has no service `{name}`");
-            checker.unknown_word(span, message, name, specs().map(|it| it.name.as_str()));
+            let service_names = specs.clone().map(|spec| spec.name.as_str());
+            checker.unknown_word(key.span(), message, name, service_names);
             continue;
         };
-        for (index, patch) in service.specs.iter().enumerate() {
-            if let Err(why) = patch.applied_to(spec) {
-                let message = format!("the spec {index} of `{name}` is invalid: {why}");
-                checker.error(Code::InvalidValue, span, message);
-            }
+
+        check_earlier_specs(service, spec, key.span(), checker);
+
+        let task_nodes = service.tasks.iter().filter_map(|task| task.node.as_ref());
+        let failure_nodes = service.failures.iter().flat_map(|failure| &failure.nodes);
+        for node in task_nodes.chain(failure_nodes) {
+            check_node(node, key.span(), &hostnames, checker);
         }
-        let (tasks, failures) = (service.tasks.iter(), service.failures.iter());
-        let indexes = tasks.clone().map(|it| it.spec);
-        let indexes = indexes.chain(failures.clone().map(|it| it.spec));
-        let last = indexes.chain([service.previous_spec]).flatten().max();
-        if let Some(index) = last.filter(|&it| it >= service.specs.len()) {
-            let count = service.specs.len();
-            let message =
-                format!("`{name}` has no spec {index}: `specs` has {count}, counted from 0");
+    }
+}
+
+fn check_node(name: &str, span: Span, hostnames: &FlatSet<&str>, checker: &mut Checker<'_>) {
+    if !hostnames.contains(name) {
+        let message = format!("no node `{name}` is part of the swarm");
+        checker.unknown_word(span, message, name, hostnames.iter().copied());
+    }
+}
+
+fn check_subnet_size(snapshot: &ImportedState, tree: NodeRef<'_>, checker: &mut Checker<'_>) {
+    let smallest_pool_bits = snapshot
+        .address_pools
+        .iter()
+        .map(|pool| pool.prefix_bits)
+        .max()
+        .unwrap_or(POOL_PREFIX_BITS_DEFAULT);
+    let subnet_bits = snapshot.subnet_size.unwrap_or(SUBNET_PREFIX_BITS_DEFAULT);
+
+    if !(smallest_pool_bits..=SUBNET_PREFIX_BITS_MAX).contains(&subnet_bits) {
+        let message = "`subnet_size` must be between the prefix length of each pool and 29";
+        checker.error(Code::InvalidValue, tree.value_span("subnet_size"), message);
+    }
+}
+
+/// Checks that each patch in `specs` gives a valid spec, and that all indexes into `specs` exist.
+fn check_earlier_specs(
+    service: &ImportedService,
+    present: &api::ServiceSpec,
+    span: Span,
+    checker: &mut Checker<'_>,
+) {
+    let name = &present.name;
+    for (index, patch) in service.specs.iter().enumerate() {
+        if let Err(why) = patch.applied_to(present) {
+            let message = format!("the spec {index} of `{name}` is invalid: {why}");
             checker.error(Code::InvalidValue, span, message);
         }
-        let placed = tasks.filter_map(|it| it.node.as_ref());
-        for node in placed.chain(failures.flat_map(|it| &it.nodes)) {
-            check_node(checker, node, span);
-        }
+    }
+
+    let count = service.specs.len();
+    let task_indexes = service.tasks.iter().filter_map(|task| task.spec);
+    let failure_indexes = service.failures.iter().filter_map(|failure| failure.spec);
+    let highest_index = task_indexes
+        .chain(failure_indexes)
+        .chain(service.previous_spec)
+        .max();
+    if let Some(index) = highest_index
+        && index >= count
+    {
+        let message = format!("`{name}` has no spec {index}: `specs` has {count}, counted from 0");
+        checker.error(Code::InvalidValue, span, message);
     }
 }

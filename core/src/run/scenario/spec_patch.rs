@@ -29,9 +29,10 @@ impl SpecPatch {
         if self.0.is_empty() {
             return Ok(present.clone());
         }
-        let mut all = fields(present);
-        merge(&mut all, &self.0);
-        from_exact_value(Value::Object(all))
+
+        let mut patched = fields(present);
+        merge(&mut patched, &self.0);
+        from_exact_value(Value::Object(patched))
     }
 }
 
@@ -45,8 +46,11 @@ fn fields(spec: &ServiceSpec) -> Map<String, Value> {
 }
 
 fn differences(from: &Map<String, Value>, to: &Map<String, Value>) -> Map<String, Value> {
-    let gone = from.keys().filter(|key| !to.contains_key(*key));
-    let mut patch: Map<String, Value> = gone.map(|key| (key.clone(), Value::Null)).collect_tree();
+    let removed_keys = from.keys().filter(|key| !to.contains_key(*key));
+    let mut patch: Map<String, Value> = removed_keys
+        .map(|key| (key.clone(), Value::Null))
+        .collect_tree();
+
     for (key, value) in to {
         let changed = match (from.get(key), value) {
             (Some(old), new) if old == new => continue,
@@ -61,9 +65,13 @@ fn differences(from: &Map<String, Value>, to: &Map<String, Value>) -> Map<String
 fn merge(fields: &mut Map<String, Value>, patch: &Map<String, Value>) {
     for (key, value) in patch {
         match (fields.get_mut(key), value) {
-            (_, Value::Null) => _ = fields.remove(key),
+            (_, Value::Null) => {
+                fields.remove(key);
+            }
             (Some(Value::Object(old)), Value::Object(new)) => merge(old, new),
-            (_, new) => _ = fields.insert(key.clone(), new.clone()),
+            (_, new) => {
+                fields.insert(key.clone(), new.clone());
+            }
         }
     }
 }

@@ -49,8 +49,9 @@ pub(super) fn from_file(
     checker: &mut Checker<'_>,
 ) -> Vec<Step> {
     let mut steps: Vec<Step> = Vec::with_capacity(files.len());
-    let mut above = SimTime::ZERO;
+    let mut previous_at = SimTime::ZERO;
     let mut has_order_warning = false;
+
     let trees = tree.into_iter().flat_map(NodeRef::elements);
     for (file, tree) in files.iter().zip(trees) {
         let at = match (checker.time(file.at, tree, "at"), file.after) {
@@ -60,15 +61,19 @@ pub(super) fn from_file(
                 continue;
             }
             (Some(at), None) => at,
-            (None, after) => above + after.map_or(0, |after| after.0),
+            (None, Some(after)) => previous_at + after.0,
+            (None, None) => previous_at,
         };
-        if at < above && !has_order_warning {
-            let message = format!("this step comes before the one above it, which is at {above}");
+
+        if at < previous_at && !has_order_warning {
+            let message =
+                format!("this step comes before the one above it, which is at {previous_at}");
             checker.error(Code::StepOrder, tree.value_span("at"), message);
             has_order_warning = true;
         }
-        above = at;
-        if let Some((action, key)) = action(file, tree, names, checker) {
+        previous_at = at;
+
+        if let Some((action, key)) = action_from_file(file, tree, names, checker) {
             steps.push(Step {
                 at,
                 action,
@@ -82,6 +87,7 @@ pub(super) fn from_file(
             });
         }
     }
+
     steps.order_by_key(|step| step.at);
     steps
 }
@@ -92,69 +98,118 @@ pub(super) fn calls_from_file(
     tree: Option<NodeRef<'_>>,
     checker: &mut Checker<'_>,
 ) -> Vec<Step> {
-    let entries = tree.into_iter().flat_map(NodeRef::entries);
-    let steps = entries.filter_map(|(key, tree)| {
-        let (service, upstreams) = calls.get_key_value(key.text()?)?;
-        let words = std::iter::once(service).chain(upstreams).cloned();
-        match Verb::find("calls")
-            .filter(|_| !upstreams.is_empty())?
-            .action(words.collect())
-        {
-            Ok(action) => Some(Step {
+    let mut steps = Vec::new();
+    let Some(verb) = Verb::find("calls") else {
+        return steps;
+    };
+
+    for (key, tree) in tree.into_iter().flat_map(NodeRef::entries) {
+        let Some((service, upstreams)) = key.text().and_then(|it| calls.get_key_value(it)) else {
+            continue;
+        };
+        if upstreams.is_empty() {
+            continue;
+        }
+
+        let words = std::iter::once(service).chain(upstreams).cloned().collect();
+        match verb.action(words) {
+            Ok(action) => steps.push(Step {
                 span: tree.span(),
                 ..Step::new(SimTime::ZERO, action)
             }),
             Err(message) => {
                 checker.error(Code::InvalidValue, tree.span(), message);
-                None
             }
         }
-    });
-    steps.collect()
+    }
+    steps
 }
 
-/// The action of a step, and its key.
-fn action(
+/// An entry of a step that says what the step does, such as `crash: worker1`.
+struct ActionEntry<'f> {
+    key: &'static str,
+    /// `None` for the key `run`.
+    verb: Option<&'static Verb>,
+    value: &'f str,
+}
+
+/// Returns the entry whose key is an alias of a verb. All aliases share one field of the step, so
+/// only the tree shows which of them was written.
+fn aliased_entry<'f>(file: &'f StepFile, tree: NodeRef<'_>) -> Option<ActionEntry<'f>> {
+    let value = file.aliased_operand.as_deref()?;
+    let is_given = |alias: &&str| tree.get(alias).is_some_and(|node| !node.is_null());
+
+    Verb::ALL.iter().find_map(|&verb| {
+        let key = verb.aliases.iter().copied().find(is_given)?;
+        Some(ActionEntry {
+            key,
+            verb: Some(verb),
+            value,
+        })
+    })
+}
+
+/// Returns the entry with the action of a step. Reports a step that has none, or several.
+fn single_action_entry<'f>(
+    file: &'f StepFile,
+    tree: NodeRef<'_>,
+    checker: &mut Checker<'_>,
+) -> Option<ActionEntry<'f>> {
+    let run = file.run.as_deref().map(|value| ActionEntry {
+        key: RUN,
+        verb: None,
+        value,
+    });
+    let verbs = file.verbs().map(|(verb, value)| ActionEntry {
+        key: verb.key,
+        verb: Some(verb),
+        value,
+    });
+    let mut entries = run
+        .into_iter()
+        .chain(verbs)
+        .chain(aliased_entry(file, tree));
+
+    let Some(first) = entries.next() else {
+        // Do not report a missing action if it was dropped because of another error.
+        if !tree.has_dropped_entries() {
+            let keys = std::iter::once(RUN).chain(Verb::ALL.iter().map(|verb| verb.key));
+            let message = "this step does nothing";
+            let help = format!("add one of {}", quoted_list(keys));
+            checker.error_with_help(Code::StepAction, tree.head_span(), message, help);
+        }
+        return None;
+    };
+
+    if let Some(second) = entries.next() {
+        let message = format!(
+            "this step has `{}` and `{}`, but only one action is allowed",
+            first.key, second.key
+        );
+        let help = "split it into two steps; they may have the same time";
+        checker.error_with_help(Code::StepAction, tree.key_span(second.key), message, help);
+        return None;
+    }
+    Some(first)
+}
+
+/// Returns the action of a step, and the key under which it is written.
+fn action_from_file(
     file: &StepFile,
     tree: NodeRef<'_>,
     names: &DefinedNames,
     checker: &mut Checker<'_>,
 ) -> Option<(Action, &'static str)> {
-    let run = file.run.as_deref().map(|line| (RUN, None, line));
-    let verbs = file.verbs();
-    let verbs = verbs.map(|(verb, operand)| (verb.key, Some(verb), operand));
-    let aliased = Verb::ALL.iter().find_map(|&verb| {
-        let operand = file.aliased_operand.as_deref()?;
-        let is_given = |alias: &&str| tree.get(alias).is_some_and(|value| !value.is_null());
-        let alias = verb.aliases.iter().copied().find(is_given)?;
-        Some((alias, Some(verb), operand))
-    });
+    let ActionEntry { key, verb, value } = single_action_entry(file, tree, checker)?;
 
-    let mut given = run.into_iter().chain(verbs).chain(aliased);
-    let Some((key, verb, value)) = given.next() else {
-        // Do not report a missing action if it was dropped because of another error.
-        if !tree.has_dropped_entries() {
-            let keys = std::iter::once(RUN).chain(Verb::ALL.iter().map(|verb| verb.key));
-            checker
-                .error(Code::StepAction, tree.head_span(), "this step does nothing")
-                .help = Some(format!("add one of {}", quoted_list(keys)));
-        }
-        return None;
-    };
-    if let Some((other, ..)) = given.next() {
-        let message =
-            format!("this step has `{key}` and `{other}`, but only one action is allowed");
-        checker
-            .error(Code::StepAction, tree.key_span(other), message)
-            .help = Some("split it into two steps; they may have the same time".to_owned());
-        return None;
-    }
     let span = tree.value_span(key);
     if value.trim().is_empty() {
         checker.error(Code::InvalidValue, span, format!("`{key}` is empty"));
         return None;
     }
+
     let Some(verb) = verb else {
+        // The step is a command.
         if let Some(on) = &file.on {
             names.check_nodes(on, tree.value_span("on"), checker);
         }
@@ -162,6 +217,7 @@ fn action(
         let line = value.to_owned();
         return Some((Action::Run { on, line }, key));
     };
+
     if file.on.is_some() {
         let message = format!("`on` can only be used with `run`, not with `{key}`");
         checker.error(Code::KeyConflict, tree.key_span("on"), message);
@@ -170,6 +226,7 @@ fn action(
         let message = format!("`fails` can only be used with `run`, not with `{key}`");
         checker.error(Code::KeyConflict, tree.key_span("fails"), message);
     }
+
     let words = verb.words(value, |letter| letter == ',');
     match verb.action(words) {
         Ok(action) => {

@@ -2,6 +2,7 @@
 //! it explains, and how it is judged and tested.
 
 use super::check::{Checker, DefinedNames};
+use super::freedom::AllowedChangeError;
 use super::lesson::Translated;
 use super::{AllowedChange, Scenario, Step};
 use crate::base::collections::BTreeMap;
@@ -34,7 +35,7 @@ pub(crate) struct Teaching {
     pub(crate) programs: BTreeMap<String, Vec<String>>,
     /// The files that are deployed afresh, by the name of their stack.
     pub(crate) stacks: BTreeMap<String, String>,
-    /// Only a hand-in has it.
+    /// The help that the learner has used, if the file is a hand-in.
     pub(crate) help: Option<HelpUsed>,
 }
 
@@ -123,7 +124,8 @@ impl AnswerKind {
         matches!(self, Self::Detach | Self::Looking | Self::Slow)
     }
 
-    /// Whether only a closed lesson has to judge it rightly.
+    /// Whether only a closed lesson has to judge such an answer rightly. These kinds are declared
+    /// last.
     pub(crate) const fn needs_closed_world(self) -> bool {
         self as u8 >= Self::OtherCommand as u8
     }
@@ -132,23 +134,24 @@ impl AnswerKind {
 impl Teaching {
     /// The node of `any_of` that a fault strikes once the lesson has begun.
     pub(crate) fn struck(&self, steps: &[Step], begins: SimTime) -> Option<&String> {
-        let later = steps.iter().filter(|step| step.at >= begins);
-        let mut named = later.flat_map(|step| step.action.nodes());
-        named.find_map(|node| self.any_of.iter().find(|it| **it == node))
+        steps
+            .iter()
+            .filter(|step| step.at >= begins)
+            .flat_map(|step| step.action.nodes())
+            .find_map(|node| self.any_of.iter().find(|it| **it == node))
     }
 
     /// Reads `free`. `tree` is the key `lesson`.
     pub(super) fn read_allowed_changes(&mut self, tree: NodeRef<'_>, checker: &mut Checker<'_>) {
         for entry in tree.get("free").into_iter().flat_map(NodeRef::elements) {
             match AllowedChange::parse(entry.text().unwrap_or_default()) {
-                Ok(freedom) => self.free.push(freedom),
-                Err((message, help)) => {
-                    checker
-                        .error(Code::InvalidValue, entry.span(), message)
-                        .help = Some(help);
+                Ok(change) => self.free.push(change),
+                Err(AllowedChangeError { message, help }) => {
+                    checker.error_with_help(Code::InvalidValue, entry.span(), message, help);
                 }
             }
         }
+
         for key in ["free", "programs"] {
             if !self.is_closed && tree.get(key).is_some() {
                 let message = format!("`{key}` needs `closed: true`");
@@ -157,7 +160,7 @@ impl Teaching {
         }
     }
 
-    /// Reports values that cannot be meant. `tree` is the key `lesson`.
+    /// Checks `id`, `revision`, `any_of` and `exempt`. `tree` is the key `lesson`.
     pub(super) fn check(
         &self,
         scenario: &Scenario,
@@ -165,35 +168,48 @@ impl Teaching {
         names: &DefinedNames,
         checker: &mut Checker<'_>,
     ) {
-        let is_of_id = |letter: char| letter.is_alphanumeric() || "-_".contains(letter);
+        let is_id_letter = |letter: char| letter.is_alphanumeric() || "-_".contains(letter);
         if let Some(id) = &self.id
-            && (id.is_empty() || !id.chars().all(is_of_id))
+            && (id.is_empty() || !id.chars().all(is_id_letter))
         {
             let message = format!("`{id}` cannot be the ID of a lesson");
-            checker
-                .error(Code::InvalidValue, tree.value_span("id"), message)
-                .help = Some("use letters, digits, `-` and `_`, as in `first-service`".to_owned());
+            let help = "use letters, digits, `-` and `_`, as in `first-service`";
+            checker.error_with_help(Code::InvalidValue, tree.value_span("id"), message, help);
         }
+
         if self.revision == Some(0) {
             let message = format!("revisions are counted from {FIRST_REVISION}");
             checker.error(Code::InvalidValue, tree.value_span("revision"), message);
         }
+
+        self.check_any_of(&scenario.steps, tree, names, checker);
+        if let Some(exempt_tree) = tree.get("exempt") {
+            self.check_exemptions(exempt_tree, checker);
+        }
+    }
+
+    fn check_any_of(
+        &self,
+        steps: &[Step],
+        tree: NodeRef<'_>,
+        names: &DefinedNames,
+        checker: &mut Checker<'_>,
+    ) {
         for node in &self.any_of {
             names.check_node(node, tree.value_span("any_of"), checker);
         }
+
         let begins = checker.begins.unwrap_or_default();
-        if !self.any_of.is_empty() && self.struck(&scenario.steps, begins).is_none() {
+        if let Some(first_node) = self.any_of.first()
+            && self.struck(steps, begins).is_none()
+        {
             let message = "no fault hits one of these nodes after the lesson has begun";
-            checker
-                .error(Code::InvalidValue, tree.value_span("any_of"), message)
-                .help = Some(format!(
-                "add a step such as `{{at: begins+1m, crash: {}}}`",
-                self.any_of[0]
-            ));
+            let help = format!("add a step such as `{{at: begins+1m, crash: {first_node}}}`");
+            checker.error_with_help(Code::InvalidValue, tree.value_span("any_of"), message, help);
         }
-        let Some(tree) = tree.get("exempt") else {
-            return;
-        };
+    }
+
+    fn check_exemptions(&self, tree: NodeRef<'_>, checker: &mut Checker<'_>) {
         let keys = AnswerKind::ALL.map(AnswerKind::key);
         for (key, reason) in &self.exempt {
             if !keys.contains(&key.as_str()) {

@@ -29,7 +29,8 @@ impl ParsedScenario {
         }
     }
 
-    /// A snapshot does not show whether its leader has seen the nodes join.
+    /// Returns the order in which the nodes joined. For an imported cluster it is unknown by
+    /// default, because a snapshot does not show whether its leader has seen the nodes join.
     pub(crate) fn join_order_or_default(&self) -> JoinOrder {
         self.join_order.unwrap_or(match self.existing.snapshot {
             Some(_) => JoinOrder::Unknown,
@@ -45,8 +46,11 @@ impl TieRule {
         match self {
             Self::ByName | Self::Seeded => (Some(self.into()), None),
             Self::Realistic => {
-                let (name, value) = ("ties".to_owned(), "realistic".to_owned());
-                (None, Some(Setting { name, value }))
+                let setting = Setting {
+                    name: "ties".to_owned(),
+                    value: "realistic".to_owned(),
+                };
+                (None, Some(setting))
             }
         }
     }

@@ -29,8 +29,11 @@ impl Time {
         let Some(offset) = text.trim().strip_prefix("begins") else {
             return duration(text).map(Self::SinceStart);
         };
+        if offset.is_empty() {
+            return Ok(Self::AfterBegins(Duration(0)));
+        }
+
         match offset.trim_start().split_at_checked(1) {
-            _ if offset.is_empty() => Ok(Self::AfterBegins(Duration(0))),
             Some(("+", offset)) => duration(offset).map(Self::AfterBegins),
             Some(("-", offset)) => duration(offset).map(Self::BeforeBegins),
             _ => Err(E::custom(format_args!(
@@ -47,15 +50,15 @@ impl Time {
             (Self::BeforeBegins(offset), Some(begins)) => {
                 if offset.0 > begins.0 {
                     let message = "this time is before the start of the run";
-                    checker.error(Code::InvalidValue, span, message).help =
-                        Some(format!("the lesson begins at {}", Duration(begins.0)));
+                    let help = format!("the lesson begins at {}", Duration(begins.0));
+                    checker.error_with_help(Code::InvalidValue, span, message, help);
                 }
                 SimTime(begins.0.saturating_sub(offset.0))
             }
             (Self::AfterBegins(offset) | Self::BeforeBegins(offset), None) => {
                 let message = "`begins` is a time of a lesson, but this scenario has no `lesson`";
-                checker.error(Code::InvalidValue, span, message).help =
-                    Some("write the time since the start, such as `90s`".to_owned());
+                let help = "write the time since the start, such as `90s`";
+                checker.error_with_help(Code::InvalidValue, span, message, help);
                 SimTime(offset.0)
             }
         }
@@ -106,7 +109,8 @@ impl schemars::JsonSchema for Time {
 
     fn json_schema(generator: &mut schemars::SchemaGenerator) -> schemars::Schema {
         schemars::json_schema!({
-            "description": "A time since the start of the run. In a lesson also `begins`, `begins+1m` or `begins-10s`.",
+            "description": "A time since the start of the run. In a lesson also `begins`, \
+                            `begins+1m` or `begins-10s`.",
             "anyOf": [
                 generator.subschema_for::<Duration>(),
                 {"type": "string", "pattern": "^begins( *[+-].+)?$"},

@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::PORT_RANGE;
 use super::check::{Checker, DefinedNames};
 use super::time::Time;
 use crate::base::diagnostic::Code;
@@ -112,113 +113,140 @@ pub(super) fn from_file(
             checker.error(Code::Limit, tree.head_span(), message);
             break;
         }
-        let default = format!("client{}", index + 1);
-        let name = file.name.clone().unwrap_or(default);
+
+        let default_name = format!("client{}", index + 1);
+        let name = file.name.clone().unwrap_or(default_name);
         if clients.iter().any(|other| other.name == name) {
             let message = format!("there are two clients called `{name}`");
             checker.error(Code::DuplicateName, tree.head_span(), message);
         }
-        check_limits(file, tree, checker);
-        let from = checker.time(file.from, tree, "from").unwrap_or_default();
-        let end = moment_of(file, tree, from, until, checker);
-        let to = address_of(file, tree, checker);
-        let target = to.and_then(|(to, _)| target_of(to, file, tree, names, checker));
-        let missing = match (&file.to, file.rate) {
-            (None, _) => Some(("to", "to: 8080")),
-            (_, None) => Some(("rate", "rate: 50")),
-            _ => None,
-        };
-        if let Some((key, example)) = missing
-            && !tree.has_dropped(key)
-        {
-            let message = format!("the key `{key}` is missing");
-            let span = tree.head_span();
-            checker.error(Code::MissingKey, span, message).help =
-                Some(format!("add it, such as `{example}`"));
+
+        if let Some(client) = client_from_file(name, file, tree, until, names, checker) {
+            clients.push(client);
         }
-        let (Some(target), Some(rate), Some(end)) = (target, file.rate, end) else {
-            continue;
-        };
-        clients.push(ClientSetup {
-            name,
-            target,
-            protocol: to.map_or(PortProtocol::Tcp, |(_, protocol)| protocol),
-            host: file.host.clone().unwrap_or_default(),
-            path: file.path.clone().unwrap_or_else(|| "/".to_owned()),
-            tcp_keepalive: file.tcp_keepalive,
-            rate,
-            arrivals: file.arrivals.unwrap_or_default(),
-            from,
-            until: end,
-            check_every: file.check_every,
-            keep_alive: file.keep_alive.unwrap_or(0),
-            timeout: file.timeout.unwrap_or(TIMEOUT),
-            retries: file.retries.unwrap_or(0),
-            retry_after: file.retry_after.unwrap_or(RETRY_AFTER),
-            log: file.log.unwrap_or(false),
-            span: tree.span(),
-        });
     }
     clients
 }
 
-fn check_limits(file: &ClientFile, tree: NodeRef<'_>, checker: &mut Checker<'_>) {
-    if let Some(host) = file.host.as_ref().filter(|it| it.contains(['/', ':', ' '])) {
-        let message = format!("`{host}` is not a host name");
-        checker
-            .error(Code::InvalidValue, tree.value_span("host"), message)
-            .help = Some(
-            "write `shop.example.com`; the port belongs to `to`, and the path to `path`".to_owned(),
-        );
+/// Converts one client. Returns `None` if it lacks a valid target, a rate or an end, but reports
+/// all its other errors first.
+fn client_from_file(
+    name: String,
+    file: &ClientFile,
+    tree: NodeRef<'_>,
+    run_until: Option<SimTime>,
+    names: &DefinedNames,
+    checker: &mut Checker<'_>,
+) -> Option<ClientSetup> {
+    check_host_and_path(file, tree, checker);
+    check_limits(file, tree, checker);
+
+    let from = checker.time(file.from, tree, "from").unwrap_or_default();
+    let until = stop_time(file, tree, from, run_until, checker);
+
+    let destination = address_and_protocol(file, tree, checker);
+    let target = destination.and_then(|(address, _)| match &file.on {
+        Some(on) => service_target(address, on, file, tree, names, checker),
+        None => port_target(address, file, tree, names, checker),
+    });
+    check_required_keys(file, tree, checker);
+
+    let (_, protocol) = destination?;
+    Some(ClientSetup {
+        name,
+        target: target?,
+        protocol,
+        host: file.host.clone().unwrap_or_default(),
+        path: file.path.clone().unwrap_or_else(|| "/".to_owned()),
+        tcp_keepalive: file.tcp_keepalive,
+        rate: file.rate?,
+        arrivals: file.arrivals.unwrap_or_default(),
+        from,
+        until: until?,
+        check_every: file.check_every,
+        keep_alive: file.keep_alive.unwrap_or(0),
+        timeout: file.timeout.unwrap_or(TIMEOUT),
+        retries: file.retries.unwrap_or(0),
+        retry_after: file.retry_after.unwrap_or(RETRY_AFTER),
+        log: file.log.unwrap_or(false),
+        span: tree.span(),
+    })
+}
+
+/// Reports the first missing key, unless it was dropped because of another error.
+fn check_required_keys(file: &ClientFile, tree: NodeRef<'_>, checker: &mut Checker<'_>) {
+    let (key, example) = match (&file.to, file.rate) {
+        (None, _) => ("to", "to: 8080"),
+        (_, None) => ("rate", "rate: 50"),
+        _ => return,
+    };
+    if !tree.has_dropped(key) {
+        let message = format!("the key `{key}` is missing");
+        let help = format!("add it, such as `{example}`");
+        checker.error_with_help(Code::MissingKey, tree.head_span(), message, help);
     }
-    if let Some(path) = file
-        .path
-        .as_ref()
-        .filter(|it| !it.is_empty() && !it.starts_with('/'))
+}
+
+fn check_host_and_path(file: &ClientFile, tree: NodeRef<'_>, checker: &mut Checker<'_>) {
+    if let Some(host) = &file.host
+        && host.contains(['/', ':', ' '])
+    {
+        let message = format!("`{host}` is not a host name");
+        let help = "write `shop.example.com`; the port belongs to `to`, and the path to `path`";
+        checker.error_with_help(Code::InvalidValue, tree.value_span("host"), message, help);
+    }
+
+    if let Some(path) = &file.path
+        && !path.is_empty()
+        && !path.starts_with('/')
     {
         let message = format!("a path starts with a slash: `/{path}`");
         checker.error(Code::InvalidValue, tree.value_span("path"), message);
     }
+}
+
+fn check_limits(file: &ClientFile, tree: NodeRef<'_>, checker: &mut Checker<'_>) {
     let limits = [
         ("keep_alive", file.keep_alive, CONNECTION_COUNT_MAX),
         ("retries", file.retries, RETRY_COUNT_MAX),
     ];
-    for (key, given, limit) in limits {
-        if given.is_some_and(|given| given > limit) {
+    for (key, count, limit) in limits {
+        if count.is_some_and(|count| count > limit) {
             let message = format!("`{key}` is at most {limit}");
             checker.error(Code::Limit, tree.value_span(key), message);
         }
     }
-    for (key, given) in [
+
+    for (key, duration) in [
         ("timeout", file.timeout),
         ("check_every", file.check_every),
         ("tcp_keepalive", file.tcp_keepalive),
     ] {
-        if given == Some(Duration(0)) {
+        if duration == Some(Duration(0)) {
             let message = format!("`{key}` cannot be 0");
             checker.error(Code::InvalidValue, tree.value_span(key), message);
         }
     }
 }
 
-/// When a client stops.
-fn moment_of(
+/// Returns when a client stops: at its own `until`, or else at the end of the run.
+fn stop_time(
     file: &ClientFile,
     tree: NodeRef<'_>,
     from: SimTime,
     run_until: Option<SimTime>,
     checker: &mut Checker<'_>,
 ) -> Option<SimTime> {
-    let own = checker.time(file.until, tree, "until");
-    let Some(until) = own.or(run_until) else {
+    let client_until = checker.time(file.until, tree, "until");
+    let Some(until) = client_until.or(run_until) else {
         if !tree.has_dropped("until") {
-            let span = tree.head_span();
-            checker
-                .error(Code::MissingKey, span, "this client never ends")
-                .help = Some("add `until: 60s` to it or to the scenario".to_owned());
+            let message = "this client never ends";
+            let help = "add `until: 60s` to it or to the scenario";
+            checker.error_with_help(Code::MissingKey, tree.head_span(), message, help);
         }
         return None;
     };
+
     if from > until {
         let message = "this client stops before it starts";
         checker.error(Code::EmptyRange, tree.value_span("from"), message);
@@ -227,7 +255,7 @@ fn moment_of(
 }
 
 /// Splits `to` into the address and the protocol.
-fn address_of<'f>(
+fn address_and_protocol<'f>(
     file: &'f ClientFile,
     tree: NodeRef<'_>,
     checker: &mut Checker<'_>,
@@ -246,65 +274,71 @@ fn address_of<'f>(
     None
 }
 
-fn target_of(
+fn refuse_key(key: &str, reason: &str, tree: NodeRef<'_>, checker: &mut Checker<'_>) {
+    let message = format!("`{key}` cannot be given: {reason}");
+    checker.error(Code::KeyConflict, tree.key_span(key), message);
+}
+
+/// Reads the target of a client that runs as a container on the node `on`: the name of a service.
+fn service_target(
+    to: &str,
+    on: &str,
+    file: &ClientFile,
+    tree: NodeRef<'_>,
+    names: &DefinedNames,
+    checker: &mut Checker<'_>,
+) -> Option<TrafficTarget> {
+    const USES_NAME: &str = "a client with `on` uses the name of a service";
+
+    names.check_node(on, tree.value_span("on"), checker);
+    if !file.nodes.is_empty() {
+        refuse_key("nodes", USES_NAME, tree, checker);
+    }
+    if file.check_every.is_some() {
+        refuse_key("check_every", USES_NAME, tree, checker);
+    }
+
+    // The port is ignored: a container's process listens on every port.
+    let service = to.split(':').next().unwrap_or_default();
+    if service.is_empty() || service.bytes().all(|byte| byte.is_ascii_digit()) {
+        let message = format!("`{to}` is not a service name");
+        let span = tree.value_span("to");
+        checker.error_with_help(Code::InvalidValue, span, message, USES_NAME);
+        return None;
+    }
+
+    Some(TrafficTarget::Name {
+        service: service.to_owned(),
+        on: on.to_owned(),
+        remembers: file.remembers_name.unwrap_or(Duration(0)),
+    })
+}
+
+/// Reads the target of a client outside of the swarm: `PORT` or `NODE:PORT`.
+fn port_target(
     to: &str,
     file: &ClientFile,
     tree: NodeRef<'_>,
     names: &DefinedNames,
     checker: &mut Checker<'_>,
 ) -> Option<TrafficTarget> {
-    let refuse = |checker: &mut Checker<'_>, key: &str, why: &str| {
-        let message = format!("`{key}` cannot be given: {why}");
-        checker.error(Code::KeyConflict, tree.key_span(key), message);
-    };
-    if let Some(on) = &file.on {
-        names.check_node(on, tree.value_span("on"), checker);
-        for (key, is_given) in [
-            ("nodes", !file.nodes.is_empty()),
-            ("check_every", file.check_every.is_some()),
-        ] {
-            if is_given {
-                refuse(
-                    checker,
-                    key,
-                    "a client with `on` uses the name of a service",
-                );
-            }
-        }
-        // The port is ignored: a container's process listens on every port.
-        let service = to.split(':').next().unwrap_or_default();
-        if service.is_empty() || service.bytes().all(|byte| byte.is_ascii_digit()) {
-            let message = format!("`{to}` is not a service name");
-            let span = tree.value_span("to");
-            checker.error(Code::InvalidValue, span, message).help =
-                Some("a client with `on` uses the name of a service".to_owned());
-            return None;
-        }
-        return Some(TrafficTarget::Name {
-            service: service.to_owned(),
-            on: on.clone(),
-            remembers: file.remembers_name.unwrap_or(Duration(0)),
-        });
-    }
     if file.remembers_name.is_some() {
-        refuse(
-            checker,
-            "remembers_name",
-            "only clients with `on` use names",
-        );
+        let reason = "only clients with `on` use names";
+        refuse_key("remembers_name", reason, tree, checker);
     }
+
     let (host, port) = match to.rsplit_once(':') {
         Some((host, port)) => (Some(host.trim()), port.trim()),
         None => (None, to),
     };
-    let number = port.parse().ok();
-    let Some(port) = number.filter(|port: &u32| (1..=65_535).contains(port)) else {
+    let number: Option<u32> = port.parse().ok();
+    let Some(port) = number.filter(|port| PORT_RANGE.contains(port)) else {
         let message = format!("`{to}` is not a published port");
-        let span = tree.value_span("to");
-        checker.error(Code::InvalidValue, span, message).help =
-            Some("write `8080` or `worker1:8080`; names of services need `on`".to_owned());
+        let help = "write `8080` or `worker1:8080`; names of services need `on`";
+        checker.error_with_help(Code::InvalidValue, tree.value_span("to"), message, help);
         return None;
     };
+
     let mut nodes = file.nodes.clone();
     for name in &nodes {
         names.check_node(name, tree.value_span("nodes"), checker);
@@ -312,7 +346,7 @@ fn target_of(
     if let Some(host) = host {
         names.check_node(host, tree.value_span("to"), checker);
         if !nodes.is_empty() {
-            refuse(checker, "nodes", "`to` names a node");
+            refuse_key("nodes", "`to` names a node", tree, checker);
         }
         nodes = vec![host.to_owned()];
     }
@@ -321,7 +355,7 @@ fn target_of(
 
 /// Converts a client back to its file form, without defaults.
 pub(super) fn to_file(client: &ClientSetup, until: Option<SimTime>) -> ClientFile {
-    let unless = |value: Duration, default: Duration| (value != default).then_some(value);
+    let unless_default = |value: Duration, default: Duration| (value != default).then_some(value);
     let mut file = ClientFile {
         name: Some(client.name.clone()),
         host: Some(client.host.clone()).filter(|it| !it.is_empty()),
@@ -333,12 +367,13 @@ pub(super) fn to_file(client: &ClientSetup, until: Option<SimTime>) -> ClientFil
         check_every: client.check_every,
         tcp_keepalive: client.tcp_keepalive,
         keep_alive: Some(client.keep_alive).filter(|count| *count > 0),
-        timeout: unless(client.timeout, TIMEOUT),
+        timeout: unless_default(client.timeout, TIMEOUT),
         retries: Some(client.retries).filter(|count| *count > 0),
-        retry_after: unless(client.retry_after, RETRY_AFTER),
+        retry_after: unless_default(client.retry_after, RETRY_AFTER),
         log: client.log.then_some(true),
         ..ClientFile::default()
     };
+
     match &client.target {
         TrafficTarget::Port { port, nodes } => {
             file.to = Some(port.to_string());
@@ -351,10 +386,13 @@ pub(super) fn to_file(client: &ClientSetup, until: Option<SimTime>) -> ClientFil
         } => {
             file.to = Some(service.clone());
             file.on = Some(on.clone());
-            file.remembers_name = unless(*remembers, Duration(0));
+            file.remembers_name = unless_default(*remembers, Duration(0));
         }
     }
-    if let (Some(to), PortProtocol::Udp) = (&mut file.to, client.protocol) {
+
+    if client.protocol == PortProtocol::Udp
+        && let Some(to) = &mut file.to
+    {
         to.push_str("/udp");
     }
     file

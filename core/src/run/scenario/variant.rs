@@ -1,5 +1,5 @@
-//! The key `variants`, which makes a scenario an experiment: each is a few changes to the rest of
-//! it.
+//! The key `variants`, which makes a scenario an experiment. Each variant is a few changes to the
+//! *story*, which is the rest of the scenario.
 
 use serde::{Deserialize, Serialize};
 
@@ -17,7 +17,8 @@ use crate::base::yaml::NodeRef;
 /// The most variants of an experiment, and the most changes of each.
 pub(crate) const VARIANT_COUNT_MAX: usize = 32;
 
-/// Each path of a key takes as long as reading the file.
+/// The most keys that all variants together may set by path. Each takes as long as reading the
+/// file.
 const PATH_COUNT_MAX: usize = 64;
 
 /// One column of an experiment.
@@ -71,6 +72,7 @@ impl ParsedScenario {
             );
             return Err(EditError::new(message, "use fewer"));
         }
+
         for text in changes {
             model.edits.push(ScenarioEdit::of_variant(text, self)?);
         }
@@ -82,16 +84,26 @@ impl ParsedScenario {
     /// A name, with a number if a variant has it already.
     pub(crate) fn free_variant_name(&self, name: &str) -> Result<String, EditError> {
         let name = name.replace(char::is_control, " ").trim().to_owned();
-        let numbered = (2..=VARIANT_COUNT_MAX).map(|it| format!("{name} ({it})"));
-        let mut all = [name.clone()].into_iter().chain(numbered);
-        let free = all.find(|name| self.variant_names().all(|it| it != name));
-        free.filter(|_| !name.is_empty())
-            .ok_or_else(|| EditError::new("a variant needs a name", "`5 managers` or the like"))
+        let numbered = (2..=VARIANT_COUNT_MAX).map(|number| format!("{name} ({number})"));
+        let free_name = std::iter::once(name.clone())
+            .chain(numbered)
+            .find(|candidate| self.variant_names().all(|it| it != candidate));
+
+        match free_name {
+            Some(free_name) if !name.is_empty() => Ok(free_name),
+            _ => Err(EditError::new(
+                "a variant needs a name",
+                "`5 managers` or the like",
+            )),
+        }
     }
 
     /// What all its variants have in common.
     pub(crate) fn without_variants(&self) -> Self {
-        self.edited(|it| (it.variants, it.hides_outcomes) = (Vec::new(), false))
+        self.edited(|scenario| {
+            scenario.variants = Vec::new();
+            scenario.hides_outcomes = false;
+        })
     }
 
     /// The plain scenario of a variant, without the changes that [need
@@ -99,6 +111,7 @@ impl ParsedScenario {
     pub(crate) fn with_variant(&self, variant: &ScenarioVariant) -> Result<Self, EditError> {
         let mut plain = self.without_variants();
         let mut sequence = EditSequence::default();
+
         for edit in variant.edits.iter().filter(|it| !it.needs_clients()) {
             sequence.apply(edit, &mut plain)?;
         }
@@ -119,33 +132,35 @@ impl ParsedScenario {
     pub(crate) fn plain_variants(&self) -> impl Iterator<Item = Self> {
         self.variants
             .iter()
-            .filter_map(|it| self.with_variant(it).ok())
+            .filter_map(|variant| self.with_variant(variant).ok())
     }
 
-    /// Takes the files that `bring` gives to each variant.
-    pub(crate) fn load_variant_files(&mut self, bring: &dyn Fn(&mut Scenario)) {
-        let all = self.plain_variants().flat_map(|mut it| {
-            bring(&mut it);
-            it.scenario.files
-        });
-        let all: Vec<_> = all.collect();
-        self.files.extend(all);
+    /// Adds the files that `load_files` gives to each variant.
+    pub(crate) fn load_variant_files(&mut self, load_files: &dyn Fn(&mut Scenario)) {
+        let mut files = Vec::new();
+        for mut variant in self.plain_variants() {
+            load_files(&mut variant);
+            files.extend(variant.scenario.files);
+        }
+        self.files.extend(files);
     }
 
     /// The whole plain scenario of the variant with a name.
     pub(super) fn only_variant(&self, name: &str) -> Result<Self, EditError> {
-        let variant = self.variants.iter().find(|it| it.name == name);
-        let variant =
-            variant.ok_or_else(|| EditError::unknown("variant", name, self.variant_names()))?;
+        let Some(variant) = self.variants.iter().find(|it| it.name == name) else {
+            return Err(EditError::unknown("variant", name, self.variant_names()));
+        };
+
         let mut plain = self.with_variant(variant)?;
-        let mut rest = variant.edits.iter().filter(|it| it.needs_clients());
-        rest.try_for_each(|it| plain.change(it))?;
+        for edit in variant.edits.iter().filter(|it| it.needs_clients()) {
+            plain.change(edit)?;
+        }
         Ok(plain)
     }
 }
 
-/// Makes each change to a copy of the story, so that one which cannot be made is reported at its
-/// place.
+/// Converts the variants. Their changes are made to a copy of the story, so that a change which
+/// cannot be made is reported at its place.
 ///
 /// Each variant begins with `inherited`: the changes of machines that the story lacks.
 pub(super) fn from_file(
@@ -157,70 +172,27 @@ pub(super) fn from_file(
     diagnostics: &mut Diagnostics,
 ) -> Vec<ScenarioVariant> {
     let checker = &mut Checker::new(diagnostics);
-    let is_large = |it: &VariantFile| {
-        it.set.len() > VARIANT_COUNT_MAX
-            || it.steps.len().max(it.expect.len()) > STEP_COUNT_MAX as usize
-    };
-    if !(2..=VARIANT_COUNT_MAX).contains(&files.len()) || files.iter().any(is_large) {
-        let message = format!(
-            "an experiment has 2 to {VARIANT_COUNT_MAX} variants, each with up to {VARIANT_COUNT_MAX} changes and {STEP_COUNT_MAX} steps"
-        );
-        checker.error(Code::Limit, tree.head_span(), message).help =
-            (files.len() == 1).then(|| "add one without changes: `- name: as it is`".to_owned());
+    if !check_limits(files, tree, checker) {
         return Vec::new();
     }
-    let mut all: Vec<ScenarioVariant> = Vec::new();
-    let mut path_count = 0;
+
+    let mut reader = VariantEditReader {
+        story,
+        inherited,
+        chosen,
+        path_count: 0,
+    };
+    let mut variants = Vec::new();
     for (file, tree) in files.iter().zip(tree.elements()) {
-        if file.name.trim().is_empty() || file.name.contains(char::is_control) {
-            let message = "the name of a variant is one line, such as `5 managers`";
-            checker.error(Code::InvalidValue, tree.value_span("name"), message);
-        } else if all.iter().any(|it| it.name == file.name) {
-            let message = format!("two variants are called `{}`", file.name);
-            checker.error(Code::DuplicateName, tree.value_span("name"), message);
-        }
+        check_name(&file.name, &variants, tree.value_span("name"), checker);
 
         let mut changed = story.clone();
-        let mut sequence = EditSequence::postponing(inherited);
-        let mut edits = inherited.to_vec();
-        let mut spans = vec![tree.head_span(); inherited.len()];
-        let places = tree.get("set").into_iter().flat_map(NodeRef::elements);
-        for (text, place) in file.set.iter().zip(places) {
-            let made = ScenarioEdit::of_variant(text, story).and_then(|edit| {
-                path_count += usize::from(edit.is_path());
-                if edit.is_path() && path_count > PATH_COUNT_MAX {
-                    return Err(EditError::new(
-                        format!("the variants set more than {PATH_COUNT_MAX} keys by their paths"),
-                        "`swarmlab sweep` takes more",
-                    ));
-                }
-                if chosen.is_some_and(|it| it.name == file.name && it.is_overruled_in(&edit, story))
-                {
-                    return Ok(None);
-                }
-                if !edit.needs_clients() {
-                    sequence.apply(&edit, &mut changed)?;
-                }
-                Ok(Some(edit))
-            });
-            match made {
-                Ok(Some(edit)) => {
-                    edits.push(edit);
-                    spans.push(place.span());
-                }
-                Ok(None) => {}
-                Err(error) => checker.diagnostics.push(error.at(place.span())),
-            }
-        }
-        for (edit, error) in sequence.errors(&changed) {
-            let index = edits.iter().position(|it| it == edit);
-            let span = index.map_or(tree.head_span(), |index| spans[index]);
-            checker.diagnostics.push(error.at(span));
-        }
+        let edits = reader.apply_edits(file, tree, &mut changed, checker.diagnostics);
 
+        // Steps and expectations may name what the changes have added.
         let mut names = DefinedNames::new(&changed.nodes);
         names.clients = changed.traffic.iter().map(|it| it.name.clone()).collect();
-        all.push(ScenarioVariant {
+        variants.push(ScenarioVariant {
             name: file.name.clone(),
             edits,
             steps: step::from_file(&file.steps, tree.get("steps"), &names, checker),
@@ -228,21 +200,136 @@ pub(super) fn from_file(
             span: tree.head_span(),
         });
     }
-    all
+    variants
+}
+
+/// Returns whether the number and the sizes of the variants are allowed, and reports it if not.
+fn check_limits(files: &[VariantFile], tree: NodeRef<'_>, checker: &mut Checker<'_>) -> bool {
+    let is_too_large = |file: &VariantFile| {
+        file.set.len() > VARIANT_COUNT_MAX
+            || file.steps.len().max(file.expect.len()) > STEP_COUNT_MAX as usize
+    };
+    if (2..=VARIANT_COUNT_MAX).contains(&files.len()) && !files.iter().any(is_too_large) {
+        return true;
+    }
+
+    let message = format!(
+        "an experiment has 2 to {VARIANT_COUNT_MAX} variants, each with up to {VARIANT_COUNT_MAX} \
+         changes and {STEP_COUNT_MAX} steps"
+    );
+    let error = checker.error(Code::Limit, tree.head_span(), message);
+    if files.len() == 1 {
+        error.help = Some("add one without changes: `- name: as it is`".to_owned());
+    }
+    false
+}
+
+fn check_name(name: &str, earlier: &[ScenarioVariant], span: Span, checker: &mut Checker<'_>) {
+    if name.trim().is_empty() || name.contains(char::is_control) {
+        let message = "the name of a variant is one line, such as `5 managers`";
+        checker.error(Code::InvalidValue, span, message);
+    } else if earlier.iter().any(|variant| variant.name == name) {
+        let message = format!("two variants are called `{name}`");
+        checker.error(Code::DuplicateName, span, message);
+    }
+}
+
+/// Reads the key `set` of each variant of a story.
+struct VariantEditReader<'a> {
+    story: &'a ParsedScenario,
+    /// The changes with which each variant begins.
+    inherited: &'a [ScenarioEdit],
+    chosen: Option<&'a ChosenVariant>,
+    /// How many keys the variants so far have set by path.
+    path_count: usize,
+}
+
+impl VariantEditReader<'_> {
+    /// Makes the changes of a variant to `scenario`, and returns them. A change that cannot be read
+    /// or made is reported and left out.
+    fn apply_edits(
+        &mut self,
+        file: &VariantFile,
+        tree: NodeRef<'_>,
+        scenario: &mut ParsedScenario,
+        diagnostics: &mut Diagnostics,
+    ) -> Vec<ScenarioEdit> {
+        let mut sequence = EditSequence::postponing(self.inherited);
+        let mut edits = self.inherited.to_vec();
+        let mut edit_spans = vec![tree.head_span(); edits.len()];
+
+        let entries = tree.get("set").into_iter().flat_map(NodeRef::elements);
+        for (text, entry) in file.set.iter().zip(entries) {
+            let edit = match self.parse_edit(text) {
+                Ok(edit) => edit,
+                Err(error) => {
+                    diagnostics.push(error.at(entry.span()));
+                    continue;
+                }
+            };
+            if self.is_overruled(&edit, &file.name) {
+                continue;
+            }
+
+            // A change of the clients is made later, since an experiment may still add clients.
+            if !edit.needs_clients()
+                && let Err(error) = sequence.apply(&edit, scenario)
+            {
+                diagnostics.push(error.at(entry.span()));
+                continue;
+            }
+            edits.push(edit);
+            edit_spans.push(entry.span());
+        }
+
+        // Only now is it certain that no change adds the nodes that another one names.
+        for (edit, error) in sequence.errors(scenario) {
+            let index = edits.iter().position(|it| it == edit);
+            let span = index.map_or(tree.head_span(), |index| edit_spans[index]);
+            diagnostics.push(error.at(span));
+        }
+        edits
+    }
+
+    fn parse_edit(&mut self, text: &str) -> Result<ScenarioEdit, EditError> {
+        let edit = ScenarioEdit::of_variant(text, self.story)?;
+        if edit.is_path() {
+            self.path_count += 1;
+            if self.path_count > PATH_COUNT_MAX {
+                return Err(EditError::new(
+                    format!("the variants set more than {PATH_COUNT_MAX} keys by their paths"),
+                    "`swarmlab sweep` takes more",
+                ));
+            }
+        }
+        Ok(edit)
+    }
+
+    /// Whether `variant=NAME` selects the variant, and a setting after that replaces the change.
+    fn is_overruled(&self, edit: &ScenarioEdit, variant_name: &str) -> bool {
+        self.chosen.is_some_and(|chosen| {
+            chosen.name == variant_name && chosen.is_overruled_in(edit, self.story)
+        })
+    }
 }
 
 pub(super) fn to_file(variant: &ScenarioVariant, first_manager: &str) -> VariantFile {
-    let (steps, expectations) = (variant.steps.iter(), variant.expectations.iter());
     VariantFile {
         name: variant.name.clone(),
         set: variant
             .edits
             .iter()
-            .map(|it| it.setting.to_string())
+            .map(|edit| edit.setting.to_string())
             .collect(),
-        steps: steps.map(|it| step::to_file(it, first_manager)).collect(),
-        expect: expectations
-            .map(|it| expect::to_file(it, first_manager))
+        steps: variant
+            .steps
+            .iter()
+            .map(|step| step::to_file(step, first_manager))
+            .collect(),
+        expect: variant
+            .expectations
+            .iter()
+            .map(|expectation| expect::to_file(expectation, first_manager))
             .collect(),
     }
 }

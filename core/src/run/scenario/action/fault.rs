@@ -38,8 +38,8 @@ impl FaultKind {
 
         let verb = self.verb();
         let mut words = [&[verb.key], verb.aliases].concat();
-        if let Some(taught) = words.iter().position(|word| *word == verb.word()) {
-            words.swap(0, taught);
+        if let Some(shell_word_index) = words.iter().position(|word| *word == verb.word()) {
+            words.swap(0, shell_word_index);
         }
         words
     }

@@ -166,7 +166,8 @@ pub(crate) struct Verb {
 macro_rules! actions {
     ($(
         $(#[doc = $doc:literal])+
-        $key:ident($operand:ident) $(or $alias:literal)* = $action:ident { $($part:ident),* $(; $fixed:ident: $value:literal)? },
+        $key:ident($operand:ident) $(or $alias:literal)*
+            = $action:ident { $($part:ident),* $(; $fixed:ident: $value:literal)? },
             $help:literal
             $(, undone by $inverse:ident)?
             $(, fault of $target:ident $fault:ident = $name:literal: $happens:ident)*;
@@ -220,7 +221,8 @@ macro_rules! actions {
 
             pub(super) fn set_action(&mut self, action: &Action) {
                 if let Action::Run { on, line } = action {
-                    (self.on, self.run) = (Some(on.clone()), Some(line.clone()));
+                    self.on = Some(on.clone());
+                    self.run = Some(line.clone());
                 }
                 let Some((verb, words)) = action.written() else {
                     return;
@@ -254,6 +256,7 @@ macro_rules! actions {
                 aliases: &[$($alias),*],
                 operand: Operand::$operand,
                 help: $help,
+                // The first element is `None` only if the row has no `undone by`.
                 inverse: [$(Some(&$inverse),)? None][0],
                 build: |words| {
                     let ($($part,)*) = OperandWords::from_words(words)?;
@@ -408,17 +411,19 @@ impl Action {
 
     /// The words that name its nodes, each for [`NodeTerm::parse`].
     pub(crate) fn node_words(&self) -> Vec<String> {
-        match (self, self.written()) {
-            (Self::Run { on, .. }, _) => vec![on.clone()],
-            (_, Some((verb, mut words))) => {
-                words.truncate(verb.operand.node_count());
-                words
-            }
-            (_, None) => Vec::new(),
+        if let Self::Run { on, .. } = self {
+            return vec![on.clone()];
         }
+
+        let Some((verb, mut words)) = self.written() else {
+            return Vec::new();
+        };
+        words.truncate(verb.operand.node_count());
+        words
     }
 
-    /// Returns it with other [words](Self::node_words) for its nodes, unless they do not fit.
+    /// Returns the action with other [words](Self::node_words) for its nodes, unless they do not
+    /// fit.
     pub(crate) fn with_node_words(&self, mut nodes: Vec<String>) -> Option<Self> {
         if let Self::Run { line, .. } = self {
             return Some(Self::Run {
@@ -440,29 +445,25 @@ impl Action {
         let words = Line::new(line.replace("$(hostname)", on)).plain_words()?;
         let words: Vec<&str> = words.iter().map(String::as_str).collect();
 
-        match words[..] {
-            [DRAIN, nodes] | ["docker", "node", "update", "--availability", "drain", nodes] => {
-                Some((nodes.to_owned(), Availability::Drain))
-            }
-            [ACTIVATE, nodes]
-            | [
-                "docker",
-                "node",
-                "update",
-                "--availability",
-                "active",
-                nodes,
-            ] => Some((nodes.to_owned(), Availability::Active)),
-            _ => None,
-        }
+        let (nodes, availability) = match words[..] {
+            [DRAIN, nodes] => (nodes, Availability::Drain),
+            [ACTIVATE, nodes] => (nodes, Availability::Active),
+            ["docker", "node", "update", "--availability", value, nodes] => match value {
+                "drain" => (nodes, Availability::Drain),
+                "active" => (nodes, Availability::Active),
+                _ => return None,
+            },
+            _ => return None,
+        };
+        Some((nodes.to_owned(), availability))
     }
 
     /// The words after the name of a fault; none for a command.
     pub(super) fn operands(&self) -> Vec<String> {
-        self.written().map(|it| it.1).unwrap_or_default()
+        self.written().map(|(_, words)| words).unwrap_or_default()
     }
 
-    /// As it is typed in the shell.
+    /// Returns the action as it is typed in the shell.
     pub(crate) fn line(&self) -> String {
         match (self, self.written()) {
             (Self::Run { line, .. }, _) => line.trim().to_owned(),
@@ -473,19 +474,21 @@ impl Action {
 
     /// Its row of the table; none for a command.
     pub(crate) fn verb(&self) -> Option<&'static Verb> {
-        Some(self.written()?.0)
+        self.written().map(|(verb, _)| verb)
     }
 
-    /// The same fault for another node. A command stays as it is.
+    /// Returns this fault with `other` in place of `node`. A command stays as it is.
     pub(crate) fn with_node(&self, node: &str, other: &str) -> Self {
-        let changed = self.written().and_then(|(verb, mut words)| {
-            let nodes = words.iter_mut().take(verb.operand.node_count());
-            for word in nodes.filter(|word| *word == node) {
+        let Some((verb, mut words)) = self.written() else {
+            return self.clone();
+        };
+
+        for word in words.iter_mut().take(verb.operand.node_count()) {
+            if word == node {
                 other.clone_into(word);
             }
-            verb.action(words).ok()
-        });
-        changed.unwrap_or_else(|| self.clone())
+        }
+        verb.action(words).unwrap_or_else(|_| self.clone())
     }
 }
 
@@ -499,9 +502,11 @@ impl Verb {
     /// The faults of nodes that can be reverted, each with what reverts it.
     #[cfg(feature = "schema")]
     pub(crate) fn node_faults() -> impl Iterator<Item = (&'static Self, &'static Self)> {
-        let of_nodes = |verb: &&Self| verb.operand.node_count() == 1 || verb.operand.keeps_labels();
-        let all = Self::ALL.iter().copied().filter(of_nodes);
-        all.filter_map(|verb| Some((verb, verb.inverse?)))
+        Self::ALL
+            .iter()
+            .copied()
+            .filter(|verb| verb.operand.node_count() == 1 || verb.operand.keeps_labels())
+            .filter_map(|verb| Some((verb, verb.inverse?)))
     }
 
     /// Its name as the shell writes it.
@@ -520,6 +525,7 @@ impl Verb {
             .map(str::to_owned)
             .collect();
 
+        // An action with one operand takes several nodes as one word, `a+b`.
         if lists_names && words.len() > 1 {
             vec![words.join("+")]
         } else {
@@ -534,11 +540,11 @@ impl Verb {
 
     /// Creates the action with these operands.
     pub(crate) fn action(&self, words: Vec<String>) -> Result<Action, String> {
-        let is_wrong = |word: &&String| {
+        let is_invalid_image = |word: &&String| {
             word.contains('@') || !crate::manager::control::is_image_reference(word)
         };
         if self.operand == Operand::Image
-            && let Some(word) = words.iter().find(is_wrong)
+            && let Some(word) = words.iter().find(is_invalid_image)
         {
             return Err(format!(
                 "`{word}` is not an image with a tag, such as `app:latest`"

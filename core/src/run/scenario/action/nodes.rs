@@ -116,11 +116,13 @@ impl<'t> NodeTerm<'t> {
         match self.kind {
             NodeTermKind::Leader => leader_of(swarm).into_iter().collect(),
             NodeTermKind::NodeOf(task) => nodes_running(swarm, TaskName::parse(task)),
-            _ => {
-                let nodes = swarm.kernel.store.nodes();
-                let selected = nodes.filter(|node| self.describes(node, swarm));
-                selected.map(|node| node.id).collect()
-            }
+            _ => swarm
+                .kernel
+                .store
+                .nodes()
+                .filter(|node| self.describes(node, swarm))
+                .map(|node| node.id)
+                .collect(),
         }
     }
 
@@ -178,6 +180,6 @@ fn nodes_running(swarm: &Swarm, name: TaskName<'_>) -> FlatSet<NodeId> {
 pub(crate) fn role_hint(word: &str) -> Option<String> {
     let last = word.rsplit(['=', '-', ':']).next()?;
     let role = last.strip_suffix('s').unwrap_or(last);
-    (matches!(role, "manager" | "worker") && word != role)
-        .then(|| format!("`node.role=={role}` names all {role}s"))
+    let names_role = matches!(role, "manager" | "worker") && word != role;
+    names_role.then(|| format!("`node.role=={role}` names all {role}s"))
 }

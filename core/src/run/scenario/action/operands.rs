@@ -53,7 +53,8 @@ impl Operand {
     }
 }
 
-/// Conversion between the operands of an action and their words.
+/// Conversion between the operands of an action and their words. The table of actions passes the
+/// fields of each action as a tuple.
 pub(super) trait OperandWords: Sized {
     fn from_words(words: Vec<String>) -> Result<Self, String>;
     fn into_words(self) -> Vec<String>;
@@ -93,23 +94,29 @@ impl OperandWords for (String, Vec<String>) {
                 "write a service and what it calls, such as `web, api, db:5432`".to_owned(),
             );
         }
-        let is_wrong = |word: &&String| {
-            let (name, port) = word.split_once(':').unwrap_or((word, "1"));
-            let is_of_name = |c: char| c.is_ascii_alphanumeric() || "._-".contains(c);
-            name.is_empty()
-                || !name.chars().all(is_of_name)
-                || !port.parse().is_ok_and(|it: u16| it > 0)
-        };
-        match words.iter().find(is_wrong) {
-            Some(word) => Err(format!(
+        if let Some(word) = words.iter().find(|word| !is_host_with_optional_port(word)) {
+            return Err(format!(
                 "`{word}` is not a name, such as `api` or `db:5432`"
-            )),
-            None => Ok((words.remove(0), words)),
+            ));
         }
+
+        let service = words.remove(0);
+        Ok((service, words))
     }
 
     fn into_words(self) -> Vec<String> {
-        std::iter::once(self.0).chain(self.1).collect()
+        let (service, upstreams) = self;
+        std::iter::once(service).chain(upstreams).collect()
+    }
+}
+
+fn is_host_with_optional_port(word: &str) -> bool {
+    let is_host_letter = |letter: char| letter.is_ascii_alphanumeric() || "._-".contains(letter);
+    let is_host = |name: &str| !name.is_empty() && name.chars().all(is_host_letter);
+
+    match word.split_once(':') {
+        Some((name, port)) => is_host(name) && port.parse().is_ok_and(|port: u16| port > 0),
+        None => is_host(word),
     }
 }
 
@@ -136,6 +143,24 @@ const USUAL: &str = "usual";
 /// partition for that.
 const LATENCY_MAX_NS: u64 = SECOND;
 
+/// Reads the latency of a link. `None` stands for the default.
+fn parse_latency_ns(text: &str) -> Result<Option<u64>, String> {
+    if text == USUAL {
+        return Ok(None);
+    }
+
+    match parse_duration(text) {
+        Ok(latency_ns) if latency_ns <= LATENCY_MAX_NS => Ok(Some(latency_ns)),
+        Ok(_) => Err(format!(
+            "{text} is too slow: connections break when a message takes more than 1s; \
+             `partition` cuts them"
+        )),
+        Err(_) => Err(format!(
+            "`{text}` is not a duration; write 300ms, 1s or `usual`"
+        )),
+    }
+}
+
 /// A link and its latency.
 impl OperandWords for (String, String, Option<u64>) {
     fn from_words(words: Vec<String>) -> Result<Self, String> {
@@ -145,24 +170,7 @@ impl OperandWords for (String, String, Option<u64>) {
         if node == other {
             return Err(format!("there is no link between {node} and itself"));
         }
-        let latency_ns = match latency.as_str() {
-            USUAL => None,
-            text => match parse_duration(text) {
-                Ok(ns) if ns <= LATENCY_MAX_NS => Some(ns),
-                Ok(_) => {
-                    return Err(format!(
-                        "{text} is too slow: connections break when a message takes more than 1s; \
-                         `partition` cuts them"
-                    ));
-                }
-                Err(_) => {
-                    return Err(format!(
-                        "`{text}` is not a duration; write 300ms, 1s or `usual`"
-                    ));
-                }
-            },
-        };
-        Ok((node, other, latency_ns))
+        Ok((node, other, parse_latency_ns(&latency)?))
     }
 
     fn into_words(self) -> Vec<String> {

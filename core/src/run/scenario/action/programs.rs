@@ -118,11 +118,11 @@ impl SshCall {
     pub(crate) fn parse(arguments: &[String]) -> Result<Self, String> {
         // Options can stand on both sides of the host.
         let before = Self::OPTIONS.read(arguments).map_err(|it| it.text())?;
-        let (host, rest) = before
+        let (host, after_host) = before
             .operands
             .split_first()
             .ok_or("usage: ssh NODE [COMMAND]")?;
-        let after = Self::OPTIONS.read(rest).map_err(|it| it.text())?;
+        let after = Self::OPTIONS.read(after_host).map_err(|it| it.text())?;
 
         let unsupported = before
             .all()

@@ -5,9 +5,8 @@ use std::fmt;
 use super::{ClusterFile, NodeFile, check, from_file};
 use crate::base::diagnostic::{Diagnostics, Span};
 use crate::base::units::{Bytes, Cpus};
-use crate::run::scenario::ParsedScenario;
-use crate::run::scenario::Scenario;
 use crate::run::scenario::check::Checker;
+use crate::run::scenario::{ParsedScenario, SEED_DEFAULT, Scenario};
 use crate::state::model::{Availability, NodeRole};
 
 /// The machines of a cluster, for [`Lab::new`](crate::lab::Lab::new).
@@ -112,6 +111,7 @@ impl ClusterBuilder {
             nodes: self.nodes.into_iter().map(|node| node.0).collect(),
             ..ClusterFile::default()
         };
+
         let mut diagnostics = Diagnostics::new();
         let mut checker = Checker::new(&mut diagnostics);
         let (nodes, engine_versions) = from_file(&file, None, &mut checker);
@@ -119,9 +119,10 @@ impl ClusterBuilder {
         if diagnostics.has_errors() {
             return Err(diagnostics);
         }
+
         Ok(ParsedScenario {
             scenario: Scenario {
-                seed: 1,
+                seed: SEED_DEFAULT,
                 nodes,
                 ..Scenario::default()
             },
@@ -135,21 +136,34 @@ impl ClusterBuilder {
 impl fmt::Debug for NodeBuilder {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let node = &self.0;
-        let count = node
-            .count
-            .map(|count| format!("×{count}"))
-            .unwrap_or_default();
-        let mut words: Vec<String> = node.role.iter().map(ToString::to_string).collect();
-        words.extend(node.name.iter().map(|name| format!("{name}{count}")));
-        words.extend(
-            node.labels
-                .iter()
-                .map(|(key, value)| format!("{key}={value}")),
-        );
-        words.extend(node.cpus.map(|cpus| format!("{cpus} CPUs")));
-        words.extend(node.memory.map(|bytes| bytes.to_string()));
-        words.extend(node.availability.map(|it| it.to_string()));
-        words.extend(node.joined.map(|_| "outside".to_owned()));
+        let mut words = Vec::new();
+
+        if let Some(role) = node.role {
+            words.push(role.to_string());
+        }
+        if let Some(name) = &node.name {
+            words.push(match node.count {
+                Some(count) => format!("{name}×{count}"),
+                None => name.clone(),
+            });
+        }
+
+        for (key, value) in &node.labels {
+            words.push(format!("{key}={value}"));
+        }
+        if let Some(cpus) = node.cpus {
+            words.push(format!("{cpus} CPUs"));
+        }
+        if let Some(memory) = node.memory {
+            words.push(memory.to_string());
+        }
+        if let Some(availability) = node.availability {
+            words.push(availability.to_string());
+        }
+        if node.joined == Some(false) {
+            words.push("outside".to_owned());
+        }
+
         f.write_str(&words.join(" "))
     }
 }

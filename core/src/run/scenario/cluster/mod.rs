@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use super::check::{Checker, DefinedNames};
 use super::running::TasksFile;
-use super::{NODE_COUNT_MAX, NodeSetup};
+use super::{NODE_COUNT_MAX, NodeSetup, PORT_RANGE};
 use crate::base::collections::{BTreeMap, BTreeSet, FlatMap};
 use crate::base::diagnostic::{Code, Span};
 use crate::base::units::{Bytes, Cpus};
@@ -200,11 +200,11 @@ macro_rules! number_or_list {
                     }
 
                     fn visit_seq<A: SeqAccess<'de>>(self, mut list: A) -> Result<$name, A::Error> {
-                        let mut all = Vec::new();
-                        while let Some(one) = list.next_element::<$element>()? {
-                            all.push(one);
+                        let mut elements = Vec::new();
+                        while let Some(element) = list.next_element::<$element>()? {
+                            elements.push(element);
                         }
-                        Ok($name::$list(all))
+                        Ok($name::$list(elements))
                     }
                 }
 
@@ -220,6 +220,7 @@ number_or_list!(GenericFile, Amount, Names: String, "a number or a list of names
 /// Default resources of a node.
 const CPU_NANO_DEFAULT: i64 = 4_000_000_000;
 const MEMORY_BYTES_DEFAULT: u64 = 8 << 30;
+const PLATFORM_DEFAULT: &str = "linux/x86_64";
 
 /// Creates the machines of a cluster, and the versions of their engines by name.
 pub(super) fn from_file(
@@ -227,13 +228,14 @@ pub(super) fn from_file(
     tree: Option<NodeRef<'_>>,
     checker: &mut Checker<'_>,
 ) -> (Vec<NodeSetup>, BTreeMap<String, String>) {
-    let mut builder = MachineList {
+    let mut machines = MachineList {
         checker,
         counters: FlatMap::new(),
         nodes: Vec::new(),
         engine_versions: BTreeMap::new(),
         is_full: false,
     };
+
     for (key, role, nodes) in [
         ("managers", NodeRole::Manager, &file.managers),
         ("workers", NodeRole::Worker, &file.workers),
@@ -243,27 +245,44 @@ pub(super) fn from_file(
         match nodes {
             None => {}
             Some(NodesFile::Count(count)) => {
-                let one = NodeFile {
+                let group = NodeFile {
                     count: Some(*count),
                     ..NodeFile::default()
                 };
-                builder.add(&one, None, span, Some(role));
+                machines.add(&group, NodeEntrySpans { tree: None, span }, Some(role));
             }
-            Some(NodesFile::List(list)) => builder.add_all(list, tree, Some(role)),
+            Some(NodesFile::List(list)) => machines.add_all(list, tree, Some(role)),
         }
     }
-    builder.add_all(&file.nodes, tree.and_then(|tree| tree.get("nodes")), None);
-    let mut nodes = builder.nodes;
-    assign_addresses(&mut nodes, builder.checker);
-    (nodes, builder.engine_versions)
+    machines.add_all(&file.nodes, tree.and_then(|tree| tree.get("nodes")), None);
+
+    let mut nodes = machines.nodes;
+    assign_addresses(&mut nodes, machines.checker);
+    (nodes, machines.engine_versions)
 }
 
+/// Where a machine or a group is written.
+#[derive(Clone, Copy)]
+struct NodeEntrySpans<'t> {
+    /// `None` for a bare number such as `workers: 3`, and for a cluster without a file.
+    tree: Option<NodeRef<'t>>,
+    span: Span,
+}
+
+impl NodeEntrySpans<'_> {
+    fn value_span(self, key: &str) -> Span {
+        self.tree.map_or(self.span, |tree| tree.value_span(key))
+    }
+}
+
+/// The machines that have been read so far.
 struct MachineList<'c, 'd> {
     checker: &'c mut Checker<'d>,
     /// The last number used for each name prefix.
     counters: FlatMap<String, u32>,
     nodes: Vec<NodeSetup>,
     engine_versions: BTreeMap<String, String>,
+    /// Whether too many nodes have been reported.
     is_full: bool,
 }
 
@@ -272,36 +291,15 @@ impl MachineList<'_, '_> {
         let mut trees = tree.into_iter().flat_map(NodeRef::elements);
         for file in list {
             let tree = trees.next();
-            self.add(
-                file,
-                tree,
-                tree.map_or(Span::default(), NodeRef::span),
-                role,
-            );
+            let span = tree.map_or(Span::default(), NodeRef::span);
+            self.add(file, NodeEntrySpans { tree, span }, role);
         }
     }
 
-    fn add(
-        &mut self,
-        file: &NodeFile,
-        tree: Option<NodeRef<'_>>,
-        span: Span,
-        list_role: Option<NodeRole>,
-    ) {
-        let place = |key: &str| tree.map_or(span, |tree| tree.value_span(key));
-        let role = file.role.or(list_role).unwrap_or_default();
-        if let (Some(own), Some(list_role)) = (file.role, list_role)
-            && own != list_role
-        {
-            let message = format!("this node is a {own} in the list of {list_role}s");
-            self.checker
-                .error(Code::KeyConflict, place("role"), message);
-        }
-        if file.count.is_some() && file.address.is_some() {
-            let message = "`address` is for one node, `count` is for several";
-            self.checker
-                .error(Code::KeyConflict, place("address"), message);
-        }
+    /// Adds a machine or a group. `list_role` is set for the entries of `managers` and `workers`.
+    fn add(&mut self, file: &NodeFile, spans: NodeEntrySpans<'_>, list_role: Option<NodeRole>) {
+        check_key_conflicts(file, spans, list_role, self.checker);
+
         let count = file.count.unwrap_or(1);
         let total = u32::try_from(self.nodes.len())
             .unwrap_or(u32::MAX)
@@ -309,158 +307,210 @@ impl MachineList<'_, '_> {
         if total > NODE_COUNT_MAX {
             if !self.is_full {
                 let message = format!("the cluster has more than {NODE_COUNT_MAX} nodes");
-                self.checker.error(Code::Limit, place("count"), message);
+                self.checker
+                    .error(Code::Limit, spans.value_span("count"), message);
             }
             self.is_full = true;
             return;
         }
-        let model = self.model(file, role, span, &place);
+
+        let role = file.role.or(list_role).unwrap_or_default();
+        let template = unnamed_node(file, role, spans, self.checker);
         for _ in 0..count {
-            let name = match (&file.name, file.count) {
-                (Some(name), None) => name.clone(),
-                (prefix, _) => {
-                    let prefix = prefix.as_deref().unwrap_or(role.as_str());
-                    let counter = self.counters.entry(prefix.to_owned()).or_default();
-                    *counter += 1;
-                    format!("{prefix}{counter}")
-                }
-            };
+            let name = self.next_name(file, role);
             if let Some(version) = &file.engine_version {
                 self.engine_versions.insert(name.clone(), version.clone());
             }
             self.nodes.push(NodeSetup {
                 name,
-                ..model.clone()
+                ..template.clone()
             });
         }
     }
 
-    /// Creates a node without its name, to be copied for each machine of a group.
-    fn model(
-        &mut self,
-        file: &NodeFile,
-        role: NodeRole,
-        span: Span,
-        place: &dyn Fn(&str) -> Span,
-    ) -> NodeSetup {
-        if let Some(name) = &file.name
-            && (name.is_empty() || name.contains(char::is_whitespace))
+    /// Returns the name of a single machine, or else the prefix with its next number.
+    fn next_name(&mut self, file: &NodeFile, role: NodeRole) -> String {
+        if file.count.is_none()
+            && let Some(name) = &file.name
         {
-            let message = format!("`{name}` is not a valid node name");
-            self.checker
-                .error(Code::InvalidValue, place("name"), message);
+            return name.clone();
         }
-        if let Some(address) = &file.address
-            && address.parse::<IpAddr>().is_err()
-        {
-            let message = format!("`{address}` is not an IP address");
-            self.checker
-                .error(Code::InvalidValue, place("address"), message);
-        }
-        let platform = file.platform.as_deref().unwrap_or("linux/x86_64");
-        let (os, architecture) = platform.split_once('/').unwrap_or((platform, ""));
-        if os.is_empty() || architecture.is_empty() {
-            let message = format!("`{platform}` is not a platform");
-            self.checker
-                .error(Code::InvalidValue, place("platform"), message)
-                .help = Some("expected `linux/x86_64` or the like".to_owned());
-        }
-        if file
-            .ports_taken
-            .iter()
-            .any(|port| !(1..=65_535).contains(port))
-        {
-            let message = "ports are numbers from 1 to 65535";
-            self.checker
-                .error(Code::InvalidValue, place("ports_taken"), message);
-        }
-        let version = file.engine_version.as_deref();
-        if let Some(text) = version.filter(|it| !it.starts_with(|c: char| c.is_ascii_digit())) {
-            let message = format!("`{text}` is not a version");
-            self.checker
-                .error(Code::InvalidValue, place("engine_version"), message)
-                .help = Some("expected `29.7.0` or the like".to_owned());
-        }
-        let plugins = self.plugins(file, place);
-        NodeSetup {
-            name: String::new(),
-            role,
-            address: file
-                .address
-                .clone()
-                .filter(|_| file.count.is_none())
-                .unwrap_or_default(),
-            labels: file.labels.clone(),
-            engine_labels: file.engine_labels.clone(),
-            cpu_nano: file.cpus.map_or(CPU_NANO_DEFAULT, |cpus| cpus.0),
-            memory_bytes: i64::try_from(file.memory.map_or(MEMORY_BYTES_DEFAULT, |it| it.0))
-                .unwrap_or(i64::MAX),
-            generic: generic_resources(&file.generic),
-            platform: Platform {
-                architecture: architecture.to_owned(),
-                os: os.to_owned(),
-            },
-            availability: file.availability.unwrap_or_default(),
-            plugins,
-            paths: file.paths.clone(),
-            ports_taken: file.ports_taken.clone(),
-            joined: file.joined.unwrap_or(true),
-            span,
-        }
-    }
 
-    fn plugins(&mut self, file: &NodeFile, place: &dyn Fn(&str) -> Span) -> Vec<Plugin> {
-        let mut plugins = Vec::new();
-        for text in &file.plugins {
-            match text.split_once('/') {
-                Some((kind @ ("Volume" | "Network" | "Log" | "CSI"), name)) if !name.is_empty() => {
-                    plugins.push(Plugin {
-                        kind: kind.to_owned(),
-                        name: name.to_owned(),
-                    });
-                }
-                _ => {
-                    let message = format!("`{text}` is not a plugin");
-                    self.checker
-                        .error(Code::InvalidValue, place("plugins"), message)
-                        .help = Some(
-                        "expected a type and a name, such as `Volume/rexray`; the types are \
-                         Volume, Network, Log and CSI"
-                            .to_owned(),
-                    );
-                }
-            }
-        }
-        plugins
+        let prefix = file.name.as_deref().unwrap_or(role.as_str());
+        let counter = self.counters.entry(prefix.to_owned()).or_default();
+        *counter += 1;
+        format!("{prefix}{counter}")
     }
 }
 
+fn check_key_conflicts(
+    file: &NodeFile,
+    spans: NodeEntrySpans<'_>,
+    list_role: Option<NodeRole>,
+    checker: &mut Checker<'_>,
+) {
+    if let Some(role) = file.role
+        && let Some(list_role) = list_role
+        && role != list_role
+    {
+        let message = format!("this node is a {role} in the list of {list_role}s");
+        checker.error(Code::KeyConflict, spans.value_span("role"), message);
+    }
+
+    if file.count.is_some() && file.address.is_some() {
+        let message = "`address` is for one node, `count` is for several";
+        checker.error(Code::KeyConflict, spans.value_span("address"), message);
+    }
+}
+
+/// Creates a node without its name, to be copied for each machine of a group.
+fn unnamed_node(
+    file: &NodeFile,
+    role: NodeRole,
+    spans: NodeEntrySpans<'_>,
+    checker: &mut Checker<'_>,
+) -> NodeSetup {
+    let platform = file.platform.as_deref().unwrap_or(PLATFORM_DEFAULT);
+    check_values(file, platform, spans, checker);
+    let plugins = plugins_from_file(file, spans, checker);
+
+    let (os, architecture) = split_platform(platform);
+    let memory_bytes = file.memory.map_or(MEMORY_BYTES_DEFAULT, |bytes| bytes.0);
+    let address = match &file.address {
+        Some(address) if file.count.is_none() => address.clone(),
+        // `assign_addresses` fills it in.
+        _ => String::new(),
+    };
+
+    NodeSetup {
+        name: String::new(),
+        role,
+        address,
+        labels: file.labels.clone(),
+        engine_labels: file.engine_labels.clone(),
+        cpu_nano: file.cpus.map_or(CPU_NANO_DEFAULT, |cpus| cpus.0),
+        memory_bytes: i64::try_from(memory_bytes).unwrap_or(i64::MAX),
+        generic: generic_resources(&file.generic),
+        platform: Platform {
+            architecture: architecture.to_owned(),
+            os: os.to_owned(),
+        },
+        availability: file.availability.unwrap_or_default(),
+        plugins,
+        paths: file.paths.clone(),
+        ports_taken: file.ports_taken.clone(),
+        joined: file.joined.unwrap_or(true),
+        span: spans.span,
+    }
+}
+
+/// Splits `OS/ARCHITECTURE`.
+fn split_platform(platform: &str) -> (&str, &str) {
+    platform.split_once('/').unwrap_or((platform, ""))
+}
+
+fn check_values(
+    file: &NodeFile,
+    platform: &str,
+    spans: NodeEntrySpans<'_>,
+    checker: &mut Checker<'_>,
+) {
+    if let Some(name) = &file.name
+        && (name.is_empty() || name.contains(char::is_whitespace))
+    {
+        let message = format!("`{name}` is not a valid node name");
+        checker.error(Code::InvalidValue, spans.value_span("name"), message);
+    }
+
+    if let Some(address) = &file.address
+        && address.parse::<IpAddr>().is_err()
+    {
+        let message = format!("`{address}` is not an IP address");
+        checker.error(Code::InvalidValue, spans.value_span("address"), message);
+    }
+
+    let (os, architecture) = split_platform(platform);
+    if os.is_empty() || architecture.is_empty() {
+        let message = format!("`{platform}` is not a platform");
+        let help = "expected `linux/x86_64` or the like";
+        let span = spans.value_span("platform");
+        checker.error_with_help(Code::InvalidValue, span, message, help);
+    }
+
+    if file.ports_taken.iter().any(|it| !PORT_RANGE.contains(it)) {
+        let message = "ports are numbers from 1 to 65535";
+        checker.error(Code::InvalidValue, spans.value_span("ports_taken"), message);
+    }
+
+    if let Some(version) = &file.engine_version
+        && !version.starts_with(|first: char| first.is_ascii_digit())
+    {
+        let message = format!("`{version}` is not a version");
+        let help = "expected `29.7.0` or the like";
+        let span = spans.value_span("engine_version");
+        checker.error_with_help(Code::InvalidValue, span, message, help);
+    }
+}
+
+fn plugins_from_file(
+    file: &NodeFile,
+    spans: NodeEntrySpans<'_>,
+    checker: &mut Checker<'_>,
+) -> Vec<Plugin> {
+    let mut plugins = Vec::new();
+    for text in &file.plugins {
+        if let Some((kind, name)) = text.split_once('/')
+            && matches!(kind, "Volume" | "Network" | "Log" | "CSI")
+            && !name.is_empty()
+        {
+            plugins.push(Plugin {
+                kind: kind.to_owned(),
+                name: name.to_owned(),
+            });
+        } else {
+            let message = format!("`{text}` is not a plugin");
+            let help = "expected a type and a name, such as `Volume/rexray`; the types are \
+                        Volume, Network, Log and CSI";
+            let span = spans.value_span("plugins");
+            checker.error_with_help(Code::InvalidValue, span, message, help);
+        }
+    }
+    plugins
+}
+
 fn generic_resources(file: &BTreeMap<String, GenericFile>) -> Vec<GenericResource> {
-    let mut all = Vec::new();
+    let mut resources = Vec::new();
     for (kind, amount) in file {
         match amount {
-            GenericFile::Amount(value) => all.push(GenericResource::Discrete {
+            GenericFile::Amount(value) => resources.push(GenericResource::Discrete {
                 kind: kind.clone(),
                 value: i64::from(*value),
             }),
             GenericFile::Names(names) => {
-                all.extend(names.iter().map(|name| GenericResource::Named {
+                resources.extend(names.iter().map(|name| GenericResource::Named {
                     kind: kind.clone(),
                     value: name.clone(),
                 }));
             }
         }
     }
-    all
+    resources
 }
 
 /// The default address of the node with this index, starting at 192.168.56.11.
 pub(crate) fn default_address(index: usize) -> String {
-    let host = u32::try_from(index).unwrap_or(u32::MAX / 2) + 10;
-    let base = u32::from(Ipv4Addr::new(192, 168, 56, 0));
-    Ipv4Addr::from(base + host / 254 * 256 + host % 254 + 1).to_string()
+    const FIRST_SUBNET: Ipv4Addr = Ipv4Addr::new(192, 168, 56, 0);
+    const SKIPPED_HOST_COUNT: u32 = 10;
+    const ADDRESSES_PER_SUBNET: u32 = 256;
+    // No address ends in `.0` or `.255`.
+    const HOSTS_PER_SUBNET: u32 = 254;
+
+    let host = u32::try_from(index).unwrap_or(u32::MAX / 2) + SKIPPED_HOST_COUNT;
+    let subnet = u32::from(FIRST_SUBNET) + host / HOSTS_PER_SUBNET * ADDRESSES_PER_SUBNET;
+    Ipv4Addr::from(subnet + host % HOSTS_PER_SUBNET + 1).to_string()
 }
 
+/// Reports addresses that are given twice, and gives a free one to each node that has none.
 fn assign_addresses(nodes: &mut [NodeSetup], checker: &mut Checker<'_>) {
     let mut taken: BTreeSet<String> = BTreeSet::new();
     for node in nodes.iter().filter(|node| !node.address.is_empty()) {
@@ -469,15 +519,17 @@ fn assign_addresses(nodes: &mut [NodeSetup], checker: &mut Checker<'_>) {
             checker.error(Code::DuplicateAddress, node.span, message);
         }
     }
-    let mut spare = nodes.len();
+
+    // A node whose default address is taken gets one that is the default of no other node.
+    let mut spare_index = nodes.len();
     for (index, node) in nodes.iter_mut().enumerate() {
         if !node.address.is_empty() {
             continue;
         }
         let mut address = default_address(index);
         while !taken.insert(address.clone()) {
-            address = default_address(spare);
-            spare += 1;
+            address = default_address(spare_index);
+            spare_index += 1;
         }
         node.address = address;
     }
@@ -485,11 +537,17 @@ fn assign_addresses(nodes: &mut [NodeSetup], checker: &mut Checker<'_>) {
 
 /// Checks that names are unique and that there is a manager.
 pub(super) fn check(nodes: &[NodeSetup], span: Span, checker: &mut Checker<'_>) -> DefinedNames {
-    let mut first: FlatMap<&str, Span> = FlatMap::new();
+    check_unique_names(nodes, checker);
+    check_managers(nodes, span, checker);
+    DefinedNames::new(nodes)
+}
+
+fn check_unique_names(nodes: &[NodeSetup], checker: &mut Checker<'_>) {
+    let mut first_spans: FlatMap<&str, Span> = FlatMap::new();
     for node in nodes {
-        match first.get(node.name.as_str()) {
+        match first_spans.get(node.name.as_str()) {
             None => {
-                first.insert(&node.name, node.span);
+                first_spans.insert(&node.name, node.span);
             }
             Some(&earlier) => {
                 let message = format!("two nodes are called `{}`", node.name);
@@ -498,25 +556,31 @@ pub(super) fn check(nodes: &[NodeSetup], span: Span, checker: &mut Checker<'_>) 
             }
         }
     }
-    let is_founded = nodes.iter().any(|node| node.joined);
-    let managers = nodes
+}
+
+fn check_managers(nodes: &[NodeSetup], span: Span, checker: &mut Checker<'_>) {
+    if nodes.is_empty() {
+        let help = "the smallest cluster is `cluster: {managers: 1}`";
+        checker.error_with_help(Code::NoManager, span, "the cluster has no nodes", help);
+        return;
+    }
+    if !nodes.iter().any(|node| node.joined) {
+        // There is no swarm yet.
+        return;
+    }
+
+    let manager_count = nodes
         .iter()
         .filter(|node| node.joined && node.role == NodeRole::Manager)
         .count();
-    if nodes.is_empty() {
-        checker
-            .error(Code::NoManager, span, "the cluster has no nodes")
-            .help = Some("the smallest cluster is `cluster: {managers: 1}`".to_owned());
-    } else if is_founded && managers == 0 {
-        checker
-            .error(Code::NoManager, span, "the cluster has no manager")
-            .help = Some("add `managers: 1`, or `role: manager` to one of the nodes".to_owned());
-    } else if is_founded && managers.is_multiple_of(2) {
+    if manager_count == 0 {
+        let help = "add `managers: 1`, or `role: manager` to one of the nodes";
+        checker.error_with_help(Code::NoManager, span, "the cluster has no manager", help);
+    } else if manager_count.is_multiple_of(2) {
         let message = format!(
-            "{managers} managers tolerate no more failures than {}",
-            managers - 1
+            "{manager_count} managers tolerate no more failures than {}",
+            manager_count - 1
         );
         checker.error(Code::EvenManagers, span, message);
     }
-    DefinedNames::new(nodes)
 }

@@ -2,7 +2,7 @@
 
 use super::{
     CPU_NANO_DEFAULT, ClusterFile, GenericFile, MEMORY_BYTES_DEFAULT, NodeFile, NodesFile,
-    default_address,
+    PLATFORM_DEFAULT, default_address,
 };
 use crate::base::collections::{BTreeMap, FlatMap};
 use crate::base::units::{Bytes, Cpus};
@@ -15,64 +15,78 @@ pub(in crate::run::scenario) fn to_file(
     engine_versions: &BTreeMap<String, String>,
     task_history_limit: Option<i64>,
 ) -> ClusterFile {
+    let mut entries = Vec::new();
+    // The last number that a group has used for each name prefix.
+    let mut counters: FlatMap<String, u32> = FlatMap::new();
+    let mut has_only_default_nodes = true;
+
+    for (index, node) in nodes.iter().enumerate() {
+        let mut entry = node_to_file(node, index, engine_versions.get(&node.name));
+        let prefix = node.name.trim_end_matches(|c: char| c.is_ascii_digit());
+        let counter = counters.entry(prefix.to_owned()).or_default();
+        let has_next_number =
+            !prefix.is_empty() && node.name == format!("{prefix}{}", *counter + 1);
+        has_only_default_nodes &=
+            has_only_a_role(&entry) && has_next_number && prefix == node.role.as_str();
+
+        // A group numbers its machines, and cannot give them addresses.
+        if has_next_number && entry.address.is_none() {
+            *counter += 1;
+            entry.name = Some(prefix.to_owned());
+            add_to_group(&mut entries, entry);
+        } else {
+            entry.name = Some(node.name.clone());
+            entries.push(entry);
+        }
+    }
+
     let mut file = ClusterFile {
         task_history_limit,
         ..ClusterFile::default()
     };
-    let mut counters: FlatMap<String, u32> = FlatMap::new();
-    let mut is_plain = true;
-    let mut roles = Vec::new();
-    for (index, node) in nodes.iter().enumerate() {
-        let one = node_to_file(node, index, engine_versions.get(&node.name));
-        let stem = node.name.trim_end_matches(|c: char| c.is_ascii_digit());
-        let counter = counters.entry(stem.to_owned()).or_default();
-        let continues = !stem.is_empty() && node.name == format!("{stem}{}", *counter + 1);
-        let bare = NodeFile {
-            role: one.role,
-            ..NodeFile::default()
-        };
-        is_plain &= one == bare && continues && stem == node.role.as_str();
-        roles.push(node.role);
-        if !continues || one.address.is_some() {
-            let name = Some(node.name.clone());
-            file.nodes.push(NodeFile { name, ..one });
-            continue;
-        }
-        *counter += 1;
-        let alike = NodeFile {
-            name: Some(stem.to_owned()),
-            count: Some(1),
-            ..one
-        };
-        match file.nodes.last_mut() {
-            Some(last)
-                if last.count.is_some()
-                    && (NodeFile {
-                        count: Some(1),
-                        ..last.clone()
-                    }) == alike =>
-            {
-                last.count = last.count.map(|count| count + 1);
-            }
-            _ => file.nodes.push(alike),
-        }
-    }
-    name_single_nodes(&mut file.nodes);
-    // Default machines, managers first: the two counts are enough.
-    if is_plain && roles.is_sorted_by(|a, b| a >= b) {
-        let managers = roles
-            .iter()
-            .filter(|&&role| role == NodeRole::Manager)
-            .count();
-        let count = |number: usize| {
-            let number = u32::try_from(number).unwrap_or(u32::MAX);
-            (number > 0).then_some(NodesFile::Count(number))
-        };
-        file.managers = count(managers);
-        file.workers = count(roles.len() - managers);
-        file.nodes.clear();
+    let has_managers_first = nodes.is_sorted_by(|a, b| a.role >= b.role);
+    if has_only_default_nodes && has_managers_first {
+        // The two counts are enough.
+        file.managers = count_with_role(nodes, NodeRole::Manager);
+        file.workers = count_with_role(nodes, NodeRole::Worker);
+    } else {
+        name_single_nodes(&mut entries);
+        file.nodes = entries;
     }
     file
+}
+
+fn has_only_a_role(entry: &NodeFile) -> bool {
+    let bare = NodeFile {
+        role: entry.role,
+        ..NodeFile::default()
+    };
+    *entry == bare
+}
+
+/// Counts a machine in the last entry if that is a group of equal ones, or else begins a group.
+fn add_to_group(entries: &mut Vec<NodeFile>, mut machine: NodeFile) {
+    if let Some(last) = entries.last_mut()
+        && let Some(count) = last.count
+    {
+        // Compare everything but the count.
+        machine.count = Some(count);
+        if *last == machine {
+            last.count = Some(count + 1);
+            return;
+        }
+    }
+
+    machine.count = Some(1);
+    entries.push(machine);
+}
+
+/// The value of `managers` or `workers`. The key is left out if no machine has the role.
+fn count_with_role(nodes: &[NodeSetup], role: NodeRole) -> Option<NodesFile> {
+    match nodes.iter().filter(|node| node.role == role).count() {
+        0 => None,
+        count => Some(NodesFile::Count(u32::try_from(count).unwrap_or(u32::MAX))),
+    }
 }
 
 /// Replaces a group with a single node by the node's full name, unless a later group continues its
@@ -80,57 +94,62 @@ pub(in crate::run::scenario) fn to_file(
 fn name_single_nodes(nodes: &mut [NodeFile]) {
     let mut counters: FlatMap<String, u32> = FlatMap::new();
     for index in 0..nodes.len() {
-        let NodeFile {
-            name: Some(name),
-            count: Some(count),
-            ..
-        } = &nodes[index]
-        else {
+        let entry = &nodes[index];
+        let (Some(prefix), Some(count)) = (&entry.name, entry.count) else {
             continue;
         };
-        let (name, count) = (name.clone(), *count);
-        let counter = counters.entry(name.clone()).or_default();
+        let counter = counters.entry(prefix.clone()).or_default();
         *counter += count;
-        let goes_on = |node: &NodeFile| node.count.is_some() && node.name.as_ref() == Some(&name);
-        if count == 1 && !nodes[index + 1..].iter().any(goes_on) {
-            nodes[index].name = Some(format!("{name}{counter}"));
+
+        let continues_numbering =
+            |later: &NodeFile| later.count.is_some() && later.name == entry.name;
+        if count == 1 && !nodes[index + 1..].iter().any(continues_numbering) {
+            let full_name = format!("{prefix}{counter}");
+            nodes[index].name = Some(full_name);
             nodes[index].count = None;
         }
     }
 }
 
-fn node_to_file(node: &NodeSetup, index: usize, engine_version: Option<&String>) -> NodeFile {
+fn generic_to_file(resources: &[GenericResource]) -> BTreeMap<String, GenericFile> {
     let mut generic: BTreeMap<String, GenericFile> = BTreeMap::new();
-    for resource in &node.generic {
+    for resource in resources {
         match resource {
             GenericResource::Discrete { kind, value } => {
                 let amount = u32::try_from(*value).unwrap_or(0);
                 generic.insert(kind.clone(), GenericFile::Amount(amount));
             }
             GenericResource::Named { kind, value } => {
-                let names = generic.entry(kind.clone());
-                let names = names.or_insert_with(|| GenericFile::Names(Vec::new()));
-                if let GenericFile::Names(names) = names {
+                let entry = generic
+                    .entry(kind.clone())
+                    .or_insert_with(|| GenericFile::Names(Vec::new()));
+                if let GenericFile::Names(names) = entry {
                     names.push(value.clone());
                 }
             }
         }
     }
+    generic
+}
+
+/// Converts the machine with this index, without its name and without defaults.
+fn node_to_file(node: &NodeSetup, index: usize, engine_version: Option<&String>) -> NodeFile {
+    let has_custom_address = !node.address.is_empty() && node.address != default_address(index);
     let platform = format!("{}/{}", node.platform.os, node.platform.architecture);
     let memory = node.memory_bytes.unsigned_abs();
+
     NodeFile {
         name: None,
         count: None,
         role: (node.role != NodeRole::default()).then_some(node.role),
-        address: (!node.address.is_empty() && node.address != default_address(index))
-            .then(|| node.address.clone()),
+        address: has_custom_address.then(|| node.address.clone()),
         labels: node.labels.clone(),
         engine_labels: node.engine_labels.clone(),
         engine_version: engine_version.cloned(),
         cpus: (node.cpu_nano != CPU_NANO_DEFAULT).then_some(Cpus(node.cpu_nano)),
         memory: (memory != MEMORY_BYTES_DEFAULT).then_some(Bytes(memory)),
-        generic,
-        platform: (platform != "linux/x86_64").then_some(platform),
+        generic: generic_to_file(&node.generic),
+        platform: (platform != PLATFORM_DEFAULT).then_some(platform),
         availability: (node.availability != Availability::Active).then_some(node.availability),
         plugins: node
             .plugins

@@ -23,23 +23,23 @@ const REBOOT_NS: u64 = MINUTE;
 /// The action that ends a fault.
 pub(super) fn inverse(fault: &Action) -> Option<Action> {
     let verb = fault.verb()?.inverse?;
-    verb.action(if verb.operand == Operand::Network {
+    let operands = if verb.operand == Operand::Network {
         Vec::new()
     } else {
         fault.operands()
-    })
-    .ok()
+    };
+    verb.action(operands).ok()
 }
 
 /// Splits `@NODES COMMAND`.
-pub(super) fn addressed(line: &str) -> Option<(&str, &str)> {
+pub(super) fn split_address(line: &str) -> Option<(&str, &str)> {
     line.strip_prefix('@')?.split_once(' ')
 }
 
 impl Step {
     /// Whether it may run `docker stack deploy`.
     pub(crate) fn deploys_stack(&self) -> bool {
-        calls(self, &[["stack", "deploy"], ["stack", "up"]])
+        may_call(self, &[["stack", "deploy"], ["stack", "up"]])
     }
 }
 
@@ -50,7 +50,9 @@ impl ParsedScenario {
         moment: Option<EditMoment>,
     ) -> Result<(), EditError> {
         self.add_event(self.time_of(moment)?, self.with_listed_nodes(fault));
-        if let (Some(EditMoment::Between(_, until)), Some(repair)) = (moment, inverse(fault)) {
+        if let Some(EditMoment::Between(_, until)) = moment
+            && let Some(repair) = inverse(fault)
+        {
             self.add_event(until, repair);
         }
         Ok(())
@@ -84,13 +86,14 @@ impl ParsedScenario {
         let mut names = Vec::new();
         for term in NodeTerm::parse_among(nodes, &self.nodes) {
             let machines = self.nodes.iter().filter(|it| it.is_called(term.text));
-            let known: Vec<String> = machines.map(|it| it.name.clone()).collect();
-            if known.is_empty() {
+            let machine_names: Vec<String> = machines.map(|it| it.name.clone()).collect();
+            if machine_names.is_empty() {
                 names.push(term.text.to_owned());
             }
-            names.extend(known);
+            names.extend(machine_names);
         }
 
+        // Fix the time now, since each added step would move the default time of the next.
         let moment = match moment {
             Some(EditMoment::Between(..)) => moment,
             _ => Some(EditMoment::At(self.time_of(moment)?)),
@@ -103,16 +106,16 @@ impl ParsedScenario {
         node: &str,
         moment: Option<EditMoment>,
     ) -> Result<(), EditError> {
-        let (from, node) = (self.time_of(moment)?, || node.to_owned());
+        let from = self.time_of(moment)?;
         let until = match moment {
             Some(EditMoment::Between(_, until)) => until,
             _ => from + REBOOT_NS,
         };
+        let power_off_at = until.min(from + SHUTDOWN_NS);
+
+        let node = || node.to_owned();
         self.add_event(from, Action::StopEngine { node: node() });
-        self.add_event(
-            until.min(from + SHUTDOWN_NS),
-            Action::Crash { node: node() },
-        );
+        self.add_event(power_off_at, Action::Crash { node: node() });
         self.add_event(until, Action::Recover { node: node() });
         Ok(())
     }
@@ -138,7 +141,8 @@ impl ParsedScenario {
         Ok(())
     }
 
-    /// Adds docker's own command where that can name the node.
+    /// Adds a command that sets the availability of nodes: docker's own if that can name the node,
+    /// or else `drain` or `activate`.
     fn add_availability(&mut self, at: SimTime, node: &str, availability: Availability) {
         let update = format!(
             "docker node update --availability {}",
@@ -161,8 +165,11 @@ impl ParsedScenario {
         line: &str,
         moment: Option<EditMoment>,
     ) -> Result<(), EditError> {
-        let (on, rest) = addressed(line).unzip();
-        self.add_command(self.time_of(moment)?, on, rest.unwrap_or(line).to_owned());
+        let at = self.time_of(moment)?;
+        match split_address(line) {
+            Some((on, command)) => self.add_command(at, Some(on), command.to_owned()),
+            None => self.add_command(at, None, line.to_owned()),
+        }
         Ok(())
     }
 
@@ -172,7 +179,7 @@ impl ParsedScenario {
         flags: &str,
         service: &str,
     ) -> Result<(), EditError> {
-        self.find_service(service)?;
+        self.check_service(service)?;
         let line = format!("docker service update --detach {flags} {}", quoted(service));
         self.add_command(self.time_of(moment)?, None, line);
         Ok(())
@@ -187,26 +194,30 @@ impl ParsedScenario {
 
     /// Where an operator would type at a moment: at the first manager that no fault has struck.
     fn first_unaffected_manager(&self, at: SimTime) -> &str {
-        let earlier = self.steps.iter().take_while(|it| it.at <= at);
-        let struck: Vec<String> = earlier.flat_map(|it| it.action.operands()).collect();
-        let struck: Vec<NodeTerm<'_>> = struck
+        let fault_operands: Vec<String> = self
+            .steps
+            .iter()
+            .take_while(|step| step.at <= at)
+            .flat_map(|step| step.action.operands())
+            .collect();
+        let struck: Vec<NodeTerm<'_>> = fault_operands
             .iter()
             .flat_map(|word| NodeTerm::parse_among(word, &self.nodes))
             .collect();
         let mut managers = self
             .nodes
             .iter()
-            .filter(|it| it.role == NodeRole::Manager && it.joined);
+            .filter(|node| node.role == NodeRole::Manager && node.joined);
 
         // If only the run knows which manager is spared, it has to choose one.
         let has_several = managers.clone().count() > 1;
-        let is_open = struck.iter().any(|term| match &term.kind {
+        let depends_on_run = struck.iter().any(|term| match &term.kind {
             NodeTermKind::Name | NodeTermKind::Label => false,
             NodeTermKind::Leader => true,
             NodeTermKind::NodeOf(_) => has_several,
             NodeTermKind::Constraint(constraint) => has_several && constraint.key() != "node.role",
         });
-        if is_open {
+        if depends_on_run {
             return LEADER;
         }
 
@@ -214,6 +225,8 @@ impl ParsedScenario {
         spared.map_or(self.first_manager(), |it| &it.name)
     }
 
+    /// Inserts a step, and prolongs the run and the clients that would end before or soon after it.
+    /// A client that ends before the last step so far stays as it is.
     pub(super) fn add_event(&mut self, at: SimTime, action: Action) {
         let last_at = self.last_step_at();
         let prolonged = |end: SimTime| {
@@ -227,24 +240,26 @@ impl ParsedScenario {
         for client in &mut self.traffic {
             client.until = prolonged(client.until);
         }
-        let place = self.steps.partition_point(|it| it.at <= at);
-        self.steps.insert(place, Step::new(at, action));
+
+        let index = self.steps.partition_point(|it| it.at <= at);
+        self.steps.insert(index, Step::new(at, action));
     }
 
     /// Writes out the time that an event has in this scenario.
     pub(crate) fn pin(&self, edit: &mut ScenarioEdit) -> Result<(), EditError> {
-        if edit
-            .moment
-            .map_or(edit.kind.is_event(), |it| it == EditMoment::DuringUpdate)
-        {
-            let (at, written) = (self.time_of(edit.moment)?, &edit.setting.value);
-            let value = written
-                .rsplit_once('@')
-                .filter(|_| edit.moment.is_some())
-                .map_or(&**written, |it| it.0);
-            edit.setting.value = format!("{value}@{}", format_duration(at.0));
-            edit.moment = Some(EditMoment::At(at));
-        }
+        let written = edit.setting.value.as_str();
+        let value = match edit.moment {
+            None if edit.kind.is_event() => written,
+            Some(EditMoment::DuringUpdate) => {
+                written.rsplit_once('@').map_or(written, |(value, _)| value)
+            }
+            // The change has its time already, or holds from the start.
+            _ => return Ok(()),
+        };
+
+        let at = self.time_of(edit.moment)?;
+        edit.setting.value = format!("{value}@{}", format_duration(at.0));
+        edit.moment = Some(EditMoment::At(at));
         Ok(())
     }
 
@@ -252,6 +267,8 @@ impl ParsedScenario {
         self.steps.last().map(|it| it.at).unwrap_or_default()
     }
 
+    /// Returns when a change begins. Without a moment, that is a pause after the last step and the
+    /// start of the last client.
     pub(super) fn time_of(&self, moment: Option<EditMoment>) -> Result<SimTime, EditError> {
         match moment {
             None => {
@@ -274,9 +291,9 @@ impl ParsedScenario {
         let mut last = None;
         for step in &self.steps {
             let deploys = step.deploys_stack();
-            if deploys && has_stack
-                || calls(step, &[["service", "update"], ["service", "rollback"]])
-            {
+            // The first deployment only creates services.
+            let redeploys = deploys && has_stack;
+            if redeploys || may_call(step, &[["service", "update"], ["service", "rollback"]]) {
                 last = Some(step.at);
             }
             has_stack |= deploys;
@@ -286,17 +303,18 @@ impl ParsedScenario {
 }
 
 /// Whether a step may run one of these commands of docker.
-pub(super) fn calls(step: &Step, commands: &[[&str; 2]]) -> bool {
+pub(super) fn may_call(step: &Step, commands: &[[&str; 2]]) -> bool {
     let Action::Run { line, .. } = &step.action else {
         return false;
     };
-    let is_meant = |call: &Call| {
+
+    let is_one_of_commands = |call: &Call| {
         call.words
             .windows(2)
             .any(|pair| commands.iter().any(|it| pair == it))
     };
-    let place = (&Shell::default(), &Files::default());
+    let empty_shell = (&Shell::default(), &Files::default());
     Line::from(line.as_str())
-        .forecast(place, false, &is_meant)
+        .forecast(empty_shell, false, &is_one_of_commands)
         .may_call
 }

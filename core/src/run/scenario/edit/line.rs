@@ -4,7 +4,7 @@
 //! the shell would wait for a command to return, the line therefore makes a pause.
 
 use super::events::PAUSE_NS;
-use super::{EditError, EditKind, duration_ns};
+use super::{EditError, EditKind, parse_duration_ns};
 use crate::base::diagnostic::nearest;
 use crate::docker::cli::tree::ROOT;
 use crate::run::scenario::{ACTIVATE, Action, DRAIN, EngineControl, Verb};
@@ -15,8 +15,8 @@ const TICK: &str = "tick";
 /// The programs that a line can call, besides events and the programs of every shell.
 const PROGRAMS: [&str; 6] = [TICK, DRAIN, ACTIVATE, "reboot", "systemctl", "ssh"];
 const PART_COUNT_MAX: usize = 64;
-pub(super) const EXAMPLE: &str = "write events, docker commands and `tick` with `;` between them, as in \
-                       `crash worker1; tick 90s; recover worker1`";
+pub(super) const EXAMPLE: &str = "write events, docker commands and `tick` with `;` between them, \
+                                  as in `crash worker1; tick 90s; recover worker1`";
 
 /// An event or a command of a line.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -37,7 +37,7 @@ pub(super) fn parse(text: &str) -> Result<Vec<TimedEdit>, EditError> {
     let mut offset_ns = 0;
     let mut follows_command = false;
 
-    for part in parts(text)? {
+    for part in parse_parts(text)? {
         match part {
             LinePart::Tick { duration_ns } => {
                 offset_ns += duration_ns;
@@ -59,7 +59,8 @@ pub(super) fn parse(text: &str) -> Result<Vec<TimedEdit>, EditError> {
     Ok(edits)
 }
 
-fn parts(text: &str) -> Result<Vec<LinePart>, EditError> {
+/// Splits a line at each `;`. Commands that `&&` or `||` joins become one part.
+fn parse_parts(text: &str) -> Result<Vec<LinePart>, EditError> {
     let line = Line::from(text.trim_end_matches([';', ' ']));
     let script = line
         .script()
@@ -74,7 +75,7 @@ fn parts(text: &str) -> Result<Vec<LinePart>, EditError> {
 
     let mut parts = Vec::new();
     for (operator, pipeline) in line.pipelines() {
-        let next = part(&pipeline)?;
+        let next = parse_part(&pipeline)?;
         let operator = match operator {
             ListOperator::Then => {
                 parts.push(next);
@@ -100,19 +101,21 @@ fn parts(text: &str) -> Result<Vec<LinePart>, EditError> {
     Ok(parts)
 }
 
-fn part(pipeline: &Line) -> Result<LinePart, EditError> {
+fn parse_part(pipeline: &Line) -> Result<LinePart, EditError> {
     let words = pipeline.plain_words().unwrap_or_default();
     let Some((name, operands)) = words.split_first() else {
-        return command(pipeline).map(LinePart::Edit);
+        return parse_command(pipeline).map(LinePart::Edit);
     };
 
     let kind = match (name.as_str(), operands) {
         (TICK, _) => {
-            let duration_ns = duration_ns(&operands.join(" "))?;
+            let duration_ns = parse_duration_ns(&operands.join(" "))?;
             return Ok(LinePart::Tick { duration_ns });
         }
         ("sleep", [time]) => {
-            let duration_ns = duration_ns(&format!("{time}s")).or_else(|_| duration_ns(time))?;
+            // A number without a unit is in seconds.
+            let duration_ns =
+                parse_duration_ns(&format!("{time}s")).or_else(|_| parse_duration_ns(time))?;
             return Ok(LinePart::Tick { duration_ns });
         }
         (DRAIN, [_, ..]) => EditKind::Drain(operands.join("+")),
@@ -126,7 +129,7 @@ fn part(pipeline: &Line) -> Result<LinePart, EditError> {
             EditKind::Fault(action.map_err(|why| EditError::new(why, usage))?)
         }
         _ if let Some(action) = engine_event(name, operands) => EditKind::Fault(action),
-        _ => command(pipeline)?,
+        _ => parse_command(pipeline)?,
     };
     Ok(LinePart::Edit(kind))
 }
@@ -136,7 +139,7 @@ fn part(pipeline: &Line) -> Result<LinePart, EditError> {
 fn engine_event(address: &str, words: &[String]) -> Option<Action> {
     let node = address.strip_prefix('@')?.to_owned();
     let words = match words {
-        [first, rest @ ..] if first == "sudo" => rest,
+        [first, command @ ..] if first == "sudo" => command,
         _ => words,
     };
     match EngineControl::parse(words)? {
@@ -147,7 +150,7 @@ fn engine_event(address: &str, words: &[String]) -> Option<Action> {
 }
 
 /// Returns a command for a machine, unless no machine could run it.
-fn command(pipeline: &Line) -> Result<EditKind, EditError> {
+fn parse_command(pipeline: &Line) -> Result<EditKind, EditError> {
     let is_event = |name: &str| name == TICK || Verb::find(name).is_some();
     if pipeline.script().is_ok_and(|it| it.names_program(is_event)) {
         let message = "an event cannot have variables, patterns, pipes or loops here";
@@ -156,18 +159,21 @@ fn command(pipeline: &Line) -> Result<EditKind, EditError> {
 
     let forecast = pipeline.forecast((&Shell::default(), &Files::default()), false, &|_| false);
     let words = match forecast.head() {
-        [address, rest @ ..] if address.starts_with('@') && !rest.is_empty() => rest,
+        [address, command @ ..] if address.starts_with('@') && !command.is_empty() => command,
         words => words,
     };
     if let Some(name) = words.first()
-        && !name.contains('/')
-        && shell::find(name).is_none()
-        && !PROGRAMS.contains(&name.as_str())
+        && !is_known_program(name)
         && EngineControl::parse(words).is_none()
     {
         return Err(unknown_program(name));
     }
     Ok(EditKind::Run(pipeline.text().to_string()))
+}
+
+/// Whether a machine has the program. Any path passes.
+fn is_known_program(name: &str) -> bool {
+    name.contains('/') || shell::find(name).is_some() || PROGRAMS.contains(&name)
 }
 
 fn unknown_program(name: &str) -> EditError {
@@ -177,14 +183,14 @@ fn unknown_program(name: &str) -> EditError {
     }
 
     let events: Vec<String> = Verb::ALL.iter().map(|verb| verb.word()).collect();
-    let known = events.iter().map(String::as_str).chain(PROGRAMS);
+    let candidates = events.iter().map(String::as_str).chain(PROGRAMS);
     let help = if matches!(name, "scale" | "update" | "rollback") {
         format!("did you mean `docker service {name}`?")
     } else if let Some(advice) = shell::machine_tool(name) {
         advice
     } else if ROOT.children.iter().any(|command| command.name == name) {
         format!("did you mean `docker {name}`?")
-    } else if let Some(near) = nearest(name, known.chain(["docker"])) {
+    } else if let Some(near) = nearest(name, candidates.chain(["docker"])) {
         format!("did you mean `{near}`?")
     } else {
         format!("{EXAMPLE}. The events are {}", events.join(", "))

@@ -4,7 +4,8 @@ use super::{EditError, MachineCount};
 use crate::base::collections::{BTreeSet, CollectTree as _, FlatMap};
 use crate::node::traffic::TrafficTarget;
 use crate::run::scenario::{
-    Action, Claim, NODE_COUNT_MAX, NodeSetup, ParsedScenario, Scenario, Selector, default_address,
+    Action, Claim, Existing, NODE_COUNT_MAX, NodeSetup, ParsedScenario, Scenario, Selector,
+    default_address,
 };
 use crate::state::model::{Availability, NodeRole};
 
@@ -20,6 +21,13 @@ const ZONE_WORDS: [&str; 8] = [
     "zone",
 ];
 
+/// The number in a new name is padded with zeros to at most so many digits.
+const NUMBER_WIDTH_MAX: usize = 9;
+
+/// The keys and values of all zone labels of a machine. A rack stays in its region, so a zone is
+/// all such labels together.
+type ZoneLabels = Vec<(String, String)>;
+
 /// Whether the key of a label says that its nodes can fail together.
 pub(crate) fn is_zone_name(key: &str) -> bool {
     let name = key.to_ascii_lowercase();
@@ -29,22 +37,24 @@ pub(crate) fn is_zone_name(key: &str) -> bool {
 
 /// A new worker like `model`, outside of the swarm. It lacks the labels that mark only that node.
 pub(crate) fn twin(scenario: &Scenario, model: &NodeSetup, name: &str) -> NodeSetup {
-    let (nodes, mut twin) = (&scenario.nodes, model.clone());
+    let nodes = &scenario.nodes;
+    let mut twin = model.clone();
     twin.labels.retain(|key, _| {
-        nodes
-            .iter()
-            .filter(|it| it.labels.contains_key(key))
-            .count()
-            > 1
+        let labelled_nodes = nodes.iter().filter(|node| node.labels.contains_key(key));
+        labelled_nodes.count() > 1
     });
+
     name.clone_into(&mut twin.name);
     while nodes.iter().any(|it| it.name == twin.name) {
         twin.name.push('2');
     }
+
+    // There are more candidates than nodes, so one of them is free.
     twin.address = (nodes.len()..=2 * nodes.len())
         .map(default_address)
         .find(|address| nodes.iter().all(|it| it.address != *address))
         .unwrap_or_default();
+
     NodeSetup {
         role: NodeRole::Worker,
         availability: Availability::Active,
@@ -56,22 +66,23 @@ pub(crate) fn twin(scenario: &Scenario, model: &NodeSetup, name: &str) -> NodeSe
 impl ParsedScenario {
     pub(super) fn machine(&self, name: &str) -> Result<&NodeSetup, EditError> {
         let names = self.nodes.iter().map(|it| it.name.as_str());
-        let found = self.nodes.iter().find(|it| it.name == name);
-        found.ok_or_else(|| EditError::unknown("node", name, names))
+        let machine = self.nodes.iter().find(|it| it.name == name);
+        machine.ok_or_else(|| EditError::unknown("node", name, names))
     }
 
-    fn with_role(&self, role: NodeRole) -> impl DoubleEndedIterator<Item = &NodeSetup> + Clone {
+    /// The machines with a role that are part of the swarm from the start.
+    fn members(&self, role: NodeRole) -> impl DoubleEndedIterator<Item = &NodeSetup> + Clone {
         self.nodes
             .iter()
-            .filter(move |it| it.role == role && it.joined)
+            .filter(move |node| node.role == role && node.joined)
     }
 
-    pub(super) fn count_machines(
+    pub(super) fn set_machine_count(
         &mut self,
         role: NodeRole,
         count: MachineCount,
     ) -> Result<(), EditError> {
-        let present = self.with_role(role).count();
+        let present = self.members(role).count();
         let wanted = match count {
             MachineCount::Total(total) => Some(total as usize),
             MachineCount::More(more) => Some(present.saturating_add(more as usize)),
@@ -83,75 +94,109 @@ impl ParsedScenario {
                 format!("it has {present}"),
             )
         })?;
+
         if wanted > present {
             return self.grow(role, wanted - present);
         }
-        // The last ones go, but none that the story needs.
-        let named = self.named_machines();
-        let all = self.with_role(role).rev().map(|it| it.name.clone());
-        let (needed, free): (Vec<_>, Vec<_>) = all.partition(|it| named.contains_key(it));
-        let leaving = free.into_iter().chain(needed).take(present - wanted);
+
+        // The last machines go first. Those that the scenario names come after all others, and
+        // `remove_machines` refuses them.
+        let mentions = self.named_machines();
+        let (named, unnamed): (Vec<_>, Vec<_>) = self
+            .members(role)
+            .rev()
+            .map(|node| node.name.clone())
+            .partition(|name| mentions.contains_key(name));
+        let leaving = unnamed.into_iter().chain(named).take(present - wanted);
         self.remove_machines(&leaving.collect_tree())
     }
 
     /// Adds copies of the last machine with a role, each in the zone that has the fewest of them.
     fn grow(&mut self, role: NodeRole, count: usize) -> Result<(), EditError> {
-        self.admit(count)?;
-        let own = self.with_role(role);
-        let active = own
-            .clone()
-            .rfind(|it| it.availability == Availability::Active);
-        let model = (active.or_else(|| own.clone().next_back()))
-            .or_else(|| self.with_role(NodeRole::Manager).next_back())
-            .ok_or_else(|| {
-                EditError::new(
-                    "no machine is part of a swarm",
-                    "list them under `cluster.nodes`",
-                )
-            })?;
-        let mut node = NodeSetup {
+        self.check_room_for(count)?;
+        let model = self.machine_to_copy(role).ok_or_else(|| {
+            EditError::new(
+                "no machine is part of a swarm",
+                "list them under `cluster.nodes`",
+            )
+        })?;
+
+        let mut template = NodeSetup {
             role,
             joined: true,
             ..twin(self, model, "")
         };
         if role == NodeRole::Manager {
-            node.availability = model.availability;
+            template.availability = model.availability;
         }
-        // A rack stays in its region, so a zone is all such labels together.
-        let mut zones: FlatMap<Vec<(String, String)>, usize> = FlatMap::new();
-        for it in self.nodes.iter().filter(|it| it.joined) {
-            let labels = it.labels.iter().filter(|(key, _)| is_zone_name(key));
-            let zone: Vec<_> = labels
-                .map(|(key, value)| (key.clone(), value.clone()))
-                .collect();
-            if !zone.is_empty() {
-                *zones.entry(zone).or_default() += usize::from(it.role == role);
-            }
-        }
-        // `worker-a` would be a wrong name for a machine in another zone.
-        let is_series = own.clone().all(|it| stem(&it.name) == stem(&model.name))
-            && (zones.is_empty() || stem(&model.name) != model.name);
-        let present = own.count();
-        let pattern = if model.role == role && is_series {
-            model.name.clone()
-        } else {
-            format!("{role}{present}")
-        };
         let version = self.engine_version(&model.name);
-        for (name, address) in self.free_identities(&pattern).take(count) {
-            if let Some((zone, count)) = zones.iter_mut().min_by_key(|(_, count)| **count) {
-                node.labels.retain(|key, _| !is_zone_name(key));
-                node.labels.extend(zone.iter().cloned());
-                *count += 1;
-            }
-            let node = NodeSetup {
+        let mut zone_sizes = self.zone_sizes(role);
+        let last_name = self.name_to_continue(role, model, &zone_sizes);
+
+        for (name, address) in self.free_identities(&last_name).take(count) {
+            let mut node = NodeSetup {
                 name,
                 address,
-                ..node.clone()
+                ..template.clone()
             };
+            if let Some((zone, size)) = zone_sizes.iter_mut().min_by_key(|(_, size)| **size) {
+                node.labels.retain(|key, _| !is_zone_name(key));
+                node.labels.extend(zone.iter().cloned());
+                *size += 1;
+            }
             self.add_node(node, version.clone());
         }
         Ok(())
+    }
+
+    /// The last active member with a role, or else the last with the role, or else the last manager.
+    fn machine_to_copy(&self, role: NodeRole) -> Option<&NodeSetup> {
+        self.members(role)
+            .rfind(|node| node.availability == Availability::Active)
+            .or_else(|| self.members(role).next_back())
+            .or_else(|| self.members(NodeRole::Manager).next_back())
+    }
+
+    /// Counts the members with a role in each zone of the swarm, also in zones that have none.
+    fn zone_sizes(&self, role: NodeRole) -> FlatMap<ZoneLabels, usize> {
+        let mut sizes: FlatMap<ZoneLabels, usize> = FlatMap::new();
+        for node in self.nodes.iter().filter(|node| node.joined) {
+            let zone: ZoneLabels = node
+                .labels
+                .iter()
+                .filter(|(key, _)| is_zone_name(key))
+                .map(|(key, value)| (key.clone(), value.clone()))
+                .collect();
+            if zone.is_empty() {
+                continue;
+            }
+
+            let size = sizes.entry(zone).or_default();
+            if node.role == role {
+                *size += 1;
+            }
+        }
+        sizes
+    }
+
+    /// Returns the name from which new machines are numbered on: that of `model` if the members
+    /// with the role form a series, or else one like `worker3`.
+    fn name_to_continue(
+        &self,
+        role: NodeRole,
+        model: &NodeSetup,
+        zone_sizes: &FlatMap<ZoneLabels, usize>,
+    ) -> String {
+        let model_stem = stem(&model.name);
+        let is_series = self.members(role).all(|it| stem(&it.name) == model_stem);
+        // `worker-a` would be a wrong name for a machine in another zone.
+        let may_name_zone = !zone_sizes.is_empty() && model_stem == model.name;
+
+        if model.role == role && is_series && !may_name_zone {
+            model.name.clone()
+        } else {
+            format!("{role}{}", self.members(role).count())
+        }
     }
 
     /// Adds a worker with the labels and the resources of a machine. Returns its name.
@@ -160,14 +205,15 @@ impl ParsedScenario {
         model: &str,
         joined: bool,
     ) -> Result<String, EditError> {
-        self.admit(1)?;
+        self.check_room_for(1)?;
         let model = self.machine(model)?.clone();
-        let pattern = if model.role == NodeRole::Worker {
+        let last_name = if model.role == NodeRole::Worker {
             &model.name
         } else {
             "worker0"
         };
-        let (name, address) = self.free_identities(pattern).next().unwrap_or_default();
+
+        let (name, address) = self.free_identities(last_name).next().unwrap_or_default();
         let version = self.engine_version(&model.name);
         let node = NodeSetup {
             name: name.clone(),
@@ -181,7 +227,7 @@ impl ParsedScenario {
         Ok(name)
     }
 
-    fn admit(&self, count: usize) -> Result<(), EditError> {
+    fn check_room_for(&self, count: usize) -> Result<(), EditError> {
         if self.nodes.len().saturating_add(count) > NODE_COUNT_MAX as usize {
             let message = format!("the cluster has more than {NODE_COUNT_MAX} nodes");
             return Err(EditError::new(message, "use fewer"));
@@ -190,20 +236,27 @@ impl ParsedScenario {
     }
 
     /// The free names that follow one, such as `node-08` after `node-07`, each with a free address.
-    fn free_identities(&self, pattern: &str) -> impl Iterator<Item = (String, String)> + use<> {
+    fn free_identities(&self, last_name: &str) -> impl Iterator<Item = (String, String)> + use<> {
         let names: BTreeSet<String> = self.nodes.iter().map(|it| it.name.clone()).collect_tree();
         let addresses: BTreeSet<String> = self
             .nodes
             .iter()
-            .map(|it| it.address.clone())
+            .map(|node| node.address.clone())
             .collect_tree();
-        let (stem, digits) = pattern.split_at(stem(pattern).len());
-        let (stem, width) = (stem.to_owned(), digits.len().min(9));
-        let numbers = digits.parse::<u32>().map_or(1, u64::from) + 1..;
-        let free = numbers.map(move |number| format!("{stem}{number:0width$}"));
-        let spare = (self.nodes.len()..).map(default_address);
-        free.filter(move |it| !names.contains(it))
-            .zip(spare.filter(move |it| !addresses.contains(it)))
+
+        let (prefix, digits) = last_name.split_at(stem(last_name).len());
+        let prefix = prefix.to_owned();
+        let width = digits.len().min(NUMBER_WIDTH_MAX);
+        // A name without a number counts as the first.
+        let last_number = digits.parse::<u32>().map_or(1, u64::from);
+
+        let free_names = (last_number + 1..)
+            .map(move |number| format!("{prefix}{number:0width$}"))
+            .filter(move |name| !names.contains(name));
+        let free_addresses = (self.nodes.len()..)
+            .map(default_address)
+            .filter(move |address| !addresses.contains(address));
+        free_names.zip(free_addresses)
     }
 
     pub(super) fn remove_machine(&mut self, name: &str) -> Result<(), EditError> {
@@ -211,15 +264,16 @@ impl ParsedScenario {
         self.remove_machines(&[name.to_owned()].into_iter().collect_tree())
     }
 
-    /// The scheduler places the tasks that an import has on them.
+    /// Removes machines, unless the scenario names one of them or would have no manager left.
     fn remove_machines(&mut self, names: &BTreeSet<String>) -> Result<(), EditError> {
         let stays = |name: &String| !names.contains(name);
-        if !names.is_empty() && !self.with_role(NodeRole::Manager).any(|it| stays(&it.name)) {
+        if !names.is_empty() && !self.members(NodeRole::Manager).any(|it| stays(&it.name)) {
             return Err(EditError::new(
                 "the cluster has no manager",
                 "keep at least one",
             ));
         }
+
         let named = self.named_machines();
         if let Some((name, part)) = names.iter().find_map(|it| named.get_key_value(it)) {
             return Err(EditError::new(
@@ -227,86 +281,98 @@ impl ParsedScenario {
                 format!("`crash={name}` lets it fail instead"),
             ));
         }
+
         self.nodes.retain(|it| stays(&it.name));
         self.engine_versions.retain(|name, _| stays(name));
-        if let Some(tasks) = &mut self.existing.tasks {
-            tasks.retain(|it| stays(&it.node));
-        }
-        if let Some(snapshot) = &mut self.existing.snapshot {
-            snapshot.nodes.retain(|name, _| stays(name));
-            for service in snapshot.services.values_mut() {
-                service
-                    .tasks
-                    .retain(|it| it.node.as_ref().is_none_or(stays));
-                // No node stands for all of them.
-                service
-                    .failures
-                    .retain(|it| it.nodes.is_empty() || it.nodes.iter().any(stays));
-                for failure in &mut service.failures {
-                    failure.nodes.retain(stays);
-                }
-            }
-        }
+        forget_machines(&mut self.existing, names);
         Ok(())
     }
 
     /// The words that may be names of machines, each with a part of the scenario that has it.
     fn named_machines(&self) -> FlatMap<String, &'static str> {
         let mut named = FlatMap::new();
-        let mut note = |text: &str, part| {
+        let mut add_words = |text: &str, part| {
             let words = text.split(|it: char| !it.is_alphanumeric() && !"._-".contains(it));
             named.extend(words.chain([text]).map(|it| (it.to_owned(), part)));
         };
+
         for step in &self.steps {
             if let Action::Run { on, line } = &step.action {
-                note(on, "a step");
-                note(line, "a step");
+                add_words(on, "a step");
+                add_words(line, "a step");
             }
             for node in step.action.nodes() {
-                note(&node, "a step");
+                add_words(&node, "a step");
             }
         }
+
         for expectation in &self.expectations {
             for node in machines_of(&expectation.claim) {
-                note(node, "an expectation");
+                add_words(node, "an expectation");
             }
         }
+
         for client in &self.traffic {
             match &client.target {
                 TrafficTarget::Port { nodes, .. } => {
                     for node in nodes {
-                        note(node, "a client");
+                        add_words(node, "a client");
                     }
                 }
-                TrafficTarget::Name { on, .. } => note(on, "a client"),
+                TrafficTarget::Name { on, .. } => add_words(on, "a client"),
             }
         }
+
         for image in self.images.values() {
-            for node in image
-                .preloaded_on
-                .iter()
-                .chain(image.serving.service_time_on.keys())
-            {
-                note(node, "an image");
+            let nodes_with_times = image.serving.service_time_on.keys();
+            for node in image.preloaded_on.iter().chain(nodes_with_times) {
+                add_words(node, "an image");
             }
         }
+
         for choice in self.choices.entries() {
-            note(&choice.to_string(), "a choice");
+            add_words(&choice.to_string(), "a choice");
         }
         named
+    }
+}
+
+/// Drops what an import says about some machines. The scheduler places their tasks anew.
+fn forget_machines(existing: &mut Existing, names: &BTreeSet<String>) {
+    let stays = |name: &String| !names.contains(name);
+    if let Some(tasks) = &mut existing.tasks {
+        tasks.retain(|task| stays(&task.node));
+    }
+
+    let Some(snapshot) = &mut existing.snapshot else {
+        return;
+    };
+    snapshot.nodes.retain(|name, _| stays(name));
+    for service in snapshot.services.values_mut() {
+        service
+            .tasks
+            .retain(|task| task.node.as_ref().is_none_or(stays));
+
+        // An empty list stands for all nodes, so a failure has to go with its last node.
+        service
+            .failures
+            .retain(|failure| failure.nodes.is_empty() || failure.nodes.iter().any(stays));
+        for failure in &mut service.failures {
+            failure.nodes.retain(stays);
+        }
     }
 }
 
 /// The machines that a claim names, or on which it is judged.
 fn machines_of(claim: &Claim) -> Vec<&str> {
     let machine = match claim.strict() {
-        Claim::Placement(it) => return it.nodes.iter().flat_map(Selector::names).collect(),
-        Claim::Service(it) => it.node.as_ref(),
-        Claim::Task(it) => it.node.as_ref(),
-        Claim::Traffic(it) => it.node.as_ref(),
-        Claim::Node(it) => Some(&it.node),
-        Claim::Output(it) => Some(&it.on),
-        Claim::Page(it) => Some(&it.on),
+        Claim::Placement(claim) => return claim.nodes.iter().flat_map(Selector::names).collect(),
+        Claim::Service(claim) => claim.node.as_ref(),
+        Claim::Task(claim) => claim.node.as_ref(),
+        Claim::Traffic(claim) => claim.node.as_ref(),
+        Claim::Node(claim) => Some(&claim.node),
+        Claim::Output(claim) => Some(&claim.on),
+        Claim::Page(claim) => Some(&claim.on),
         Claim::Quorum(_) | Claim::Tolerant(_) => None,
     };
     machine.map(String::as_str).into_iter().collect()

@@ -1,11 +1,15 @@
 //! Changes to a scenario in the user's words: `managers=5`, `web.update-order=start-first`,
 //! `down=zone=a@30s`.
 //!
-//! `--set`, `--vary` and variants take them. This file reads them, and `service` those of a
-//! service. `story` makes them: `events` adds steps, `machines` changes the cluster, and `path` any
-//! key for a variant. `names` finds the services, tasks and nodes that they name, and `nodes`
-//! checks the latter. `line` reads a line of the shell, and `words` tells a change. `sequence`
-//! lets a change name a node that a later one adds.
+//! `--set`, `--vary` and variants take such changes. This file reads them, and its modules do the
+//! rest:
+//!
+//! - `service` reads the changes of a service, and `line` reads a line of the shell.
+//! - `story` makes a change. For that, `events` adds steps, `machines` changes the cluster, and
+//!   `path` sets any key for a variant.
+//! - `names` finds the services, tasks and nodes that a change names, and `nodes` checks the nodes.
+//! - `sequence` lets a change name a node that a later one adds.
+//! - `words` describes a change in a clause.
 
 mod events;
 mod line;
@@ -72,11 +76,13 @@ const SECTIONS: [&str; 14] = [
 
 /// The largest factor for traffic.
 const FACTOR_MAX: u64 = 10_000;
+/// The longest duration, and the latest time, in a change.
+const DURATION_MAX_NS: u64 = 365 * DAY;
 
 /// A change to a scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct ScenarioEdit {
-    /// As it was written.
+    /// The change as it was written.
     pub(crate) setting: Setting,
     kind: EditKind,
     moment: Option<EditMoment>,
@@ -86,7 +92,7 @@ pub(crate) struct ScenarioEdit {
 enum EditKind {
     Variable(String),
     Count(NodeRole, MachineCount),
-    /// One like the node with this name.
+    /// Adds a worker like the node with this name.
     AddWorker(String),
     RemoveNode(String),
     NodeLabel {
@@ -106,11 +112,16 @@ enum EditKind {
     /// Events and commands, one after the other.
     Line(Vec<line::TimedEdit>),
     Update(String),
+    /// Leaves out the steps at this time.
     Skip(SimTime),
-    /// In nanoseconds.
-    SlowImage(u64),
-    /// A factor.
-    Traffic(u64),
+    /// Makes new tasks take longer to start.
+    SlowImage {
+        delay_ns: u64,
+    },
+    /// Multiplies the rates of all clients.
+    Traffic {
+        factor: u64,
+    },
     Spec(ServiceEdit),
 }
 
@@ -149,17 +160,18 @@ impl EditError {
     pub(super) fn unknown<'k>(
         what: &str,
         name: &str,
-        known: impl Iterator<Item = &'k str> + Clone,
+        candidates: impl Iterator<Item = &'k str> + Clone,
     ) -> Self {
-        let help = match nearest(name, known.clone()) {
+        let help = match nearest(name, candidates.clone()) {
             Some(near) => format!("did you mean `{near}`?"),
-            None if known.clone().next().is_none() => "the scenario has none".to_owned(),
-            None => format!("expected {}", quoted_list(known)),
+            None if candidates.clone().next().is_none() => "the scenario has none".to_owned(),
+            None => format!("expected {}", quoted_list(candidates)),
         };
         Self::new(format!("there is no {what} `{name}`"), help)
     }
 
-    fn value(value: &str, what: &str, example: &str) -> Self {
+    /// A value is not `what` it has to be.
+    fn invalid_value(value: &str, what: &str, example: &str) -> Self {
         Self::new(
             format!("`{value}` is not {what}"),
             format!("expected {example}"),
@@ -184,61 +196,20 @@ impl From<EditError> for String {
 }
 
 impl ScenarioEdit {
-    /// None if the name is that of no change: it may be a variable, or the path of a key.
+    /// Reads a setting as a change. Returns `None` if its name is that of no change: it may be a
+    /// variable, or the path of a key.
     pub(super) fn parse(setting: &Setting) -> Result<Option<Self>, EditError> {
-        // Images and commands can have an `@` of their own.
-        let is_free_text =
-            matches!(setting.name.as_str(), "run" | LINE_EDIT) || setting.name.contains('.');
-        let (value, moment) = match setting
-            .value
-            .rsplit_once('@')
-            .map(|(value, it)| (value, moment(it.trim())))
-        {
-            Some((value, moment)) if moment.is_ok() || !is_free_text => {
-                (value.trim(), Some(moment))
-            }
-            _ => (setting.value.trim(), None),
+        let (value, moment_text) = split_off_moment(setting);
+        let Some(kind) = EditKind::parse(&setting.name, value)? else {
+            return Ok(None);
         };
-        let name = || value.to_owned();
-        let kind = match setting.name.as_str() {
-            "managers" | "cluster.managers" => EditKind::Count(NodeRole::Manager, count(value)?),
-            "workers" | "cluster.workers" => EditKind::Count(NodeRole::Worker, count(value)?),
-            "add-worker" => EditKind::AddWorker(name()),
-            "remove-node" => EditKind::RemoveNode(name()),
-            "node-label" => node_label(value)?,
-            "reboot" => EditKind::Reboot(name()),
-            "run" if value.is_empty() => {
-                return Err(EditError::value(
-                    value,
-                    "a command",
-                    "`docker service ls` or the like",
-                ));
-            }
-            "run" => EditKind::Run(name()),
-            "drain" => EditKind::Drain(name()),
-            "activate" => EditKind::Activate(name()),
-            LINE_EDIT => EditKind::Line(line::parse(value)?),
-            "update" => EditKind::Update(name()),
-            "skip" => EditKind::Skip(SimTime(duration_ns(value)?)),
-            SLOW_IMAGE => EditKind::SlowImage(duration_ns(value)?),
-            "traffic" => EditKind::Traffic(factor(value)?),
-            word if let Some(verb) = Verb::find(word) => {
-                let words = operand_words(verb, value);
-                let usage = |why| {
-                    EditError::new(why, format!("expected `{word}={}`", verb.operand.usage()))
-                };
-                EditKind::Fault(verb.action(words).map_err(usage)?)
-            }
-            path => match service_and_key(path) {
-                Some((service, key)) => EditKind::Spec(service::parse(service, key, value)?),
-                None => return Ok(None),
-            },
-        };
-        if moment.is_some() && !kind.can_wait() {
+
+        if moment_text.is_some() && !kind.can_wait() {
             let message = format!("`{}` holds from the start", setting.name);
             return Err(EditError::new(message, "leave out the `@` and the time"));
         }
-        let moment = moment.transpose()?;
+
+        let moment = moment_text.map(parse_moment).transpose()?;
         if matches!(moment, Some(EditMoment::Between(..))) && !kind.can_end() {
             let message = format!("`{}` cannot be taken back", setting.name);
             let help = match kind {
@@ -247,6 +218,7 @@ impl ScenarioEdit {
             };
             return Err(EditError::new(message, help));
         }
+
         Ok(Some(Self {
             setting: setting.clone(),
             kind,
@@ -256,8 +228,11 @@ impl ScenarioEdit {
 
     /// Reads `NAME=VALUE` in a variant.
     pub(crate) fn of_variant(text: &str, scenario: &super::Scenario) -> Result<Self, EditError> {
-        let setting: Setting = (text.parse())
-            .map_err(|_| EditError::value(text, "a change", "`managers=5` or the like"))?;
+        let Ok(setting) = text.parse::<Setting>() else {
+            let example = "`managers=5` or the like";
+            return Err(EditError::invalid_value(text, "a change", example));
+        };
+
         let name = &setting.name;
         let variable = name.strip_prefix("environment.").unwrap_or(name);
         if scenario.environment.contains_key(variable) {
@@ -267,20 +242,25 @@ impl ScenarioEdit {
                 setting,
             });
         }
+
         if matches!(name.split('.').next(), Some("variant" | "variants")) {
             return Err(EditError::new(
                 format!("a variant cannot change `{name}`"),
                 "repeat the changes of the other variant",
             ));
         }
-        Ok(Self::parse(&setting)?.unwrap_or(Self {
-            setting,
-            kind: EditKind::Path,
-            moment: None,
-        }))
+
+        match Self::parse(&setting)? {
+            Some(edit) => Ok(edit),
+            None => Ok(Self {
+                setting,
+                kind: EditKind::Path,
+                moment: None,
+            }),
+        }
     }
 
-    /// Whether it has to write and read the whole scenario.
+    /// Whether the change sets a key by its path, for which the whole scenario is written and read.
     pub(super) const fn is_path(&self) -> bool {
         matches!(self.kind, EditKind::Path)
     }
@@ -290,13 +270,13 @@ impl ScenarioEdit {
         match (&self.kind, &earlier.kind) {
             (EditKind::Count(a, MachineCount::Total(_)), EditKind::Count(b, _)) => a == b,
             (EditKind::Variable(a), EditKind::Variable(b)) => a == b,
-            (EditKind::Path | EditKind::SlowImage(_), _) => {
+            (EditKind::Path | EditKind::SlowImage { .. }, _) => {
                 self.setting.name == earlier.setting.name
             }
             (EditKind::Spec(a), EditKind::Spec(b)) => {
                 let is_list = a.flag.ends_with("-add") || a.flag.ends_with("-rm");
                 let is_same = self.setting.name == earlier.setting.name
-                    || (&a.from_start.service, a.flag) == (&b.from_start.service, b.flag);
+                    || (a.from_start.service == b.from_start.service && a.flag == b.flag);
                 is_same && !is_list && self.moment == earlier.moment
             }
             _ => false,
@@ -310,7 +290,7 @@ impl ScenarioEdit {
 
     /// Whether it is about the clients, which an experiment may still have to add.
     pub(crate) const fn needs_clients(&self) -> bool {
-        matches!(self.kind, EditKind::Traffic(_))
+        matches!(self.kind, EditKind::Traffic { .. })
     }
 
     /// The role whose total it sets.
@@ -323,6 +303,40 @@ impl ScenarioEdit {
 }
 
 impl EditKind {
+    /// Reads `NAME=VALUE` without a moment. Returns `None` if no change has the name.
+    fn parse(name: &str, value: &str) -> Result<Option<Self>, EditError> {
+        let kind = match name {
+            "managers" | "cluster.managers" => Self::Count(NodeRole::Manager, parse_count(value)?),
+            "workers" | "cluster.workers" => Self::Count(NodeRole::Worker, parse_count(value)?),
+            "add-worker" => Self::AddWorker(value.to_owned()),
+            "remove-node" => Self::RemoveNode(value.to_owned()),
+            "node-label" => parse_node_label(value)?,
+            "reboot" => Self::Reboot(value.to_owned()),
+            "run" if value.is_empty() => {
+                let example = "`docker service ls` or the like";
+                return Err(EditError::invalid_value(value, "a command", example));
+            }
+            "run" => Self::Run(value.to_owned()),
+            "drain" => Self::Drain(value.to_owned()),
+            "activate" => Self::Activate(value.to_owned()),
+            LINE_EDIT => Self::Line(line::parse(value)?),
+            "update" => Self::Update(value.to_owned()),
+            "skip" => Self::Skip(SimTime(parse_duration_ns(value)?)),
+            SLOW_IMAGE => Self::SlowImage {
+                delay_ns: parse_duration_ns(value)?,
+            },
+            "traffic" => Self::Traffic {
+                factor: parse_factor(value)?,
+            },
+            _ if let Some(verb) = Verb::find(name) => Self::Fault(parse_fault(verb, name, value)?),
+            _ if let Some((service, key)) = service_and_key(name) => {
+                Self::Spec(service::parse(service, key, value)?)
+            }
+            _ => return Ok(None),
+        };
+        Ok(Some(kind))
+    }
+
     /// Whether it adds a step even without a time.
     const fn is_event(&self) -> bool {
         matches!(
@@ -345,6 +359,7 @@ impl EditKind {
         }
     }
 
+    /// Whether it can be taken back, so that it takes a period such as `@30s..2m`.
     fn can_end(&self) -> bool {
         match self {
             Self::Fault(action) => events::inverse(action).is_some(),
@@ -358,11 +373,32 @@ pub(super) fn names<'n>() -> impl Iterator<Item = &'n str> + Clone {
     NAMES.into_iter().chain(Verb::ALL.iter().map(|it| it.key))
 }
 
+/// Splits the value of a setting into `VALUE` and `MOMENT`, if it is `VALUE@MOMENT`.
+fn split_off_moment(setting: &Setting) -> (&str, Option<&str>) {
+    // Images and commands can have an `@` of their own, so there only a valid moment counts.
+    let is_free_text =
+        matches!(setting.name.as_str(), "run" | LINE_EDIT) || setting.name.contains('.');
+
+    match setting.value.rsplit_once('@') {
+        Some((value, moment)) if !is_free_text || parse_moment(moment.trim()).is_ok() => {
+            (value.trim(), Some(moment.trim()))
+        }
+        _ => (setting.value.trim(), None),
+    }
+}
+
+/// Reads the operands of a fault. `name` is the word with which the user has named the verb.
+fn parse_fault(verb: &Verb, name: &str, value: &str) -> Result<Action, EditError> {
+    verb.action(operand_words(verb, value))
+        .map_err(|why| EditError::new(why, format!("expected `{name}={}`", verb.operand.usage())))
+}
+
 /// Splits the value of an event. `--vary` has its own use for commas, so `+` can also stand between
 /// the operands of `slow` and `calls`.
 fn operand_words(verb: &Verb, value: &str) -> Vec<String> {
     let words = verb.typed_words(value);
     match (verb.operand, words.len()) {
+        // A link has three operands: two nodes and a latency.
         (Operand::Services, _) | (Operand::Link, ..3) => {
             verb.words(value, |letter| matches!(letter, ',' | '+' | ' '))
         }
@@ -373,8 +409,11 @@ fn operand_words(verb: &Verb, value: &str) -> Vec<String> {
 /// Splits `web.replicas`. None if the name is rather the path of a key, perhaps with a mistyped
 /// section.
 fn service_and_key(path: &str) -> Option<(&str, &str)> {
-    let ((first, _), (service, key)) = (path.split_once('.')?, path.rsplit_once('.')?);
+    let (first, _) = path.split_once('.')?;
+    let (service, key) = path.rsplit_once('.')?;
+
     let is_service = if SECTIONS.contains(&first) {
+        // A service may be named like a section, as in `files.replicas`.
         service == first && first != "environment" && service::is_key(key)
     } else {
         service::is_key(key) || nearest(first, SECTIONS).is_none()
@@ -382,59 +421,79 @@ fn service_and_key(path: &str) -> Option<(&str, &str)> {
     is_service.then_some((service, key))
 }
 
-fn moment(text: &str) -> Result<EditMoment, EditError> {
-    let time = |text| duration_ns(text).ok().map(SimTime);
-    let moment = match text.split_once("..") {
-        Some((from, until)) => time(from)
-            .zip(time(until))
-            .filter(|(from, until)| from < until)
-            .map(|(from, until)| EditMoment::Between(from, until)),
-        None if text == "update" => Some(EditMoment::DuringUpdate),
-        None => time(text).map(EditMoment::At),
+fn parse_moment(text: &str) -> Result<EditMoment, EditError> {
+    if text == "update" {
+        return Ok(EditMoment::DuringUpdate);
+    }
+
+    let invalid = || {
+        let example = "`@30s`, `@update`, or a start and a later end as in `@30s..2m`";
+        EditError::invalid_value(text, "a moment", example)
     };
-    moment.ok_or_else(|| {
-        EditError::value(
-            text,
-            "a moment",
-            "`@30s`, `@update`, or a start and a later end as in `@30s..2m`",
-        )
-    })
+    let parse_time = |time| parse_duration_ns(time).map(SimTime).map_err(|_| invalid());
+
+    let Some((from, until)) = text.split_once("..") else {
+        return parse_time(text).map(EditMoment::At);
+    };
+    let from = parse_time(from)?;
+    let until = parse_time(until)?;
+    if from >= until {
+        return Err(invalid());
+    }
+    Ok(EditMoment::Between(from, until))
 }
 
-fn count(value: &str) -> Result<MachineCount, EditError> {
+fn parse_count(value: &str) -> Result<MachineCount, EditError> {
     let count = match value.split_at_checked(1) {
         Some(("+", more)) => more.parse().map(MachineCount::More),
         Some(("-", fewer)) => fewer.parse().map(MachineCount::Fewer),
         _ => value.parse().map(MachineCount::Total),
     };
     count.map_err(|_| {
-        EditError::value(
-            value,
-            "a number of nodes",
-            "a total such as `5`, or `+1` or `-1`",
-        )
+        let example = "a total such as `5`, or `+1` or `-1`";
+        EditError::invalid_value(value, "a number of nodes", example)
     })
 }
 
-fn node_label(text: &str) -> Result<EditKind, EditError> {
-    let edit = text.split_once(':').and_then(|(node, label)| {
-        let (key, value) = label.split_once('=').filter(|(key, _)| !key.is_empty())?;
-        let [node, key, value] = [node, key, value].map(str::to_owned);
-        Some(EditKind::NodeLabel { node, key, value })
-    });
-    edit.ok_or_else(|| {
-        EditError::value(text, "a node with a label", "`worker1:zone=a` or the like")
-    })
+/// Reads `NODE:KEY=VALUE`.
+fn parse_node_label(text: &str) -> Result<EditKind, EditError> {
+    if let Some((node, label)) = text.split_once(':')
+        && let Some((key, value)) = label.split_once('=')
+        && !key.is_empty()
+    {
+        return Ok(EditKind::NodeLabel {
+            node: node.to_owned(),
+            key: key.to_owned(),
+            value: value.to_owned(),
+        });
+    }
+
+    Err(EditError::invalid_value(
+        text,
+        "a node with a label",
+        "`worker1:zone=a` or the like",
+    ))
 }
 
-fn factor(value: &str) -> Result<u64, EditError> {
-    let factor = value.strip_suffix('x').and_then(|it| it.parse().ok());
-    let factor = factor.filter(|it| (1..=FACTOR_MAX).contains(it));
-    factor.ok_or_else(|| EditError::value(value, "a factor", &format!("`1x` to `{FACTOR_MAX}x`")))
+fn parse_factor(value: &str) -> Result<u64, EditError> {
+    if let Some(digits) = value.strip_suffix('x')
+        && let Ok(factor) = digits.parse()
+        && (1..=FACTOR_MAX).contains(&factor)
+    {
+        return Ok(factor);
+    }
+
+    let example = format!("`1x` to `{FACTOR_MAX}x`");
+    Err(EditError::invalid_value(value, "a factor", &example))
 }
 
-fn duration_ns(value: &str) -> Result<u64, EditError> {
-    let duration_ns = parse_duration(value).ok().filter(|&it| it <= 365 * DAY);
-    duration_ns
-        .ok_or_else(|| EditError::value(value, "a duration", "`30s` or the like, up to a year"))
+fn parse_duration_ns(value: &str) -> Result<u64, EditError> {
+    if let Ok(duration_ns) = parse_duration(value)
+        && duration_ns <= DURATION_MAX_NS
+    {
+        return Ok(duration_ns);
+    }
+
+    let example = "`30s` or the like, up to a year";
+    Err(EditError::invalid_value(value, "a duration", example))
 }

@@ -18,50 +18,75 @@ use crate::state::model::{LABEL_NAMESPACE, TaskName};
 #[derive(Default)]
 struct DeclaredServices {
     names: FlatSet<String>,
-    /// The short and the full name of each service of a stack.
-    of_stacks: FlatSet<(String, String)>,
+    stack_services: FlatSet<StackServiceName>,
+}
+
+/// The names of a service of a stack: `web` and `shop_web`.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct StackServiceName {
+    short: String,
+    full: String,
 }
 
 impl DeclaredServices {
-    fn of(scenario: &ParsedScenario) -> Self {
-        let mut all = Self::default();
+    fn from_scenario(scenario: &ParsedScenario) -> Self {
+        let mut services = Self::default();
         for spec in scenario.existing.services.iter().map(|it| &it.what) {
-            all.names.insert(spec.name.clone());
-            let stack = spec.labels.as_ref().and_then(|it| it.get(LABEL_NAMESPACE));
-            if let Some(short) = stack.and_then(|it| spec.name.strip_prefix(&scoped(it, ""))) {
-                all.of_stacks.insert((short.to_owned(), spec.name.clone()));
+            if let Some(labels) = &spec.labels
+                && let Some(stack) = labels.get(LABEL_NAMESPACE)
+                && let Some(short) = spec.name.strip_prefix(&scoped(stack, ""))
+            {
+                services.add_stack_service(short, spec.name.clone());
+            } else {
+                services.names.insert(spec.name.clone());
             }
         }
-        let (mut client, mut dry_run) = (scenario.client(), DryRun::after(scenario.files.keys()));
+
+        let mut client = scenario.client();
+        let mut dry_run = DryRun::after(scenario.files.keys());
+        let mut on_call = |call: &Call, caller: &HostShells| services.add_call(call, caller);
         for step in &scenario.steps {
             if let Action::Run { on, line } = &step.action {
                 client.stand_at(on);
-                let see = &mut |call: &Call, caller: &HostShells| all.add_call(call, caller);
-                dry_run.watched_line(&line.as_str().into(), &mut client, see);
+                dry_run.watched_line(&line.as_str().into(), &mut client, &mut on_call);
             }
         }
-        all
+        services
     }
 
+    /// Adds the services that a call of `docker service create` or `docker stack deploy` creates.
     fn add_call(&mut self, call: &Call, client: &HostShells) {
         let Some(Invocation { path, matches }) = Invocation::of_call(call) else {
             return;
         };
+
         match (path.as_slice(), matches.args.first()) {
             (["service", "create"], _) => self.names.extend(matches.text("name")),
             (["stack", "deploy"], Some(stack)) => {
                 for file in matches.texts("compose-file") {
-                    let piped = call.input.as_ref().filter(|_| file == "-");
-                    let text = piped.or_else(|| client.read(&file).ok());
-                    for (short, _) in StackOutline::of(text.map_or("", |it| it)).services() {
-                        let full = scoped(stack, short);
-                        self.names.insert(full.clone());
-                        self.of_stacks.insert((short.to_owned(), full));
-                    }
+                    let text = match &call.input {
+                        Some(input) if file == "-" => Some(input),
+                        _ => client.read(&file).ok(),
+                    };
+                    self.add_stack_file(stack, text.map_or("", |text| text));
                 }
             }
             _ => {}
         }
+    }
+
+    fn add_stack_file(&mut self, stack: &str, text: &str) {
+        for (short, _) in StackOutline::of(text).services() {
+            self.add_stack_service(short, scoped(stack, short));
+        }
+    }
+
+    fn add_stack_service(&mut self, short: &str, full: String) {
+        self.names.insert(full.clone());
+        self.stack_services.insert(StackServiceName {
+            short: short.to_owned(),
+            full,
+        });
     }
 
     /// Returns the service of a stack that `name` is short for. Returns `None` if there is none, or
@@ -70,14 +95,19 @@ impl DeclaredServices {
         if self.names.iter().any(|it| it == name) {
             return Ok(None);
         }
-        let meant = self.of_stacks.iter().filter(|(short, _)| short == name);
-        let meant: Vec<&str> = meant.map(|(_, full)| full.as_str()).collect();
-        match meant[..] {
+
+        let full_names: Vec<&str> = self
+            .stack_services
+            .iter()
+            .filter(|service| service.short == name)
+            .map(|service| service.full.as_str())
+            .collect();
+        match full_names[..] {
             [] => Ok(None),
             [only] => Ok(Some(only)),
             _ => Err(EditError::new(
                 format!("several stacks have a service `{name}`"),
-                format!("expected {}", quoted_list(meant.iter().copied())),
+                format!("expected {}", quoted_list(full_names.iter().copied())),
             )),
         }
     }
@@ -110,20 +140,20 @@ impl ParsedScenario {
     ) -> Result<ScenarioEdit, EditError> {
         let node_words = edit.kind.node_words();
         if node_words.iter().any(|word| word.contains(NODE_OF)) {
-            let services = DeclaredServices::of(self);
+            let services = DeclaredServices::from_scenario(self);
             let full_words = node_words
                 .iter()
-                .map(|word| self.with_full_tasks(word, &services));
-            edit.kind
-                .set_node_words(full_words.collect::<Result<_, _>>()?);
+                .map(|word| self.with_full_tasks(word, &services))
+                .collect::<Result<_, _>>()?;
+            edit.kind.set_node_words(full_words);
         }
 
         let texts = edit.kind.service_texts();
-        if let Some(name) = texts
-            .first()
-            .map(|it| TaskName::parse(it).service.to_owned())
-            && let Some(full) = DeclaredServices::of(self).full_name(&name)?
-        {
+        let Some(first_text) = texts.first() else {
+            return Ok(edit);
+        };
+        let name = TaskName::parse(first_text).service.to_owned();
+        if let Some(full) = DeclaredServices::from_scenario(self).full_name(&name)? {
             for text in texts {
                 text.replace_range(..name.len(), full);
             }
@@ -153,57 +183,18 @@ impl ParsedScenario {
 
     /// Returns the names in the steps of a change that only a run can check.
     pub(super) fn awaited_names(&self, edit: &ScenarioEdit) -> Vec<AwaitedName> {
-        // A command may use an image or a name for a container that belongs to no service.
-        let is_typed = |name: &str| {
-            let has_it = |line: &str| line.split([' ', '=']).any(|word| word == name);
-            (self.steps.iter())
-                .any(|it| matches!(&it.action, Action::Run { line, .. } if has_it(line)))
-        };
-        let node_words = edit.kind.node_words();
-        let mut names: Vec<(AwaitedKind, &str)> = Vec::new();
-        match &edit.kind {
-            EditKind::Update(service) => names.push((AwaitedKind::Service, service)),
-            EditKind::Spec(spec) if edit.moment.is_some() => {
-                names.push((AwaitedKind::Service, &spec.from_start.service));
-                names.extend(
-                    spec.object
-                        .iter()
-                        .map(|(kind, name)| (*kind, name.as_str())),
-                );
-            }
-            EditKind::Fault(Action::Kill { task } | Action::Unhealthy { task }) => {
-                names.push((AwaitedKind::Service, TaskName::parse(task).service));
-                names.push((AwaitedKind::Task, task));
-            }
-            EditKind::Fault(Action::Push { image }) if !is_typed(image) => {
-                names.push((AwaitedKind::Image, image));
-            }
-            EditKind::Fault(Action::Calls { service, upstreams }) => {
-                names.push((AwaitedKind::Service, service));
-                let hosts = upstreams
-                    .iter()
-                    .filter_map(|it| it.split([':', '/']).next());
-                // A name with a dot may be outside of the swarm.
-                let hosts = hosts.filter(|it| !it.contains('.') && !is_typed(it));
-                names.extend(hosts.map(|it| (AwaitedKind::Upstream, it)));
-            }
-            EditKind::Run(line) => {
-                names = names_in(line);
-                // Whether a machine of the scenario is in the swarm at that moment is a result of
-                // the run.
-                names.retain(|&(kind, name)| {
-                    kind != AwaitedKind::NodeOrId || self.nodes.iter().all(|it| it.name != name)
-                });
-            }
-            // Each of its parts is a change of its own.
-            EditKind::Line(_) => return Vec::new(),
-            _ => {}
+        if matches!(edit.kind, EditKind::Line(_)) {
+            // Each part of a line is a change of its own.
+            return Vec::new();
         }
 
-        for term in node_words
+        let node_words = edit.kind.node_words();
+        let mut names = self.names_in_operands(edit);
+
+        let terms = node_words
             .iter()
-            .flat_map(|it| NodeTerm::parse_among(it, &self.nodes))
-        {
+            .flat_map(|word| NodeTerm::parse_among(word, &self.nodes));
+        for term in terms {
             if let NodeTermKind::NodeOf(task) = term.kind {
                 let service = TaskName::parse(task).service;
                 names.push((AwaitedKind::Service, service));
@@ -213,39 +204,105 @@ impl ParsedScenario {
             }
         }
 
-        let names = names.into_iter().map(|(kind, name)| AwaitedName {
-            kind,
-            name: name.to_owned(),
-            written: edit.setting.to_string(),
-        });
-        names.collect()
+        names
+            .into_iter()
+            .map(|(kind, name)| AwaitedName {
+                kind,
+                name: name.to_owned(),
+                written: edit.setting.to_string(),
+            })
+            .collect()
+    }
+
+    /// Returns the objects that a change needs in the run, apart from those after `node-of:`.
+    fn names_in_operands<'e>(&self, edit: &'e ScenarioEdit) -> Vec<(AwaitedKind, &'e str)> {
+        let mut names: Vec<(AwaitedKind, &str)> = Vec::new();
+        match &edit.kind {
+            EditKind::Update(service) => names.push((AwaitedKind::Service, service)),
+            EditKind::Spec(spec) if edit.moment.is_some() => {
+                names.push((AwaitedKind::Service, &spec.from_start.service));
+                if let Some((kind, name)) = &spec.object {
+                    names.push((*kind, name));
+                }
+            }
+            EditKind::Fault(Action::Kill { task } | Action::Unhealthy { task }) => {
+                names.push((AwaitedKind::Service, TaskName::parse(task).service));
+                names.push((AwaitedKind::Task, task));
+            }
+            EditKind::Fault(Action::Push { image }) if !self.is_in_a_command(image) => {
+                names.push((AwaitedKind::Image, image));
+            }
+            EditKind::Fault(Action::Calls { service, upstreams }) => {
+                names.push((AwaitedKind::Service, service));
+                // A name with a dot may be outside of the swarm.
+                let hosts = upstreams
+                    .iter()
+                    .filter_map(|upstream| upstream.split([':', '/']).next())
+                    .filter(|host| !host.contains('.') && !self.is_in_a_command(host));
+                names.extend(hosts.map(|host| (AwaitedKind::Upstream, host)));
+            }
+            EditKind::Run(line) => {
+                names = names_in_line(line);
+                // Whether a machine of the scenario is in the swarm at that moment is a result of
+                // the run.
+                names.retain(|&(kind, name)| {
+                    kind != AwaitedKind::NodeOrId || self.nodes.iter().all(|it| it.name != name)
+                });
+            }
+            _ => {}
+        }
+        names
+    }
+
+    /// Whether a command of the scenario has this word. A command may use an image or a name for a
+    /// container that belongs to no service.
+    fn is_in_a_command(&self, name: &str) -> bool {
+        self.steps.iter().any(|step| match &step.action {
+            Action::Run { line, .. } => line.split([' ', '=']).any(|word| word == name),
+            _ => false,
+        })
     }
 }
 
 /// Returns the services and nodes that the docker commands of a line need. A name that the line
 /// does not spell out is left out, because it depends on a variable or on the output of a command.
-fn names_in(line: &str) -> Vec<(AwaitedKind, &str)> {
+fn names_in_line(line: &str) -> Vec<(AwaitedKind, &str)> {
+    // The forecast only serves to visit each call. Its result is not needed.
     let names = RefCell::new(Vec::new());
-    let note = |call: &Call| {
-        let Some(Invocation { path, matches }) = Invocation::of_call(call) else {
-            return false;
-        };
-        let kind = match path.as_slice() {
-            [
-                "service",
-                "inspect" | "ps" | "rm" | "rollback" | "scale" | "update",
-            ] => AwaitedKind::ServiceOrId,
-            ["node", _] => AwaitedKind::NodeOrId,
-            _ => return false,
-        };
-        let operands = matches.args.iter().filter_map(|it| it.split('=').next());
-        let operands =
-            operands.filter(|it| !it.is_empty() && (kind, *it) != (AwaitedKind::NodeOrId, "self"));
-        let words = line.split(|it: char| it.is_whitespace() || "=;&|()'\"".contains(it));
-        let spelled = operands.filter_map(|name| words.clone().find(|it| *it == name));
-        names.borrow_mut().extend(spelled.map(|it| (kind, it)));
+    let visit = |call: &Call| {
+        names.borrow_mut().extend(names_in_call(call, line));
         false
     };
-    Line::from(line).forecast((&Shell::default(), &Files::default()), false, &note);
+    Line::from(line).forecast((&Shell::default(), &Files::default()), false, &visit);
     names.into_inner()
+}
+
+/// Returns the services or nodes that one call needs, as far as its line spells them out.
+fn names_in_call<'l>(call: &Call, line: &'l str) -> Vec<(AwaitedKind, &'l str)> {
+    let Some(Invocation { path, matches }) = Invocation::of_call(call) else {
+        return Vec::new();
+    };
+    let kind = match path.as_slice() {
+        [
+            "service",
+            "inspect" | "ps" | "rm" | "rollback" | "scale" | "update",
+        ] => AwaitedKind::ServiceOrId,
+        ["node", _] => AwaitedKind::NodeOrId,
+        _ => return Vec::new(),
+    };
+
+    let words = line.split(|letter: char| letter.is_whitespace() || "=;&|()'\"".contains(letter));
+    let mut names = Vec::new();
+    for operand in &matches.args {
+        // `service scale` takes `NAME=REPLICAS`.
+        let name = operand.split('=').next().unwrap_or_default();
+        let is_current_node = kind == AwaitedKind::NodeOrId && name == "self";
+        if name.is_empty() || is_current_node {
+            continue;
+        }
+        if let Some(word) = words.clone().find(|word| *word == name) {
+            names.push((kind, word));
+        }
+    }
+    names
 }

@@ -1,6 +1,6 @@
 //! Checks the nodes that a change names. A later change may add them, so that is done last.
 
-use super::events::addressed;
+use super::events::split_address;
 use super::{EditError, EditKind, ScenarioEdit};
 use crate::base::collections::FlatSet;
 use crate::base::diagnostic::nearest;
@@ -14,10 +14,7 @@ impl EditKind {
         match self {
             Self::Fault(action) => action.node_words(),
             Self::Reboot(nodes) | Self::Drain(nodes) | Self::Activate(nodes) => vec![nodes.clone()],
-            Self::Run(line) => addressed(line)
-                .map(|(on, _)| on.to_owned())
-                .into_iter()
-                .collect(),
+            Self::Run(line) if let Some((on, _)) = split_address(line) => vec![on.to_owned()],
             Self::Line(parts) => parts.iter().flat_map(|it| it.kind.node_words()).collect(),
             _ => Vec::new(),
         }
@@ -35,7 +32,7 @@ impl EditKind {
                 *nodes = words.concat();
             }
             Self::Run(line) => {
-                if let Some((_, command)) = addressed(line) {
+                if let Some((_, command)) = split_address(line) {
                     *line = format!("@{} {command}", words.concat());
                 }
             }
@@ -67,7 +64,7 @@ impl ParsedScenario {
             NodeTermKind::Label => self.check_label(term.text),
             NodeTermKind::Constraint(constraint) if !constraint.has_known_key() => {
                 let example = "`node.role==manager`, `node.labels.zone!=a` or the like";
-                Err(EditError::value(term.text, "a constraint", example))
+                Err(EditError::invalid_value(term.text, "a constraint", example))
             }
             // Only a run knows the others.
             _ => Ok(()),
@@ -75,30 +72,31 @@ impl ParsedScenario {
     }
 
     fn check_name(&self, name: &str) -> Result<(), EditError> {
-        let known = self.nodes.iter().map(|it| it.name.as_str()).chain([LEADER]);
-        if known.clone().any(|it| it == name) {
+        let names = self.nodes.iter().map(|it| it.name.as_str()).chain([LEADER]);
+        if names.clone().any(|it| it == name) {
             return Ok(());
         }
 
-        let mut error = EditError::unknown("node", name, known.clone());
-        if nearest(name, known).is_none() {
+        let mut error = EditError::unknown("node", name, names.clone());
+        if nearest(name, names).is_none() {
             error.help += "; `node-of:web.1` names the node of a task";
         }
         Err(error)
     }
 
     fn check_label(&self, label: &str) -> Result<(), EditError> {
-        let adds_it = |step: &Step| match &step.action {
+        // A command that mentions the label may add it, unless it only drains or activates nodes.
+        let may_add_label = |step: &Step| match &step.action {
             Action::Run { line, .. } => {
                 line.contains(label) && step.action.availability_change().is_none()
             }
             _ => false,
         };
-        if self.nodes.iter().any(|it| it.is_called(label)) || self.steps.iter().any(adds_it) {
+        if self.nodes.iter().any(|it| it.is_called(label)) || self.steps.iter().any(may_add_label) {
             return Ok(());
         }
 
-        let known: FlatSet<String> = self
+        let labels: FlatSet<String> = self
             .nodes
             .iter()
             .flat_map(|node| &node.labels)
@@ -107,7 +105,7 @@ impl ParsedScenario {
         Err(EditError::unknown(
             "label",
             label,
-            known.iter().map(String::as_str),
+            labels.iter().map(String::as_str),
         ))
     }
 }

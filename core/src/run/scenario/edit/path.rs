@@ -3,6 +3,7 @@
 use serde_yaml::Value;
 
 use super::EditError;
+use crate::base::diagnostic::Diagnostics;
 use crate::run::scenario::{ParsedScenario, ScenarioText, Setting};
 
 impl ParsedScenario {
@@ -12,87 +13,114 @@ impl ParsedScenario {
         let mut saved = serde_yaml::to_value(self.without_variants()).unwrap_or_default();
         let name = node_path(&mut saved, &setting.name).unwrap_or_else(|| setting.name.clone());
         let text = serde_yaml::to_string(&saved).unwrap_or_default();
+
         let settings = [Setting {
             name,
             value: setting.value.clone(),
         }];
-        let (mut new, _) = Self::parse(ScenarioText::new(&text, &settings)).map_err(|errors| {
-            let (message, help) = errors
-                .iter()
-                .last()
-                .map(|it| (it.message.clone(), it.help.clone()))
-                .unwrap_or_default();
-            EditError::new(
-                message,
-                help.unwrap_or_else(|| "`swarmlab schema scenario` describes each key".to_owned()),
-            )
-        })?;
-        // Reports cite the lines of the user's file.
-        for (index, step) in new.steps.iter_mut().enumerate() {
-            let own = self.steps.get(index);
-            let same = own
-                .into_iter()
-                .chain(&self.steps)
-                .find(|it| it.action == step.action);
-            (step.span, step.place) = same
-                .or(own)
-                .map(|it| (it.span, it.place))
-                .unwrap_or_default();
-        }
-        for (expectation, own) in new.expectations.iter_mut().zip(&self.expectations) {
-            expectation.span = own.span;
-        }
-        new.overrides.awaited = std::mem::take(&mut self.overrides.awaited);
+        let (mut changed, _warnings) = Self::parse(ScenarioText::new(&text, &settings))
+            .map_err(|errors| last_error(&errors))?;
+
+        // Keep what the saved form does not have.
+        changed.copy_positions_from(self);
+        changed.overrides.awaited = std::mem::take(&mut self.overrides.awaited);
         *self = Self {
-            fixes_ties: new.fixes_ties || (self.fixes_ties && setting.name != "ties"),
+            fixes_ties: changed.fixes_ties || (self.fixes_ties && setting.name != "ties"),
             mask: self.mask.clone(),
             variants: std::mem::take(&mut self.variants),
             hides_outcomes: self.hides_outcomes,
-            ..new
+            ..changed
         };
         Ok(())
     }
+
+    /// Gives steps and expectations their positions in the user's file, which reports cite.
+    fn copy_positions_from(&mut self, original: &Self) {
+        for (index, step) in self.steps.iter_mut().enumerate() {
+            // A changed time moves a step, so its action counts before its index.
+            let at_same_index = original.steps.get(index);
+            let with_same_action = at_same_index
+                .into_iter()
+                .chain(&original.steps)
+                .find(|candidate| candidate.action == step.action);
+
+            let source = with_same_action.or(at_same_index);
+            step.span = source.map(|it| it.span).unwrap_or_default();
+            step.place = source.map(|it| it.place).unwrap_or_default();
+        }
+
+        for (expectation, source) in self.expectations.iter_mut().zip(&original.expectations) {
+            expectation.span = source.span;
+        }
+    }
+}
+
+/// Returns the last diagnostic, since an error about a setting is placed at the end of the text.
+fn last_error(errors: &Diagnostics) -> EditError {
+    let last = errors.iter().last();
+    let message = last.map_or("", |error| error.message.as_str());
+    let help = last
+        .and_then(|error| error.help.as_deref())
+        .unwrap_or("`swarmlab schema scenario` describes each key");
+    EditError::new(message, help)
 }
 
 /// The saved form lists all machines under `cluster.nodes`, and merges `w1` and `w2` into a group
 /// `w`. Returns the path for that form, and splits a group if the path names one of its machines.
 fn node_path(saved: &mut Value, path: &str) -> Option<String> {
-    let (list, rest) = path.strip_prefix("cluster.")?.split_once('.')?;
-    let (name, key) = rest
-        .split_once('.')
-        .filter(|_| matches!(list, "managers" | "workers" | "nodes"))?;
+    // The path is `cluster.LIST.NAME.KEY` or `cluster.LIST.NUMBER.KEY`.
+    let (list, below_list) = path.strip_prefix("cluster.")?.split_once('.')?;
+    let (name, key) = below_list.split_once('.')?;
+    if !matches!(list, "managers" | "workers" | "nodes") {
+        return None;
+    }
     let nodes = saved
         .get_mut("cluster")?
         .get_mut("nodes")?
         .as_sequence_mut()?;
+
     if let Ok(number) = name.parse() {
-        let has_role = |&index: &usize| {
-            list == "nodes" || (list == "managers") == (nodes[index]["role"] == "manager")
-        };
-        return Some(format!(
-            "cluster.nodes.{}.{key}",
-            (0..nodes.len()).filter(has_role).nth(number)?
-        ));
+        let index = (0..nodes.len())
+            .filter(|&index| belongs_to_list(&nodes[index], list))
+            .nth(number)?;
+        return Some(format!("cluster.nodes.{index}.{key}"));
     }
-    let stem = name.trim_end_matches(|it: char| it.is_ascii_digit());
-    if let Some(index) = nodes
-        .iter()
-        .position(|it| stem != name && it["name"] == stem && it["count"].is_u64())
+
+    let stem = name.trim_end_matches(|letter: char| letter.is_ascii_digit());
+    let is_its_group = |entry: &Value| entry["name"] == stem && entry["count"].is_u64();
+    if stem != name
+        && let Some(index) = nodes.iter().position(is_its_group)
     {
-        let mut node = nodes[index].clone();
-        let count = node.as_mapping_mut()?.remove("count")?.as_u64()?;
-        nodes.splice(
-            index..=index,
-            (1..=count).map(|number| {
-                node["name"] = format!("{stem}{number}").into();
-                node.clone()
-            }),
-        );
+        let machines = machines_of_group(&nodes[index], stem)?;
+        nodes.splice(index..=index, machines);
     } else if nodes.iter().all(|it| it["name"] != name)
         && let Some(only) = nodes.iter_mut().find(|it| it["name"] == format!("{name}1"))
     {
-        // A group of one machine is saved as that machine.
-        (only["name"], only["count"]) = (name.into(), 1.into());
+        // A group of one machine is saved as that machine. The path needs the group back.
+        only["name"] = name.into();
+        only["count"] = 1.into();
     }
     Some(format!("cluster.nodes.{name}.{key}"))
+}
+
+/// Whether an entry of `cluster.nodes` could also be written under the key `list`.
+fn belongs_to_list(entry: &Value, list: &str) -> bool {
+    match list {
+        "managers" => entry["role"] == "manager",
+        "workers" => entry["role"] != "manager",
+        _ => true,
+    }
+}
+
+/// Returns an entry for each machine of a group.
+fn machines_of_group(group: &Value, stem: &str) -> Option<Vec<Value>> {
+    let mut machine = group.clone();
+    let count = machine.as_mapping_mut()?.remove("count")?.as_u64()?;
+
+    let mut machines = Vec::new();
+    for number in 1..=count {
+        machine["name"] = format!("{stem}{number}").into();
+        machines.push(machine.clone());
+    }
+    Some(machines)
 }

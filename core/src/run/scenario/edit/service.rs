@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use super::{EditError, EditKind, SLOW_IMAGE, ScenarioEdit, duration_ns};
+use super::{EditError, EditKind, SLOW_IMAGE, ScenarioEdit, parse_duration_ns};
 use crate::base::diagnostic::{Diagnostics, nearest};
 use crate::base::time::format_duration;
 use crate::base::yaml::NodeRef;
@@ -15,6 +15,16 @@ use crate::state::model::SpecEdit;
 
 /// Names that docker does not have.
 const ALIASES: [&str; 3] = ["health-check", "max-per-node", "spread"];
+
+/// The beginnings of the flags that bear on where the scheduler places tasks.
+const PLACEMENT_FLAG_PREFIXES: [&str; 6] = [
+    "constraint",
+    "generic-resource",
+    "mode",
+    "placement-pref",
+    "replicas-max",
+    "reserve",
+];
 
 /// A change to a service, in the forms that a scenario needs.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -31,16 +41,9 @@ pub(super) struct ServiceEdit {
 impl ServiceEdit {
     /// Whether the scheduler might have placed the tasks elsewhere with it.
     pub(super) fn may_move_tasks(&self) -> bool {
-        [
-            "constraint",
-            "generic-resource",
-            "mode",
-            "placement-pref",
-            "replicas-max",
-            "reserve",
-        ]
-        .iter()
-        .any(|it| self.flag.starts_with(it))
+        PLACEMENT_FLAG_PREFIXES
+            .iter()
+            .any(|prefix| self.flag.starts_with(prefix))
     }
 }
 
@@ -48,16 +51,15 @@ pub(super) fn is_key(key: &str) -> bool {
     ALIASES.contains(&key) || ServiceFlags::find(key).is_some()
 }
 
-/// Returns the flags that a key stands for. Stored experiments rely on these.
-fn expanded<'k>(key: &'k str, value: &str) -> Result<Vec<(&'k str, String)>, EditError> {
-    let wrong = |example: &str| {
-        Err(EditError::value(
-            value,
-            &format!("a value of `{key}`"),
-            example,
-        ))
+/// Returns the flags that a key stands for, each with its value. Stored experiments rely on these.
+fn expand_key<'k>(key: &'k str, value: &str) -> Result<Vec<(&'k str, String)>, EditError> {
+    let invalid_value = |example: &str| {
+        let what = format!("a value of `{key}`");
+        Err(EditError::invalid_value(value, &what, example))
     };
-    let same = |names: &[&'k str]| Ok(names.iter().map(|it| (*it, value.to_owned())).collect());
+    let with_given_value =
+        |names: &[&'k str]| Ok(names.iter().map(|it| (*it, value.to_owned())).collect());
+
     match (key, value) {
         ("health-check", "on") => Ok(vec![
             ("health-cmd", SpecEdit::LISTENS.to_owned()),
@@ -65,61 +67,82 @@ fn expanded<'k>(key: &'k str, value: &str) -> Result<Vec<(&'k str, String)>, Edi
             ("health-retries", SpecEdit::LISTENS_RETRIES.to_string()),
         ]),
         ("health-check", "off") => Ok(vec![("no-healthcheck", "true".to_owned())]),
-        ("health-check", _) => wrong("`on` or `off`"),
-        ("max-per-node", _) => same(&["replicas-max-per-node"]),
+        ("health-check", _) => invalid_value("`on` or `off`"),
+        ("max-per-node", _) => with_given_value(&["replicas-max-per-node"]),
         ("spread", _)
             if value.starts_with("node.labels.") || value.starts_with("engine.labels.") =>
         {
             Ok(vec![("placement-pref", format!("spread={value}"))])
         }
-        ("spread", _) => wrong("`node.labels.zone` or the like"),
+        ("spread", _) => invalid_value("`node.labels.zone` or the like"),
         ("constraint", _) if !value.contains("==") && !value.contains("!=") => {
-            wrong("`node.labels.zone==a` or the like")
+            invalid_value("`node.labels.zone==a` or the like")
         }
-        ("update-order", _) => same(&[key, "rollback-order"]),
-        ("update-parallelism", _) => same(&[key, "rollback-parallelism"]),
-        _ => same(&[key]),
+        ("update-order", _) => with_given_value(&[key, "rollback-order"]),
+        ("update-parallelism", _) => with_given_value(&[key, "rollback-parallelism"]),
+        _ => with_given_value(&[key]),
     }
 }
 
+/// Reads `SERVICE.KEY=VALUE`.
 pub(super) fn parse(service: &str, key: &str, value: &str) -> Result<ServiceEdit, EditError> {
-    let mut given = Vec::new();
-    for (name, value) in expanded(key, value)? {
-        let flag = ServiceFlags::find(name).ok_or_else(|| unknown(key))?;
-        // A scenario has more ways to write a duration than Go has.
-        let lasting_ns = duration_ns(&value)
-            .ok()
-            .filter(|_| matches!(flag.kind, FlagKind::Duration | FlagKind::SignedDuration));
-        given.push((flag, lasting_ns.map_or(value, format_duration)));
+    let mut flags = Vec::new();
+    for (name, value) in expand_key(key, value)? {
+        let flag = ServiceFlags::find(name).ok_or_else(|| unknown_key(key))?;
+        flags.push((flag, docker_value(&flag, value)));
     }
-    let mut flags = ServiceFlags::parse(&given).map_err(|why| {
-        EditError::new(
-            why,
-            "`docker service create --help` has the values of each flag",
-        )
+
+    let mut change = ServiceFlags::parse(&flags).map_err(|why| {
+        let help = "`docker service create --help` has the values of each flag";
+        EditError::new(why, help)
     })?;
-    flags.replaces_health_check = key == "health-check";
-    let typed = |(flag, value): &(Flag, String)| match (flag.stands_alone(), value.as_str()) {
-        (true, "true") => format!("--{}", flag.name),
-        (true, _) => format!("--{}={value}", flag.name),
-        (false, _) => format!("--{} {}", flag.name, quoted(value)),
-    };
+    change.replaces_health_check = key == "health-check";
+
+    // Every key stands for at least one flag.
+    let (first_flag, _) = &flags[0];
     Ok(ServiceEdit {
         from_start: SpecOverride {
             service: service.to_owned(),
             written: format!("{service}.{key}={value}"),
-            update_flags: ServiceFlags::can_update(&given[0].0)
-                .then(|| given.iter().map(typed).collect::<Vec<_>>().join(" ")),
-            change: Arc::new(flags),
-            is_removal: given[0].0.name.ends_with("-rm"),
+            update_flags: ServiceFlags::can_update(first_flag).then(|| as_typed(&flags)),
+            change: Arc::new(change),
+            is_removal: first_flag.name.ends_with("-rm"),
             effect: OverrideEffect::NoService,
         },
-        flag: given[0].0.name,
+        flag: first_flag.name,
         is_forced: matches!(key, "max-per-node" | "spread"),
-        object: added_object(given[0].0.name, value),
+        object: added_object(first_flag.name, value),
     })
 }
 
+/// Returns the value of a flag as docker reads it. A scenario has more ways to write a duration
+/// than Go has.
+fn docker_value(flag: &Flag, value: String) -> String {
+    if matches!(flag.kind, FlagKind::Duration | FlagKind::SignedDuration)
+        && let Ok(duration_ns) = parse_duration_ns(&value)
+    {
+        return format_duration(duration_ns);
+    }
+    value
+}
+
+/// Writes flags with their values for a command line.
+fn as_typed(flags: &[(Flag, String)]) -> String {
+    let mut words = Vec::new();
+    for (flag, value) in flags {
+        let word = if !flag.stands_alone() {
+            format!("--{} {}", flag.name, quoted(value))
+        } else if value == "true" {
+            format!("--{}", flag.name)
+        } else {
+            format!("--{}={value}", flag.name)
+        };
+        words.push(word);
+    }
+    words.join(" ")
+}
+
+/// Returns the network, secret or config that a flag adds, in docker's short or long syntax.
 fn added_object(flag: &str, value: &str) -> Option<(AwaitedKind, String)> {
     let kind = match flag {
         "network-add" => AwaitedKind::Network,
@@ -127,6 +150,7 @@ fn added_object(flag: &str, value: &str) -> Option<(AwaitedKind, String)> {
         "config-add" => AwaitedKind::Config,
         _ => return None,
     };
+
     let name = value
         .split(',')
         .find_map(|field| match field.split_once('=') {
@@ -136,10 +160,13 @@ fn added_object(flag: &str, value: &str) -> Option<(AwaitedKind, String)> {
     Some((kind, name?.to_owned()))
 }
 
-fn unknown(key: &str) -> EditError {
-    let help = match nearest(key, ServiceFlags::all().iter().map(|it| it.name).chain(ALIASES)) {
+fn unknown_key(key: &str) -> EditError {
+    let keys = ServiceFlags::all().iter().map(|it| it.name).chain(ALIASES);
+    let help = match nearest(key, keys) {
         Some(near) => format!("did you mean `{near}`?"),
-        None => "expected a flag of `docker service create` or `update` that describes the service, such as `update-delay`".to_owned(),
+        None => "expected a flag of `docker service create` or `update` that describes the \
+                 service, such as `update-delay`"
+            .to_owned(),
     };
     EditError::new(format!("there is no setting of a service `{key}`"), help)
 }
@@ -149,28 +176,42 @@ pub(in crate::run::scenario) fn overrides_from_file(
     tree: NodeRef<'_>,
     diagnostics: &mut Diagnostics,
 ) -> ServiceOverrides {
-    let mut all = ServiceOverrides::default();
+    let mut overrides = ServiceOverrides::default();
     for (text, tree) in texts.iter().zip(tree.elements()) {
-        let edit = text.parse().map_or(Ok(None), |it| ScenarioEdit::parse(&it));
-        match edit.map(|edit| edit.filter(|it| it.moment.is_none()).map(|it| it.kind)) {
-            Ok(Some(EditKind::Spec(edit))) => all.specs.push(edit.from_start),
-            Ok(Some(EditKind::SlowImage(delay_ns))) => all.start_delay_ns = delay_ns,
-            Ok(_) => {
-                let example = "`web.replicas=3` or the like, or `slow-image=30s`";
-                diagnostics.push(EditError::value(text, "an override", example).at(tree.span()));
-            }
-            Err(error) => diagnostics.push(error.at(tree.span())),
+        if let Err(error) = add_override(&mut overrides, text) {
+            diagnostics.push(error.at(tree.span()));
         }
     }
-    all
+    overrides
 }
 
-pub(in crate::run::scenario) fn overrides_to_file(all: &ServiceOverrides) -> Vec<String> {
-    let delay = (all.start_delay_ns > 0)
-        .then(|| format!("{SLOW_IMAGE}={}", format_duration(all.start_delay_ns)));
-    all.specs
+/// Adds an entry of `overrides`, which has to change services from the start.
+fn add_override(overrides: &mut ServiceOverrides, text: &str) -> Result<(), EditError> {
+    let edit = match text.parse() {
+        Ok(setting) => ScenarioEdit::parse(&setting)?,
+        Err(_) => None,
+    };
+
+    match edit.filter(|it| it.moment.is_none()).map(|it| it.kind) {
+        Some(EditKind::Spec(edit)) => overrides.specs.push(edit.from_start),
+        Some(EditKind::SlowImage { delay_ns }) => overrides.start_delay_ns = delay_ns,
+        _ => {
+            let example = "`web.replicas=3` or the like, or `slow-image=30s`";
+            return Err(EditError::invalid_value(text, "an override", example));
+        }
+    }
+    Ok(())
+}
+
+pub(in crate::run::scenario) fn overrides_to_file(overrides: &ServiceOverrides) -> Vec<String> {
+    let mut texts: Vec<String> = overrides
+        .specs
         .iter()
-        .map(|it| it.written.clone())
-        .chain(delay)
-        .collect()
+        .map(|spec| spec.written.clone())
+        .collect();
+    if overrides.start_delay_ns > 0 {
+        let delay = format_duration(overrides.start_delay_ns);
+        texts.push(format!("{SLOW_IMAGE}={delay}"));
+    }
+    texts
 }

@@ -1,9 +1,9 @@
-//! Tells the changes that add no step in words, for the question and the story of an experiment.
+//! Describes the changes that add no step, for the question and the story of an experiment.
 
 use super::{EditKind, MachineCount, ScenarioEdit};
 
 impl ScenarioEdit {
-    /// Whether it happens at a moment of the run, so that its steps tell it.
+    /// Whether the change happens at a moment of the run, so that its steps describe it.
     pub(crate) const fn adds_steps(&self) -> bool {
         self.kind.is_event() || self.moment.is_some()
     }
@@ -36,8 +36,8 @@ impl ScenarioEdit {
                 format!("{node} has the label {key}={value}")
             }
             EditKind::Skip(_) => format!("the steps at {values} are left out"),
-            EditKind::SlowImage(_) => format!("new tasks take {values} longer to start"),
-            EditKind::Traffic(_) => format!("the clients send {values} as many requests"),
+            EditKind::SlowImage { .. } => format!("new tasks take {values} longer to start"),
+            EditKind::Traffic { .. } => format!("the clients send {values} as many requests"),
             EditKind::Spec(_) if let Some((service, key)) = name.rsplit_once('.') => {
                 match (key, values) {
                     ("replicas", _) => format!("{service} has {values} replica{plural}"),

@@ -4,7 +4,7 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use super::{numbers, value};
+use super::{count_parts, value_part};
 use crate::run::scenario::Count;
 use crate::state::message::{Message, expect};
 use crate::state::model::{Availability, NodeState};
@@ -42,8 +42,10 @@ pub(crate) struct Percent(pub(crate) u64);
 impl Percent {
     /// Rounds up, so that the result exceeds a limit exactly if the share does.
     pub(crate) fn of(part: i64, whole: i64) -> Self {
-        let [part, whole] = [part, whole].map(|it| u128::try_from(it).unwrap_or(0));
-        Self(u64::try_from((part * 100).div_ceil(whole.max(1))).unwrap_or(u64::MAX))
+        let part = u128::try_from(part).unwrap_or(0);
+        let whole = u128::try_from(whole).unwrap_or(0).max(1);
+        let percent = (part * 100).div_ceil(whole);
+        Self(u64::try_from(percent).unwrap_or(u64::MAX))
     }
 }
 
@@ -82,11 +84,19 @@ impl ReservedShares {
 
 impl NodeLimits {
     pub(super) fn parts(&self) -> Vec<Message> {
-        let shares = self.max_reserved.named().into_iter();
-        numbers([("tasks", self.tasks)])
-            .chain(shares.filter_map(|(what, most)| Some(expect::share_at_most(what, most?.0))))
-            .chain(value("state", self.state))
-            .chain(value("availability", self.availability))
+        let share_parts = self
+            .max_reserved
+            .named()
+            .into_iter()
+            .filter_map(|(what, limit)| {
+                let Percent(percent) = limit?;
+                Some(expect::share_at_most(what, percent))
+            });
+
+        count_parts([("tasks", self.tasks)])
+            .chain(share_parts)
+            .chain(value_part("state", self.state))
+            .chain(value_part("availability", self.availability))
             .collect()
     }
 }

@@ -108,6 +108,16 @@ pub struct PageClaim {
     pub equals: Option<String>,
 }
 
+impl PageClaim {
+    fn message(&self) -> Message {
+        let parts = std::iter::once(expect::answers())
+            .chain(text_part("contains", self.contains.as_deref()))
+            .chain(text_part("lacks", self.lacks.as_deref()))
+            .chain(text_part("is", self.equals.as_deref()));
+        expect::claim(expect::page(&self.address), parts.collect())
+    }
+}
+
 /// A claim about the requests of a client.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct TrafficClaim {
@@ -158,6 +168,19 @@ impl TrafficClaim {
             ("p95", 950, self.p95),
             ("p99", 990, self.p99),
         ]
+    }
+
+    fn message(&self) -> Message {
+        let subject = match &self.node {
+            Some(node) => expect::requests_on(&self.client, node),
+            None => expect::requests(&self.client),
+        };
+        let latency_parts = self
+            .percentiles()
+            .into_iter()
+            .filter_map(|(name, _, limit)| Some(expect::within(name, limit?)));
+        let parts = count_parts(self.counts()).chain(latency_parts);
+        expect::claim(subject, parts.collect())
     }
 }
 
@@ -219,7 +242,16 @@ impl ServiceClaim {
             || self.reserves != Reserved::default()
     }
 
-    fn properties(&self) -> Vec<Message> {
+    fn message(&self) -> Message {
+        let subject = match &self.node {
+            Some(node) => expect::on_node(&self.service, node),
+            None => expect::subject(&self.service),
+        };
+        let parts = count_parts(self.counts()).chain(self.property_parts());
+        expect::claim(subject, parts.collect())
+    }
+
+    fn property_parts(&self) -> Vec<Message> {
         let parts = [
             self.exists.map(|exists| {
                 if exists {
@@ -228,10 +260,10 @@ impl ServiceClaim {
                     expect::is_gone()
                 }
             }),
-            value("image", self.image.as_ref()),
-            value("update", self.update),
-            value("reserved CPUs", self.reserves.cpus),
-            value("reserved memory", self.reserves.memory),
+            value_part("image", self.image.as_ref()),
+            value_part("update", self.update),
+            value_part("reserved CPUs", self.reserves.cpus),
+            value_part("reserved memory", self.reserves.memory),
         ];
         let mounts = self
             .mounts
@@ -256,6 +288,16 @@ pub struct NodeClaim {
     pub role: Option<Roles>,
 }
 
+impl NodeClaim {
+    fn message(&self) -> Message {
+        let parts = count_parts([("tasks", self.tasks)])
+            .chain(value_part("state", self.state))
+            .chain(value_part("availability", self.availability))
+            .chain(value_part("role", self.role.as_ref()));
+        expect::claim(expect::subject(&self.node), parts.collect())
+    }
+}
+
 /// A claim about a task: the newest one in its slot.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct TaskClaim {
@@ -267,6 +309,18 @@ pub struct TaskClaim {
     pub node: Option<String>,
     /// Its error.
     pub error: Option<TextMatch>,
+}
+
+impl TaskClaim {
+    fn message(&self) -> Message {
+        let subject = expect::subject(&self.task);
+        let parts = [
+            value_part("state", self.state),
+            value_part("node", self.node.as_ref()),
+            value_part("error", self.error.as_ref()),
+        ];
+        expect::claim(subject, parts.into_iter().flatten().collect())
+    }
 }
 
 /// A claim about the output of a command.
@@ -286,96 +340,68 @@ pub struct OutputClaim {
     pub exit_code: Option<u8>,
 }
 
-impl Claim {
-    /// The claim as data: `web: running 2`, `worker2: availability drain`.
-    pub fn message(&self) -> Message {
-        let (subject, parts) = match self {
-            Self::Placement(claim) => return claim.message(),
-            Self::Quorum(true) => return expect::quorum(),
-            Self::Quorum(false) => return expect::no_quorum(),
-            Self::Tolerant(it) => {
-                return expect::tolerating(it.claim.message(), Duration(it.tolerance_ns));
-            }
-            Self::Service(claim) => {
-                let subject = match &claim.node {
-                    Some(node) => expect::on_node(&claim.service, node),
-                    None => expect::subject(&claim.service),
-                };
-                (
-                    subject,
-                    numbers(claim.counts()).chain(claim.properties()).collect(),
-                )
-            }
-            Self::Node(claim) => {
-                let tasks = numbers([("tasks", claim.tasks)]);
-                let state = value("state", claim.state);
-                let availability = value("availability", claim.availability);
-                let role = value("role", claim.role.as_ref());
-                let parts = tasks.chain(state).chain(availability).chain(role).collect();
-                (expect::subject(&claim.node), parts)
-            }
-            Self::Task(claim) => {
-                let state = value("state", claim.state).into_iter();
-                let node = value("node", claim.node.as_ref());
-                let error = value("error", claim.error.as_ref());
-                let parts = state.chain(node).chain(error).collect();
-                (expect::subject(&claim.task), parts)
-            }
-            Self::Output(claim) => {
-                let parts = texts([&claim.contains, &claim.lacks, &claim.equals]);
-                let parts = parts.chain(value("exit code", claim.exit_code));
-                (
-                    expect::line(CommandLine::typed(&claim.line)),
-                    parts.collect(),
-                )
-            }
-            Self::Page(claim) => {
-                let parts = texts([&claim.contains, &claim.lacks, &claim.equals]);
-                let parts = std::iter::once(expect::answers()).chain(parts);
-                (expect::page(&claim.address), parts.collect())
-            }
-            Self::Traffic(claim) => {
-                let limits = claim.percentiles().into_iter();
-                let limits =
-                    limits.filter_map(|(what, _, limit)| Some(expect::within(what, limit?)));
-                let subject = match &claim.node {
-                    Some(node) => expect::requests_on(&claim.client, node),
-                    None => expect::requests(&claim.client),
-                };
-                (subject, numbers(claim.counts()).chain(limits).collect())
-            }
-        };
-        expect::claim(subject, parts)
+impl OutputClaim {
+    fn message(&self) -> Message {
+        let subject = expect::line(CommandLine::typed(&self.line));
+        let parts = [
+            text_part("contains", self.contains.as_deref()),
+            text_part("lacks", self.lacks.as_deref()),
+            text_part("is", self.equals.as_deref()),
+            value_part("exit code", self.exit_code),
+        ];
+        expect::claim(subject, parts.into_iter().flatten().collect())
     }
 }
 
-/// The numbers that are given, each with what it counts.
-fn numbers<const N: usize>(
+impl Claim {
+    /// The claim as data: `web: running 2`, `worker2: availability drain`.
+    pub fn message(&self) -> Message {
+        match self {
+            Self::Service(claim) => claim.message(),
+            Self::Node(claim) => claim.message(),
+            Self::Task(claim) => claim.message(),
+            Self::Output(claim) => claim.message(),
+            Self::Traffic(claim) => claim.message(),
+            Self::Page(claim) => claim.message(),
+            Self::Placement(claim) => claim.message(),
+            Self::Tolerant(tolerant) => {
+                expect::tolerating(tolerant.claim.message(), Duration(tolerant.tolerance_ns))
+            }
+            Self::Quorum(true) => expect::quorum(),
+            Self::Quorum(false) => expect::no_quorum(),
+        }
+    }
+}
+
+/// The parts of a claim's message for the counts that are given, each with what it counts.
+fn count_parts<const N: usize>(
     counts: [(&'static str, Option<Count>); N],
 ) -> impl Iterator<Item = Message> {
-    let number = |(what, count): (&str, Option<Count>)| {
-        Some(match (what, count?) {
-            // Beside a cross, `failed 0` would read as its opposite.
-            ("failed", Count::Exactly(0)) => expect::none_may_fail(),
-            (what, Count::Exactly(count)) => expect::exactly(what, count),
-            (what, Count::Between { at_least, at_most }) => match (at_least, at_most) {
-                (Some(least), Some(most)) => expect::between(what, least, most),
-                (Some(least), None) => expect::at_least(what, least),
-                (None, Some(most)) => expect::at_most(what, most),
-                (None, None) => expect::any_number(what),
-            },
-        })
-    };
-    counts.into_iter().filter_map(number)
+    counts
+        .into_iter()
+        .filter_map(|(what, count)| Some(count_part(what, count?)))
 }
 
-/// What a text contains, lacks and is.
-fn texts(texts: [&Option<String>; 3]) -> impl Iterator<Item = Message> {
-    let named = ["contains", "lacks", "is"].into_iter().zip(texts);
-    named.filter_map(|(what, text)| value(what, text.as_ref().map(|text| format!("{text:?}"))))
+fn count_part(what: &str, count: Count) -> Message {
+    match count {
+        // Beside a cross, `failed 0` would read as its opposite.
+        Count::Exactly(0) if what == "failed" => expect::none_may_fail(),
+        Count::Exactly(count) => expect::exactly(what, count),
+        Count::Between { at_least, at_most } => match (at_least, at_most) {
+            (Some(least), Some(most)) => expect::between(what, least, most),
+            (Some(least), None) => expect::at_least(what, least),
+            (None, Some(most)) => expect::at_most(what, most),
+            (None, None) => expect::any_number(what),
+        },
+    }
 }
 
-fn value(what: &str, value: Option<impl fmt::Display>) -> Option<Message> {
+/// The part of a claim's message for a text, which is shown in quotes.
+fn text_part(what: &str, text: Option<&str>) -> Option<Message> {
+    value_part(what, text.map(|text| format!("{text:?}")))
+}
+
+fn value_part(what: &str, value: Option<impl fmt::Display>) -> Option<Message> {
     value.map(|value| expect::value(what, &value.to_string()))
 }
 

@@ -1,6 +1,6 @@
 //! Claims about where tasks are, and claims that may be false for a while.
 
-use super::{Claim, NodeGrouping, NodeLimits, Selector, SelectorIndex, SelectorTerm, numbers};
+use super::{Claim, NodeGrouping, NodeLimits, Selector, SelectorIndex, SelectorTerm, count_parts};
 use crate::base::collections::FlatSet;
 use crate::run::scenario::{Count, NodeSetup};
 use crate::state::message::{Message, expect};
@@ -81,10 +81,15 @@ pub(super) const PER_NODE: &str = "node";
 impl PlacementClaim {
     /// Returns a claim about some services that expects nothing yet.
     pub(crate) fn about(services: Selector) -> Self {
-        Self {
-            service: services.single_name().unwrap_or_default().to_owned(),
-            services: services.single_name().is_none().then_some(services),
-            ..Self::default()
+        match services.single_name() {
+            Some(name) => Self {
+                service: name.to_owned(),
+                ..Self::default()
+            },
+            None => Self {
+                services: Some(services),
+                ..Self::default()
+            },
         }
     }
 
@@ -117,19 +122,27 @@ impl PlacementClaim {
 
     /// Returns the name of the service, or the selector of several.
     pub(crate) fn service_text(&self) -> String {
-        (self.services.as_ref()).map_or_else(|| self.service.clone(), Selector::to_string)
+        match &self.services {
+            Some(selector) => selector.to_string(),
+            None => self.service.clone(),
+        }
     }
 
     pub(crate) fn selected_services<'s>(&self, store: &'s Store) -> Vec<&'s Service> {
         let Some(selector) = &self.services else {
             return store
                 .service_by_name(&self.service)
-                .map(|it| &**it)
+                .map(|service| &**service)
                 .into_iter()
                 .collect();
         };
-        let (index, all) = (SelectorIndex::new(selector.terms()), store.services());
-        all.filter(|it| index.selects(it)).map(|it| &**it).collect()
+
+        let index = SelectorIndex::new(selector.terms());
+        store
+            .services()
+            .filter(|service| index.selects(service))
+            .map(|service| &**service)
+            .collect()
     }
 
     /// Whether a group counts that has no task but could take one.
@@ -139,17 +152,19 @@ impl PlacementClaim {
 
     /// Whether the claim can distinguish two machines that differ only in their names.
     pub(crate) fn distinguishes(&self, one: &NodeSetup, other: &NodeSetup) -> bool {
-        // A node that a task has left looks like any other, but only there may the task run again.
-        // A label shows that.
+        // Under `stays`, a node that a task has left looks like any other, but only there may the
+        // task run again. If the group is a label, that label tells the nodes apart already.
         let has_label = match self.grouping() {
             NodeGrouping::NodeLabel(key) => one.labels.contains_key(key),
             NodeGrouping::EngineLabel(key) => one.engine_labels.contains_key(key),
             NodeGrouping::Hostname | NodeGrouping::Id | NodeGrouping::Role => false,
         };
-        self.stays && !has_label
-            || self
-                .node_terms()
-                .any(|it| it.matches_name(&one.name) != it.matches_name(&other.name))
+        if self.stays && !has_label {
+            return true;
+        }
+
+        self.node_terms()
+            .any(|term| term.matches_name(&one.name) != term.matches_name(&other.name))
     }
 
     /// Whether a task that is stopping can change the result for a task that starts on the same
@@ -157,15 +172,13 @@ impl PlacementClaim {
     pub(crate) const fn counts_stopping_tasks(&self) -> bool {
         self.each_node.is_some()
             || self.max_skew.is_some()
-            || self.services.is_some() && self.total.is_none()
+            || (self.services.is_some() && self.total.is_none())
     }
 
     pub(super) fn message(&self) -> Message {
-        let (service, nodes) = (
-            self.service_text(),
-            self.nodes.as_ref().map(Selector::to_string),
-        );
-        let group = self.label.as_deref().unwrap_or(PER_NODE);
+        let service = self.service_text();
+        let nodes = self.nodes.as_ref().map(Selector::to_string);
+
         if let Some(limits) = &self.each_node {
             let subject = match self.nodes.as_ref().and_then(Selector::single_name) {
                 Some(name) => expect::subject(name),
@@ -173,17 +186,22 @@ impl PlacementClaim {
             };
             return expect::claim(subject, limits.parts());
         }
-        let subject = match (&self.total, &nodes) {
-            (Some(_), Some(nodes)) => expect::on_node(&service, nodes),
-            (Some(_), None) => expect::subject(&service),
-            (None, Some(nodes)) => expect::per_on(&service, nodes, group),
-            (None, None) => expect::per(&service, group),
-        };
+
         if let Some(total) = &self.total {
-            return expect::claim(expect::in_total(subject), numbers(total.named()).collect());
+            let subject = match &nodes {
+                Some(nodes) => expect::on_node(&service, nodes),
+                None => expect::subject(&service),
+            };
+            let parts = count_parts(total.named()).collect();
+            return expect::claim(expect::in_total(subject), parts);
         }
-        let parts = numbers([("serving", self.serving), ("distinct", self.distinct)]);
-        let parts = parts
+
+        let group = self.label.as_deref().unwrap_or(PER_NODE);
+        let subject = match &nodes {
+            Some(nodes) => expect::per_on(&service, nodes, group),
+            None => expect::per(&service, group),
+        };
+        let parts = count_parts([("serving", self.serving), ("distinct", self.distinct)])
             .chain(self.together_with.as_deref().map(expect::together_with))
             .chain(self.apart_from.as_deref().map(expect::apart_from))
             .chain(self.max_skew.map(expect::skew_at_most))
@@ -193,7 +211,7 @@ impl PlacementClaim {
 }
 
 impl Claim {
-    /// The same claim, which may be false for so long.
+    /// Returns this claim with a time for which it may be false at a stretch.
     pub(crate) fn tolerating(self, tolerance_ns: u64) -> Self {
         Self::Tolerant(TolerantClaim {
             claim: Box::new(self),
@@ -204,7 +222,7 @@ impl Claim {
     /// The claim without its tolerance.
     pub(crate) fn strict(&self) -> &Self {
         match self {
-            Self::Tolerant(it) => it.claim.strict(),
+            Self::Tolerant(tolerant) => tolerant.claim.strict(),
             claim => claim,
         }
     }
@@ -213,11 +231,11 @@ impl Claim {
     pub(crate) fn main_services<'s>(&'s self, store: &'s Store) -> Vec<&'s str> {
         let mut names = self.services();
         if let Self::Placement(claim) = self.strict() {
-            let mut more = claim.selected_services(store);
+            let mut matched = claim.selected_services(store);
             let named: FlatSet<&str> = names.iter().copied().collect();
-            more.retain(|it| !named.contains(it.name()));
-            if more.len() <= MAIN_SERVICE_COUNT_MAX {
-                names.extend(more.into_iter().map(Service::name));
+            matched.retain(|it| !named.contains(it.name()));
+            if matched.len() <= MAIN_SERVICE_COUNT_MAX {
+                names.extend(matched.into_iter().map(Service::name));
             }
         }
         names
@@ -226,14 +244,14 @@ impl Claim {
     /// The services that it names.
     pub(crate) fn services(&self) -> Vec<&str> {
         match self.strict() {
-            Self::Service(it) => vec![&it.service],
-            Self::Task(it) => vec![TaskName::parse(&it.task).service],
-            Self::Placement(it) => std::iter::once(&it.service)
+            Self::Service(claim) => vec![&claim.service],
+            Self::Task(claim) => vec![TaskName::parse(&claim.task).service],
+            Self::Placement(claim) => std::iter::once(&claim.service)
                 .filter(|name| !name.is_empty())
-                .chain(&it.together_with)
-                .chain(&it.apart_from)
+                .chain(&claim.together_with)
+                .chain(&claim.apart_from)
                 .map(String::as_str)
-                .chain(it.services.iter().flat_map(Selector::names))
+                .chain(claim.services.iter().flat_map(Selector::names))
                 .collect(),
             _ => Vec::new(),
         }

@@ -45,7 +45,11 @@ impl Selector {
 
     /// Returns the name if the selector has nothing else.
     pub(crate) fn single_name(&self) -> Option<&str> {
-        self.names().next().filter(|_| self.0.len() == 1)
+        if self.0.len() == 1 {
+            self.names().next()
+        } else {
+            None
+        }
     }
 }
 
@@ -61,7 +65,7 @@ impl<'s> SelectorTerm<'s> {
     /// Whether the term matches by the name alone. A label never does.
     pub(crate) fn matches_name(self, name: &str) -> bool {
         match self {
-            Self::Name(own) => own == name,
+            Self::Name(term) => term == name,
             Self::Pattern(pattern) => pattern == "*" || matches_pattern(pattern, name),
             Self::Label(..) => false,
         }
@@ -72,38 +76,66 @@ impl<'s> SelectorTerm<'s> {
 /// one.
 #[derive(Clone, Debug)]
 pub(crate) struct SelectorIndex {
-    /// By the key of the label, or under `None` for names. Each list is in the order of `start`.
+    /// By the key of the label, or under `None` for names. Each list is in the order of `prefix`.
     by_key: FlatMap<Option<String>, Vec<IndexedTerm>>,
 }
 
 #[derive(Clone, Debug)]
 struct IndexedTerm {
     /// What every matching text begins with.
-    start: String,
-    /// None if only `start` itself matches.
+    prefix: String,
+    /// None if only `prefix` itself matches.
     pattern: Option<String>,
     /// The term's position in the selector.
-    number: usize,
+    position: usize,
+}
+
+impl IndexedTerm {
+    fn from_name(name: &str, position: usize) -> Self {
+        Self {
+            prefix: name.to_owned(),
+            pattern: None,
+            position,
+        }
+    }
+
+    fn from_pattern(pattern: &str, position: usize) -> Self {
+        match pattern.find(['*', '?', '[', '\\']) {
+            Some(wildcard_at) => Self {
+                prefix: pattern[..wildcard_at].to_owned(),
+                pattern: Some(pattern.to_owned()),
+                position,
+            },
+            None => Self::from_name(pattern, position),
+        }
+    }
+
+    /// Whether the term matches a text that is known to begin with its prefix.
+    fn matches(&self, text: &str) -> bool {
+        match &self.pattern {
+            Some(pattern) => pattern == "*" || matches_pattern(pattern, text),
+            None => self.prefix.len() == text.len(),
+        }
+    }
 }
 
 impl SelectorIndex {
     pub(crate) fn new<'t>(terms: impl Iterator<Item = SelectorTerm<'t>>) -> Self {
         let mut by_key: FlatMap<_, Vec<_>> = FlatMap::new();
-        for (number, term) in terms.enumerate() {
-            let wildcard = |text: &str| text.find(['*', '?', '[', '\\']);
-            let (key, text, wildcard) = match term {
-                SelectorTerm::Name(name) => (None, name, None),
-                SelectorTerm::Pattern(text) => (None, text, wildcard(text)),
-                SelectorTerm::Label(key, text) => (Some(key.to_owned()), text, wildcard(text)),
+        for (position, term) in terms.enumerate() {
+            let (key, indexed) = match term {
+                SelectorTerm::Name(name) => (None, IndexedTerm::from_name(name, position)),
+                SelectorTerm::Pattern(text) => (None, IndexedTerm::from_pattern(text, position)),
+                SelectorTerm::Label(key, text) => (
+                    Some(key.to_owned()),
+                    IndexedTerm::from_pattern(text, position),
+                ),
             };
-            by_key.entry(key).or_default().push(IndexedTerm {
-                start: text[..wildcard.unwrap_or(text.len())].to_owned(),
-                pattern: wildcard.map(|_| text.to_owned()),
-                number,
-            });
+            by_key.entry(key).or_default().push(indexed);
         }
+
         for terms in by_key.values_mut() {
-            terms.order_by(|a, b| a.start.cmp(&b.start));
+            terms.order_by(|a, b| a.prefix.cmp(&b.prefix));
         }
         Self { by_key }
     }
@@ -115,7 +147,7 @@ impl SelectorIndex {
     /// Whether a term is exactly this name.
     pub(crate) fn has_name(&self, name: &str) -> bool {
         let terms = self.by_key.get(&None).map_or(&[][..], Vec::as_slice);
-        starting_with(terms, name).any(|it| it.pattern.is_none())
+        with_prefix(terms, name).any(|it| it.pattern.is_none())
     }
 
     pub(crate) fn selects(&self, service: &Service) -> bool {
@@ -137,41 +169,46 @@ impl SelectorIndex {
         })
     }
 
+    /// Returns the positions of the terms that match an object. `label` looks up its labels.
     fn matching<'o>(&self, name: &'o str, label: &dyn Fn(&str) -> Option<&'o str>) -> Vec<usize> {
-        let mut found = Vec::new();
+        let mut positions = Vec::new();
         for (key, terms) in &self.by_key {
-            let Some(text) = key.as_deref().map_or(Some(name), label) else {
+            let text = match key {
+                Some(key) => label(key),
+                None => Some(name),
+            };
+            let Some(text) = text else {
                 continue;
             };
-            for end in text.char_indices().map(|it| it.0).chain([text.len()]) {
-                let matching = starting_with(terms, &text[..end]).filter(|it| match &it.pattern {
-                    Some(pattern) => pattern == "*" || matches_pattern(pattern, text),
-                    None => end == text.len(),
-                });
-                found.extend(matching.map(|it| it.number));
+
+            // Look up each prefix of the text, instead of trying each term.
+            let prefix_ends = text.char_indices().map(|(at, _)| at).chain([text.len()]);
+            for end in prefix_ends {
+                let matching = with_prefix(terms, &text[..end]).filter(|term| term.matches(text));
+                positions.extend(matching.map(|term| term.position));
             }
         }
-        found
+        positions
     }
 }
 
-/// Returns the terms with exactly this `start`.
-fn starting_with<'t>(
+/// Returns the terms with exactly this `prefix`.
+fn with_prefix<'t>(
     terms: &'t [IndexedTerm],
-    start: &'t str,
+    prefix: &'t str,
 ) -> impl Iterator<Item = &'t IndexedTerm> {
-    let first = terms.partition_point(|it| it.start.as_str() < start);
+    let first = terms.partition_point(|term| term.prefix.as_str() < prefix);
     terms[first..]
         .iter()
-        .take_while(move |it| it.start == start)
+        .take_while(move |term| term.prefix == prefix)
 }
 
 /// Returns the value of a label such as `zone`, `node.labels.zone` or `engine.labels.disk`.
 fn node_label<'n>(node: &'n Node, key: &str) -> Option<&'n str> {
-    let own = &node.spec.annotations.labels;
+    let labels = &node.spec.annotations.labels;
     let value = match key.strip_prefix("engine.labels.") {
         Some(key) => engine_labels(node)?.get(key),
-        None => own.get(key.strip_prefix("node.labels.").unwrap_or(key)),
+        None => labels.get(key.strip_prefix("node.labels.").unwrap_or(key)),
     };
     value.map(String::as_str)
 }
@@ -248,9 +285,13 @@ impl schemars::JsonSchema for Selector {
 
     fn json_schema(_: &mut schemars::SchemaGenerator) -> schemars::Schema {
         schemars::json_schema!({
-            "description": "A name, a pattern such as `shop_*`, a label such as `zone=a`, or a list of these. Nodes also \
-                have `node.role=manager` and `engine.labels.KEY=VALUE`. Each entry has to match something.",
-            "anyOf": [{"type": "string"}, {"type": "array", "items": {"type": "string"}, "minItems": 1}],
+            "description": "A name, a pattern such as `shop_*`, a label such as `zone=a`, or a \
+                            list of these. Nodes also have `node.role=manager` and \
+                            `engine.labels.KEY=VALUE`. Each entry has to match something.",
+            "anyOf": [
+                {"type": "string"},
+                {"type": "array", "items": {"type": "string"}, "minItems": 1},
+            ],
         })
     }
 }

@@ -207,8 +207,9 @@ pub(in crate::run::scenario) fn from_file(
     checker: &mut Checker<'_>,
 ) -> Vec<Expectation> {
     let trees = tree.into_iter().flat_map(NodeRef::elements);
-    let pairs = files.iter().zip(trees);
-    pairs
+    files
+        .iter()
+        .zip(trees)
         .filter_map(|(file, tree)| entry_from_file(file, Some(tree), names, checker))
         .collect()
 }
@@ -221,25 +222,28 @@ pub(in crate::run::scenario) fn entry_from_file(
     checker: &mut Checker<'_>,
 ) -> Option<Expectation> {
     let tree = tree?;
-    let mut reading = ExpectationReader {
+    let mut reader = ExpectationReader {
         file,
         tree,
         names,
         checker,
     };
-    let when = reading.when();
-    let claim = reading.claim();
-    let (when, (mut claim, subject)) = (when?, claim?);
+
+    // Report the errors of both the time and the claim before giving up.
+    let when = reader.when();
+    let subject = reader.subject()?;
+    reader.check_claim(subject);
+    let mut claim = reader.claim(subject);
+    let when = when?;
+
     if let Some(tolerance) = file.tolerate {
         if file.always.is_none() {
-            checker.error(
-                Code::KeyConflict,
-                tree.key_span("tolerate"),
-                "`tolerate` can only be used with `always`",
-            );
+            let message = "`tolerate` can only be used with `always`";
+            checker.error(Code::KeyConflict, tree.key_span("tolerate"), message);
         }
         claim = claim.tolerating(tolerance.0);
     }
+
     let why = file.why.clone().unwrap_or_default();
     Some(Expectation {
         when,
@@ -263,16 +267,8 @@ struct ExpectationReader<'a, 'd> {
     checker: &'a mut Checker<'d>,
 }
 
-const MOMENTS: [&str; 3] = ["at", "eventually", "always"];
-const SUBJECTS: [&str; 7] = [
-    "service",
-    "task",
-    "output_of",
-    "traffic",
-    "page",
-    "quorum",
-    "node",
-];
+const SPLIT_HELP: &str = "split it into two expectations";
+
 /// Each predicate with the subjects that it applies to.
 const PREDICATES: [(&str, &[&str]); 36] = [
     ("running", &["service"]),
@@ -313,54 +309,98 @@ const PREDICATES: [(&str, &[&str]); 36] = [
     ("p99", &["traffic"]),
 ];
 
+fn predicate_keys() -> impl Iterator<Item = &'static str> {
+    PREDICATES.iter().map(|(key, _)| *key)
+}
+
+/// Whether a key only says where or how other keys are checked, and claims nothing by itself.
+fn is_modifier(key: &str) -> bool {
+    matches!(key, "on" | "per")
+}
+
+/// The keys that claim something about a subject.
+fn predicates_of(subject: &'static str) -> Vec<&'static str> {
+    PREDICATES
+        .iter()
+        .filter(|(key, subjects)| subjects.contains(&subject) && !is_modifier(key))
+        .map(|(key, _)| *key)
+        .collect()
+}
+
+/// Takes keys with whether each is given, and returns the given ones.
+fn given_keys(keys: &[(&'static str, bool)]) -> impl Iterator<Item = &'static str> {
+    keys.iter()
+        .filter(|(_, is_given)| *is_given)
+        .map(|(key, _)| *key)
+}
+
 impl ExpectationReader<'_, '_> {
-    fn when(&mut self) -> Option<When> {
-        let file = self.file;
-        let given = [
-            file.at.is_some(),
-            file.eventually.is_some(),
-            file.always.is_some(),
-        ];
-        let mut keys = MOMENTS.into_iter().zip(given).filter(|(_, given)| *given);
-        let Some((first, _)) = keys.next() else {
-            if !self.tree.has_dropped_entries() {
-                self.checker
-                    .error(
-                        Code::UnclearMoment,
-                        self.tree.head_span(),
-                        "this expectation does not say when to check it",
-                    )
-                    .help = Some(format!("add one of {}", quoted_list(MOMENTS)));
-            }
-            return None;
-        };
-        if let Some((second, _)) = keys.next() {
-            let message = format!("this expectation has `{first}` and `{second}`");
-            let span = self.tree.key_span(second);
-            self.checker.error(Code::UnclearMoment, span, message).help =
-                Some("split it into two expectations".to_owned());
-            return None;
-        }
-        match (file.at, file.eventually, file.always) {
-            (Some(TimeOrEnd::At(at)), ..) => {
-                self.checker.time(Some(at), self.tree, first).map(When::At)
-            }
-            (Some(TimeOrEnd::End), ..) => Some(When::End),
-            (None, Some(Deadline::By(limit)), _) => self
-                .checker
-                .time(Some(limit), self.tree, first)
-                .map(When::Eventually),
-            (None, Some(Deadline::Within(window)), _) => {
-                let (from, to) = self.period(window, first)?;
-                Some(When::Within { from, to })
-            }
-            (None, None, window) => {
-                let (from, to) = self.period(window?, first)?;
-                Some(When::Always { from, to })
-            }
+    fn has(&self, key: &str) -> bool {
+        self.tree.get(key).is_some_and(|value| !value.is_null())
+    }
+
+    fn refuse_pair(&mut self, key: &str, other: &str, help: &str) {
+        let message = format!("`{key}` cannot be used with `{other}`");
+        self.checker
+            .error_with_help(Code::KeyConflict, self.tree.key_span(key), message, help);
+    }
+
+    /// Reports that one of `keys` is needed, unless an entry was dropped because of another error.
+    fn report_missing(&mut self, code: Code, message: &str, keys: &[&str]) {
+        if !self.tree.has_dropped_entries() {
+            let help = format!("add one of {}", quoted_list(keys.iter().copied()));
+            self.checker
+                .error_with_help(code, self.tree.head_span(), message, help);
         }
     }
 
+    /// Returns the key that says when to check. Reports an expectation with none, or several.
+    fn moment_key(&mut self) -> Option<&'static str> {
+        let moments = [
+            ("at", self.file.at.is_some()),
+            ("eventually", self.file.eventually.is_some()),
+            ("always", self.file.always.is_some()),
+        ];
+        let mut keys = given_keys(&moments);
+
+        let Some(first) = keys.next() else {
+            let message = "this expectation does not say when to check it";
+            self.report_missing(Code::UnclearMoment, message, &moments.map(|(key, _)| key));
+            return None;
+        };
+        if let Some(second) = keys.next() {
+            let message = format!("this expectation has `{first}` and `{second}`");
+            let span = self.tree.key_span(second);
+            self.checker
+                .error_with_help(Code::UnclearMoment, span, message, SPLIT_HELP);
+            return None;
+        }
+        Some(first)
+    }
+
+    fn when(&mut self) -> Option<When> {
+        let key = self.moment_key()?;
+        let span = self.tree.value_span(key);
+
+        let when = match (self.file.at, self.file.eventually) {
+            (Some(TimeOrEnd::At(at)), _) => When::At(at.into_sim_time(span, self.checker)),
+            (Some(TimeOrEnd::End), _) => When::End,
+            (None, Some(Deadline::By(limit))) => {
+                When::Eventually(limit.into_sim_time(span, self.checker))
+            }
+            (None, Some(Deadline::Within(window))) => {
+                let (from, to) = self.period(window, key)?;
+                When::Within { from, to }
+            }
+            (None, None) => {
+                let (from, to) = self.period(self.file.always?, key)?;
+                When::Always { from, to }
+            }
+        };
+        Some(when)
+    }
+
+    /// Returns the start and the end of the period under a key.
     fn period(&mut self, window: WindowFile, key: &str) -> Option<(SimTime, Option<SimTime>)> {
         let tree = self.tree.get(key)?;
         let from = self
@@ -368,6 +408,7 @@ impl ExpectationReader<'_, '_> {
             .time(window.from, tree, "from")
             .unwrap_or_default();
         let to = self.checker.time(window.to, tree, "to");
+
         if to.is_some_and(|to| to < from) {
             let span = self.tree.value_span(key);
             let message = "this period ends before it starts";
@@ -376,54 +417,76 @@ impl ExpectationReader<'_, '_> {
         Some((from, to))
     }
 
-    /// Reports values that claim nothing, or that can never hold.
-    fn check_values(&mut self) {
+    /// Reports keys and values that do not fit the subject, claim nothing, or can never hold.
+    fn check_claim(&mut self, subject: &'static str) {
+        self.check_predicates(subject);
+        self.check_empty_values();
+        self.check_absent_service();
+        self.check_ranges();
+        self.check_selectors(subject);
+
+        if let Some(node) = &self.file.on {
+            let span = self.tree.value_span("on");
+            self.names.check_node(node, span, self.checker);
+        }
+        if let Some(client) = &self.file.traffic {
+            let span = self.tree.value_span("traffic");
+            self.names.check_client(client, span, self.checker);
+        }
+    }
+
+    fn check_empty_values(&mut self) {
         let file = self.file;
-        for (key, is_empty, example) in [
-            ("page", file.page.as_deref() == Some(""), "8080"),
-            ("image", file.image.as_deref() == Some(""), "nginx:1.27"),
-            (
-                "mounts",
-                file.mounts.as_ref().is_some_and(Vec::is_empty),
-                "[/data]",
-            ),
-            (
-                "reserves",
-                file.reserves == Some(Reserved::default()),
-                "{memory: 1GiB}",
-            ),
-            (
-                "max_reserved",
-                file.max_reserved == Some(ReservedShares::default()),
-                "{memory: 80%}",
-            ),
-            (
-                "role",
-                file.role.as_ref().is_some_and(|role| role.0.is_empty()),
-                "worker",
-            ),
-        ] {
-            if is_empty
-                && let Some(tree) = self.tree.get(key)
-                && !tree.has_dropped_entries()
-            {
-                self.checker
-                    .error(Code::InvalidValue, tree.span(), format!("`{key}` is empty"))
-                    .help = Some(format!("write a value, such as `{key}: {example}`"));
-            }
+        if file.page.as_deref() == Some("") {
+            self.report_empty("page", "8080");
         }
-        if file.exists == Some(false) {
-            let mut keys = PREDICATES.iter().map(|(key, _)| *key).chain(["node"]);
-            if let Some(key) = keys.find(|&key| key != "exists" && self.tree.get(key).is_some())
-                && file.service.is_some()
-            {
-                let message = format!("`{key}` cannot be used with `exists: false`");
-                self.checker
-                    .error(Code::KeyConflict, self.tree.key_span(key), message)
-                    .help = Some("remove one of the two".to_owned());
-            }
+        if file.image.as_deref() == Some("") {
+            self.report_empty("image", "nginx:1.27");
         }
-        for (key, count) in [
+        if file.mounts.as_ref().is_some_and(Vec::is_empty) {
+            self.report_empty("mounts", "[/data]");
+        }
+        if file.reserves == Some(Reserved::default()) {
+            self.report_empty("reserves", "{memory: 1GiB}");
+        }
+        if file.max_reserved == Some(ReservedShares::default()) {
+            self.report_empty("max_reserved", "{memory: 80%}");
+        }
+        if file.role.as_ref().is_some_and(|roles| roles.0.is_empty()) {
+            self.report_empty("role", "worker");
+        }
+    }
+
+    /// Reports an empty value, unless its entries were dropped because of other errors.
+    fn report_empty(&mut self, key: &str, example: &str) {
+        if let Some(tree) = self.tree.get(key)
+            && !tree.has_dropped_entries()
+        {
+            let message = format!("`{key}` is empty");
+            let help = format!("write a value, such as `{key}: {example}`");
+            self.checker
+                .error_with_help(Code::InvalidValue, tree.span(), message, help);
+        }
+    }
+
+    /// Reports any further claim about a service with `exists: false`.
+    fn check_absent_service(&mut self) {
+        if self.file.exists != Some(false) || self.file.service.is_none() {
+            return;
+        }
+
+        let other_key = predicate_keys()
+            .chain(["node"])
+            .find(|&key| key != "exists" && self.tree.get(key).is_some());
+        if let Some(key) = other_key {
+            self.refuse_pair(key, "exists: false", "remove one of the two");
+        }
+    }
+
+    /// Reports ranges that match no number, or every number.
+    fn check_ranges(&mut self) {
+        let file = self.file;
+        let counts = [
             ("running", file.running),
             ("serving", file.serving),
             ("desired", file.desired),
@@ -437,40 +500,32 @@ impl ExpectationReader<'_, '_> {
             ("reset", file.reset),
             ("timed_out", file.timed_out),
             ("retried", file.retried),
-        ] {
+        ];
+
+        for (key, count) in counts {
             let (Some(count), Some(tree)) = (count, self.tree.get(key)) else {
                 continue;
             };
+
             if count.is_unsatisfiable() {
                 let message = "`at_least` is greater than `at_most`";
                 self.checker.error(Code::EmptyRange, tree.span(), message);
             } else if count.is_open() && !tree.has_dropped_entries() {
                 let message = "this range matches every number, so it cannot fail";
+                let help = "add `at_least` or `at_most`";
                 self.checker
-                    .error(Code::EmptyRange, tree.span(), message)
-                    .help = Some("add `at_least` or `at_most`".to_owned());
+                    .error_with_help(Code::EmptyRange, tree.span(), message, help);
             }
         }
     }
 
-    fn claim(&mut self) -> Option<(Claim, &'static str)> {
-        let subject = self.subject()?;
-        self.check_predicates(subject);
-        self.check_values();
+    /// Builds the claim from the keys that apply to its subject.
+    fn claim(&mut self, subject: &str) -> Claim {
         let file = self.file;
-        self.check_selectors(subject);
-        if let Some(node) = &file.on {
-            let span = self.tree.value_span("on");
-            self.names.check_node(node, span, self.checker);
-        }
-        if let Some(client) = &file.traffic {
-            let span = self.tree.value_span("traffic");
-            self.names.check_client(client, span, self.checker);
-        }
-        let name = |name: &Option<String>| name.clone().unwrap_or_default();
         let on = file.on.as_ref().unwrap_or(&self.names.first_manager);
         let node = self.single_name("node");
-        let claim = match subject {
+
+        match subject {
             "service" if let Some(claim) = self.placement() => Claim::Placement(claim),
             "service" => Claim::Service(ServiceClaim {
                 service: self.single_name("service").unwrap_or_default(),
@@ -487,14 +542,14 @@ impl ExpectationReader<'_, '_> {
             }),
             "quorum" => Claim::Quorum(file.quorum == Some(true)),
             "page" => Claim::Page(PageClaim {
-                address: name(&file.page),
+                address: file.page.clone().unwrap_or_default(),
                 on: on.clone(),
                 contains: file.contains.clone(),
                 lacks: file.lacks.clone(),
                 equals: file.equals.clone(),
             }),
             "task" => Claim::Task(TaskClaim {
-                task: name(&file.task),
+                task: file.task.clone().unwrap_or_default(),
                 state: self.state(TaskState::ALL, TaskState::as_str),
                 node,
                 error: file.error.clone(),
@@ -508,7 +563,7 @@ impl ExpectationReader<'_, '_> {
                 role: file.role.clone(),
             }),
             "traffic" => Claim::Traffic(TrafficClaim {
-                client: name(&file.traffic),
+                client: file.traffic.clone().unwrap_or_default(),
                 node,
                 sent: file.sent,
                 ok: file.ok,
@@ -521,51 +576,46 @@ impl ExpectationReader<'_, '_> {
                 p95: file.p95,
                 p99: file.p99,
             }),
+            // The only other subject is `output_of`.
             _ => Claim::Output(OutputClaim {
-                line: name(&file.output_of),
+                line: file.output_of.clone().unwrap_or_default(),
                 on: on.clone(),
                 contains: file.contains.clone(),
                 lacks: file.lacks.clone(),
                 equals: file.equals.clone(),
                 exit_code: file.exit_code,
             }),
-        };
-        Some((claim, subject))
+        }
     }
 
+    /// Returns the key that says what to check. Reports an expectation with none, or several.
     fn subject(&mut self) -> Option<&'static str> {
         let file = self.file;
-        let given = [
-            file.service.is_some(),
-            file.task.is_some(),
-            file.output_of.is_some(),
-            file.traffic.is_some(),
-            file.page.is_some(),
-            file.quorum.is_some(),
-            file.node.is_some(),
+        let subjects = [
+            ("service", file.service.is_some()),
+            ("task", file.task.is_some()),
+            ("output_of", file.output_of.is_some()),
+            ("traffic", file.traffic.is_some()),
+            ("page", file.page.is_some()),
+            ("quorum", file.quorum.is_some()),
+            ("node", file.node.is_some()),
         ];
-        let mut subjects = SUBJECTS
-            .into_iter()
-            .zip(given)
-            .filter(|(_, is_given)| *is_given)
-            .map(|(key, _)| key);
-        let Some(subject) = subjects.next() else {
-            if !self.tree.has_dropped_entries() {
-                let message = "this expectation does not say what to check";
-                let span = self.tree.head_span();
-                self.checker
-                    .error(Code::EmptyExpectation, span, message)
-                    .help = Some(format!("add one of {}", quoted_list(SUBJECTS)));
-            }
+        let mut keys = given_keys(&subjects);
+
+        let Some(subject) = keys.next() else {
+            let message = "this expectation does not say what to check";
+            let subject_keys = subjects.map(|(key, _)| key);
+            self.report_missing(Code::EmptyExpectation, message, &subject_keys);
             return None;
         };
-        let other = subjects
-            .find(|&other| matches!(subject, "output_of" | "page" | "quorum") || other != "node");
-        if let Some(other) = other {
+
+        // Beside these subjects, `node` is no second subject, but says where the tasks are.
+        let takes_node = matches!(subject, "service" | "task" | "traffic");
+        if let Some(other) = keys.find(|&key| key != "node" || !takes_node) {
             let message = format!("this expectation checks both `{subject}` and `{other}`");
             let span = self.tree.key_span(other);
-            self.checker.error(Code::KeyConflict, span, message).help =
-                Some("split it into two expectations".to_owned());
+            self.checker
+                .error_with_help(Code::KeyConflict, span, message, SPLIT_HELP);
             return None;
         }
         Some(subject)
@@ -573,56 +623,56 @@ impl ExpectationReader<'_, '_> {
 
     /// Checks that something is claimed, and that it applies to the subject.
     fn check_predicates(&mut self, subject: &'static str) {
-        let fits = |about: &&[&str]| about.contains(&subject);
-        let known = PREDICATES
-            .iter()
-            .filter(|(key, about)| fits(about) && !matches!(*key, "on" | "per"))
-            .map(|(key, _)| *key);
-        let what = subject.replace("output_of", "output");
-        let mut is_empty = match subject {
-            "page" | "quorum" => false,
-            "task" => self.file.node.is_none(),
-            _ => true,
+        let mut claims_something = match subject {
+            // These subjects are claims by themselves.
+            "page" | "quorum" => true,
+            "task" => self.file.node.is_some(),
+            _ => false,
         };
-        for (key, about) in PREDICATES {
-            if self.tree.get(key).is_none_or(NodeRef::is_null) {
+
+        for (key, subjects) in PREDICATES {
+            if !self.has(key) {
                 continue;
             }
-            if fits(&about) {
-                is_empty &= matches!(key, "on" | "per");
+            if subjects.contains(&subject) {
+                claims_something |= !is_modifier(key);
             } else {
-                let span = self.tree.key_span(key);
-                let message = format!("`{key}` cannot be used with `{subject}`");
-                self.checker.error(Code::KeyConflict, span, message).help =
-                    Some(match known.clone().next() {
-                        Some(_) => format!(
-                            "`{subject}` can be combined with {}",
-                            quoted_list(known.clone())
-                        ),
-                        None => "split it into two expectations".to_owned(),
-                    });
-                is_empty = false;
+                self.refuse_predicate(key, subject);
+                // One error is enough.
+                claims_something = true;
             }
         }
-        if is_empty && !self.tree.has_dropped_entries() {
-            let span = self.tree.head_span();
-            let message = format!("this expectation checks nothing about the {what}");
-            self.checker
-                .error(Code::EmptyExpectation, span, message)
-                .help = Some(format!("add one of {}", quoted_list(known)));
+
+        if !claims_something {
+            let noun = subject.replace("output_of", "output");
+            let message = format!("this expectation checks nothing about the {noun}");
+            self.report_missing(Code::EmptyExpectation, &message, &predicates_of(subject));
         }
     }
 
+    fn refuse_predicate(&mut self, key: &str, subject: &'static str) {
+        let fitting_keys = predicates_of(subject);
+        let help = if fitting_keys.is_empty() {
+            SPLIT_HELP.to_owned()
+        } else {
+            format!(
+                "`{subject}` can be combined with {}",
+                quoted_list(fitting_keys)
+            )
+        };
+        self.refuse_pair(key, subject, &help);
+    }
+
     /// Looks up the state that the file names, if any.
-    fn state<T: Copy>(&mut self, all: &[T], word_of: fn(T) -> &'static str) -> Option<T> {
+    fn state<T: Copy>(&mut self, states: &[T], word_of: fn(T) -> &'static str) -> Option<T> {
         let word = self.file.state.as_deref()?;
-        let found = all.iter().copied().find(|&state| word_of(state) == word);
-        if found.is_none() {
+        let state = states.iter().copied().find(|&it| word_of(it) == word);
+        if state.is_none() {
             let span = self.tree.value_span("state");
             let message = format!("there is no state `{word}`");
-            let known = all.iter().copied().map(word_of);
-            self.checker.unknown_word(span, message, word, known);
+            let words = states.iter().copied().map(word_of);
+            self.checker.unknown_word(span, message, word, words);
         }
-        found
+        state
     }
 }

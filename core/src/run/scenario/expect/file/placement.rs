@@ -1,6 +1,6 @@
 //! Reads the claims that have a selector or a key of placement.
 
-use super::{ExpectationReader, PREDICATES};
+use super::{ExpectationReader, SPLIT_HELP, predicate_keys};
 use crate::base::diagnostic::Code;
 use crate::base::yaml::NodeRef;
 use crate::run::scenario::expect::{
@@ -18,28 +18,33 @@ const GROUPING_KEYS: [&str; 6] = [
     "stays",
 ];
 
-impl ExpectationReader<'_, '_> {
-    fn has(&self, key: &str) -> bool {
-        self.tree.get(key).is_some_and(|it| !it.is_null())
-    }
+/// The keys that can only be claimed of one service, on all nodes or on one.
+const SINGLE_SERVICE_KEYS: [&str; 5] = ["exists", "image", "update", "mounts", "reserves"];
 
+impl ExpectationReader<'_, '_> {
     /// Returns the value of `service` or `node`. A name such as `007` keeps its spelling.
     fn selector(&self, key: &str) -> Option<Selector> {
-        let read = match key {
+        let decoded = match key {
             "node" => self.file.node.as_ref(),
             _ => self.file.service.as_ref(),
         }?;
-        let text = self.tree.get(key).and_then(NodeRef::text);
-        Some(text.map_or_else(|| read.clone(), Selector::parse))
+        match self.tree.get(key).and_then(NodeRef::text) {
+            Some(text) => Some(Selector::parse(text)),
+            None => Some(decoded.clone()),
+        }
     }
 
     /// Returns the value of `service` or `node` if it is one name. The name of a machine is never a
     /// pattern.
     pub(super) fn single_name(&self, key: &str) -> Option<String> {
         let selector = self.selector(key)?;
-        let text = self.tree.get(key).and_then(NodeRef::text);
-        let machine = text.filter(|it| key == "node" && self.names.has_node(it));
-        machine.or(selector.single_name()).map(str::to_owned)
+        if key == "node"
+            && let Some(text) = self.tree.get(key).and_then(NodeRef::text)
+            && self.names.has_node(text)
+        {
+            return Some(text.to_owned());
+        }
+        selector.single_name().map(str::to_owned)
     }
 
     fn selects_several(&self, key: &str) -> bool {
@@ -49,42 +54,49 @@ impl ExpectationReader<'_, '_> {
     /// Reports terms that cannot match. Services and labels may come from steps, so the run checks
     /// those.
     pub(super) fn check_selectors(&mut self, subject: &str) {
-        for key in ["service", "node"] {
-            let (Some(selector), span) = (self.selector(key), self.tree.value_span(key)) else {
-                continue;
-            };
-            if key == "node"
-                && self
-                    .single_name(key)
-                    .is_some_and(|it| self.names.has_node(&it))
-            {
-                continue;
-            }
-            for term in selector.terms() {
-                let message = match (key, term) {
-                    (_, SelectorTerm::Name("")) => {
-                        format!("`{key}` is empty or has an empty entry")
-                    }
-                    (_, SelectorTerm::Label(label, _)) if label.ends_with('!') => {
-                        format!("`{key}` cannot exclude anything with `!=`")
-                    }
-                    ("node", SelectorTerm::Name(name)) => {
-                        self.names.check_node(name, span, self.checker);
-                        continue;
-                    }
-                    ("node", SelectorTerm::Pattern(pattern)) => {
-                        self.names.check_node_pattern(pattern, span, self.checker);
-                        continue;
-                    }
-                    _ => continue,
-                };
-                self.checker.error(Code::InvalidValue, span, message).help = Some(
-                    "write a name, a pattern such as `web*`, a label such as `zone=a`, or a list of these".to_owned(),
-                );
-            }
+        self.check_selector("service");
+
+        let names_one_machine = self
+            .single_name("node")
+            .is_some_and(|name| self.names.has_node(&name));
+        if !names_one_machine {
+            self.check_selector("node");
         }
+
         if matches!(subject, "task" | "traffic") {
             self.require_single_name("node", &[subject]);
+        }
+    }
+
+    fn check_selector(&mut self, key: &str) {
+        const HELP: &str = "write a name, a pattern such as `web*`, a label such as `zone=a`, or a \
+                            list of these";
+
+        let Some(selector) = self.selector(key) else {
+            return;
+        };
+        let span = self.tree.value_span(key);
+        let checker = &mut *self.checker;
+
+        for term in selector.terms() {
+            match term {
+                SelectorTerm::Name("") => {
+                    let message = format!("`{key}` is empty or has an empty entry");
+                    checker.error_with_help(Code::InvalidValue, span, message, HELP);
+                }
+                // `zone!=a` is read as a label with the key `zone!`.
+                SelectorTerm::Label(label, _) if label.ends_with('!') => {
+                    let message = format!("`{key}` cannot exclude anything with `!=`");
+                    checker.error_with_help(Code::InvalidValue, span, message, HELP);
+                }
+                SelectorTerm::Name(name) if key == "node" => {
+                    self.names.check_node(name, span, checker);
+                }
+                SelectorTerm::Pattern(pattern) if key == "node" => {
+                    self.names.check_node_pattern(pattern, span, checker);
+                }
+                _ => {}
+            }
         }
     }
 
@@ -94,59 +106,61 @@ impl ExpectationReader<'_, '_> {
             && self.selects_several(subject)
         {
             let message = format!("`{key}` needs the name of one {subject}");
+            let help = format!("write one expectation for each {subject}");
+            let span = self.tree.value_span(subject);
             self.checker
-                .error(Code::KeyConflict, self.tree.value_span(subject), message)
-                .help = Some(format!("write one expectation for each {subject}"));
+                .error_with_help(Code::KeyConflict, span, message, help);
         }
-    }
-
-    fn refuse_pair(&mut self, key: &str, other: &str, help: &str) {
-        let message = format!("`{key}` cannot be used with `{other}`");
-        self.checker
-            .error(Code::KeyConflict, self.tree.key_span(key), message)
-            .help = Some(help.to_owned());
     }
 
     /// Returns the claim about services, unless a `ServiceClaim` can hold it.
     pub(super) fn placement(&mut self) -> Option<PlacementClaim> {
-        let file = self.file;
         let selected = PlacementClaim {
             nodes: self.selector("node"),
             ..PlacementClaim::about(self.selector("service")?)
         };
-        let Some(own) = GROUPING_KEYS.into_iter().find(|it| self.has(it)) else {
-            let subject = ["service", "node"]
-                .into_iter()
-                .find(|it| self.selects_several(it))?;
-            self.require_single_name(
-                subject,
-                &["exists", "image", "update", "mounts", "reserves"],
-            );
-            return Some(PlacementClaim {
-                total: Some(Box::new(TaskTotals {
-                    running: file.running,
-                    serving: file.serving,
-                    desired: file.desired,
-                    pending: file.pending,
-                })),
-                ..selected
-            });
-        };
-        let fits = |key: &str| GROUPING_KEYS.contains(&key) || key == "serving" && own == "per";
-        if let Some((key, _)) = PREDICATES.iter().find(|it| self.has(it.0) && !fits(it.0)) {
-            self.refuse_pair(
-                key,
-                own,
-                "split it into two expectations; `per` counts with `serving`",
-            );
+
+        if let Some(grouping_key) = GROUPING_KEYS.into_iter().find(|key| self.has(key)) {
+            return Some(self.grouped_claim(selected, grouping_key));
         }
+
+        // Without groups, the claim counts the tasks of several services or nodes together.
+        let subject = ["service", "node"]
+            .into_iter()
+            .find(|key| self.selects_several(key))?;
+        self.require_single_name(subject, &SINGLE_SERVICE_KEYS);
+        Some(PlacementClaim {
+            total: Some(Box::new(TaskTotals {
+                running: self.file.running,
+                serving: self.file.serving,
+                desired: self.file.desired,
+                pending: self.file.pending,
+            })),
+            ..selected
+        })
+    }
+
+    /// Completes a claim about groups of nodes. `grouping_key` is the first of [`GROUPING_KEYS`] that
+    /// the expectation has.
+    fn grouped_claim(&mut self, selected: PlacementClaim, grouping_key: &str) -> PlacementClaim {
+        let file = self.file;
+
+        let fits =
+            |key: &str| GROUPING_KEYS.contains(&key) || (key == "serving" && grouping_key == "per");
+        if let Some(key) = predicate_keys().find(|key| self.has(key) && !fits(key)) {
+            let help = "split it into two expectations; `per` counts with `serving`";
+            self.refuse_pair(key, grouping_key, help);
+        }
+
         if file.stays == Some(false) {
             let span = self.tree.value_span("stays");
+            let message = "`stays: false` checks nothing";
+            let help = "write `stays: true`, or remove the key";
             self.checker
-                .error(Code::InvalidValue, span, "`stays: false` checks nothing")
-                .help = Some("write `stays: true`, or remove the key".to_owned());
+                .error_with_help(Code::InvalidValue, span, message, help);
         }
-        Some(PlacementClaim {
+
+        PlacementClaim {
             label: file.per.as_deref().and_then(PlacementClaim::label_for),
             serving: file.serving,
             distinct: file.distinct,
@@ -155,7 +169,7 @@ impl ExpectationReader<'_, '_> {
             max_skew: file.max_skew,
             stays: file.stays == Some(true),
             ..selected
-        })
+        }
     }
 
     /// Returns the claim about nodes, unless a `NodeClaim` can hold it.
@@ -166,8 +180,9 @@ impl ExpectationReader<'_, '_> {
         } else if file.max_reserved.is_none() {
             return None;
         } else if self.has("role") {
-            self.refuse_pair("role", "max_reserved", "split it into two expectations");
+            self.refuse_pair("role", "max_reserved", SPLIT_HELP);
         }
+
         let limits = NodeLimits {
             tasks: file.tasks,
             max_reserved: file.max_reserved.unwrap_or_default(),

@@ -21,6 +21,7 @@ pub(in crate::run::scenario) fn to_file(
         goal: Some(expectation.goal.clone()).filter(|goal| !goal.is_empty()),
         ..ExpectFile::default()
     };
+
     let window = |from: SimTime, to: Option<SimTime>| WindowFile {
         from: Some(from.into()),
         to: to.map(Into::into),
@@ -32,6 +33,7 @@ pub(in crate::run::scenario) fn to_file(
         When::Within { from, to } => file.eventually = Some(Deadline::Within(window(from, to))),
         When::Always { from, to } => file.always = Some(window(from, to)),
     }
+
     put_claim(&mut file, expectation.claim.clone(), first_manager);
     file
 }
@@ -39,30 +41,39 @@ pub(in crate::run::scenario) fn to_file(
 fn put_placement(file: &mut ExpectFile, claim: PlacementClaim) {
     file.node = claim.nodes;
     if let Some(limits) = claim.each_node {
-        (file.tasks, file.availability) = (limits.tasks, limits.availability);
+        file.tasks = limits.tasks;
+        file.availability = limits.availability;
         file.state = limits.state.map(|state| state.as_str().to_owned());
         file.max_reserved = Some(limits.max_reserved).filter(|it| *it != ReservedShares::default());
         return;
     }
+
     file.service = Some(claim.services.unwrap_or_else(|| claim.service.into()));
     if let Some(total) = claim.total {
-        (file.running, file.serving) = (total.running, total.serving);
-        (file.desired, file.pending) = (total.desired, total.pending);
+        file.running = total.running;
+        file.serving = total.serving;
+        file.desired = total.desired;
+        file.pending = total.pending;
         return;
     }
+
     file.per = Some(claim.label.unwrap_or_else(|| PER_NODE.to_owned()));
-    (file.serving, file.distinct) = (claim.serving, claim.distinct);
-    (file.together_with, file.apart_from) = (claim.together_with, claim.apart_from);
-    (file.max_skew, file.stays) = (claim.max_skew, claim.stays.then_some(true));
+    file.serving = claim.serving;
+    file.distinct = claim.distinct;
+    file.together_with = claim.together_with;
+    file.apart_from = claim.apart_from;
+    file.max_skew = claim.max_skew;
+    file.stays = claim.stays.then_some(true);
 }
 
+/// Sets the keys that express a claim, except those that have their default.
 fn put_claim(file: &mut ExpectFile, claim: Claim, first_manager: &str) {
     match claim {
-        Claim::Tolerant(it) => {
-            put_claim(file, *it.claim, first_manager);
-            file.tolerate = Some(Duration(it.tolerance_ns));
+        Claim::Tolerant(tolerant) => {
+            put_claim(file, *tolerant.claim, first_manager);
+            file.tolerate = Some(Duration(tolerant.tolerance_ns));
         }
-        Claim::Quorum(has) => file.quorum = Some(has),
+        Claim::Quorum(has_quorum) => file.quorum = Some(has_quorum),
         Claim::Placement(claim) => put_placement(file, claim),
         Claim::Service(claim) => {
             file.service = Some(claim.service.into());
@@ -75,7 +86,7 @@ fn put_claim(file: &mut ExpectFile, claim: Claim, first_manager: &str) {
             file.image = claim.image;
             file.update = claim.update;
             file.mounts = Some(claim.mounts).filter(|mounts| !mounts.is_empty());
-            file.reserves = Some(claim.reserves).filter(|all| *all != Reserved::default());
+            file.reserves = Some(claim.reserves).filter(|it| *it != Reserved::default());
         }
         Claim::Page(claim) => {
             file.page = Some(claim.address);
@@ -115,7 +126,9 @@ fn put_claim(file: &mut ExpectFile, claim: Claim, first_manager: &str) {
             file.reset = claim.reset;
             file.timed_out = claim.timed_out;
             file.retried = claim.retried;
-            (file.p50, file.p95, file.p99) = (claim.p50, claim.p95, claim.p99);
+            file.p50 = claim.p50;
+            file.p95 = claim.p95;
+            file.p99 = claim.p99;
         }
     }
 }
