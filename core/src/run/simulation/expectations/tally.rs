@@ -339,7 +339,7 @@ impl PlacementTally {
 
         if let Some(old) = old {
             self.change_node(stage, old.node, &|node| {
-                node.change(SumChange::Remove, &old)
+                node.change(SumChange::Remove, &old);
             });
         }
         if let Some(new) = new {
