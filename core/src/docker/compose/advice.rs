@@ -15,7 +15,7 @@ const KEYS_LISTED_MAX: usize = 8;
 const NOT_IN_STACKS: &str = "docker compose has it, docker stack has not: leave it out";
 
 /// Keys that only `docker compose` has: a sibling that identifies the mapping, the key, the hint.
-const OF_COMPOSE: &[(&str, &str, &str)] = &[
+const COMPOSE_ONLY_KEYS: &[(&str, &str, &str)] = &[
     (
         "services",
         "name",
@@ -79,36 +79,45 @@ const OF_COMPOSE: &[(&str, &str, &str)] = &[
 ];
 
 /// The hint for an unknown key.
-pub(super) fn key(map: &Map, key: &str, minor: u8) -> Option<String> {
-    if let Some(later) = map.keys.iter().find(|known| known.name == key) {
+pub(super) fn unknown_key(map: &Map, key: &str, minor: u8) -> Option<String> {
+    if let Some(later) = map.keys.iter().find(|row| row.name == key) {
         let since = later.since;
         return Some(format!(
-            "it came with version 3.{since} of the format: write `version: \"3.{since}\"`, or leave \
-             `version` out"
+            "it came with version 3.{since} of the format: write `version: \"3.{since}\"`, or \
+             leave `version` out"
         ));
     }
-    let has = |name: &str| map.keys.iter().any(|known| known.name == name);
-    let of_compose = OF_COMPOSE.iter();
-    let mut of_compose = of_compose.filter(|(beside, word, _)| *word == key && has(beside));
-    if let Some((.., help)) = of_compose.next() {
-        return Some((*help).to_owned());
+
+    let has_key = |name: &str| map.keys.iter().any(|row| row.name == name);
+    for &(sibling, compose_key, help) in COMPOSE_ONLY_KEYS {
+        if compose_key == key && has_key(sibling) {
+            return Some(help.to_owned());
+        }
     }
-    let known = map.keys.iter().filter(|known| known.since <= minor);
-    let known: Vec<&str> = known.map(|known| known.name).collect();
-    if let Some(help) = word(key, known.iter().copied()) {
+
+    let valid_keys: Vec<&str> = map
+        .keys
+        .iter()
+        .filter(|row| row.since <= minor)
+        .map(|row| row.name)
+        .collect();
+    if let Some(help) = did_you_mean(key, valid_keys.iter().copied()) {
         return Some(help);
     }
-    let is_short = (1..=KEYS_LISTED_MAX).contains(&known.len());
-    is_short.then(|| format!("there can be {}", known.join(", ")))
+    let is_short = (1..=KEYS_LISTED_MAX).contains(&valid_keys.len());
+    is_short.then(|| format!("there can be {}", valid_keys.join(", ")))
 }
 
 /// The hint with the most similar word, if any.
-pub(super) fn word<'a>(wrong: &str, known: impl IntoIterator<Item = &'a str>) -> Option<String> {
-    nearest(wrong, known).map(|word| format!("did you mean `{word}`?"))
+pub(super) fn did_you_mean<'a>(
+    wrong: &str,
+    valid: impl IntoIterator<Item = &'a str>,
+) -> Option<String> {
+    nearest(wrong, valid).map(|word| format!("did you mean `{word}`?"))
 }
 
 /// The hint for a value of the wrong type.
-pub(super) fn of_type(data: &ComposeValue, expected: &[Type]) -> Option<String> {
+pub(super) fn wrong_type(data: &ComposeValue, expected: &[Type]) -> Option<String> {
     let wants = |wanted: Type| expected.contains(&wanted);
     let help = match data {
         ComposeValue::Bool(_) | ComposeValue::Int(_) | ComposeValue::Float(_)
@@ -133,17 +142,21 @@ pub(super) fn of_type(data: &ComposeValue, expected: &[Type]) -> Option<String> 
             return Some(format!("write a list: [{}]", keys.join(", ")));
         }
         ComposeValue::Map(entries) if expected == [Type::Text] && entries.len() == 1 => {
-            let (key, value) = (&entries[0].key, entries[0].value.printed()?);
+            let key = &entries[0].key;
+            let value = entries[0].value.printed()?;
             return Some(format!(
                 "`: ` makes it a mapping; write `{key}={value}`, or put it in quotes"
             ));
         }
         ComposeValue::List(items) if wants(Type::Map) => {
-            let entry = items.iter().find_map(|item| item.entries().first());
-            if let Some((key, value)) = entry.and_then(|one| Some((&one.key, one.value.printed()?)))
+            let first_entry = items.iter().find_map(|item| item.entries().first());
+            if let Some(entry) = first_entry
+                && let Some(value) = entry.value.printed()
             {
+                let key = &entry.key;
                 return Some(format!(
-                    "write `{key}: {value}` without a dash; labels and variables can also be `- {key}={value}`"
+                    "write `{key}: {value}` without a dash; labels and variables can also be \
+                     `- {key}={value}`"
                 ));
             }
             "write `key: value`, without a dash before it"
@@ -154,9 +167,9 @@ pub(super) fn of_type(data: &ComposeValue, expected: &[Type]) -> Option<String> 
     Some(help.to_owned())
 }
 
-/// The hint for a syntax error. `rest` is the text from the error on.
-pub(super) fn of_syntax(problem: &str, rest: &str) -> Option<String> {
-    let help = if rest.starts_with('\t') {
+/// The hint for a syntax error. `unread` is the text from the error on.
+pub(super) fn syntax_error(problem: &str, unread: &str) -> Option<String> {
+    let help = if unread.starts_with('\t') {
         "indent with spaces; YAML does not accept tabs"
     } else if problem.starts_with("mapping values") {
         "check the indentation, and put a value that contains `: ` in quotes"

@@ -11,24 +11,20 @@ pub(super) fn comments(text: &str, root: &ComposeNode) -> Vec<Range<usize>> {
     let mut scalars = Vec::new();
     add_scalars(root, &mut scalars);
     scalars.order_by_key(|it| it.start);
-    let mut found: Vec<Range<usize>> = Vec::new();
+
+    let mut comments: Vec<Range<usize>> = Vec::new();
     for (at, _) in text.match_indices('#') {
-        let before = scalars[..scalars.partition_point(|it| it.start <= at)].last();
-        let is_taken = before
-            .into_iter()
-            .chain(found.last())
-            .any(|it| it.contains(&at));
-        if !is_taken
-            && text[..at]
-                .chars()
-                .next_back()
-                .is_none_or(char::is_whitespace)
-        {
+        let last_scalar = scalars[..scalars.partition_point(|it| it.start <= at)].last();
+        let is_in_scalar = last_scalar.is_some_and(|it| it.contains(&at));
+        let is_in_comment = comments.last().is_some_and(|it| it.contains(&at));
+        let starts_word = at == 0 || text[..at].ends_with(char::is_whitespace);
+
+        if starts_word && !is_in_scalar && !is_in_comment {
             let length = text[at..].find(['\r', '\n']).unwrap_or(text.len() - at);
-            found.push(at..at + length);
+            comments.push(at..at + length);
         }
     }
-    found
+    comments
 }
 
 fn add_scalars(node: &ComposeNode, scalars: &mut Vec<Range<usize>>) {

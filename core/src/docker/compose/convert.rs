@@ -58,9 +58,9 @@ const DEFAULT_NETWORK: &str = "default";
 /// The networks that the services of a stack use.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct StackNetworks {
-    /// The external ones, by their names in the swarm.
+    /// The external networks, by their names in the swarm.
     pub external: Vec<String>,
-    /// Those that belong to the stack, in order of their names in the file.
+    /// The networks that belong to the stack, in order of their names in the file.
     pub own: Vec<StackNetwork>,
 }
 
@@ -87,12 +87,13 @@ pub struct StackNetwork {
 pub fn networks(stack: &str, config: &StackConfig) -> StackNetworks {
     let mut used: BTreeSet<&str> = BTreeSet::new();
     for service in &config.services {
-        let named = service.body.at("networks").entries();
-        if named.is_empty() {
+        let attached = service.body.at("networks").entries();
+        if attached.is_empty() {
             used.insert(DEFAULT_NETWORK);
         }
-        used.extend(named.iter().map(|entry| entry.key.as_str()));
+        used.extend(attached.iter().map(|entry| entry.key.as_str()));
     }
+
     let mut networks = StackNetworks::default();
     let nothing = ComposeNode::new(ComposeValue::Null);
     for key in used {
@@ -101,6 +102,7 @@ pub fn networks(stack: &str, config: &StackConfig) -> StackNetworks {
             networks.external.push(network.text_of("name"));
             continue;
         }
+
         let subnets = network.at("ipam").at("config").items().iter();
         networks.own.push(StackNetwork {
             annotations: annotations(stack, key, network),
@@ -112,6 +114,7 @@ pub fn networks(stack: &str, config: &StackConfig) -> StackNetworks {
             attachable: network.bool_of("attachable").unwrap_or_default(),
         });
     }
+
     networks.external.order();
     networks
 }
@@ -140,14 +143,16 @@ pub fn configs(stack: &str, config: &StackConfig) -> Vec<StackFile> {
 }
 
 fn files(stack: &str, objects: &Objects) -> Vec<StackFile> {
-    let own = objects.iter().filter(|(_, object)| !is_external(object));
-    own.map(|(key, object)| StackFile {
-        annotations: annotations(stack, key, object),
-        file: object.text_of("file"),
-        driver: object.text_of("driver"),
-        template_driver: object.text_of("template_driver"),
-    })
-    .collect()
+    objects
+        .iter()
+        .filter(|(_, object)| !is_external(object))
+        .map(|(key, object)| StackFile {
+            annotations: annotations(stack, key, object),
+            file: object.text_of("file"),
+            driver: object.text_of("driver"),
+            template_driver: object.text_of("template_driver"),
+        })
+        .collect()
 }
 
 /// A service with its spec.
@@ -180,19 +185,13 @@ pub(crate) fn convert_service(
             ..error.with_help(why.help)
         }
     };
+
     let mut refusal = None;
     let spec = spec(stack, service, config, &mut refusal).map_err(at_service)?;
-    let is_negative = |it: &&Signed| {
-        it.key
-            .split('.')
-            .fold(&service.body, ComposeNode::at)
-            .is_negative_duration()
-    };
-    let negative = Signed::ALL.iter().find(is_negative).map(|it| Classified {
-        error: it.error(),
-        is_unsupported: !it.is_invalid(),
-    });
-    let refusal = refusal.map(Classified::from).or(negative);
+    let refusal = refusal
+        .map(Classified::from)
+        .or_else(|| negative_duration(&service.body));
+
     Ok(ConvertedService {
         key: service.name.clone(),
         spec,
@@ -202,8 +201,20 @@ pub(crate) fn convert_service(
     })
 }
 
-/// The client sends some parts always, and others only if the file has them. Those with a value are
-/// set anyway.
+/// Returns the engine's error for the first duration of a service that is below zero.
+fn negative_duration(body: &ComposeNode) -> Option<Classified> {
+    let field = Signed::ALL.iter().find(|field| {
+        let value = field.key.split('.').fold(body, ComposeNode::at);
+        value.is_negative_duration()
+    })?;
+    Some(Classified {
+        error: field.error(),
+        is_unsupported: !field.is_invalid(),
+    })
+}
+
+/// Returns the optional parts of the spec that the client sends: some always, and others only if
+/// the file has them. Parts with a value are set anyway.
 fn form(deploy: &ComposeNode) -> SpecForm {
     let duration = |section: &str, key: &str| deploy.at(section).at(key).duration();
     SpecForm::of(&|part| match part {
@@ -218,6 +229,8 @@ fn form(deploy: &ComposeNode) -> SpecForm {
     })
 }
 
+/// Returns the spec of a service, or the client's error. `refusal` gets the first error that only
+/// the engine reports.
 fn spec(
     stack: &str,
     service: &ServiceConfig,
@@ -226,6 +239,7 @@ fn spec(
 ) -> Result<ServiceSpec, ConvertError> {
     let body = &service.body;
     let deploy = body.at("deploy");
+
     // Docker checks in this order.
     let secrets = references("secret", stack, body.at("secrets"), &config.secrets)?;
     let configs = references("config", stack, body.at("configs"), &config.configs)?;
@@ -234,81 +248,33 @@ fn spec(
     for volume in body.at("volumes").items() {
         mounts.push(mount(stack, volume, config)?);
     }
-    let limits = deploy.at("resources").at("limits");
     let resources = ResourceRequirements {
-        limits: amounts(limits)?,
+        limits: amounts(deploy.at("resources").at("limits"))?,
         reservations: amounts(deploy.at("resources").at("reservations"))?,
     };
     let restart = restart(body, refusal)?;
     let healthcheck = health(body)?;
     let networks = attachments(stack, service, config)?;
     let credential_spec = credential_spec(body.at("credential_spec"))?;
-    let mut labels = with_stack_label(stack, deploy.labels_of("labels"));
-    labels.insert(LABEL_IMAGE.to_owned(), body.text_of("image"));
-    let log_driver = body.get("logging").map(|logging| {
-        Arc::new(DriverConfig {
-            name: logging.text_of("driver"),
-            options: logging.labels_of("options"),
-        })
-    });
-    let (capability_add, capability_drop) =
-        capabilities(&body.texts_of("cap_add"), &body.texts_of("cap_drop"));
-    let is = |key: &str| body.bool_of(key).unwrap_or_default();
-    let container = ContainerSpec {
-        pull: crate::state::model::PullOptions::default(),
-        image: with_default_tag(&body.text_of("image")),
-        command: body.texts_of("entrypoint"),
-        args: body.texts_of("command"),
-        hostname: body.text_of("hostname"),
-        env: environment(body.at("environment")),
-        labels: with_stack_label(stack, body.labels_of("labels")),
-        mounts,
-        stop_signal: body.text_of("stop_signal"),
-        stop_grace_period_ns: body.at("stop_grace_period").duration(),
-        healthcheck,
-        runtime: RuntimeOptions {
-            dir: body.text_of("working_dir"),
-            user: body.text_of("user"),
-            open_stdin: is("stdin_open"),
-            tty: is("tty"),
-            init: body.bool_of("init"),
-            read_only: is("read_only"),
-            isolation: RuntimeOptions::stored_isolation(&body.text_of("isolation")),
-            hosts: hosts(&body.texts_of("extra_hosts")),
-            dns: DnsConfig {
-                nameservers: body.texts_of("dns"),
-                search: body.texts_of("dns_search"),
-                options: Vec::new(),
-            },
-            secrets,
-            configs,
-            sysctls: body.labels_of("sysctls"),
-            capability_add,
-            capability_drop,
-            ulimits: ulimits(body.at("ulimits")),
-            pids_limit: limits.at("pids").int().unwrap_or_default(),
-            credential_spec,
-            ..RuntimeOptions::default()
-        },
+
+    let runtime = RuntimeOptions {
+        secrets,
+        configs,
+        credential_spec,
+        ..runtime_options(body)
     };
-    let placement = deploy.at("placement");
-    let preferences = placement.at("preferences").items().iter();
     let task = TaskSpec {
-        container,
+        container: container(stack, body, mounts, healthcheck, runtime),
         resources,
         restart,
-        placement: Placement {
-            constraints: placement.texts_of("constraints"),
-            preferences: preferences.map(|one| one.text_of("spread")).collect(),
-            max_replicas: placement
-                .count_of("max_replicas_per_node")
-                .unwrap_or_default(),
-            ..Placement::default()
-        },
+        placement: placement(deploy.at("placement")),
         networks,
-        log_driver,
+        log_driver: body.get("logging").map(log_driver),
         ..TaskSpec::default()
     };
+
+    let mut labels = with_stack_label(stack, deploy.labels_of("labels"));
+    labels.insert(LABEL_IMAGE.to_owned(), body.text_of("image"));
     Ok(ServiceSpec {
         annotations: Annotations {
             name: scoped(stack, &service.name),
@@ -322,37 +288,109 @@ fn spec(
     })
 }
 
+fn container(
+    stack: &str,
+    body: &ComposeNode,
+    mounts: Vec<Mount>,
+    healthcheck: Option<HealthConfig>,
+    runtime: RuntimeOptions,
+) -> ContainerSpec {
+    ContainerSpec {
+        pull: crate::state::model::PullOptions::default(),
+        image: with_default_tag(&body.text_of("image")),
+        command: body.texts_of("entrypoint"),
+        args: body.texts_of("command"),
+        hostname: body.text_of("hostname"),
+        env: environment(body.at("environment")),
+        labels: with_stack_label(stack, body.labels_of("labels")),
+        mounts,
+        stop_signal: body.text_of("stop_signal"),
+        stop_grace_period_ns: body.at("stop_grace_period").duration(),
+        healthcheck,
+        runtime,
+    }
+}
+
+/// Returns the options of a container whose conversion cannot fail.
+fn runtime_options(body: &ComposeNode) -> RuntimeOptions {
+    let (capability_add, capability_drop) =
+        capabilities(&body.texts_of("cap_add"), &body.texts_of("cap_drop"));
+    let limits = body.at("deploy").at("resources").at("limits");
+
+    RuntimeOptions {
+        dir: body.text_of("working_dir"),
+        user: body.text_of("user"),
+        open_stdin: body.bool_of("stdin_open").unwrap_or_default(),
+        tty: body.bool_of("tty").unwrap_or_default(),
+        init: body.bool_of("init"),
+        read_only: body.bool_of("read_only").unwrap_or_default(),
+        isolation: RuntimeOptions::stored_isolation(&body.text_of("isolation")),
+        hosts: hosts(&body.texts_of("extra_hosts")),
+        dns: DnsConfig {
+            nameservers: body.texts_of("dns"),
+            search: body.texts_of("dns_search"),
+            options: Vec::new(),
+        },
+        sysctls: body.labels_of("sysctls"),
+        capability_add,
+        capability_drop,
+        ulimits: ulimits(body.at("ulimits")),
+        pids_limit: limits.at("pids").int().unwrap_or_default(),
+        ..RuntimeOptions::default()
+    }
+}
+
+fn placement(node: &ComposeNode) -> Placement {
+    let preferences = node.at("preferences").items().iter();
+    Placement {
+        constraints: node.texts_of("constraints"),
+        preferences: preferences.map(|it| it.text_of("spread")).collect(),
+        max_replicas: node.count_of("max_replicas_per_node").unwrap_or_default(),
+        ..Placement::default()
+    }
+}
+
+fn log_driver(logging: &ComposeNode) -> Arc<DriverConfig> {
+    Arc::new(DriverConfig {
+        name: logging.text_of("driver"),
+        options: logging.labels_of("options"),
+    })
+}
+
+/// Converts the references of a service to secrets or configs, sorted by their names in the swarm.
 fn references(
-    word: &str,
+    kind: &str,
     stack: &str,
     references: &ComposeNode,
     objects: &Objects,
 ) -> Result<Vec<FileReference>, ConvertError> {
     let default = FileReference::default();
-    let mut all = Vec::new();
+    let mut converted = Vec::new();
     for reference in references.items() {
         let key = reference.text_of("source");
-        let object = objects.get(&key);
-        let object =
-            object.ok_or_else(|| undefined(word, &key, Some(reference.span), objects.keys()))?;
-        let or = |key: &str, default: &str| {
+        let Some(object) = objects.get(&key) else {
+            return Err(undefined(kind, &key, Some(reference.span), objects.keys()));
+        };
+
+        let text_or = |key: &str, default: &str| {
             let text = reference.at(key).text();
             text.unwrap_or(default).to_owned()
         };
         let mode = reference.count_of("mode");
-        all.push(FileReference {
+        converted.push(FileReference {
             id: None,
             source: name_of(stack, &key, object),
-            target: or("target", &key),
-            uid: or("uid", &default.uid),
-            gid: or("gid", &default.gid),
+            target: text_or("target", &key),
+            uid: text_or("uid", &default.uid),
+            gid: text_or("gid", &default.gid),
             mode: mode
                 .and_then(|mode| u32::try_from(mode).ok())
                 .unwrap_or(default.mode),
         });
     }
-    all.order_by(|a, b| a.source.cmp(&b.source));
-    Ok(all)
+
+    converted.order_by(|a, b| a.source.cmp(&b.source));
+    Ok(converted)
 }
 
 fn mode(mode: &str, replicas: Option<u64>) -> Result<ServiceMode, String> {
@@ -373,81 +411,87 @@ fn mode(mode: &str, replicas: Option<u64>) -> Result<ServiceMode, String> {
 }
 
 fn mount(stack: &str, volume: &ComposeNode, config: &StackConfig) -> Result<Mount, ConvertError> {
-    let refuse = |message: String| ConvertError {
-        span: Some(volume.span),
-        ..ConvertError::from(message)
-    };
-    let kind = match volume.at("type").text().unwrap_or_default() {
-        "" => MountType::Volume,
-        "image" => {
-            return Err(ConvertError::unsupported(
-                volume.span,
-                "mounts of images are not simulated yet",
-            ));
-        }
-        word => MountType::parse(word).ok_or_else(|| {
-            refuse("volume type must be volume, bind, tmpfs, npipe, or cluster".to_owned())
-        })?,
-    };
+    let kind = mount_type(volume)?;
     let key = volume.text_of("source");
+    check_mount(volume, kind, &key).map_err(|why| ConvertError::at(volume.span, why))?;
+
     let mut mount = Mount {
         kind,
         source: key.clone(),
         target: volume.text_of("target"),
         read_only: volume.bool_of("read_only").unwrap_or_default(),
+        options: MountOptions {
+            propagation: volume.at("bind").text_of("propagation"),
+            no_copy: volume.at("volume").bool_of("nocopy").unwrap_or_default(),
+            subpath: volume.at("volume").text_of("subpath"),
+            tmpfs_size_bytes: volume.at("tmpfs").at("size").int().unwrap_or_default(),
+            ..MountOptions::default()
+        },
         ..Mount::default()
     };
-    let options = [
-        ("tmpfs", kind == MountType::Tmpfs),
-        ("bind", matches!(kind, MountType::Bind | MountType::Npipe)),
-        ("volume", kind == MountType::Volume),
-    ];
-    let mut options = options.into_iter();
-    let stray = options.find(|(key, fits)| !fits && volume.get(key).is_some());
-    let must_have_source = kind != MountType::Volume && kind != MountType::Tmpfs;
-    if must_have_source && key.is_empty() {
-        return Err(refuse(format!(
-            "invalid {kind} source, source cannot be empty"
-        )));
-    }
-    if kind == MountType::Tmpfs && !key.is_empty() {
-        return Err(refuse(
-            "invalid tmpfs source, source must be empty".to_owned(),
-        ));
-    }
-    if let Some((stray, _)) = stray {
-        return Err(refuse(format!(
-            "{stray} options are incompatible with type {kind}"
-        )));
-    }
-    mount.options = MountOptions {
-        propagation: volume.at("bind").text_of("propagation"),
-        no_copy: volume.at("volume").bool_of("nocopy").unwrap_or_default(),
-        subpath: volume.at("volume").text_of("subpath"),
-        tmpfs_size_bytes: volume.at("tmpfs").at("size").int().unwrap_or_default(),
-        ..MountOptions::default()
-    };
+
     let is_group = kind == MountType::Cluster && key.starts_with("group:");
     let is_named = matches!(kind, MountType::Volume | MountType::Cluster);
     if !is_named || is_group || key.is_empty() {
         return Ok(mount);
     }
-    let described = config
+
+    // A named volume takes its settings from the top-level `volumes`.
+    let definition = config
         .volumes
         .get(&key)
         .ok_or_else(|| undefined("volume", &key, Some(volume.span), config.volumes.keys()))?;
-    mount.source = name_of(stack, &key, described);
-    if kind == MountType::Volume && !is_external(described) {
-        mount.options.volume_labels = with_stack_label(stack, described.labels_of("labels"));
-        mount.volume_driver = described.text_of("driver");
-        mount.options.volume_driver_opts = described.labels_of("driver_opts");
+    mount.source = name_of(stack, &key, definition);
+    if kind == MountType::Volume && !is_external(definition) {
+        mount.options.volume_labels = with_stack_label(stack, definition.labels_of("labels"));
+        mount.volume_driver = definition.text_of("driver");
+        mount.options.volume_driver_opts = definition.labels_of("driver_opts");
     }
     Ok(mount)
 }
 
+fn mount_type(volume: &ComposeNode) -> Result<MountType, ConvertError> {
+    match volume.at("type").text().unwrap_or_default() {
+        "" => Ok(MountType::Volume),
+        "image" => Err(ConvertError::unsupported(
+            volume.span,
+            "mounts of images are not simulated yet",
+        )),
+        word => MountType::parse(word).ok_or_else(|| {
+            let why = "volume type must be volume, bind, tmpfs, npipe, or cluster";
+            ConvertError::at(volume.span, why.to_owned())
+        }),
+    }
+}
+
+/// Checks that the source and the options of a mount fit its type.
+fn check_mount(volume: &ComposeNode, kind: MountType, source: &str) -> Result<(), String> {
+    let must_have_source = kind != MountType::Volume && kind != MountType::Tmpfs;
+    if must_have_source && source.is_empty() {
+        return Err(format!("invalid {kind} source, source cannot be empty"));
+    }
+    if kind == MountType::Tmpfs && !source.is_empty() {
+        return Err("invalid tmpfs source, source must be empty".to_owned());
+    }
+
+    for (key, fits_type) in [
+        ("tmpfs", kind == MountType::Tmpfs),
+        ("bind", matches!(kind, MountType::Bind | MountType::Npipe)),
+        ("volume", kind == MountType::Volume),
+    ] {
+        if !fits_type && volume.get(key).is_some() {
+            return Err(format!("{key} options are incompatible with type {kind}"));
+        }
+    }
+    Ok(())
+}
+
 fn amounts(amounts: &ComposeNode) -> Result<ResourceAmounts, String> {
-    let generic = amounts.at("generic_resources").items().iter();
-    let generic = generic.filter_map(|request| request.get("discrete_resource_spec"));
+    let generic = amounts
+        .at("generic_resources")
+        .items()
+        .iter()
+        .filter_map(|request| request.get("discrete_resource_spec"));
     Ok(ResourceAmounts {
         cpu_nano: amounts.at("cpus").text().map_or(Ok(0), parse_cpus)?,
         memory_bytes: amounts.text_of("memory").parse().unwrap_or_default(),
@@ -465,24 +509,33 @@ fn restart(
     body: &ComposeNode,
     refusal: &mut Option<String>,
 ) -> Result<Option<RestartPolicy>, String> {
-    let default = RestartPolicy::default();
-    if let Some(policy) = body.at("deploy").get("restart_policy") {
-        let condition = match policy.at("condition").text() {
-            None => Some(RestartCondition::Any),
-            Some(word) => RestartCondition::parse(word),
-        };
-        if condition.is_none() {
-            let word = policy.text_of("condition");
-            refusal.get_or_insert(format!("invalid RestartCondition: {word:?}"));
-        }
-        return Ok(Some(RestartPolicy {
-            condition: condition.unwrap_or_default(),
-            delay_ns: policy.at("delay").duration().unwrap_or(default.delay_ns),
-            max_attempts: policy.count_of("max_attempts").unwrap_or_default(),
-            window_ns: policy.at("window").duration().unwrap_or_default(),
-        }));
+    match body.at("deploy").get("restart_policy") {
+        Some(policy) => Ok(Some(restart_policy(policy, refusal))),
+        None => parse_restart(&body.text_of("restart")),
     }
-    let restart = body.text_of("restart");
+}
+
+fn restart_policy(policy: &ComposeNode, refusal: &mut Option<String>) -> RestartPolicy {
+    let condition = match policy.at("condition").text() {
+        None => Some(RestartCondition::Any),
+        Some(word) => RestartCondition::parse(word),
+    };
+    if condition.is_none() {
+        let word = policy.text_of("condition");
+        refusal.get_or_insert(format!("invalid RestartCondition: {word:?}"));
+    }
+
+    let default = RestartPolicy::default();
+    RestartPolicy {
+        condition: condition.unwrap_or_default(),
+        delay_ns: policy.at("delay").duration().unwrap_or(default.delay_ns),
+        max_attempts: policy.count_of("max_attempts").unwrap_or_default(),
+        window_ns: policy.at("window").duration().unwrap_or_default(),
+    }
+}
+
+/// Parses the value of `restart`, which is `POLICY[:MAX_ATTEMPTS]`.
+fn parse_restart(restart: &str) -> Result<Option<RestartPolicy>, String> {
     let (word, count) = match restart.split_once(':') {
         Some(("", _)) => {
             return Err(
@@ -496,8 +549,9 @@ fn restart(
             )?;
             (word, count)
         }
-        None => (restart.as_str(), 0),
+        None => (restart, 0),
     };
+
     let condition = match word {
         "" | "no" => return Ok(None),
         "always" | "unless-stopped" => RestartCondition::Any,
@@ -507,7 +561,7 @@ fn restart(
     Ok(Some(RestartPolicy {
         condition,
         max_attempts: count,
-        ..default
+        ..RestartPolicy::default()
     }))
 }
 
@@ -525,17 +579,20 @@ fn health(body: &ComposeNode) -> Result<Option<HealthConfig>, String> {
             ..HealthConfig::default()
         }));
     }
-    let nanos = |key: &str| check.at(key).duration().unwrap_or_default();
+
+    let duration_ns = |key: &str| check.at(key).duration().unwrap_or_default();
     Ok(Some(HealthConfig {
         test,
-        interval_ns: nanos("interval"),
-        timeout_ns: nanos("timeout"),
+        interval_ns: duration_ns("interval"),
+        timeout_ns: duration_ns("timeout"),
         retries: check.count_of("retries").unwrap_or_default(),
-        start_period_ns: nanos("start_period"),
-        start_interval_ns: nanos("start_interval"),
+        start_period_ns: duration_ns("start_period"),
+        start_interval_ns: duration_ns("start_interval"),
     }))
 }
 
+/// Returns the networks of a service, sorted by their names in the swarm. On a user-defined network
+/// the name of the service is an alias.
 fn attachments(
     stack: &str,
     service: &ServiceConfig,
@@ -545,62 +602,68 @@ fn attachments(
         DEFAULT_NETWORK,
         ComposeNode::new(ComposeValue::Null),
     )];
-    let named = match service.body.at("networks").entries() {
+    let networks = match service.body.at("networks").entries() {
         [] => &default,
-        named => named,
+        networks => networks,
     };
+
     let nothing = ComposeNode::new(ComposeValue::Null);
-    let mut all = Vec::new();
-    for ComposeEntry { key, value, .. } in named {
-        let described = config.networks.get(key);
-        if described.is_none() && key != DEFAULT_NETWORK {
+    let mut attachments = Vec::new();
+    for ComposeEntry { key, value, .. } in networks {
+        let definition = config.networks.get(key);
+        if definition.is_none() && key != DEFAULT_NETWORK {
             return Err(undefined("network", key, None, config.networks.keys()));
         }
-        let target = name_of(stack, key, described.unwrap_or(&nothing));
+        let target = name_of(stack, key, definition.unwrap_or(&nothing));
+
         let mut aliases = value.texts_of("aliases");
         let is_predefined = ["default", "bridge", "host", "none", "nat"].contains(&target.as_str())
             || target.starts_with("container:");
         if !is_predefined {
             aliases.push(service.name.clone());
         }
-        all.push(NetworkAttachmentConfig {
+
+        attachments.push(NetworkAttachmentConfig {
             target,
             aliases,
             driver_opts: value.labels_of("driver_opts"),
         });
     }
-    all.order_by(|a, b| a.target.cmp(&b.target));
-    Ok(all)
+
+    attachments.order_by(|a, b| a.target.cmp(&b.target));
+    Ok(attachments)
 }
 
 fn environment(variables: &ComposeNode) -> Vec<String> {
-    let variables = pairs(variables).into_iter();
-    let lines = variables.map(|(name, value)| match value {
-        Some(value) => format!("{name}={value}"),
-        None => name,
-    });
-    let mut lines: Vec<String> = lines.collect();
+    let mut lines: Vec<String> = pairs(variables)
+        .into_iter()
+        .map(|(name, value)| match value {
+            Some(value) => format!("{name}={value}"),
+            None => name,
+        })
+        .collect();
     lines.order();
     lines
 }
 
 /// `host:address` as lines of `/etc/hosts`.
 fn hosts(lines: &[String]) -> Vec<String> {
-    let split = lines.iter().filter_map(|line| line.split_once(':'));
-    split
+    lines
+        .iter()
+        .filter_map(|line| line.split_once(':'))
         .map(|(host, address)| format!("{address} {host}"))
         .collect()
 }
 
 fn ulimits(limits: &ComposeNode) -> Vec<Ulimit> {
-    let limits = limits.entries().iter();
-    let limits = limits.map(|ComposeEntry { key, value, .. }| {
+    let entries = limits.entries().iter();
+    let limits = entries.map(|ComposeEntry { key, value, .. }| {
         // A single number sets both.
-        let of = |key: &str| value.int().or(value.at(key).int()).unwrap_or_default();
+        let limit = |key: &str| value.int().or(value.at(key).int()).unwrap_or_default();
         Ulimit {
             name: key.clone(),
-            soft: of("soft"),
-            hard: of("hard"),
+            soft: limit("soft"),
+            hard: limit("hard"),
         }
     });
     limits.collect()
@@ -620,6 +683,7 @@ fn update_config(
         let word = config.text_of("failure_action");
         refusal.get_or_insert(format!("unrecognized update failure action {word}"));
     }
+
     let ratio = config.at("max_failure_ratio").printed();
     Some(UpdateConfig {
         parallelism: config.count_of("parallelism").unwrap_or(1),
@@ -637,12 +701,12 @@ fn update_config(
 /// Sorts ports as clients from 29.3 do. Older ones sort only by the published port, as
 /// [`convert_service`] does.
 pub(crate) fn sort_ports_fully(ports: &mut [PortConfig]) {
-    ports.order_by_key(|it| {
+    ports.order_by_key(|port| {
         (
-            it.published_port,
-            it.target_port,
-            it.protocol.as_str(),
-            it.publish_mode.as_str(),
+            port.published_port,
+            port.target_port,
+            port.protocol.as_str(),
+            port.publish_mode.as_str(),
         )
     });
 }
@@ -656,21 +720,23 @@ fn endpoint(body: &ComposeNode, refusal: &mut Option<String>) -> EndpointSpec {
     if mode.is_none() {
         refusal.get_or_insert(format!("invalid resolution mode: {word:?}"));
     }
-    let port = |port: &ComposeNode| {
-        let word = |key: &str| port.text_of(key).to_lowercase();
-        let number = |key: &str| u32::try_from(port.count_of(key).unwrap_or_default());
-        PortConfig {
-            // The engine replaces unknown values with the defaults.
-            protocol: PortProtocol::parse(&word("protocol")).unwrap_or_default(),
-            target_port: number("target").unwrap_or(u32::MAX),
-            published_port: number("published").unwrap_or(u32::MAX),
-            publish_mode: PublishMode::parse(&word("mode")).unwrap_or_default(),
-        }
-    };
-    let mut ports: Vec<PortConfig> = body.at("ports").items().iter().map(port).collect();
+
+    let mut ports: Vec<PortConfig> = body.at("ports").items().iter().map(port_config).collect();
     ports.order_by_key(|port| port.published_port);
     EndpointSpec {
         mode: mode.unwrap_or_default(),
         ports,
+    }
+}
+
+fn port_config(port: &ComposeNode) -> PortConfig {
+    let word = |key: &str| port.text_of(key).to_lowercase();
+    let number = |key: &str| u32::try_from(port.count_of(key).unwrap_or_default());
+    PortConfig {
+        // The engine replaces unknown values with the defaults.
+        protocol: PortProtocol::parse(&word("protocol")).unwrap_or_default(),
+        target_port: number("target").unwrap_or(u32::MAX),
+        published_port: number("published").unwrap_or(u32::MAX),
+        publish_mode: PublishMode::parse(&word("mode")).unwrap_or_default(),
     }
 }

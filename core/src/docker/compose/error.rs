@@ -50,13 +50,13 @@ impl ComposeError {
         }
     }
 
-    /// The same as an error that only the simulator has.
+    /// Marks the error as one that only the simulator has.
     pub(super) fn unsupported(mut self) -> Self {
         self.is_unsupported = true;
         self
     }
 
-    /// The same with the file.
+    /// Sets the file, unless the error has one already.
     pub(crate) fn in_file(mut self, file: &str) -> Self {
         if self.file.is_empty() {
             file.clone_into(&mut self.file);
@@ -64,13 +64,13 @@ impl ComposeError {
         self
     }
 
-    /// The same with the output that docker logs before it.
+    /// Sets the output that docker logs before the error.
     pub(crate) fn after(mut self, notices: &str) -> Self {
         notices.clone_into(&mut self.notices);
         self
     }
 
-    /// The same with a hint.
+    /// Sets the advice on how to fix the error.
     pub(crate) fn with_help(mut self, help: Option<String>) -> Self {
         self.help = help;
         self
@@ -79,12 +79,16 @@ impl ComposeError {
     /// The hint after docker's message: the location as `file:line:column`, and how to fix the
     /// error.
     pub(crate) fn hint(&self) -> Option<String> {
-        let span = self.span.filter(|_| !self.file.is_empty());
-        let place = span.map(|span| format!("{}:{}:{}", self.file, span.line, span.column));
-        match (place, &self.help) {
-            (Some(place), Some(help)) => Some(format!("{place}: {help}")),
-            (place, help) => place.or_else(|| help.clone()),
+        if let Some(span) = self.span
+            && !self.file.is_empty()
+        {
+            let location = format!("{}:{}:{}", self.file, span.line, span.column);
+            return Some(match &self.help {
+                Some(help) => format!("{location}: {help}"),
+                None => location,
+            });
         }
+        self.help.clone()
     }
 }
 
@@ -99,6 +103,14 @@ pub(super) struct ConvertError {
 }
 
 impl ConvertError {
+    /// An error at a location inside the service.
+    pub(super) fn at(span: Span, message: String) -> Self {
+        Self {
+            span: Some(span),
+            ..message.into()
+        }
+    }
+
     /// An error that only the simulator has.
     pub(super) fn unsupported(span: Span, message: &str) -> Self {
         Self {
@@ -125,10 +137,10 @@ pub(super) fn undefined<'k>(
     kind: &str,
     name: &str,
     span: Option<Span>,
-    known: impl IntoIterator<Item = &'k String>,
+    defined_names: impl IntoIterator<Item = &'k String>,
 ) -> ConvertError {
-    let near = advice::word(name, known.into_iter().map(String::as_str));
-    let help = near.unwrap_or_else(|| {
+    let suggestion = advice::did_you_mean(name, defined_names.into_iter().map(String::as_str));
+    let help = suggestion.unwrap_or_else(|| {
         format!("describe it under `{kind}s` at the top level, or write it there as external")
     });
     ConvertError {

@@ -32,6 +32,7 @@ impl ComposeInput {
             ))
             .unsupported());
         }
+
         let text = decode(&file_bytes(file))?;
         let is_control = |c: char| c.is_control() && !matches!(c, '\t' | '\n' | '\r' | '\u{85}');
         if let Some(at) = text.find(is_control) {
@@ -41,32 +42,16 @@ impl ComposeInput {
                 "yaml: control characters are not allowed",
             ));
         }
-        let (mut guarded, mut guards) = (String::new(), Vec::new());
+
+        let mut guarded = String::new();
+        let mut guards = Vec::new();
         for word in text.split_inclusive([' ', '\t', '\n']) {
-            let (comma, comma_after_uri) = (word.rfind(','), word.rfind(">,"));
-            for (at, letter) in word.char_indices() {
-                guarded.push(letter);
-                let (before, after) = (&word[..at], &word[at + letter.len_utf8()..]);
-                let needs_guard = match letter {
-                    '!' if after.starts_with('<') => comma_after_uri > Some(at),
-                    '!' => comma > Some(at),
-                    ':' => {
-                        before.ends_with(char::is_alphanumeric)
-                            && after.starts_with([',', '?', '[', ']', '{', '}'])
-                    }
-                    // Only the last word has no blank at its end.
-                    '\\' => after.is_empty(),
-                    _ => false,
-                };
-                if needs_guard {
-                    guards.push(guarded.len());
-                    guarded.push(GUARD);
-                }
-            }
+            push_guarded(word, &mut guarded, &mut guards);
         }
         if !text.ends_with(['\n', '\r']) {
             guarded.push('\n');
         }
+
         Ok(Self {
             text,
             guarded,
@@ -94,33 +79,67 @@ impl ComposeInput {
     pub(super) fn restore(&self, value: &str, end: u64) -> String {
         let has_added_break =
             self.offset(end) > self.text.len() && !self.text.trim_end_matches(' ').ends_with('\n');
-        let shorter = value.strip_suffix('\n').filter(|_| has_added_break);
-        shorter.unwrap_or(value).replace(GUARD, "")
+        match value.strip_suffix('\n') {
+            Some(without_break) if has_added_break => without_break.replace(GUARD, ""),
+            _ => value.replace(GUARD, ""),
+        }
+    }
+}
+
+/// Appends a word to `guarded` with the guards that it needs, and their offsets to `guards`.
+fn push_guarded(word: &str, guarded: &mut String, guards: &mut Vec<usize>) {
+    let last_comma = word.rfind(',');
+    let last_comma_after_uri = word.rfind(">,");
+
+    for (at, letter) in word.char_indices() {
+        guarded.push(letter);
+
+        let before = &word[..at];
+        let after = &word[at + letter.len_utf8()..];
+        let needs_guard = match letter {
+            // A tag of the form `!<uri>` may have commas inside.
+            '!' if after.starts_with('<') => last_comma_after_uri.is_some_and(|comma| comma > at),
+            '!' => last_comma.is_some_and(|comma| comma > at),
+            ':' => {
+                before.ends_with(char::is_alphanumeric)
+                    && after.starts_with([',', '?', '[', ']', '{', '}'])
+            }
+            // Only the last word has no blank at its end.
+            '\\' => after.is_empty(),
+            _ => false,
+        };
+        if needs_guard {
+            guards.push(guarded.len());
+            guarded.push(GUARD);
+        }
     }
 }
 
 /// Decodes UTF-8, or UTF-16 with a byte order mark.
 fn decode(bytes: &[u8]) -> Result<String, ComposeError> {
-    let (rest, unit): (_, fn([u8; 2]) -> u16) = match bytes {
-        [0xff, 0xfe, rest @ ..] => (rest, u16::from_le_bytes),
-        [0xfe, 0xff, rest @ ..] => (rest, u16::from_be_bytes),
-        [0xef, 0xbb, 0xbf, rest @ ..] | rest => return decode_utf8(rest),
+    let (content, read_unit): (_, fn([u8; 2]) -> u16) = match bytes {
+        [0xff, 0xfe, content @ ..] => (content, u16::from_le_bytes),
+        [0xfe, 0xff, content @ ..] => (content, u16::from_be_bytes),
+        [0xef, 0xbb, 0xbf, content @ ..] | content => return decode_utf8(content),
     };
-    let (pairs, []) = rest.as_chunks() else {
+    let (pairs, []) = content.as_chunks() else {
         return Err(ComposeError::new("yaml: incomplete UTF-16 character"));
     };
-    let text: Result<String, _> = char::decode_utf16(pairs.iter().copied().map(unit)).collect();
+    let text: Result<String, _> =
+        char::decode_utf16(pairs.iter().copied().map(read_unit)).collect();
     text.map_err(|_| ComposeError::new("yaml: invalid low surrogate area"))
 }
 
 fn decode_utf8(bytes: &[u8]) -> Result<String, ComposeError> {
     let valid = bytes.utf8_chunks().next().map_or("", |chunk| chunk.valid());
-    let rest = &bytes[valid.len()..];
-    let Some(first) = rest.first() else {
+    let invalid = &bytes[valid.len()..];
+    let Some(first) = invalid.first() else {
         return Ok(valid.to_owned());
     };
+
+    // The leading ones of the first byte give the length of a sequence.
     let width = first.leading_ones() as usize;
-    let why = match rest.get(1..width) {
+    let why = match invalid.get(1..width) {
         _ if !(2..=4).contains(&width) => "invalid leading UTF-8 octet",
         None => "incomplete UTF-8 octet sequence",
         Some(tail) if tail.iter().any(|byte| byte.leading_ones() != 1) => {
@@ -129,6 +148,7 @@ fn decode_utf8(bytes: &[u8]) -> Result<String, ComposeError> {
         Some(_) if matches!(first, 0xed | 0xf4..) => "invalid Unicode character",
         Some(_) => "invalid length of a UTF-8 sequence",
     };
+
     let span = SourceText::new(valid).span(valid.len()..valid.len());
     let help = Some("save the file as UTF-8".to_owned());
     Err(ComposeError::at(span, format!("yaml: {why}")).with_help(help))

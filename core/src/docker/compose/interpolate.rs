@@ -62,7 +62,7 @@ const CASTS: &[(&str, Cast)] = &[
     ("configs.*.external", Cast::Bool),
 ];
 
-/// Replaces variables.
+/// Replaces the variables in all strings below `root`.
 pub(super) fn interpolate<'v>(
     root: &mut ComposeNode,
     variable: &impl Fn(&str) -> Option<&'v str>,
@@ -74,6 +74,7 @@ pub(super) fn interpolate<'v>(
         bytes.set(bytes.get().saturating_add(value.len()));
         (bytes.get() <= TEXT_BYTES_MAX).then_some(value)
     };
+
     let result = walk(root, &mut Vec::new(), &counted);
     if bytes.get() > TEXT_BYTES_MAX {
         return Err(ComposeError::too_large("variables"));
@@ -89,27 +90,11 @@ fn walk<'v>(
     let span = node.span;
     match &mut node.data {
         ComposeValue::Text(text) => {
-            if !text.contains('$') {
-                return Ok(());
+            let replaced = interpolate_text(text, path, variable)
+                .map_err(|message| ComposeError::at(span, message))?;
+            if let Some(data) = replaced {
+                node.data = data;
             }
-            let changed = substitute(text, variable).map_err(|wrong| {
-                let message = format!(
-                    "invalid interpolation format for {}: {wrong:?}; you may need to escape any \
-                     $ with another $",
-                    path.join(".")
-                );
-                ComposeError::at(span, message)
-            })?;
-            if changed == *text {
-                return Ok(());
-            }
-            node.data = cast(path, changed).map_err(|why| {
-                let message = format!(
-                    "error while interpolating {}: failed to cast to expected type: {why}",
-                    path.join(".")
-                );
-                ComposeError::at(span, message)
-            })?;
         }
         ComposeValue::List(items) => {
             path.push("[]".to_owned());
@@ -134,18 +119,53 @@ fn walk<'v>(
     Ok(())
 }
 
+/// Returns the new value of the string at `path`, or `None` if it does not change.
+fn interpolate_text<'v>(
+    text: &str,
+    path: &[String],
+    variable: &impl Fn(&str) -> Option<&'v str>,
+) -> Result<Option<ComposeValue>, String> {
+    if !text.contains('$') {
+        return Ok(None);
+    }
+
+    let substituted = substitute(text, variable).map_err(|invalid_part| {
+        format!(
+            "invalid interpolation format for {}: {invalid_part:?}; you may need to escape any \
+             $ with another $",
+            path.join(".")
+        )
+    })?;
+    if substituted == text {
+        return Ok(None);
+    }
+
+    cast(path, substituted).map(Some).map_err(|why| {
+        format!(
+            "error while interpolating {}: failed to cast to expected type: {why}",
+            path.join(".")
+        )
+    })
+}
+
+/// Whether a path matches a pattern of [`CASTS`].
+fn matches_pattern(path: &[String], pattern: &str) -> bool {
+    let parts: Vec<&str> = pattern.split('.').collect();
+    parts.len() == path.len()
+        && parts
+            .iter()
+            .zip(path)
+            .all(|(part, key)| (*part == "*" && !key.contains('.')) || part == key)
+}
+
 fn cast(path: &[String], text: String) -> Result<ComposeValue, String> {
-    let is_here = |pattern: &str| {
-        let parts: Vec<&str> = pattern.split('.').collect();
-        parts.len() == path.len()
-            && parts
-                .iter()
-                .zip(path)
-                .all(|(part, own)| *part == "*" && !own.contains('.') || part == own)
-    };
-    let Some((_, cast)) = CASTS.iter().find(|(pattern, _)| is_here(pattern)) else {
+    let Some((_, cast)) = CASTS
+        .iter()
+        .find(|(pattern, _)| matches_pattern(path, pattern))
+    else {
         return Ok(ComposeValue::Text(text));
     };
+
     match cast {
         Cast::Int => {
             let digits = text.strip_prefix('+').unwrap_or(&text);

@@ -9,7 +9,7 @@ use std::fmt::Write as _;
 use super::error::ComposeError;
 use super::interpolate::interpolate;
 use super::merge::merge;
-use super::normal::{named, normal, pairs, texts};
+use super::normal::{normalize, pairs, texts, variable_mapping};
 use super::parse::{ParsedFile, parse};
 use super::schema::{KeyEffect, Map, validate};
 use super::tables::{self, EXTENSIONS, FILE, SERVICE};
@@ -71,45 +71,57 @@ pub(crate) fn load_files(
             "Specify a Compose file (with --compose-file)",
         ));
     };
+    let mut files = parse_files(client, names)?;
+    let first_path = client.path(first);
+    let context = LoadContext {
+        client,
+        directory: directory(&first_path),
+        purpose,
+    };
+
+    let mut notices = String::new();
+    let mut merged: Option<StackConfig> = None;
+    for (name, file) in names.iter().zip(&mut files) {
+        let version = version(&file.root);
+        let result = match &merged {
+            Some(base) if base.version != version => Err(ComposeError::new(format!(
+                "version mismatched between two composefiles : {} and {version}",
+                base.version
+            ))),
+            _ => load_file(name, file, &context, &mut notices),
+        };
+        let loaded = result.map_err(|error| error.in_file(name).after(&notices))?;
+
+        match &mut merged {
+            None => merged = Some(loaded),
+            Some(base) => merge(base, loaded).map_err(|error| error.after(&notices))?,
+        }
+    }
+
+    let mut config = merged.unwrap_or_default();
+    let roots: Vec<&ComposeNode> = files.iter().map(|file| &file.root).collect();
+    config.warnings = warnings(&roots);
+    config.notices = notices;
+    Ok(config)
+}
+
+/// Reads and parses files. The name `-` stands for standard input.
+fn parse_files(client: &HostShells, names: &[String]) -> Result<Vec<ParsedFile>, ComposeError> {
     let input = client.input();
     if input.is_none() && names.iter().any(|name| name == "-") {
-        return Err(ComposeError::new(
-            "a stack file that is typed at the terminal is not simulated",
-        )
-        .unsupported());
+        let message = "a stack file that is typed at the terminal is not simulated";
+        return Err(ComposeError::new(message).unsupported());
     }
-    let first = client.path(first);
-    let working_directory = directory(&first);
+
     let mut files = Vec::new();
     for name in names {
         let text = match &input {
             Some(input) if name == "-" => input,
             _ => client.read(name).map_err(ComposeError::new)?,
         };
-        files.push((name, parse(text).map_err(|error| error.in_file(name))?));
+        files.push(parse(text).map_err(|error| error.in_file(name))?);
     }
-    let mut notices = String::new();
-    let mut whole: Option<StackConfig> = None;
-    for (name, file) in &mut files {
-        let version = version(&file.root);
-        let loaded = match &whole {
-            Some(base) if base.version != version => Err(ComposeError::new(format!(
-                "version mismatched between two composefiles : {} and {version}",
-                base.version
-            ))),
-            _ => one(client, name, file, working_directory, purpose, &mut notices),
-        };
-        let loaded = loaded.map_err(|error| error.in_file(name).after(&notices))?;
-        match &mut whole {
-            None => whole = Some(loaded),
-            Some(base) => merge(base, loaded).map_err(|error| error.after(&notices))?,
-        }
-    }
-    let mut whole = whole.unwrap_or_default();
-    let roots: Vec<&ComposeNode> = files.iter().map(|(_, file)| &file.root).collect();
-    whole.warnings = warnings(&roots);
-    whole.notices = notices;
-    Ok(whole)
+    Ok(files)
 }
 
 /// Checks that every service has a valid image. Docker does this after its warnings.
@@ -123,11 +135,13 @@ pub(crate) fn require_images(config: &StackConfig) -> Result<(), ComposeError> {
         } else {
             "invalid reference format"
         };
+
         let name = &service.name;
         let message = format!("invalid image reference for service {name}: {why}");
         let error = match &service.unset_in_image {
             Some((names, span)) => ComposeError::at(*span, message).with_help(Some(format!(
-                "the image is {image:?}: export a value for {names} (docker stack does not read .env)"
+                "the image is {image:?}: export a value for {names} (docker stack does not read \
+                 .env)"
             ))),
             None => ComposeError::at(service.span, message),
         };
@@ -142,16 +156,21 @@ pub fn further_files(client: &HostShells, names: &[String]) -> Vec<String> {
     referred_files(client, names).into_keys().collect()
 }
 
-/// The same, each with its name in the stack file, which is relative to the first of them.
+/// The files that stack files refer to, by absolute path. Each has its name as it is written, which
+/// is relative to the first stack file.
 pub(crate) fn referred_files(client: &HostShells, names: &[String]) -> BTreeMap<String, String> {
-    let all = referred(client, names, &named_files).into_iter();
-    all.map(|(path, name, _)| (path, name)).collect_tree()
+    locate_files(client, names, &named_files)
+        .into_iter()
+        .map(|(path, file)| (path, file.name))
+        .collect_tree()
 }
 
-/// The same, each with what it is for.
+/// The files that stack files refer to, by absolute path, each with what it is for.
 pub(crate) fn file_uses(client: &HostShells, names: &[String]) -> FlatMap<String, FileUse> {
-    let all = referred(client, names, &named_files).into_iter();
-    all.map(|(path, _, usage)| (path, usage)).collect_tree()
+    locate_files(client, names, &named_files)
+        .into_iter()
+        .map(|(path, file)| (path, file.usage))
+        .collect_tree()
 }
 
 /// What a stack file names another file for.
@@ -164,55 +183,74 @@ pub(crate) enum FileUse {
 
 /// The paths of the files with the variables of one service.
 pub(crate) fn env_files(client: &HostShells, names: &[String], service: &str) -> Vec<String> {
-    let own = |root: &ComposeNode| {
-        let files = texts(root.at("services").at(service).at("env_file"));
-        files
-            .into_iter()
-            .map(|it| (it, FileUse::Variables))
-            .collect()
-    };
-    referred(client, names, &own)
+    let pick = |root: &ComposeNode| named_env_files(root.at("services").at(service));
+    locate_files(client, names, &pick)
         .into_iter()
-        .map(|it| it.0)
+        .map(|(path, _)| path)
         .collect()
 }
 
-/// Picks some of the files that a stack file names.
-type FilePicker<'p> = &'p dyn Fn(&ComposeNode) -> Vec<(String, FileUse)>;
+/// A file that a stack file names.
+struct FileMention {
+    /// The path as it is written.
+    name: String,
+    usage: FileUse,
+}
 
-fn referred(
+/// Picks some of the files that a stack file names.
+type FilePicker<'p> = &'p dyn Fn(&ComposeNode) -> Vec<FileMention>;
+
+/// Returns the files that `pick` finds in stack files, each after its absolute path.
+fn locate_files(
     client: &HostShells,
     names: &[String],
     pick: FilePicker<'_>,
-) -> Vec<(String, String, FileUse)> {
+) -> Vec<(String, FileMention)> {
     let first = client.path(names.first().map_or("", String::as_str));
-    let mut found = Vec::new();
+    let mut files = Vec::new();
     for name in names {
         let root = client.read(name).ok().and_then(|text| parse(text).ok());
         let Some(ParsedFile { mut root, .. }) = root else {
             continue;
         };
+
         // Loading the files reports invalid variables.
         let _ = interpolate(&mut root, &|variable: &str| client.variable(variable));
-        for (file, usage) in pick(&root) {
-            found.push((absolute(directory(&first), &file), file, usage));
+        for file in pick(&root) {
+            files.push((absolute(directory(&first), &file.name), file));
         }
     }
-    found
+    files
 }
 
 /// The files that a stack file names, each as often as it does.
-fn named_files(root: &ComposeNode) -> Vec<(String, FileUse)> {
-    let services = section(root, "services").iter();
-    let env_files = services.flat_map(|it| texts(it.value.at("env_file")));
-    let mut all: Vec<_> = env_files.map(|it| (it, FileUse::Variables)).collect();
-    for (key, usage) in [("secrets", FileUse::Secret), ("configs", FileUse::Config)] {
-        let objects = section(root, key).iter();
-        all.extend(
-            objects.filter_map(|it| Some((it.value.get("file")?.text()?.to_owned(), usage))),
-        );
+fn named_files(root: &ComposeNode) -> Vec<FileMention> {
+    let mut files = Vec::new();
+    for service in section(root, "services") {
+        files.extend(named_env_files(&service.value));
     }
-    all
+
+    for (key, usage) in [("secrets", FileUse::Secret), ("configs", FileUse::Config)] {
+        for object in section(root, key) {
+            if let Some(name) = object.value.at("file").text() {
+                files.push(FileMention {
+                    name: name.to_owned(),
+                    usage,
+                });
+            }
+        }
+    }
+    files
+}
+
+fn named_env_files(service: &ComposeNode) -> Vec<FileMention> {
+    texts(service.at("env_file"))
+        .into_iter()
+        .map(|name| FileMention {
+            name,
+            usage: FileUse::Variables,
+        })
+        .collect()
 }
 
 /// The variables in a string that are unset or empty, and its location.
@@ -226,46 +264,29 @@ fn unset_variables(node: &ComposeNode, client: &HostShells) -> Option<(String, S
         value
     };
     substitute(node.text()?, &note).ok()?;
+
     let names = names.into_inner();
     (!names.is_empty()).then(|| (names.join(", "), node.span))
 }
 
-fn one(
-    client: &HostShells,
+/// Validates and normalises one file. Output that docker logs meanwhile is added to `notices`.
+fn load_file(
     name: &str,
-    ParsedFile { root, not_json }: &mut ParsedFile,
-    working_directory: &str,
-    purpose: Purpose,
+    file: &mut ParsedFile,
+    context: &LoadContext<'_>,
     notices: &mut String,
 ) -> Result<StackConfig, ComposeError> {
-    let version = version(root);
-    let unset_in_images: Vec<_> = (section(root, "services").iter())
-        .map(|service| unset_variables(service.value.at("image"), client))
+    // The version and the images are read as they are written, before variables are replaced.
+    let version = version(&file.root);
+    let unset_in_images: Vec<_> = section(&file.root, "services")
+        .iter()
+        .map(|service| unset_variables(service.value.at("image"), context.client))
         .collect();
-    forbidden(root, purpose)?;
-    let interpolates = purpose
-        != Purpose::Print {
-            interpolates: false,
-        };
-    if interpolates {
-        interpolate(root, &|variable: &str| client.variable(variable))?;
-    }
-    let minor = minor_version(&version, root.at("version").span)?;
-    if let Some(error) = not_json.take() {
-        return Err(error);
-    }
-    validate(root, minor, FILE)?;
-    let files = named_files(root)
-        .into_iter()
-        .filter_map(|it| client.read(&absolute(working_directory, &it.0)).ok());
-    if files.map(|text| text.len() as u64).sum::<u64>() > TEXT_BYTES_MAX as u64 {
-        return Err(ComposeError::too_large("files"));
-    }
-    let context = LoadContext {
-        client,
-        directory: working_directory,
-        minor,
-    };
+
+    let minor = interpolate_and_validate(file, &version, context)?;
+    let root = &file.root;
+    check_size_of_named_files(root, context)?;
+
     let mut config = StackConfig {
         version,
         ..StackConfig::default()
@@ -273,7 +294,7 @@ fn one(
     for (entry, unset_in_image) in section(root, "services").iter().zip(unset_in_images) {
         // The address of a port is all that docker logs about a service.
         let logged_length = notices.len();
-        let body = service(&entry.value, &context, notices)?;
+        let body = load_service(&entry.value, context, notices)?;
         config.services.push(ServiceConfig {
             name: entry.key.clone(),
             file: name.to_owned(),
@@ -286,6 +307,7 @@ fn one(
         });
     }
     config.services.order_by(|a, b| a.name.cmp(&b.name));
+
     for (kind, map, objects) in [
         ("network", &tables::NETWORK, &mut config.networks),
         ("volume", &tables::VOLUME, &mut config.volumes),
@@ -293,15 +315,56 @@ fn one(
         ("config", &tables::CONFIG, &mut config.configs),
     ] {
         for entry in section(root, &format!("{kind}s")) {
-            let object = object(kind, map, entry, &context, notices)?;
+            let object = load_object(kind, map, entry, minor, context, notices)?;
             objects.insert(entry.key.clone(), object);
         }
     }
-    let mut whole = normal("", root, &EXTENSIONS, notices)?;
-    if let ComposeValue::Map(entries) = &mut whole.data {
-        config.extensions = std::mem::take(entries);
+
+    if let ComposeValue::Map(entries) = normalize("", root, &EXTENSIONS, notices)?.data {
+        config.extensions = entries;
     }
     Ok(config)
+}
+
+/// Replaces the variables of a file and validates it. Returns the minor version of its format.
+fn interpolate_and_validate(
+    file: &mut ParsedFile,
+    version: &str,
+    context: &LoadContext<'_>,
+) -> Result<u8, ComposeError> {
+    let root = &mut file.root;
+    check_forbidden_keys(root, context.purpose)?;
+
+    let interpolates = match context.purpose {
+        Purpose::Deploy => true,
+        Purpose::Print { interpolates } => interpolates,
+    };
+    if interpolates {
+        interpolate(root, &|variable: &str| context.client.variable(variable))?;
+    }
+
+    let minor = minor_version(version, root.at("version").span)?;
+    if let Some(error) = file.not_json.take() {
+        return Err(error);
+    }
+    validate(root, minor, FILE)?;
+    Ok(minor)
+}
+
+fn check_size_of_named_files(
+    root: &ComposeNode,
+    context: &LoadContext<'_>,
+) -> Result<(), ComposeError> {
+    let total_bytes: u64 = named_files(root)
+        .iter()
+        .map(|file| absolute(context.directory, &file.name))
+        .filter_map(|path| context.client.read(&path).ok())
+        .map(|text| text.len() as u64)
+        .sum();
+    if total_bytes > TEXT_BYTES_MAX as u64 {
+        return Err(ComposeError::too_large("files"));
+    }
+    Ok(())
 }
 
 /// The context in which a file is read.
@@ -309,29 +372,28 @@ struct LoadContext<'a> {
     client: &'a HostShells,
     /// The base directory of relative paths.
     directory: &'a str,
-    /// The minor version of the format: 3.`minor`.
-    minor: u8,
+    purpose: Purpose,
 }
 
-fn service(
+/// Normalises a service, makes its bind mounts absolute, and reads its env files.
+fn load_service(
     node: &ComposeNode,
     context: &LoadContext<'_>,
     notices: &mut String,
 ) -> Result<ComposeNode, ComposeError> {
-    let mut body = normal("", node, &SERVICE, notices)?;
-    if let Some(ComposeValue::List(mounts)) = body.get_mut("volumes").map(|mounts| &mut mounts.data)
+    let mut body = normalize("", node, &SERVICE, notices)?;
+    if let Some(volumes) = body.get_mut("volumes")
+        && let ComposeValue::List(mounts) = &mut volumes.data
     {
         for mount in mounts {
             let resolved = volume::resolve(mount, context.client, context.directory);
             resolved.map_err(|why| ComposeError::at(mount.span, why))?;
         }
     }
+
     let variables = environment(node, context)?;
     if !variables.is_empty() {
-        let values = variables.into_iter();
-        let values = values
-            .map(|(name, value)| (name, value.map_or(ComposeValue::Null, ComposeValue::Text)));
-        body.set("environment", named(values), &SERVICE);
+        body.set("environment", variable_mapping(variables), &SERVICE);
     }
     Ok(body)
 }
@@ -342,28 +404,29 @@ fn environment(
     node: &ComposeNode,
     context: &LoadContext<'_>,
 ) -> Result<BTreeMap<String, Option<String>>, ComposeError> {
-    let mut of_files = BTreeMap::new();
+    let mut from_files = BTreeMap::new();
     let files = node.at("env_file");
     for file in texts(files) {
         let name = absolute(context.directory, &file);
         let at_files = |why: String| ComposeError::at(files.span, why);
         let content = context.client.read(&name).map_err(at_files)?;
-        env_file(content, context.client, &mut of_files).map_err(at_files)?;
+        env_file(content, context.client, &mut from_files).map_err(at_files)?;
     }
-    let all = of_files.into_iter().chain(pairs(node.at("environment")));
-    let all = all.map(|(name, value)| {
-        let own = context.client.variable(&name).map(str::to_owned);
+
+    let declared = from_files.into_iter().chain(pairs(node.at("environment")));
+    let resolved = declared.map(|(name, value)| {
+        let client_value = context.client.variable(&name).map(str::to_owned);
         let value = match value {
-            Some(value) if value.is_empty() => Some(own.unwrap_or(value)),
+            Some(value) if value.is_empty() => Some(client_value.unwrap_or(value)),
             Some(value) => Some(value),
-            None => own,
+            None => client_value,
         };
         (name, value)
     });
-    Ok(all.collect_tree())
+    Ok(resolved.collect_tree())
 }
 
-/// Lines of `KEY=VALUE` (docker/cli `opts/file.go`).
+/// Adds the `KEY=VALUE` lines of an env file to `variables` (docker/cli `opts/file.go`).
 pub(crate) fn env_file(
     content: &str,
     client: &HostShells,
@@ -375,6 +438,7 @@ pub(crate) fn env_file(
         if line.is_empty() || line.starts_with('#') {
             continue;
         }
+
         let (key, value) = match line.split_once('=') {
             Some((key, value)) => (key, Some(value)),
             None => (line, None),
@@ -387,6 +451,7 @@ pub(crate) fn env_file(
                 "poorly formatted environment: variable '{key}' contains whitespaces"
             ));
         }
+
         // A name without a value takes that of the client's environment, or is omitted.
         if let Some(value) = value.or_else(|| client.variable(key)) {
             variables.insert(key.to_owned(), Some(value.to_owned()));
@@ -420,27 +485,28 @@ pub(super) fn minor_version(text: &str, span: Span) -> Result<u8, ComposeError> 
     }
 }
 
-fn forbidden(root: &ComposeNode, purpose: Purpose) -> Result<(), ComposeError> {
-    let mut found = FlatMap::new();
-    let mut place = None;
+fn check_forbidden_keys(root: &ComposeNode, purpose: Purpose) -> Result<(), ComposeError> {
+    let mut reasons = FlatMap::new();
+    let mut first_span = None;
     for service in section(root, "services") {
         for (key, why) in FORBIDDEN {
             if let Some(entry) = service.value.entry(key) {
-                found.insert(key, why);
-                place.get_or_insert(entry.key_span);
+                reasons.insert(key, why);
+                first_span.get_or_insert(entry.key_span);
             }
         }
     }
-    let Some(place) = place else {
+    let Some(first_span) = first_span else {
         return Ok(());
     };
+
     let message = if purpose == Purpose::Deploy {
-        let lines = explained(&found);
+        let lines = explained(&reasons);
         format!("Compose file contains unsupported options:\n\n{lines}\n")
     } else {
         "Configuration contains forbidden properties".to_owned()
     };
-    Err(ComposeError::at(place, message))
+    Err(ComposeError::at(first_span, message))
 }
 
 fn ignored_keys(service: &ComposeNode) -> Vec<&'static str> {
@@ -458,14 +524,21 @@ fn warnings(roots: &[&ComposeNode]) -> String {
     let mut deprecated = FlatMap::new();
     for service in roots.iter().flat_map(|root| section(root, "services")) {
         for key in SERVICE.keys {
+            if service.value.get(key.name).is_none() {
+                continue;
+            }
             match key.effect {
-                _ if service.value.get(key.name).is_none() => {}
                 KeyEffect::Used => {}
-                KeyEffect::Unsupported => drop(unsupported.insert(key.name)),
-                KeyEffect::Deprecated(why) => drop(deprecated.insert(key.name, why)),
+                KeyEffect::Unsupported => {
+                    unsupported.insert(key.name);
+                }
+                KeyEffect::Deprecated(why) => {
+                    deprecated.insert(key.name, why);
+                }
             }
         }
     }
+
     let mut text = String::new();
     if !unsupported.is_empty() {
         let keys: Vec<&str> = unsupported.into_iter().collect();
@@ -483,50 +556,24 @@ fn explained(keys: &FlatMap<&str, &str>) -> String {
     lines.collect::<Vec<_>>().join("\n\n")
 }
 
-/// A network, volume, secret or config.
-fn object(
+/// Normalises a network, volume, secret or config of a file of version 3.`minor`.
+fn load_object(
     kind: &str,
     map: &'static Map,
     entry: &ComposeEntry,
+    minor: u8,
     context: &LoadContext<'_>,
     notices: &mut String,
 ) -> Result<ComposeNode, ComposeError> {
     let key = &entry.key;
     let refuse = |why: String| ComposeError::at(entry.key_span, why);
-    let mut object = normal(&format!("[{key}]"), &entry.value, map, notices)?;
+    let mut object = normalize(&format!("[{key}]"), &entry.value, map, notices)?;
+
     if is_external(&object) {
-        let conflicts = ["driver", "driver_opts", "labels"].into_iter();
-        let mut conflicts = conflicts.filter(|key| kind == "volume" && object.get(key).is_some());
-        if let Some(other) = conflicts.next() {
-            return Err(refuse(format!(
-                "conflicting parameters \"external\" and {other:?} specified for volume {key:?}"
-            )));
+        if kind == "volume" {
+            check_external_volume(key, &object).map_err(refuse)?;
         }
-        let (name, old_name) = (
-            object.text_of("name"),
-            entry.value.at("external").text_of("name"),
-        );
-        let name = match (name.is_empty(), old_name.is_empty()) {
-            (true, true) => key.clone(),
-            (false, true) => name,
-            (false, false) => {
-                return Err(refuse(format!(
-                    "{kind} {key}: {kind}.external.name and {kind}.name conflict; only use \
-                     {kind}.name"
-                )));
-            }
-            (true, false) => {
-                // `name` exists since this version.
-                if map.key("name", context.minor).is_some() {
-                    let _ = writeln!(
-                        notices,
-                        "WARN[0000] {kind} {key}: {kind}.external.name is deprecated in favor of \
-                         {kind}.name"
-                    );
-                }
-                old_name
-            }
-        };
+        let name = external_name(kind, map, entry, &object, minor, notices).map_err(refuse)?;
         object.set("name", ComposeValue::Text(name), map);
     } else if matches!(kind, "network" | "volume") {
         // Docker keeps extensions only for external objects.
@@ -544,4 +591,47 @@ fn object(
         object.set("file", ComposeValue::Text(file), map);
     }
     Ok(object)
+}
+
+fn check_external_volume(key: &str, volume: &ComposeNode) -> Result<(), String> {
+    for setting in ["driver", "driver_opts", "labels"] {
+        if volume.get(setting).is_some() {
+            return Err(format!(
+                "conflicting parameters \"external\" and {setting:?} specified for volume {key:?}"
+            ));
+        }
+    }
+    Ok(())
+}
+
+/// Returns the name in the swarm of an external object: its `name`, the older `external.name`, or
+/// else its key. `object` is the normal form of `entry`.
+fn external_name(
+    kind: &str,
+    map: &Map,
+    entry: &ComposeEntry,
+    object: &ComposeNode,
+    minor: u8,
+    notices: &mut String,
+) -> Result<String, String> {
+    let key = &entry.key;
+    let name = object.text_of("name");
+    let deprecated_name = entry.value.at("external").text_of("name");
+    if deprecated_name.is_empty() {
+        return Ok(if name.is_empty() { key.clone() } else { name });
+    }
+    if !name.is_empty() {
+        return Err(format!(
+            "{kind} {key}: {kind}.external.name and {kind}.name conflict; only use {kind}.name"
+        ));
+    }
+
+    // Docker warns only if the version of the file has `name`.
+    if map.key("name", minor).is_some() {
+        let _ = writeln!(
+            notices,
+            "WARN[0000] {kind} {key}: {kind}.external.name is deprecated in favor of {kind}.name"
+        );
+    }
+    Ok(deprecated_name)
 }

@@ -15,45 +15,56 @@ use crate::state::model::PortProtocol;
 /// Merges a file over those before it.
 pub(super) fn merge(base: &mut StackConfig, over: StackConfig) -> Result<(), ComposeError> {
     for service in over.services {
-        let mut services = base.services.iter_mut();
-        match services.find(|known| known.name == service.name) {
-            Some(known) => {
-                let mut extensions = service
-                    .body
-                    .entries()
-                    .iter()
-                    .filter(|one| one.key.starts_with("x-"));
-                if let Some(other) =
-                    extensions.find_map(|one| conflict(known.body.at(&one.key), &one.value))
-                {
-                    let (file, name) = (&service.file, &service.name);
-                    let message = format!(
-                        "cannot merge services from {file}: cannot merge service {name}: cannot append \
-                         two slices with different type ([]interface {{}}, {other})"
-                    );
-                    return Err(ComposeError::at(service.span, message).in_file(file));
-                }
-                if service.body.get("image").is_some() {
-                    known.unset_in_image = service.unset_in_image;
-                }
-                let written = [ports(&known.body), ports(&service.body)].concat();
-                map(&mut known.body, service.body, &super::tables::SERVICE);
-                note_dropped_ports(known, written);
-                known.ignored_keys.extend(service.ignored_keys);
-                known.has_port_address |= service.has_port_address;
-                known.file = service.file;
-                known.span = service.span;
-            }
+        match base.services.iter_mut().find(|it| it.name == service.name) {
+            Some(earlier) => merge_service(earlier, service)?,
             None => base.services.push(service),
         }
     }
     base.services.order_by(|a, b| a.name.cmp(&b.name));
+
     // An object of the other sections is replaced as a whole.
     base.networks.extend(over.networks);
     base.volumes.extend(over.volumes);
     base.secrets.extend(over.secrets);
     base.configs.extend(over.configs);
     Ok(())
+}
+
+fn merge_service(base: &mut ServiceConfig, over: ServiceConfig) -> Result<(), ComposeError> {
+    check_extensions(base, &over)?;
+    if over.body.get("image").is_some() {
+        base.unset_in_image = over.unset_in_image;
+    }
+
+    let written_ports = [ports(&base.body), ports(&over.body)].concat();
+    merge_map(&mut base.body, over.body, &super::tables::SERVICE);
+    note_dropped_ports(base, written_ports);
+
+    base.ignored_keys.extend(over.ignored_keys);
+    base.has_port_address |= over.has_port_address;
+    base.file = over.file;
+    base.span = over.span;
+    Ok(())
+}
+
+/// Refuses a list under an `x-` key where the earlier service has another type.
+fn check_extensions(base: &ServiceConfig, over: &ServiceConfig) -> Result<(), ComposeError> {
+    let conflict = over
+        .body
+        .entries()
+        .iter()
+        .filter(|entry| entry.key.starts_with("x-"))
+        .find_map(|entry| conflicting_type(base.body.at(&entry.key), &entry.value));
+    let Some(go_type) = conflict else {
+        return Ok(());
+    };
+
+    let ServiceConfig { file, name, .. } = over;
+    let message = format!(
+        "cannot merge services from {file}: cannot merge service {name}: cannot append \
+         two slices with different type ([]interface {{}}, {go_type})"
+    );
+    Err(ComposeError::at(over.span, message).in_file(file))
 }
 
 fn ports(service: &ComposeNode) -> Vec<WrittenPort> {
@@ -75,39 +86,44 @@ fn note_dropped_ports(service: &mut ServiceConfig, written: Vec<WrittenPort>) {
             service.dropped_ports.push(port);
         }
     }
-    service.dropped_ports.retain(|port| {
-        !kept.iter().any(|it| {
-            (it.published, it.protocol) == (port.published, port.protocol)
-                && (it.published > 0 || it.target == port.target)
-        })
-    });
+
+    service
+        .dropped_ports
+        .retain(|port| !kept.iter().any(|it| is_same_port(it, port)));
 }
 
-fn map(base: &mut ComposeNode, over: ComposeNode, schema: &Map) {
-    let (ComposeValue::Map(entries), ComposeValue::Map(more)) = (&mut base.data, over.data) else {
+/// Whether two entries publish the same port. Without a published number, the target decides.
+fn is_same_port(a: &WrittenPort, b: &WrittenPort) -> bool {
+    a.published == b.published
+        && a.protocol == b.protocol
+        && (a.published > 0 || a.target == b.target)
+}
+
+fn merge_map(base: &mut ComposeNode, over: ComposeNode, schema: &Map) {
+    let (ComposeValue::Map(entries), ComposeValue::Map(later)) = (&mut base.data, over.data) else {
         return;
     };
+
     // Docker sorts these lists even if only the earlier file has them.
     for key in schema.keys {
         if let Schema::As(Form::References | Form::Ports | Form::Mounts, _) = key.value
-            && let Some(known) = entries.iter_mut().find(|known| known.key == key.name)
+            && let Some(earlier) = entries.iter_mut().find(|earlier| earlier.key == key.name)
         {
-            value(
-                &mut known.value,
-                ComposeNode::new(ComposeValue::List(Vec::new())),
-                &key.value,
-            );
+            let no_items = ComposeNode::new(ComposeValue::List(Vec::new()));
+            merge_value(&mut earlier.value, no_items, &key.value);
         }
     }
-    for entry in more {
+
+    for entry in later {
         let key = schema.keys.iter().find(|key| key.name == entry.key);
         let value_schema = match (key, schema.others) {
             (Some(key), _) => &key.value,
             (None, Others::Names(schema) | Others::Words(schema)) => schema,
             _ => &Schema::Any,
         };
-        match entries.iter_mut().find(|known| known.key == entry.key) {
-            Some(known) => value(&mut known.value, entry.value, value_schema),
+        match entries.iter_mut().find(|earlier| earlier.key == entry.key) {
+            Some(earlier) => merge_value(&mut earlier.value, entry.value, value_schema),
+            // An empty list does not add a known key.
             None if key.is_some() && entry.value.data == ComposeValue::List(Vec::new()) => {}
             None => entries.push(entry),
         }
@@ -115,38 +131,25 @@ fn map(base: &mut ComposeNode, over: ComposeNode, schema: &Map) {
     order(entries, schema);
 }
 
-fn value(base: &mut ComposeNode, mut over: ComposeNode, schema: &Schema) {
+fn merge_value(base: &mut ComposeNode, over: ComposeNode, schema: &Schema) {
     match schema {
-        Schema::Map(schema) => map(base, over, schema),
-        Schema::Any => any(base, over),
-        Schema::Unchecked(schema) => value(base, over, schema),
+        Schema::Map(schema) => merge_map(base, over, schema),
+        Schema::Any => merge_unknown(base, over),
+        Schema::Unchecked(schema) => merge_value(base, over, schema),
         Schema::As(form, schema) => match form {
             Form::Command | Form::Count => *base = over,
-            Form::Labels | Form::Ulimits => replace(base, over, |_| true),
-            Form::Variables => replace(base, over, |value| !value.is_empty()),
-            Form::References => one_a_key(base, over, "source"),
-            Form::Ports => one_a_key(base, over, "published"),
-            Form::Mounts => one_a_key(base, over, "target"),
-            Form::Short(schema) => map(base, over, schema),
-            Form::Networks(schema) => networks(base, over, schema),
-            Form::Logging => {
-                let (own, other) = (base.text_of("driver"), over.text_of("driver"));
-                if own == other || own.is_empty() || other.is_empty() {
-                    // Docker loses later options if there are no earlier ones.
-                    if base.get("options").is_none()
-                        && let ComposeValue::Map(entries) = &mut over.data
-                    {
-                        entries.retain(|entry| entry.key != "options");
-                    }
-                    value(base, over, schema);
-                } else {
-                    *base = over;
-                }
-            }
-            _ => value(base, over, schema),
+            Form::Labels | Form::Ulimits => replace_entries(base, over, |_| true),
+            Form::Variables => replace_entries(base, over, |value| !value.is_empty()),
+            Form::References => merge_by_key(base, over, "source"),
+            Form::Ports => merge_by_key(base, over, "published"),
+            Form::Mounts => merge_by_key(base, over, "target"),
+            Form::Short(schema) => merge_map(base, over, schema),
+            Form::Networks(schema) => merge_networks(base, over, schema),
+            Form::Logging => merge_logging(base, over, schema),
+            _ => merge_value(base, over, schema),
         },
         _ => match (&mut base.data, over.data) {
-            (ComposeValue::List(items), ComposeValue::List(more)) => items.extend(more),
+            (ComposeValue::List(items), ComposeValue::List(later)) => items.extend(later),
             (_, data) => {
                 let span = over.span;
                 let over = ComposeNode { data, span };
@@ -158,16 +161,41 @@ fn value(base: &mut ComposeNode, mut over: ComposeNode, schema: &Schema) {
     }
 }
 
+/// Merges the options of one log driver. Another driver replaces the earlier one with its options.
+fn merge_logging(base: &mut ComposeNode, mut over: ComposeNode, schema: &Schema) {
+    let earlier_driver = base.text_of("driver");
+    let later_driver = over.text_of("driver");
+    let changes_driver =
+        earlier_driver != later_driver && !earlier_driver.is_empty() && !later_driver.is_empty();
+    if changes_driver {
+        *base = over;
+        return;
+    }
+
+    // Docker loses later options if there are no earlier ones.
+    if base.get("options").is_none()
+        && let ComposeValue::Map(entries) = &mut over.data
+    {
+        entries.retain(|entry| entry.key != "options");
+    }
+    merge_value(base, over, schema);
+}
+
 /// Entries of a later mapping replace earlier ones that are empty, and others if `overrides`
 /// returns true.
-fn replace(base: &mut ComposeNode, over: ComposeNode, overrides: impl Fn(&ComposeNode) -> bool) {
-    let (ComposeValue::Map(entries), ComposeValue::Map(more)) = (&mut base.data, over.data) else {
+fn replace_entries(
+    base: &mut ComposeNode,
+    over: ComposeNode,
+    overrides: impl Fn(&ComposeNode) -> bool,
+) {
+    let (ComposeValue::Map(entries), ComposeValue::Map(later)) = (&mut base.data, over.data) else {
         return;
     };
-    for entry in more {
-        match entries.iter_mut().find(|known| known.key == entry.key) {
-            Some(known) if overrides(&entry.value) || known.value.is_empty() => {
-                known.value = entry.value;
+
+    for entry in later {
+        match entries.iter_mut().find(|earlier| earlier.key == entry.key) {
+            Some(earlier) if overrides(&entry.value) || earlier.value.is_empty() => {
+                earlier.value = entry.value;
             }
             Some(_) => {}
             None => entries.push(entry),
@@ -177,25 +205,25 @@ fn replace(base: &mut ComposeNode, over: ComposeNode, overrides: impl Fn(&Compos
 }
 
 /// The type of an earlier value of an extension to which a list cannot be appended.
-fn conflict(base: &ComposeNode, over: &ComposeNode) -> Option<&'static str> {
+fn conflicting_type(base: &ComposeNode, over: &ComposeNode) -> Option<&'static str> {
     match (&base.data, &over.data) {
         (ComposeValue::Null | ComposeValue::List(_), _) => None,
         (_, ComposeValue::List(_)) => Some(base.go_type()),
         _ => over
             .entries()
             .iter()
-            .find_map(|one| conflict(base.at(&one.key), &one.value)),
+            .find_map(|entry| conflicting_type(base.at(&entry.key), &entry.value)),
     }
 }
 
 /// Merges the values of unknown keys.
-fn any(base: &mut ComposeNode, over: ComposeNode) {
+fn merge_unknown(base: &mut ComposeNode, over: ComposeNode) {
     match (&mut base.data, over.data) {
-        (ComposeValue::List(items), ComposeValue::List(more)) => items.extend(more),
-        (ComposeValue::Map(entries), ComposeValue::Map(more)) => {
-            for entry in more {
-                match entries.iter_mut().find(|known| known.key == entry.key) {
-                    Some(known) => any(&mut known.value, entry.value),
+        (ComposeValue::List(items), ComposeValue::List(later)) => items.extend(later),
+        (ComposeValue::Map(entries), ComposeValue::Map(later)) => {
+            for entry in later {
+                match entries.iter_mut().find(|earlier| earlier.key == entry.key) {
+                    Some(earlier) => merge_unknown(&mut earlier.value, entry.value),
                     None => entries.push(entry),
                 }
             }
@@ -206,39 +234,44 @@ fn any(base: &mut ComposeNode, over: ComposeNode) {
 }
 
 /// Merges lists of mappings: one item for each value of `key`, sorted by it. Later items win.
-fn one_a_key(base: &mut ComposeNode, over: ComposeNode, key: &str) {
-    let (ComposeValue::List(items), ComposeValue::List(more)) = (&mut base.data, over.data) else {
+fn merge_by_key(base: &mut ComposeNode, over: ComposeNode, key: &str) {
+    let (ComposeValue::List(items), ComposeValue::List(later)) = (&mut base.data, over.data) else {
         return;
     };
-    let all = std::mem::take(items).into_iter().chain(more);
+
     let sort_key = |item: &ComposeNode| (item.at(key).int().unwrap_or_default(), item.text_of(key));
-    let all: FlatMap<(i64, String), ComposeNode> =
-        all.map(|item| (sort_key(&item), item)).collect();
-    *items = all.into_values().collect();
+    let by_key: FlatMap<(i64, String), ComposeNode> = std::mem::take(items)
+        .into_iter()
+        .chain(later)
+        .map(|item| (sort_key(&item), item))
+        .collect();
+    *items = by_key.into_values().collect();
 }
 
 /// Merges the networks of a service: aliases are replaced, options are kept.
-fn networks(base: &mut ComposeNode, over: ComposeNode, schema: &Map) {
-    let (ComposeValue::Map(entries), ComposeValue::Map(more)) = (&mut base.data, over.data) else {
+fn merge_networks(base: &mut ComposeNode, over: ComposeNode, schema: &Map) {
+    let (ComposeValue::Map(entries), ComposeValue::Map(later)) = (&mut base.data, over.data) else {
         return;
     };
-    for entry in more {
-        let Some(known) = entries.iter_mut().find(|known| known.key == entry.key) else {
-            entries.push(entry);
-            continue;
-        };
-        let ComposeEntry { value: over, .. } = entry;
-        if known.value.data == ComposeValue::Null {
-            known.value = over;
-        } else if over.data != ComposeValue::Null {
-            let aliases = over.at("aliases").data.clone();
-            known.value.set("aliases", aliases, schema);
-            for key in ["ipv4_address", "ipv6_address"] {
-                if !over.at(key).is_empty() {
-                    known.value.set(key, over.at(key).data.clone(), schema);
-                }
-            }
+
+    for entry in later {
+        match entries.iter_mut().find(|earlier| earlier.key == entry.key) {
+            Some(earlier) => merge_attachment(&mut earlier.value, entry.value, schema),
+            None => entries.push(entry),
         }
     }
     order_names(entries);
+}
+
+fn merge_attachment(base: &mut ComposeNode, over: ComposeNode, schema: &Map) {
+    if base.data == ComposeValue::Null {
+        *base = over;
+    } else if over.data != ComposeValue::Null {
+        base.set("aliases", over.at("aliases").data.clone(), schema);
+        for key in ["ipv4_address", "ipv6_address"] {
+            if !over.at(key).is_empty() {
+                base.set(key, over.at(key).data.clone(), schema);
+            }
+        }
+    }
 }

@@ -8,14 +8,15 @@ use std::fmt::Write as _;
 use std::net::IpAddr;
 
 use super::error::ComposeError;
-use super::schema::{Map, Others, PrintRule, Schema};
+use super::schema::{Key, Map, Others, PrintRule, Schema};
 use super::value::{ComposeEntry, ComposeNode, ComposeValue, resolve, to_int};
 use super::volume;
 use super::yaml::order_names;
-use crate::base::collections::{CollectTree as _, StableSort as _};
+use crate::base::collections::{BTreeMap, CollectTree as _, StableSort as _};
 use crate::base::diagnostic::Span;
 use crate::base::time::format_duration;
 use crate::docker::cli::values;
+use crate::state::model::PortConfig;
 
 /// The normal form of a value, where it is not the value itself.
 #[derive(Clone, Copy, Debug)]
@@ -62,7 +63,7 @@ pub(super) enum Form {
 
 /// Normalises a mapping, which errors call `path`. Output that docker logs meanwhile is added to
 /// `notices`.
-pub(super) fn normal(
+pub(super) fn normalize(
     path: &str,
     node: &ComposeNode,
     map: &Map,
@@ -78,6 +79,7 @@ pub(super) fn normal(
         let span = node.span;
         return Ok(ComposeNode { data, span });
     };
+
     let mut message = "decoding failed due to the following error(s):\n".to_owned();
     for (_, why) in &normalizer.errors {
         let _ = write!(message, "\n{why}");
@@ -99,6 +101,7 @@ impl Normalizer<'_> {
         self.errors.push((span, why));
     }
 
+    /// Normalises a child of the current value. `part` is its field name, or `[index]`.
     fn within(&mut self, part: &str, node: &ComposeNode, schema: &Schema) -> ComposeNode {
         let length = self.path.len();
         if length > 0 && !part.starts_with('[') {
@@ -115,22 +118,22 @@ impl Normalizer<'_> {
             Schema::Any => return sorted(node),
             Schema::As(form, schema) => self.form(*form, node, schema),
             Schema::Unchecked(schema) => return self.value(node, schema),
-            Schema::Either(schemas) => match schemas.iter().find(|one| one.takes(&node.data)) {
+            Schema::Either(schemas) => match schemas.iter().find(|choice| choice.takes(&node.data))
+            {
                 Some(schema) => return self.value(node, schema),
                 None => ComposeValue::Null,
             },
             Schema::Map(map) => self.map(node, map),
             Schema::List(item, _) => ComposeValue::List(self.items(node, item)),
             Schema::Duration if node.is_negative_duration() => node.data.clone(),
-            Schema::Duration => {
-                let duration_ns = node.duration();
-                duration_ns.map_or(ComposeValue::Null, |ns| {
-                    ComposeValue::Text(format_duration(ns))
-                })
-            }
-            schema if schema.takes(&node.data) => {
-                truncated(node).map_or(node.data.clone(), ComposeValue::Int)
-            }
+            Schema::Duration => match node.duration() {
+                Some(duration_ns) => ComposeValue::Text(format_duration(duration_ns)),
+                None => ComposeValue::Null,
+            },
+            schema if schema.takes(&node.data) => match truncated(node) {
+                Some(number) => ComposeValue::Int(number),
+                None => node.data.clone(),
+            },
             _ => ComposeValue::Null,
         };
         let span = node.span;
@@ -146,6 +149,7 @@ impl Normalizer<'_> {
             );
             self.errors.push((node.span, why));
         }
+
         let items = node.items().iter().enumerate();
         items
             .map(|(index, node)| self.within(&format!("[{index}]"), node, item))
@@ -156,149 +160,85 @@ impl Normalizer<'_> {
         let mut entries: Vec<ComposeEntry> = Vec::new();
         for (index, key) in map.keys.iter().enumerate() {
             // The second row of a key is for older versions.
-            let is_second = map.keys[..index].iter().any(|one| one.name == key.name);
-            let Some(entry) = node.entry(key.name).filter(|_| !is_second) else {
-                if key.printed == PrintRule::Always {
-                    let is_text = key.value.takes(&ComposeValue::Text(String::new()));
-                    let zero = if is_text {
-                        ComposeValue::Text(String::new())
-                    } else {
-                        ComposeValue::Int(0)
-                    };
-                    entries.push(ComposeEntry::new(key.name, ComposeNode::new(zero)));
-                }
-                continue;
-            };
-            let value = self.within(&field(key.name), &entry.value, &key.value);
-            let is_kept = match key.printed {
-                PrintRule::Filled => !value.is_zero(&key.value),
-                PrintRule::Given | PrintRule::Always => value.data != ComposeValue::Null,
-            };
-            if is_kept {
-                entries.push(ComposeEntry {
-                    value,
-                    ..entry.clone()
-                });
+            let is_second_row = map.keys[..index].iter().any(|row| row.name == key.name);
+            if !is_second_row && let Some(entry) = node.entry(key.name) {
+                entries.extend(self.known_entry(entry, key));
+            } else if key.printed == PrintRule::Always {
+                entries.push(ComposeEntry::new(key.name, zero_value(&key.value)));
             }
         }
+
         for entry in node.entries() {
-            if map.keys.iter().any(|key| key.name == entry.key) {
-                continue;
+            let is_known = map.keys.iter().any(|key| key.name == entry.key);
+            if !is_known {
+                entries.extend(self.unknown_entry(entry, map));
             }
-            let value = match map.others {
-                Others::Names(schema)
-                | Others::LooseNames(schema)
-                | Others::AnyKey(schema)
-                | Others::Words(schema) => self.value(&entry.value, schema),
-                _ if map.extensions_since.is_some() && entry.key.starts_with("x-") => {
-                    sorted(&entry.value)
-                }
-                _ => continue,
-            };
-            entries.push(ComposeEntry {
-                value,
-                ..entry.clone()
-            });
         }
+
         order(&mut entries, map);
         ComposeValue::Map(entries)
+    }
+
+    /// Normalises an entry whose key is in the table. Returns `None` if docker omits it.
+    fn known_entry(&mut self, entry: &ComposeEntry, key: &Key) -> Option<ComposeEntry> {
+        let value = self.within(&field_name(key.name), &entry.value, &key.value);
+        let is_kept = match key.printed {
+            PrintRule::Filled => !value.is_zero(&key.value),
+            PrintRule::Given | PrintRule::Always => value.data != ComposeValue::Null,
+        };
+        is_kept.then(|| ComposeEntry {
+            value,
+            ..entry.clone()
+        })
+    }
+
+    /// Normalises an entry whose key is not in the table. Returns `None` if docker omits it.
+    fn unknown_entry(&mut self, entry: &ComposeEntry, map: &Map) -> Option<ComposeEntry> {
+        let value = match map.others {
+            Others::Names(schema)
+            | Others::LooseNames(schema)
+            | Others::AnyKey(schema)
+            | Others::Words(schema) => self.value(&entry.value, schema),
+            _ if map.extensions_since.is_some() && entry.key.starts_with("x-") => {
+                sorted(&entry.value)
+            }
+            _ => return None,
+        };
+        Some(ComposeEntry {
+            value,
+            ..entry.clone()
+        })
     }
 
     fn form(&mut self, form: Form, node: &ComposeNode, schema: &Schema) -> ComposeValue {
         match form {
             Form::Unread => ComposeValue::Null,
             Form::Text => self.text(node),
-            Form::Texts => strings(texts(node)),
-            Form::Command => match node.text().map(values::split_command_line) {
-                Some(Ok(words)) => strings(words),
-                Some(Err(why)) => {
-                    self.error(node.span, &why);
-                    ComposeValue::Null
-                }
-                None => strings(texts(node)),
-            },
+            Form::Texts => text_list(texts(node)),
+            Form::Command => self.command(node),
             Form::Test => match node.text() {
-                Some(line) => strings(vec!["CMD-SHELL".to_owned(), line.to_owned()]),
-                None => strings(texts(node)),
+                Some(line) => text_list(vec!["CMD-SHELL".to_owned(), line.to_owned()]),
+                None => text_list(texts(node)),
             },
-            Form::Labels => {
-                let pairs = pairs(node).into_iter();
-                named(
-                    pairs
-                        .map(|(name, value)| (name, ComposeValue::Text(value.unwrap_or_default()))),
-                )
-            }
-            Form::Variables => {
-                let pairs = pairs(node).into_iter();
-                named(pairs.map(|(name, value)| {
-                    (name, value.map_or(ComposeValue::Null, ComposeValue::Text))
-                }))
-            }
-            Form::Hosts => strings(hosts(node)),
-            Form::Count => {
-                let number = truncated(node).unwrap_or_default();
-                if number < 0 {
-                    let path = &self.path;
-                    let why = format!("cannot parse '{path}', {number} overflows uint");
-                    self.errors.push((node.span, why));
-                }
-                ComposeValue::Int(number)
-            }
+            Form::Labels => label_mapping(node),
+            Form::Variables => variable_mapping(pairs(node)),
+            Form::Hosts => text_list(hosts(node)),
+            Form::Count => self.count(node),
             Form::Ratio => {
                 let ratio: Option<f32> = node.printed().and_then(|text| text.parse().ok());
                 resolve(&ratio.unwrap_or_default().to_string())
             }
-            Form::Bytes => match values::parse_bytes(&node.printed().unwrap_or_default()) {
-                Ok(0) => ComposeValue::Null,
-                Ok(bytes) => ComposeValue::Text(bytes.to_string()),
-                Err(why) => {
-                    self.error(node.span, &why);
-                    ComposeValue::Null
-                }
-            },
+            Form::Bytes => self.bytes(node),
             Form::Short(map) => match (node.text(), map.keys.first()) {
                 (Some(text), Some(key)) if !text.is_empty() => {
                     ComposeValue::Map(vec![ComposeEntry::new(key.name, node.clone())])
                 }
                 _ => self.map(node, map),
             },
-            Form::Networks(map) => {
-                let listed = node.items().iter().filter_map(ComposeNode::text);
-                let listed: Vec<_> = listed
-                    .map(|name| (name.to_owned(), ComposeValue::Null))
-                    .collect();
-                let entries = node.entries().iter().map(|entry| match entry.value.data {
-                    ComposeValue::Null => (entry.key.clone(), ComposeValue::Null),
-                    _ => (entry.key.clone(), self.map(&entry.value, map)),
-                });
-                named(listed.into_iter().chain(entries))
-            }
+            Form::Networks(map) => self.networks(node, map),
             Form::Ports => self.ports(node, schema),
-            Form::Mounts => {
-                let mut mounts = self.value(node, schema);
-                if let ComposeValue::List(mounts) = &mut mounts.data {
-                    for (index, mount) in mounts.iter_mut().enumerate() {
-                        match mount.text().map(volume::short) {
-                            None => {}
-                            Some(Ok(data)) => mount.data = data,
-                            Some(Err(why)) => {
-                                let why = format!("error decoding 'Volumes[{index}]': {why}");
-                                self.errors.push((mount.span, why));
-                            }
-                        }
-                    }
-                }
-                mounts.data
-            }
-            Form::Ulimits => {
-                let mut limits = self.value(node, schema);
-                if let ComposeValue::Map(entries) = &mut limits.data {
-                    for entry in entries.iter_mut().filter(|entry| entry.value.is_empty()) {
-                        entry.value.data = ComposeValue::Map(Vec::new());
-                    }
-                }
-                limits.data
-            }
+            Form::Mounts => self.mounts(node, schema),
+            Form::Ulimits => self.ulimits(node, schema),
             Form::References | Form::Logging => self.value(node, schema).data,
             Form::External => ComposeValue::Bool(!matches!(
                 node.data,
@@ -307,12 +247,90 @@ impl Normalizer<'_> {
         }
     }
 
+    fn command(&mut self, node: &ComposeNode) -> ComposeValue {
+        match node.text().map(values::split_command_line) {
+            Some(Ok(words)) => text_list(words),
+            Some(Err(why)) => {
+                self.error(node.span, &why);
+                ComposeValue::Null
+            }
+            None => text_list(texts(node)),
+        }
+    }
+
+    fn count(&mut self, node: &ComposeNode) -> ComposeValue {
+        let number = truncated(node).unwrap_or_default();
+        if number < 0 {
+            let path = &self.path;
+            let why = format!("cannot parse '{path}', {number} overflows uint");
+            self.errors.push((node.span, why));
+        }
+        ComposeValue::Int(number)
+    }
+
+    fn bytes(&mut self, node: &ComposeNode) -> ComposeValue {
+        match values::parse_bytes(&node.printed().unwrap_or_default()) {
+            Ok(0) => ComposeValue::Null,
+            Ok(bytes) => ComposeValue::Text(bytes.to_string()),
+            Err(why) => {
+                self.error(node.span, &why);
+                ComposeValue::Null
+            }
+        }
+    }
+
+    /// Returns a mapping from each network to its settings, also for a list of names.
+    fn networks(&mut self, node: &ComposeNode, map: &Map) -> ComposeValue {
+        let listed = node
+            .items()
+            .iter()
+            .filter_map(ComposeNode::text)
+            .map(|name| (name.to_owned(), ComposeValue::Null));
+        let mapped = node.entries().iter().map(|entry| match entry.value.data {
+            ComposeValue::Null => (entry.key.clone(), ComposeValue::Null),
+            _ => (entry.key.clone(), self.map(&entry.value, map)),
+        });
+        sorted_mapping(listed.chain(mapped))
+    }
+
+    /// Returns all mounts in the long syntax.
+    fn mounts(&mut self, node: &ComposeNode, schema: &Schema) -> ComposeValue {
+        let mut mounts = match self.value(node, schema).data {
+            ComposeValue::List(mounts) => mounts,
+            other => return other,
+        };
+
+        for (index, mount) in mounts.iter_mut().enumerate() {
+            match mount.text().map(volume::parse_short) {
+                None => {}
+                Some(Ok(data)) => mount.data = data,
+                Some(Err(why)) => {
+                    let why = format!("error decoding 'Volumes[{index}]': {why}");
+                    self.errors.push((mount.span, why));
+                }
+            }
+        }
+        ComposeValue::List(mounts)
+    }
+
+    fn ulimits(&mut self, node: &ComposeNode, schema: &Schema) -> ComposeValue {
+        let mut limits = self.value(node, schema);
+        if let ComposeValue::Map(entries) = &mut limits.data {
+            for entry in entries.iter_mut().filter(|entry| entry.value.is_empty()) {
+                entry.value.data = ComposeValue::Map(Vec::new());
+            }
+        }
+        limits.data
+    }
+
     fn text(&mut self, node: &ComposeNode) -> ComposeValue {
         if !matches!(node.data, ComposeValue::Text(_) | ComposeValue::Null) {
             let value = node.go_value();
-            let (path, found) = (&self.path, node.go_type());
+            let path = &self.path;
+            let go_type = node.go_type();
             let why = format!(
-                "'{path}' expected type 'string', got unconvertible type '{found}', value: '{value}'"
+                "'{path}' expected type 'string', got unconvertible type '{go_type}', value: \
+                 '{value}'"
             );
             self.errors.push((node.span, why));
         }
@@ -323,6 +341,7 @@ impl Normalizer<'_> {
         let Schema::List(item, _) = schema else {
             return ComposeValue::Null;
         };
+
         let mut ports = Vec::new();
         for (index, port) in node.items().iter().enumerate() {
             let Some(text) = port.printed() else {
@@ -334,51 +353,67 @@ impl Normalizer<'_> {
                 break;
             }
             match self.short_port(&text) {
-                Ok(more) => ports.extend(more),
+                Ok(expanded) => ports.extend(expanded),
                 Err(why) => self.error(port.span, &why),
             }
         }
         ComposeValue::List(ports)
     }
 
+    /// Expands a port or a range in the short syntax to ports in the long syntax.
     fn short_port(&mut self, text: &str) -> Result<Vec<ComposeNode>, String> {
-        let (mut found, _) = values::port_spec(text)?;
+        let (mut ports, _) = values::port_spec(text)?;
         // The client sorts target ports as text.
-        found.order_by_key(|port| format!("{}/{}", port.target_port, port.protocol));
-        if let [_, written, address] = text.rsplitn(3, ':').collect::<Vec<_>>()[..]
-            && address
-                .trim_matches(['[', ']'])
-                .parse()
-                .is_ok_and(|ip: IpAddr| !ip.is_unspecified())
-        {
-            for ports in found.chunk_by(|a, b| a.target_port == b.target_port) {
-                let published = match ports {
-                    [port] if !written.is_empty() => port.published_port.to_string(),
-                    _ => written.to_owned(),
-                };
-                let _ = writeln!(
-                    self.notices,
-                    "WARN[0000] ignoring IP-address ({address}:{published}:{}/{}) service will \
-                     listen on '0.0.0.0'",
-                    ports[0].target_port, ports[0].protocol
-                );
-            }
+        ports.order_by_key(|port| format!("{}/{}", port.target_port, port.protocol));
+        self.warn_of_address(text, &ports);
+        Ok(ports.iter().copied().map(long_port).collect())
+    }
+
+    /// Logs for each target port of `ADDRESS:PUBLISHED:TARGET` that the address is ignored.
+    fn warn_of_address(&mut self, text: &str, ports: &[PortConfig]) {
+        let parts: Vec<&str> = text.rsplitn(3, ':').collect();
+        let [_target, written_published, address] = parts[..] else {
+            return;
+        };
+        let ip = address.trim_matches(['[', ']']).parse::<IpAddr>();
+        let is_specific = ip.is_ok_and(|ip| !ip.is_unspecified());
+        if !is_specific {
+            return;
         }
-        let ports = found.iter().map(|port| {
-            mapping([
-                (
-                    "mode",
-                    ComposeValue::Text(port.publish_mode.as_str().to_owned()),
-                ),
-                ("target", ComposeValue::Int(port.target_port.into())),
-                ("published", ComposeValue::Int(port.published_port.into())),
-                (
-                    "protocol",
-                    ComposeValue::Text(port.protocol.as_str().to_owned()),
-                ),
-            ])
-        });
-        Ok(ports.map(ComposeNode::new).collect())
+
+        for same_target in ports.chunk_by(|a, b| a.target_port == b.target_port) {
+            let published = match same_target {
+                [port] if !written_published.is_empty() => port.published_port.to_string(),
+                _ => written_published.to_owned(),
+            };
+            let _ = writeln!(
+                self.notices,
+                "WARN[0000] ignoring IP-address ({address}:{published}:{}/{}) service will \
+                 listen on '0.0.0.0'",
+                same_target[0].target_port, same_target[0].protocol
+            );
+        }
+    }
+}
+
+fn long_port(port: PortConfig) -> ComposeNode {
+    let mode = port.publish_mode.as_str().to_owned();
+    let protocol = port.protocol.as_str().to_owned();
+    ComposeNode::new(mapping([
+        ("mode", ComposeValue::Text(mode)),
+        ("target", ComposeValue::Int(port.target_port.into())),
+        ("published", ComposeValue::Int(port.published_port.into())),
+        ("protocol", ComposeValue::Text(protocol)),
+    ]))
+}
+
+/// Returns Go's zero value for a key that is a string or a number.
+fn zero_value(schema: &Schema) -> ComposeNode {
+    let empty_text = ComposeValue::Text(String::new());
+    if schema.takes(&empty_text) {
+        ComposeNode::new(empty_text)
+    } else {
+        ComposeNode::new(ComposeValue::Int(0))
     }
 }
 
@@ -398,7 +433,7 @@ fn truncated(node: &ComposeNode) -> Option<i64> {
 }
 
 /// The name of a key in docker's types.
-fn field(key: &str) -> String {
+fn field_name(key: &str) -> String {
     match key {
         "healthcheck" => "HealthCheck".to_owned(),
         "memory" | "subpath" => key.to_owned(),
@@ -419,11 +454,11 @@ pub(super) fn order(entries: &mut [ComposeEntry], map: &Map) {
     });
 }
 
-/// The same value with all keys sorted.
+/// Returns a copy of a value with the keys of all its mappings sorted.
 fn sorted(value: &ComposeNode) -> ComposeNode {
     let data = match &value.data {
         ComposeValue::List(items) => ComposeValue::List(items.iter().map(sorted).collect()),
-        ComposeValue::Map(entries) => named(
+        ComposeValue::Map(entries) => sorted_mapping(
             entries
                 .iter()
                 .map(|entry| (entry.key.clone(), sorted(&entry.value).data)),
@@ -436,30 +471,49 @@ fn sorted(value: &ComposeNode) -> ComposeNode {
 
 /// A mapping with keys in this order, without empty values.
 pub(super) fn mapping<const N: usize>(entries: [(&str, ComposeValue); N]) -> ComposeValue {
-    let entries = entries.into_iter();
-    let entries = entries.map(|(key, data)| ComposeEntry::new(key, ComposeNode::new(data)));
-    ComposeValue::Map(entries.filter(|entry| !entry.value.is_empty()).collect())
+    let entries = entries
+        .into_iter()
+        .map(|(key, data)| ComposeEntry::new(key, ComposeNode::new(data)))
+        .filter(|entry| !entry.value.is_empty());
+    ComposeValue::Map(entries.collect())
 }
 
 /// A mapping sorted by name. Of entries with the same name, the last one wins.
-pub(super) fn named(entries: impl IntoIterator<Item = (String, ComposeValue)>) -> ComposeValue {
-    let entries: crate::base::collections::BTreeMap<String, ComposeValue> =
-        entries.into_iter().collect_tree();
-    let entries = entries.into_iter();
-    let mut entries: Vec<ComposeEntry> = entries
+pub(super) fn sorted_mapping(
+    entries: impl IntoIterator<Item = (String, ComposeValue)>,
+) -> ComposeValue {
+    let by_name: BTreeMap<String, ComposeValue> = entries.into_iter().collect_tree();
+    let mut entries: Vec<ComposeEntry> = by_name
+        .into_iter()
         .map(|(name, data)| ComposeEntry::new(&name, ComposeNode::new(data)))
         .collect();
     order_names(&mut entries);
     ComposeValue::Map(entries)
 }
 
-fn strings(texts: Vec<String>) -> ComposeValue {
-    let texts = texts.into_iter();
-    ComposeValue::List(
-        texts
-            .map(|text| ComposeNode::new(ComposeValue::Text(text)))
-            .collect(),
-    )
+/// A sorted mapping of labels. A label without a value is empty.
+fn label_mapping(node: &ComposeNode) -> ComposeValue {
+    let entries = pairs(node)
+        .into_iter()
+        .map(|(name, value)| (name, ComposeValue::Text(value.unwrap_or_default())));
+    sorted_mapping(entries)
+}
+
+/// A sorted mapping of variables. A variable without a value is null.
+pub(super) fn variable_mapping(
+    variables: impl IntoIterator<Item = (String, Option<String>)>,
+) -> ComposeValue {
+    let entries = variables
+        .into_iter()
+        .map(|(name, value)| (name, value.map_or(ComposeValue::Null, ComposeValue::Text)));
+    sorted_mapping(entries)
+}
+
+fn text_list(texts: Vec<String>) -> ComposeValue {
+    let items = texts
+        .into_iter()
+        .map(|text| ComposeNode::new(ComposeValue::Text(text)));
+    ComposeValue::List(items.collect())
 }
 
 /// The strings of a list of scalars, or a single string.
@@ -474,41 +528,48 @@ pub(super) fn texts(node: &ComposeNode) -> Vec<String> {
     }
 }
 
-/// `key: value` or `- key=value`
+/// Returns the keys and values of a mapping, or of a list of `key=value`.
 pub(super) fn pairs(node: &ComposeNode) -> Vec<(String, Option<String>)> {
-    let listed = node.items().iter().filter_map(ComposeNode::text);
-    let listed = listed.map(|text| match text.split_once('=') {
+    let lines = node.items().iter().filter_map(ComposeNode::text);
+    let listed = lines.map(|text| match text.split_once('=') {
         Some((key, value)) => (key.to_owned(), Some(value.to_owned())),
         None => (text.to_owned(), None),
     });
-    let mapped = node.entries().iter();
-    let mapped = mapped.map(|entry| (entry.key.clone(), entry.value.printed()));
+    let mapped = node
+        .entries()
+        .iter()
+        .map(|entry| (entry.key.clone(), entry.value.printed()));
     mapped.chain(listed).collect()
 }
 
 /// `host:address` lines; those of a mapping are sorted.
 fn hosts(node: &ComposeNode) -> Vec<String> {
-    let mapped = node
-        .entries()
-        .iter()
-        .filter_map(|ComposeEntry { key, value, .. }| {
-            let address = value.printed()?;
-            Some(match value.data {
-                ComposeValue::Int(_) | ComposeValue::Float(_) => {
-                    format!("{key}:%!s({}={address})", value.go_type())
-                }
-                _ => format!("{key}:{address}"),
-            })
-        });
-    let mut lines: Vec<String> = mapped.collect();
+    let mut lines: Vec<String> = node.entries().iter().filter_map(host_line).collect();
     lines.order();
     lines.extend(texts(node).iter().map(|line| line.replacen('=', ":", 1)));
-    let lines = lines.iter().filter_map(|line| {
-        let (host, address) = line.split_once(':')?;
-        let bare = address
-            .strip_prefix('[')
-            .and_then(|rest| rest.strip_suffix(']'));
-        Some(format!("{host}:{}", bare.unwrap_or(address)))
-    });
-    lines.collect()
+    lines
+        .iter()
+        .filter_map(|line| without_address_brackets(line))
+        .collect()
+}
+
+fn host_line(entry: &ComposeEntry) -> Option<String> {
+    let ComposeEntry { key, value, .. } = entry;
+    let address = value.printed()?;
+    Some(match value.data {
+        // This is what Go's `%s` makes of a number.
+        ComposeValue::Int(_) | ComposeValue::Float(_) => {
+            format!("{key}:%!s({}={address})", value.go_type())
+        }
+        _ => format!("{key}:{address}"),
+    })
+}
+
+/// Turns `host:[::1]` into `host:::1`. Returns `None` for a line without a colon.
+fn without_address_brackets(line: &str) -> Option<String> {
+    let (host, address) = line.split_once(':')?;
+    let bare = address
+        .strip_prefix('[')
+        .and_then(|inner| inner.strip_suffix(']'));
+    Some(format!("{host}:{}", bare.unwrap_or(address)))
 }

@@ -6,12 +6,12 @@ use super::load::{minor_version, version};
 use super::parse::parse;
 use super::schema::validate;
 use super::tables::FILE;
-use super::value::{ComposeNode, ComposeValue};
-use crate::base::diagnostic::SourceText;
+use super::value::{ComposeEntry, ComposeNode, ComposeValue};
+use crate::base::diagnostic::{SourceText, Span};
 
 /// The top-level keys that stack files have and scenarios do not.
 const SECTIONS: [&str; 5] = ["services", "networks", "volumes", "secrets", "configs"];
-/// Those of which nearly every scenario has one.
+/// Nearly every scenario has one of these top-level keys.
 const SCENARIO_KEYS: [&str; 2] = ["cluster", "steps"];
 /// The keys of a service that only Compose reads.
 const COMPOSE_KEYS: [&str; 10] = [
@@ -75,6 +75,7 @@ impl StackOutline {
         if top_keys(text).any(|it| SCENARIO_KEYS.contains(&it)) {
             return Some(false);
         }
+
         let keys = Self::of(text).keys;
         let has = |wanted: &[&str]| keys.iter().any(|it| wanted.contains(&it.as_str()));
         if has(&SCENARIO_KEYS) {
@@ -89,103 +90,103 @@ impl StackOutline {
         let has_content = text
             .lines()
             .map(str::trim)
-            .any(|it| !it.is_empty() && !it.starts_with('#'));
-        parse(text)
-            .err()
-            .filter(|_| has_content)
-            .map(|it| it.message)
+            .any(|line| !line.is_empty() && !line.starts_with('#'));
+        let error = parse(text).err()?;
+        has_content.then_some(error.message)
     }
 
-    /// The names of its services, each with whether it has an image.
+    /// The names of the file's services, each with whether it has an image.
     pub(crate) fn services(&self) -> impl Iterator<Item = (&str, bool)> {
-        let all = self.root.iter().flat_map(|it| it.at("services").entries());
-        all.map(|it| (it.key.as_str(), it.value.get("image").is_some()))
+        self.service_entries()
+            .map(|service| (service.key.as_str(), service.value.get("image").is_some()))
     }
 
-    /// Whether it needs another file, because it lacks services or their images.
+    /// Whether the file needs another one, because it lacks services or their images.
     pub(crate) fn is_partial(&self) -> bool {
-        self.root.is_some() && (self.services().next().is_none() || self.services().any(|it| !it.1))
+        self.root.is_some()
+            && (self.services().next().is_none()
+                || self.services().any(|(_, has_image)| !has_image))
     }
 
-    /// Whether it is YAML in which no service has an image.
+    /// Whether the file is YAML in which no service has an image.
     pub(crate) fn lacks_all_images(&self) -> bool {
-        self.root.is_some() && self.services().all(|it| !it.1)
+        self.root.is_some() && self.services().all(|(_, has_image)| !has_image)
     }
 
-    fn service_entries(&self) -> impl Iterator<Item = &ComposeNode> {
+    fn service_entries(&self) -> impl Iterator<Item = &ComposeEntry> {
         self.root
             .iter()
-            .flat_map(|it| it.at("services").entries())
-            .map(|it| &it.value)
+            .flat_map(|root| root.at("services").entries())
     }
 
-    /// Whether it has a key that only Compose reads.
+    /// Whether the file has a key that only Compose reads.
     pub(crate) fn has_compose_keys(&self) -> bool {
-        self.keys
+        let has_top_level_key = self
+            .keys
             .iter()
-            .any(|it| matches!(it.as_str(), "name" | "include"))
-            || self.service_entries().any(|it| {
-                COMPOSE_KEYS.iter().any(|key| it.get(key).is_some())
-                    || !it.at("depends_on").entries().is_empty()
-            })
+            .any(|key| matches!(key.as_str(), "name" | "include"));
+        has_top_level_key
+            || self
+                .service_entries()
+                .any(|service| needs_compose(&service.value))
     }
 
     /// Whether a service has more under `deploy` than resources, which Compose reads too.
     pub(crate) fn has_swarm_keys(&self) -> bool {
         self.service_entries()
-            .flat_map(|it| it.at("deploy").entries())
-            .any(|it| it.key != "resources")
+            .flat_map(|service| service.value.at("deploy").entries())
+            .any(|entry| entry.key != "resources")
     }
 
     pub(crate) fn builds_images(&self) -> bool {
-        self.service_entries().any(|it| it.get("build").is_some())
+        self.service_entries()
+            .any(|service| service.value.get("build").is_some())
     }
 
-    /// Returns the version that it has to declare in order to take the keys of another file, if its
-    /// own is too old.
+    /// Returns the version that the file has to declare in order to take the keys of another file,
+    /// if its own is too old.
     pub(crate) fn version_for(&self, other: &str) -> Option<String> {
-        let (root, other) = (self.root.as_ref()?, parse(other).ok()?.root);
-        let own = minor_version(&version(root), root.span).ok()?;
-        let needed = (own..u8::MAX).find(|&minor| validate(&other, minor, FILE).is_ok())?;
-        (needed > own).then(|| format!("3.{needed}"))
+        let root = self.root.as_ref()?;
+        let other = parse(other).ok()?.root;
+        let declared = minor_version(&version(root), root.span).ok()?;
+        let needed = (declared..u8::MAX).find(|&minor| validate(&other, minor, FILE).is_ok())?;
+        (needed > declared).then(|| format!("3.{needed}"))
     }
 
     /// Returns the key at the end of a path from the top level.
     pub(crate) fn key(&self, path: &[&str]) -> Option<WrittenKey> {
-        let (last, above) = path.split_last()?;
-        let entry = above
+        let (last, parents) = path.split_last()?;
+        let entry = parents
             .iter()
             .try_fold(self.root.as_ref()?, |node, key| node.get(key))?
             .entry(last)?;
-        let (items, entries) = (entry.value.items().iter(), entry.value.entries().iter());
-        let lines = items
-            .clone()
-            .map(|it| it.span.line)
-            .chain(entries.clone().map(|it| it.key_span.line));
-        let item_lines: Vec<u32> = lines.collect();
-        let items = items.map(|it| {
-            it.text().map_or_else(
-                || format!("{}:{}", it.text_of("source"), it.text_of("target")),
-                str::to_owned,
-            )
-        });
-        let entries = entries.map(|it| {
-            it.value
-                .text()
-                .map_or_else(|| it.key.clone(), |value| format!("{}={value}", it.key))
-        });
+
+        let mut items = Vec::new();
+        let mut item_lines = Vec::new();
+        for item in entry.value.items() {
+            item_lines.push(item.span.line);
+            items.push(match item.text() {
+                Some(text) => text.to_owned(),
+                None => format!("{}:{}", item.text_of("source"), item.text_of("target")),
+            });
+        }
+        for child in entry.value.entries() {
+            item_lines.push(child.key_span.line);
+            items.push(match child.value.text() {
+                Some(value) => format!("{}={value}", child.key),
+                None => child.key.clone(),
+            });
+        }
+
+        let line = entry.key_span.line;
         Some(WrittenKey {
-            line: entry.key_span.line,
-            value_line: item_lines
-                .iter()
-                .copied()
-                .max()
-                .unwrap_or(entry.key_span.line),
-            item_lines,
+            line,
+            value_line: item_lines.iter().copied().max().unwrap_or(line),
             value_start: entry.value.span.range().start,
             is_list: matches!(entry.value.data, ComposeValue::List(_)),
             is_map: matches!(entry.value.data, ComposeValue::Map(_)),
-            items: items.chain(entries).collect(),
+            items,
+            item_lines,
         })
     }
 
@@ -193,42 +194,32 @@ impl StackOutline {
     pub(crate) fn comments_with<'t>(&self, text: &'t str, word: &str) -> Vec<WrittenComment<'t>> {
         let unparsed = ComposeNode::new(ComposeValue::Null);
         let root = self.root.as_ref().unwrap_or(&unparsed);
-        let (services, source) = (root.at("services").entries(), SourceText::new(text));
-        let keys = || services.iter().chain(root.entries()).map(|it| it.key_span);
-        let found = comments(text, root)
-            .into_iter()
-            .filter(|it| text[it.clone()].contains(word));
-        let found = found.map(|range| {
-            let own = source.span(range.clone());
-            let is_alone = text[..range.start]
-                .trim_end_matches([' ', '\t'])
-                .chars()
-                .next_back()
-                .is_none_or(|it| it == '\n');
-            let comment_count = text[range.start..]
-                .lines()
-                .take_while(|it| it.trim_start().starts_with('#'))
-                .count();
-            let below = keys().find(|it| {
-                is_alone
-                    && own.column <= it.column
-                    && it.line as usize == own.line as usize + comment_count
-            });
-            let above = keys().map(|it| it.line).filter(|it| *it <= own.line).max();
-            let key_line = below.map(|it| it.line).or(above);
+        let services = root.at("services").entries();
+        let source = SourceText::new(text);
+
+        let mut matching = Vec::new();
+        for range in comments(text, root) {
+            let comment = &text[range.clone()];
+            if !comment.contains(word) {
+                continue;
+            }
+
+            let span = source.span(range.clone());
+            let key_line = commented_key_line(text, root, range.start, span);
             let owners = services
                 .iter()
-                .filter(|it| Some(it.key_span.line) == key_line);
-            WrittenComment {
-                line: own.line,
-                text: &text[range],
-                services: owners.map(|it| it.key.clone()).collect(),
-            }
-        });
-        found.collect()
+                .filter(|service| Some(service.key_span.line) == key_line);
+            matching.push(WrittenComment {
+                line: span.line,
+                text: comment,
+                services: owners.map(|service| service.key.clone()).collect(),
+            });
+        }
+        matching
     }
 
-    /// How many keys of a path below `services` it has, and the line of the last of them.
+    /// Follows a path below `services` as far as the file has it. Returns the index in the path of
+    /// the last key that exists, and its line.
     pub(crate) fn line_of<'k>(&self, path: impl Iterator<Item = &'k str>) -> Option<(usize, u32)> {
         let mut node = self.root.as_ref()?.get("services")?;
         let lines = path.map_while(|key| {
@@ -240,7 +231,45 @@ impl StackOutline {
     }
 }
 
+/// Whether a service has a key, or the long syntax of `depends_on`, that only Compose reads.
+fn needs_compose(service: &ComposeNode) -> bool {
+    COMPOSE_KEYS.iter().any(|key| service.get(key).is_some())
+        || !service.at("depends_on").entries().is_empty()
+}
+
+/// Returns the line of the service or top-level key to which the comment at byte `start` belongs:
+/// the key directly below its block of comments, or else the last key before it.
+fn commented_key_line(text: &str, root: &ComposeNode, start: usize, comment: Span) -> Option<u32> {
+    let services = root.at("services").entries();
+    let keys = services
+        .iter()
+        .chain(root.entries())
+        .map(|entry| entry.key_span);
+
+    let before = text[..start].trim_end_matches([' ', '\t']);
+    let is_alone_on_line = before.is_empty() || before.ends_with('\n');
+    if is_alone_on_line {
+        let comment_count = text[start..]
+            .lines()
+            .take_while(|line| line.trim_start().starts_with('#'))
+            .count();
+        let line_below = comment.line as usize + comment_count;
+        let key_below = keys
+            .clone()
+            .find(|key| comment.column <= key.column && key.line as usize == line_below);
+        if let Some(key) = key_below {
+            return Some(key.line);
+        }
+    }
+
+    keys.map(|key| key.line)
+        .filter(|&line| line <= comment.line)
+        .max()
+}
+
 /// The keys at the start of lines.
 fn top_keys(text: &str) -> impl Iterator<Item = &str> {
-    text.lines().filter_map(|it| Some(it.split_once(':')?.0))
+    text.lines()
+        .filter_map(|line| line.split_once(':'))
+        .map(|(key, _)| key)
 }

@@ -50,21 +50,49 @@ pub(super) fn parse(file: &str) -> Result<ParsedFile, ComposeError> {
         duplicates: Vec::new(),
         not_json: None,
     };
+
     let root = reader.document()?;
     if let Some(error) = reader.invalid {
         return Err(error);
     }
     if let Some(first) = reader.duplicates.first() {
-        let lines: Vec<&str> = reader.duplicates.iter().map(|one| &*one.message).collect();
+        let lines: Vec<&str> = reader.duplicates.iter().map(|it| &*it.message).collect();
         return Err(ComposeError {
             message: format!("yaml: unmarshal errors:\n  {}", lines.join("\n  ")),
             ..first.clone()
         });
     }
+
     let not_json = reader.not_json;
     match root.data {
         ComposeValue::Map(_) => Ok(ParsedFile { root, not_json }),
         _ => Err(ComposeError::new("top-level object must be a mapping")),
+    }
+}
+
+/// A list or a mapping whose end has not been read yet.
+struct EnclosingCollection {
+    start: Mark,
+    /// `None` in block style.
+    closing_bracket: Option<char>,
+}
+
+/// A key that a mapping has twice.
+struct RepeatedYamlKey {
+    key: String,
+    first: Span,
+    again: Span,
+}
+
+impl RepeatedYamlKey {
+    fn error(&self) -> ComposeError {
+        let Self { key, first, again } = self;
+        let message = format!(
+            "line {}: mapping key {key:?} already defined at line {}",
+            again.line, first.line
+        );
+        let help = (key == "<<").then(|| "merge several mappings with `<<: [*a, *b]`".to_owned());
+        ComposeError::at(*again, message).with_help(help)
     }
 }
 
@@ -74,8 +102,8 @@ struct ComposeParser<'i> {
     source: SourceText<'i>,
     /// Anchored values; `None` while one is being read.
     anchors: BTreeMap<String, Option<ComposeNode>>,
-    /// The enclosing collections: where each starts, and its closing bracket if it has one.
-    open: Vec<(Mark, Option<char>)>,
+    /// The collections around the current value, the innermost last.
+    open: Vec<EnclosingCollection>,
     nodes: usize,
     text_bytes: usize,
     /// The first invalid value. Syntax errors take precedence, wherever they are.
@@ -86,17 +114,20 @@ struct ComposeParser<'i> {
 
 impl ComposeParser<'_> {
     fn span(&self, start: Mark, end: Mark) -> Span {
-        let [start, end] = [start, end].map(|mark| self.input.offset(mark.index));
+        let start = self.input.offset(start.index);
+        let end = self.input.offset(end.index);
         self.source.span(start..end)
     }
 
     fn next(&mut self) -> Result<Event, ComposeError> {
         self.parser.parse().map_err(|error| {
-            let at = error
-                .problem_mark()
-                .filter(|_| error.kind() == ErrorKind::Parser);
-            let ahead = at.and_then(|at| self.error_ahead(self.span(at, at)));
-            ahead.unwrap_or_else(|| self.convert(&error))
+            if error.kind() == ErrorKind::Parser
+                && let Some(at) = error.problem_mark()
+                && let Some(ahead) = self.error_ahead(self.span(at, at))
+            {
+                return ahead;
+            }
+            self.convert(&error)
         })
     }
 
@@ -105,6 +136,7 @@ impl ComposeParser<'_> {
         let mut scanner = Scanner::new();
         scanner.set_encoding(Encoding::Utf8);
         scanner.set_input(self.input.guarded().as_bytes());
+
         let tokens = scanner.skip_while(|token| {
             token.as_ref().is_ok_and(|token| {
                 self.input.offset(token.start_mark.index) < at.start as usize
@@ -117,10 +149,10 @@ impl ComposeParser<'_> {
     }
 
     fn convert(&self, error: &Error) -> ComposeError {
-        let marks = [error.context_mark(), error.problem_mark()];
         self.syntax_error(
             error.kind(),
-            marks.map(Option::unwrap_or_default),
+            error.context_mark().unwrap_or_default(),
+            error.problem_mark().unwrap_or_default(),
             error.problem(),
         )
     }
@@ -130,18 +162,28 @@ impl ComposeParser<'_> {
     fn syntax_error(
         &self,
         kind: ErrorKind,
-        [context, at]: [Mark; 2],
+        context: Mark,
+        at: Mark,
         problem: &str,
     ) -> ComposeError {
-        let line = [context.line, at.line].into_iter().find(|&line| line != 0);
-        let line = line.map(|line| line + u64::from(kind == ErrorKind::Scanner));
-        let line = line.map_or_else(String::new, |line| format!("line {line}: "));
+        let line = if context.line == 0 {
+            at.line
+        } else {
+            context.line
+        };
+        let prefix = match line {
+            0 => String::new(),
+            _ if kind == ErrorKind::Scanner => format!("line {}: ", line + 1),
+            _ => format!("line {line}: "),
+        };
+
         let span = self.span(at, at);
-        let rest = &self.input.text()[span.start as usize..];
-        ComposeError::at(span, format!("yaml: {line}{problem}"))
-            .with_help(advice::of_syntax(problem, rest))
+        let unread = &self.input.text()[span.start as usize..];
+        ComposeError::at(span, format!("yaml: {prefix}{problem}"))
+            .with_help(advice::syntax_error(problem, unread))
     }
 
+    /// Notes an invalid value, and returns null in its place so that parsing can go on.
     fn reject(&mut self, span: Span, why: &str) -> ComposeValue {
         let error = || ComposeError::at(span, format!("yaml: {why}"));
         self.invalid.get_or_insert_with(error);
@@ -155,12 +197,15 @@ impl ComposeParser<'_> {
     }
 
     fn document(&mut self) -> Result<ComposeNode, ComposeError> {
+        // Skip the start of the stream, and that of the document if there is one.
         self.next()?;
         if self.next()?.data == EventData::StreamEnd {
             return Ok(ComposeNode::new(ComposeValue::Null));
         }
+
         let event = self.next()?;
         let root = self.node(event)?;
+
         let end = self.next()?.start_mark;
         let end = self.span(end, end);
         if (end.start as usize) < self.input.text().len()
@@ -175,12 +220,14 @@ impl ComposeParser<'_> {
     fn node(&mut self, event: Event) -> Result<ComposeNode, ComposeError> {
         let mut span = self.span(event.start_mark, event.end_mark);
         self.count(span, self.open.len(), 0)?;
-        let (anchor, is_mapping, bracket) = match event.data {
+
+        let is_mapping = matches!(event.data, EventData::MappingStart { .. });
+        let (anchor, closing_bracket) = match event.data {
             EventData::MappingStart { anchor, style, .. } => {
-                (anchor, true, (style == MappingStyle::Flow).then_some('}'))
+                (anchor, (style == MappingStyle::Flow).then_some('}'))
             }
             EventData::SequenceStart { anchor, style, .. } => {
-                (anchor, false, (style == SequenceStyle::Flow).then_some(']'))
+                (anchor, (style == SequenceStyle::Flow).then_some(']'))
             }
             EventData::Alias { anchor } => return self.alias(&anchor, span),
             _ => return self.scalar(event, span),
@@ -188,7 +235,11 @@ impl ComposeParser<'_> {
         if let Some(anchor) = &anchor {
             self.anchors.insert(anchor.clone(), None);
         }
-        self.open.push((event.start_mark, bracket));
+
+        self.open.push(EnclosingCollection {
+            start: event.start_mark,
+            closing_bracket,
+        });
         let duplicates_before = self.duplicates.len();
         let mut children = Vec::new();
         span.end = loop {
@@ -199,6 +250,7 @@ impl ComposeParser<'_> {
             children.push(self.node(event)?);
         };
         self.open.pop();
+
         let data = if is_mapping {
             self.mapping(children, duplicates_before)
         } else {
@@ -207,6 +259,7 @@ impl ComposeParser<'_> {
         Ok(self.anchored(anchor, ComposeNode { data, span }))
     }
 
+    /// Stores a value under its anchor, if it has one, and returns the value.
     fn anchored(&mut self, anchor: Option<String>, node: ComposeNode) -> ComposeNode {
         if let Some(anchor) = anchor {
             self.anchors.insert(anchor, Some(node.clone()));
@@ -222,7 +275,7 @@ impl ComposeParser<'_> {
                 Ok(ComposeNode::new(self.reject(span, &why)))
             }
             None => {
-                let help = advice::word(name, self.anchors.keys().map(String::as_str));
+                let help = advice::did_you_mean(name, self.anchors.keys().map(String::as_str));
                 let message = format!("yaml: unknown anchor '{name}' referenced");
                 Err(self
                     .error_ahead(span)
@@ -231,9 +284,11 @@ impl ComposeParser<'_> {
         }
     }
 
+    /// Counts one value against the limits on the tree.
     fn count(&mut self, span: Span, depth: usize, text_bytes: usize) -> Result<(), ComposeError> {
         self.nodes += 1;
         self.text_bytes += text_bytes;
+
         let why = if depth > DEPTH_MAX {
             format!("lists and mappings are nested more than {DEPTH_MAX} deep")
         } else if self.nodes > NODES_MAX {
@@ -246,6 +301,7 @@ impl ComposeParser<'_> {
         } else {
             return Ok(());
         };
+
         let message = format!(
             "yaml: line {}: {why}, which is over the limit of a stack file",
             span.line
@@ -253,6 +309,7 @@ impl ComposeParser<'_> {
         Err(ComposeError::at(span, message).unsupported())
     }
 
+    /// Counts a value and all that it contains against the limits on the tree.
     fn count_all(
         &mut self,
         node: &ComposeNode,
@@ -264,7 +321,10 @@ impl ComposeParser<'_> {
             self.count(span, depth, entry.key.len())?;
             self.count_all(&entry.value, span, depth + 1)?;
         }
-        (node.items().iter()).try_for_each(|item| self.count_all(item, span, depth + 1))
+        for item in node.items() {
+            self.count_all(item, span, depth + 1)?;
+        }
+        Ok(())
     }
 
     fn scalar(&mut self, event: Event, span: Span) -> Result<ComposeNode, ComposeError> {
@@ -278,21 +338,30 @@ impl ComposeParser<'_> {
         else {
             return Ok(ComposeNode::new(ComposeValue::Null));
         };
+
         let is_plain = style == ScalarStyle::Plain;
         // Unlike libyaml, go-yaml ends a plain scalar in brackets at a question mark.
-        if let Some(&(start, Some(bracket))) = self.open.last()
+        if let Some(parent) = self.open.last()
+            && let Some(bracket) = parent.closing_bracket
             && is_plain
             && value.contains('?')
         {
             let problem = format!("did not find expected ',' or '{bracket}'");
-            return Err(self.syntax_error(ErrorKind::Parser, [start, event.start_mark], &problem));
+            return Err(self.syntax_error(
+                ErrorKind::Parser,
+                parent.start,
+                event.start_mark,
+                &problem,
+            ));
         }
+
         let text = self.input.restore(&value, event.end_mark.index);
         let data = match tag.as_deref().filter(|tag| *tag != "!") {
             None if is_plain => resolve(&text),
             None => ComposeValue::Text(text),
             Some(tag) => tagged(tag, text).unwrap_or_else(|why| self.reject(span, &why)),
         };
+
         let node = ComposeNode { data, span };
         if matches!(node.data, ComposeValue::Float(number) if !number.is_finite()) {
             let value = node.printed().unwrap_or_default();
@@ -301,30 +370,39 @@ impl ComposeParser<'_> {
         Ok(self.anchored(anchor, node))
     }
 
-    /// Makes a mapping of alternating keys and values.
+    /// Makes a mapping of alternating keys and values. `duplicates_before` is the number of
+    /// duplicate keys that the file has before the mapping.
     fn mapping(&mut self, children: Vec<ComposeNode>, duplicates_before: usize) -> ComposeValue {
-        let (mut entries, mut merged, mut duplicates) = (Vec::new(), Vec::new(), Vec::new());
-        let mut places: BTreeMap<String, Span> = BTreeMap::new();
-        let mut has_other_keys = false;
+        let mut entries = Vec::new();
+        let mut merge_value = None;
+        let mut repeated_keys = Vec::new();
+        let mut key_spans: BTreeMap<String, Span> = BTreeMap::new();
+        let mut has_non_string_key = false;
+
         let mut children = children.into_iter();
-        while let (Some(key), Some(value)) = (children.next(), children.next()) {
+        while let Some(key) = children.next()
+            && let Some(value) = children.next()
+        {
             let key_span = key.span;
             if matches!(key.data, ComposeValue::Map(_) | ComposeValue::List(_)) {
                 return self.reject(key_span, &format!("invalid map key: {}", go_syntax(&key)));
-            } else if key.text().is_none() {
-                has_other_keys = true;
+            }
+            if key.text().is_none() {
+                has_non_string_key = true;
                 self.note_not_json(key_span, "type: map[interface {}]interface {}");
             }
+
             let key = key.printed().unwrap_or_default();
-            if let Some(first) = places.insert(key.clone(), key_span) {
-                duplicates.push(duplicate(&key, first, key_span));
+            if let Some(first) = key_spans.insert(key.clone(), key_span) {
+                repeated_keys.push(RepeatedYamlKey {
+                    key: key.clone(),
+                    first,
+                    again: key_span,
+                });
             }
-            // In quotes it is an ordinary key.
-            if key == "<<" && self.input.text()[..key_span.end as usize].ends_with("<<") {
-                merged = match value.data {
-                    ComposeValue::List(items) => items,
-                    _ => vec![value],
-                };
+
+            if self.is_merge_key(&key, key_span) {
+                merge_value = Some(value);
             } else {
                 entries.push(ComposeEntry {
                     key,
@@ -333,40 +411,64 @@ impl ComposeParser<'_> {
                 });
             }
         }
-        if !duplicates.is_empty() {
-            // Docker does not look into the values of such a mapping.
-            self.duplicates.truncate(duplicates_before);
-            duplicates.order_by_key(|(first, _)| *first);
-            (self.duplicates).extend(duplicates.into_iter().map(|(_, error)| error));
+        self.note_duplicates(repeated_keys, duplicates_before);
+
+        if let Some(value) = merge_value
+            && let Err(span) = add_merged_entries(value, &mut entries, key_spans)
+        {
+            let why = "map merge requires map or sequence of maps as the value";
+            return self.reject(span, why);
         }
-        for other in merged {
-            let ComposeValue::Map(more) = other.data else {
-                let why = "map merge requires map or sequence of maps as the value";
-                return self.reject(other.span, why);
-            };
-            let is_new =
-                |one: &ComposeEntry| places.insert(one.key.clone(), one.key_span).is_none();
-            entries.extend(more.into_iter().filter(is_new));
-        }
+
         // At the top level, docker takes only a mapping with string keys for a mapping.
-        if has_other_keys && self.open.is_empty() {
+        if has_non_string_key && self.open.is_empty() {
             return ComposeValue::Null;
         }
         ComposeValue::Map(entries)
     }
+
+    /// Whether a key is `<<` without quotes. In quotes it is an ordinary key.
+    fn is_merge_key(&self, key: &str, span: Span) -> bool {
+        key == "<<" && self.input.text()[..span.end as usize].ends_with("<<")
+    }
+
+    /// Notes the repeated keys of a mapping in place of those inside its values, because docker
+    /// does not look into the values of such a mapping.
+    fn note_duplicates(&mut self, mut keys: Vec<RepeatedYamlKey>, duplicates_before: usize) {
+        if keys.is_empty() {
+            return;
+        }
+        self.duplicates.truncate(duplicates_before);
+        keys.order_by_key(|key| key.first.start);
+        self.duplicates
+            .extend(keys.iter().map(RepeatedYamlKey::error));
+    }
 }
 
-/// The offset of the first of two equal keys, and the error.
-fn duplicate(key: &str, first: Span, again: Span) -> (u32, ComposeError) {
-    let message = format!(
-        "line {}: mapping key {key:?} already defined at line {}",
-        again.line, first.line
-    );
-    let help = (key == "<<").then(|| "merge several mappings with `<<: [*a, *b]`".to_owned());
-    (
-        first.start,
-        ComposeError::at(again, message).with_help(help),
-    )
+/// Adds the entries that the value of `<<` brings in, unless their keys are taken. The error is the
+/// location of a source that is no mapping.
+fn add_merged_entries(
+    value: ComposeNode,
+    entries: &mut Vec<ComposeEntry>,
+    mut taken_keys: BTreeMap<String, Span>,
+) -> Result<(), Span> {
+    let sources = match value.data {
+        ComposeValue::List(items) => items,
+        _ => vec![value],
+    };
+
+    for source in sources {
+        let ComposeValue::Map(merged) = source.data else {
+            return Err(source.span);
+        };
+        for entry in merged {
+            let earlier = taken_keys.insert(entry.key.clone(), entry.key_span);
+            if earlier.is_none() {
+                entries.push(entry);
+            }
+        }
+    }
+    Ok(())
 }
 
 /// Resolves a scalar with a tag. With an unknown tag, such as `!reset`, it is a string.
@@ -377,7 +479,7 @@ fn tagged(tag: &str, text: String) -> Result<ComposeValue, String> {
             .ok_or_else(|| "!!binary value contains invalid base64 data".to_owned()),
         Some(wanted @ ("null" | "bool" | "int" | "float" | "timestamp")) => {
             let data = resolve(&text);
-            let found = match data {
+            let actual = match data {
                 ComposeValue::Int(number) if wanted == "float" => {
                     return Ok(resolve(&format!("{number}.0")));
                 }
@@ -388,9 +490,10 @@ fn tagged(tag: &str, text: String) -> Result<ComposeValue, String> {
                 ComposeValue::Time(_) if wanted == "timestamp" => "timestamp",
                 _ => "str",
             };
-            (found == wanted)
-                .then_some(data)
-                .ok_or_else(|| format!("cannot decode !!{found} `{text}` as a !!{wanted}"))
+            if actual != wanted {
+                return Err(format!("cannot decode !!{actual} `{text}` as a !!{wanted}"));
+            }
+            Ok(data)
         }
         _ => Ok(ComposeValue::Text(text)),
     }
@@ -406,8 +509,10 @@ fn go_syntax(node: &ComposeNode) -> String {
             format!("[]interface {{}}{{{}}}", items.join(", "))
         }
         ComposeValue::Map(entries) => {
-            let entry = |one: &ComposeEntry| format!("{:?}:{}", one.key, go_syntax(&one.value));
-            let mut entries: Vec<String> = entries.iter().map(entry).collect();
+            let mut entries: Vec<String> = entries
+                .iter()
+                .map(|entry| format!("{:?}:{}", entry.key, go_syntax(&entry.value)))
+                .collect();
             entries.order();
             format!("map[string]interface {{}}{{{}}}", entries.join(", "))
         }

@@ -13,6 +13,10 @@ use super::parse::parse;
 use super::style::{FileStyle, NewYaml};
 use super::value::{ComposeEntry, ComposeNode, ComposeValue};
 
+/// The splices that are allowed for each edit and each service. An edit sets a few keys, and each
+/// other service may need as many to keep its values.
+const SPLICES_PER_CHANGE: usize = 4;
+
 /// Keys to set in a mapping, or items to add to a list.
 pub(crate) struct TreeEdit<'e> {
     /// The keys that lead to the mapping or the list.
@@ -28,61 +32,79 @@ pub(crate) struct TreeEdit<'e> {
 pub(crate) fn rewrite(text: &str, edits: &[TreeEdit<'_>]) -> Option<String> {
     let mut wanted = parse(text).ok()?.root;
     for edit in edits {
-        let node = (edit.path.iter()).try_fold(&mut wanted, |node, key| node.get_mut(key))?;
-        let new = parse(&format!("new:\n  {}", edit.yaml.replace('\n', "\n  "))).ok()?;
-        match (&mut node.data, edit.removed) {
-            (ComposeValue::List(items), Some(index)) if index < items.len() => {
-                items.splice(index..=index, new.root.at("new").items().iter().cloned());
-            }
-            (_, Some(_)) => return None,
-            (_, None) => merge(node, new.root.at("new")),
-        }
+        apply_edit(&mut wanted, edit)?;
     }
-    let (style, mut text) = (FileStyle::of(text), text.to_owned());
-    // An edit sets a few keys, and each other service may need as many to keep its values.
-    for _ in 0..=4 * (edits.len() + wanted.at("services").entries().len()) {
+
+    let style = FileStyle::detect(text);
+    let mut text = text.to_owned();
+    let splices_max = SPLICES_PER_CHANGE * (edits.len() + wanted.at("services").entries().len());
+    for _ in 0..=splices_max {
         let root = parse(&text).ok()?.root;
         if root.means(&wanted) {
             return Some(text);
         }
+
         let editor = TextEditor {
             text: &text,
             comments: comments(&text, &root),
             style: &style,
         };
-        let (range, new) = editor.mend(&root, &wanted)?;
-        text.get(range.clone())?;
-        text.replace_range(range, &new);
+        let splice = editor.mend(&root, &wanted)?;
+        // Give up on a range for which `replace_range` would panic.
+        text.get(splice.range.clone())?;
+        text.replace_range(splice.range, &splice.text);
     }
     None
+}
+
+/// Makes an edit in the parsed tree. Returns `None` if it does not fit there.
+fn apply_edit(root: &mut ComposeNode, edit: &TreeEdit<'_>) -> Option<()> {
+    let node = edit
+        .path
+        .iter()
+        .try_fold(root, |node, key| node.get_mut(key))?;
+
+    // The parser takes only a mapping, so the value gets a key.
+    let wrapped = parse(&format!("new:\n  {}", edit.yaml.replace('\n', "\n  "))).ok()?;
+    let new = wrapped.root.at("new");
+
+    match (&mut node.data, edit.removed) {
+        (ComposeValue::List(items), Some(index)) if index < items.len() => {
+            items.splice(index..=index, new.items().iter().cloned());
+        }
+        (_, Some(_)) => return None,
+        (_, None) => merge(node, new),
+    }
+    Some(())
 }
 
 /// Returns a file with comment lines above the key of a service, or at its start if that key does
 /// not begin a line.
 pub(crate) fn comment_on(text: &str, service: &str, lines: &[&str]) -> Option<String> {
     let root = parse(text).ok()?.root;
-    let key = root.at("services").entry(service)?.key_span.range().start;
-    let start = line_start(text.get(..key)?);
-    let (start, indent) = match &text[start..key] {
+    let key_start = root.at("services").entry(service)?.key_span.range().start;
+    let start = line_start(text.get(..key_start)?);
+    let (start, indent) = match &text[start..key_start] {
         indent if indent.trim().is_empty() => (start, indent),
         _ => (0, ""),
     };
-    let line_end = FileStyle::of(text).line_end;
+
+    let line_end = FileStyle::detect(text).line_end;
     let lines: String = lines
         .iter()
-        .flat_map(|it| [indent, "# ", it, line_end])
+        .flat_map(|line| [indent, "# ", line, line_end])
         .collect();
     Some([&text[..start], &lines, &text[start..]].concat())
 }
 
 fn merge(node: &mut ComposeNode, new: &ComposeNode) {
     match (&mut node.data, &new.data) {
-        (ComposeValue::List(items), ComposeValue::List(more)) => items.extend_from_slice(more),
-        (ComposeValue::Map(entries), ComposeValue::Map(more)) => {
-            for one in more {
-                match entries.iter_mut().find(|it| it.key == one.key) {
-                    Some(known) => merge(&mut known.value, &one.value),
-                    None => entries.push(one.clone()),
+        (ComposeValue::List(items), ComposeValue::List(added)) => items.extend_from_slice(added),
+        (ComposeValue::Map(entries), ComposeValue::Map(added)) => {
+            for entry in added {
+                match entries.iter_mut().find(|it| it.key == entry.key) {
+                    Some(existing) => merge(&mut existing.value, &entry.value),
+                    None => entries.push(entry.clone()),
                 }
             }
         }
@@ -95,8 +117,31 @@ fn line_start(text: &str) -> usize {
     text.rfind('\n').map_or(0, |it| it + 1)
 }
 
+/// Whether the value of an entry is an alias. An alias has the location of its anchor, which comes
+/// earlier in the file.
+fn is_alias(entry: &ComposeEntry) -> bool {
+    entry.value.span.start < entry.key_span.end
+}
+
 /// The bytes to replace, and their new text.
-type Splice = (Range<usize>, String);
+struct Splice {
+    range: Range<usize>,
+    text: String,
+}
+
+impl Splice {
+    fn replace(range: Range<usize>, text: String) -> Self {
+        Self { range, text }
+    }
+
+    fn insert(at: usize, text: String) -> Self {
+        Self::replace(at..at, text)
+    }
+
+    fn delete(range: Range<usize>) -> Self {
+        Self::replace(range, String::new())
+    }
+}
 
 struct TextEditor<'t> {
     text: &'t str,
@@ -107,30 +152,38 @@ struct TextEditor<'t> {
 impl TextEditor<'_> {
     /// Mends the first difference in a mapping that is written at its own place.
     fn mend(&self, node: &ComposeNode, wanted: &ComposeNode) -> Option<Splice> {
-        let Some(entry) = (node.entries().iter()).find(|it| !it.value.means(wanted.at(&it.key)))
-        else {
-            let new = wanted
+        let changed = node
+            .entries()
+            .iter()
+            .find(|entry| !entry.value.means(wanted.at(&entry.key)));
+        let Some(entry) = changed else {
+            let missing = wanted
                 .entries()
                 .iter()
-                .find(|it| !node.at(&it.key).means(&it.value))?;
-            return self.add_entry(node, &new.key, &new.value);
+                .find(|entry| !node.at(&entry.key).means(&entry.value))?;
+            return self.add_entry(node, &missing.key, &missing.value);
         };
-        let (old, empty) = (&entry.value, entry.value.emptied());
+
+        let old = &entry.value;
+        let empty = old.emptied();
         let new = wanted.get(&entry.key).unwrap_or(&empty);
-        if !node.span.range().contains(&entry.key_span.range().start) {
+
+        // An entry that `<<` brings in is written elsewhere, so it is overridden here.
+        let is_merged_in = !node.span.range().contains(&entry.key_span.range().start);
+        if is_merged_in {
             return self.add_entry(node, &entry.key, new);
         }
-        let is_alias = old.span.start < entry.key_span.end;
+
         let inside = match (&old.data, &new.data) {
-            (ComposeValue::Map(_), ComposeValue::Map(_)) if !is_alias => self.mend(old, new),
-            (ComposeValue::List(_), ComposeValue::List(items)) if !is_alias => {
-                self.mend_list(old, items)
-            }
+            _ if is_alias(entry) => None,
+            (ComposeValue::Map(_), ComposeValue::Map(_)) => self.mend(old, new),
+            (ComposeValue::List(_), ComposeValue::List(items)) => self.mend_list(old, items),
             _ => None,
         };
         inside.or_else(|| self.replace_value(node, entry, new))
     }
 
+    /// Adds, replaces or removes the first item in which a list differs from the wanted one.
     fn mend_list(&self, list: &ComposeNode, wanted: &[ComposeNode]) -> Option<Splice> {
         let items = list.items();
         let index = items
@@ -138,118 +191,174 @@ impl TextEditor<'_> {
             .zip(wanted)
             .take_while(|(a, b)| a.means(b))
             .count();
-        let new = wanted.get(index).map(|it| NewYaml::of(it, None, self.text));
+        let new = wanted
+            .get(index)
+            .map(|item| NewYaml::new(item, None, self.text));
         let Some(old) = items.get(index) else {
             return self.append(list, &NewYaml::List(vec![new?]));
         };
-        let (range, is_flow) = (self.written(old)?, self.is_flow(list));
-        if !list.span.range().contains(&range.start) {
+
+        let range = self.written(old)?;
+        let is_written_elsewhere = !list.span.range().contains(&range.start);
+        if is_written_elsewhere {
             return None;
-        } else if wanted.len() >= items.len() {
-            return Some((range, new?.flow(is_flow)));
         }
-        let (before, after) = (&self.text[..range.start], &self.text[range.end..]);
-        if is_flow {
-            return Some(match after.strip_prefix(',') {
-                Some(rest) => (
-                    range.start..self.text.len() - rest.trim_start_matches(' ').len(),
-                    String::new(),
-                ),
-                None => (
-                    before.strip_suffix(", ").unwrap_or(before).len()..range.end,
-                    String::new(),
-                ),
-            });
+
+        let is_flow = self.is_flow(list);
+        if wanted.len() >= items.len() {
+            let text = if is_flow {
+                new?.flow_in_brackets()
+            } else {
+                new?.flow()
+            };
+            Some(Splice::replace(range, text))
+        } else if is_flow {
+            Some(self.remove_flow_item(range))
+        } else if wanted.is_empty() {
+            self.empty_block_list(range)
+        } else {
+            self.remove_block_item(range)
         }
-        // A key without items would be null, which docker refuses in place of a list.
-        let (dash, rest) = (before.rfind('-')?, after.trim_start_matches(' '));
-        let end = self.text.len() - rest.len();
-        Some(match wanted {
-            [] => (
-                dash..range.end,
-                format!(
-                    "{:1$}[]",
-                    "",
-                    self.style.step.saturating_sub(self.style.dash_step)
-                ),
-            ),
-            _ if rest.starts_with('#') => (dash..end, String::new()),
-            _ => (before[..dash].trim_end().len()..end, String::new()),
-        })
-        .map(|(range, new)| (self.after_comment(range.start)..range.end, new))
+    }
+
+    /// Removes an item in brackets with the comma after it, or else the one before it.
+    fn remove_flow_item(&self, item: Range<usize>) -> Splice {
+        if let Some(after_comma) = self.text[item.end..].strip_prefix(',') {
+            let end = self.text.len() - after_comma.trim_start_matches(' ').len();
+            return Splice::delete(item.start..end);
+        }
+
+        let before = &self.text[..item.start];
+        let start = before.strip_suffix(", ").unwrap_or(before).len();
+        Splice::delete(start..item.end)
+    }
+
+    /// Replaces an item and its dash with `[]`. A key without items would be null, which docker
+    /// refuses in place of a list.
+    fn empty_block_list(&self, item: Range<usize>) -> Option<Splice> {
+        let dash = self.text[..item.start].rfind('-')?;
+        let indent = self.style.step.saturating_sub(self.style.dash_step);
+        let brackets = format!("{:indent$}[]", "");
+        Some(Splice::replace(
+            self.after_comment(dash)..item.end,
+            brackets,
+        ))
+    }
+
+    /// Removes an item with its dash, and also its line unless a comment follows there.
+    fn remove_block_item(&self, item: Range<usize>) -> Option<Splice> {
+        let dash = self.text[..item.start].rfind('-')?;
+        let after = self.text[item.end..].trim_start_matches(' ');
+        let start = if after.starts_with('#') {
+            dash
+        } else {
+            self.text[..dash].trim_end().len()
+        };
+        let end = self.text.len() - after.len();
+        Some(Splice::delete(self.after_comment(start)..end))
     }
 
     fn add_entry(&self, map: &ComposeNode, key: &str, value: &ComposeNode) -> Option<Splice> {
-        let new = NewYaml::of(value, map.get(key), self.text);
+        let new = NewYaml::new(value, map.get(key), self.text);
         self.append(map, &NewYaml::Map(vec![(key.to_owned(), new)]))
     }
 
     /// Adds the children of `new` to a list or a mapping.
     fn append(&self, node: &ComposeNode, new: &NewYaml) -> Option<Splice> {
         if self.is_flow(node) {
-            let end = self.content_end(node.span.range().end.checked_sub(1)?)?;
+            let closing_bracket = node.span.range().end.checked_sub(1)?;
+            let end = self.content_end(closing_bracket)?;
             let comma = match self.text[..end].chars().next_back()? {
                 '[' | '{' => "",
                 ',' => " ",
                 _ => ", ",
             };
-            return Some((end..end, format!("{comma}{}", new.flow_children())));
+            return Some(Splice::insert(
+                end,
+                format!("{comma}{}", new.flow_children()),
+            ));
         }
+
         let end = self.line_end(self.written(node)?.end);
-        Some((end..end, self.style.block(new, self.depth(node)?)))
+        Some(Splice::insert(
+            end,
+            self.style.block(new, self.depth(node)?),
+        ))
     }
 
+    /// Replaces everything after the colon of an entry of `map`, except for comments.
     fn replace_value(
         &self,
         map: &ComposeNode,
         entry: &ComposeEntry,
         wanted: &ComposeNode,
     ) -> Option<Splice> {
-        let (key_end, old) = (entry.key_span.range().end, &entry.value);
+        let old = &entry.value;
+        let key_end = entry.key_span.range().end;
         let start = key_end + self.text.get(key_end..)?.find(':')? + 1;
-        let is_alias = old.span.start < entry.key_span.end;
-        let end = if is_alias {
-            let name = start + self.text[start..].find('*')?;
-            let is_end = |it: char| it.is_whitespace() || matches!(it, ',' | '}');
-            self.text[name..]
-                .find(is_end)
-                .map_or(self.text.len(), |it| name + it)
+        let end = if is_alias(entry) {
+            self.alias_end(start)?
         } else {
             self.written(old)?.end.max(start)
         };
-        let new = NewYaml::of(wanted, is_alias.then_some(old), self.text);
+
+        let new = NewYaml::new(wanted, is_alias(entry).then_some(old), self.text);
         if self.is_flow(map) {
-            return Some((start..end, format!(" {}", new.flow(true))));
+            let value = format!(" {}", new.flow_in_brackets());
+            return Some(Splice::replace(start..end, value));
         }
-        let (depth, line_end) = (self.depth(map)?, self.line_end(end));
+
+        let depth = self.depth(map)?;
         let value = self.style.after_key(&new, depth);
-        let (first, rest) = value.split_at(value.find(['\r', '\n']).unwrap_or(value.len()));
-        // The comments in and behind the old value stay: the first on the line of the key, and the
-        // others below it.
-        let inside = (self.comments.iter()).filter(|it| (start..end).contains(&it.start));
-        let kept: Vec<String> = inside
-            .map(|it| format!(" {}", &self.text[it.clone()]))
-            .chain((end < line_end).then(|| self.text[end..line_end].to_owned()))
+        let (first_line, later_lines) =
+            value.split_at(value.find(['\r', '\n']).unwrap_or(value.len()));
+        let comments = self.kept_comments(start..end, depth);
+        let text = [first_line, &comments, later_lines].concat();
+        Some(Splice::replace(start..self.line_end(end), text))
+    }
+
+    /// Returns the end of the first `*name` after `start`.
+    fn alias_end(&self, start: usize) -> Option<usize> {
+        let star = start + self.text[start..].find('*')?;
+        let length = self.text[star..].find(|c: char| c.is_whitespace() || matches!(c, ',' | '}'));
+        Some(length.map_or(self.text.len(), |length| star + length))
+    }
+
+    /// Returns the comments in and behind a value that is replaced: the first for the line of the
+    /// key, and the others on lines below it.
+    fn kept_comments(&self, value: Range<usize>, depth: usize) -> String {
+        let mut kept: Vec<String> = self
+            .comments
+            .iter()
+            .filter(|comment| value.contains(&comment.start))
+            .map(|comment| format!(" {}", &self.text[comment.clone()]))
             .collect();
-        let kept = kept.join(&format!("{}{:depth$}", self.style.line_end, ""));
-        Some((start..line_end, [first, &kept, rest].concat()))
+
+        let line_end = self.line_end(value.end);
+        if value.end < line_end {
+            kept.push(self.text[value.end..line_end].to_owned());
+        }
+        kept.join(&format!("{}{:depth$}", self.style.line_end, ""))
     }
 
     /// Returns where a value begins, behind its anchor and the comments that follow that.
     fn body_start(&self, node: &ComposeNode) -> Option<usize> {
-        let mut rest = self.text.get(node.span.range().start..)?;
-        while rest.starts_with(['&', '#']) {
-            let is_anchor = rest.starts_with('&');
-            rest = rest
-                .trim_start_matches(|it: char| it != '\n' && !(is_anchor && it.is_whitespace()))
-                .trim_start();
+        let mut unread = self.text.get(node.span.range().start..)?;
+        while unread.starts_with(['&', '#']) {
+            let end = if unread.starts_with('&') {
+                unread.find(char::is_whitespace)
+            } else {
+                unread.find('\n')
+            };
+            unread = unread[end.unwrap_or(unread.len())..].trim_start();
         }
-        Some(self.text.len() - rest.len())
+        Some(self.text.len() - unread.len())
     }
 
+    /// Whether a list or a mapping is written in brackets.
     fn is_flow(&self, node: &ComposeNode) -> bool {
         self.body_start(node)
-            .is_some_and(|it| self.text[it..].starts_with(['[', '{']))
+            .is_some_and(|start| self.text[start..].starts_with(['[', '{']))
     }
 
     /// Returns the indentation of the children of a block.
@@ -279,13 +388,13 @@ impl TextEditor<'_> {
     fn after_comment(&self, at: usize) -> usize {
         self.comments
             .iter()
-            .find(|it| it.contains(&at))
-            .map_or(at, |it| it.end)
+            .find(|comment| comment.contains(&at))
+            .map_or(at, |comment| comment.end)
     }
 
     fn line_end(&self, at: usize) -> usize {
         self.text[at..]
             .find(['\r', '\n'])
-            .map_or(self.text.len(), |it| at + it)
+            .map_or(self.text.len(), |length| at + length)
     }
 }

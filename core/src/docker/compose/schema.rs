@@ -10,10 +10,17 @@
 use super::advice;
 use super::error::ComposeError;
 use super::normal::Form;
-use super::value::{ComposeNode, ComposeValue, to_int};
+use super::value::{ComposeEntry, ComposeNode, ComposeValue, to_int};
 use crate::base::diagnostic::Span;
 use crate::base::time::parse_duration;
 use crate::docker::cli::values::is_port_spec;
+
+// The points with which gojsonschema picks the alternative that fits a value best.
+const ERROR_PENALTY: i64 = 2;
+const NULL_OR_BOOL_POINTS: i64 = 3;
+const OTHER_VALUE_POINTS: i64 = 4;
+/// The points for a required key that is present, and for a key that matches a pattern.
+const KEY_POINTS: i64 = 1;
 
 /// The valid values of a key.
 #[derive(Clone, Copy, Debug)]
@@ -101,20 +108,18 @@ pub(super) enum PrintRule {
 #[derive(Clone, Copy, Debug)]
 pub(super) enum KeyEffect {
     Used,
-    /// It warns that the key has no effect.
+    /// Docker warns that the key has no effect.
     Unsupported,
-    /// It warns, for this reason.
+    /// Docker warns that the key is deprecated, with this reason.
     Deprecated(&'static str),
 }
 
 /// What happens to unknown keys.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Others {
-    /// They are refused.
     Refused,
-    /// They are tolerated.
     Tolerated,
-    /// They are tolerated from this version on.
+    /// Unknown keys are tolerated from this version on.
     ToleratedSince(u8),
     /// Any valid name, such as that of a service; others are refused.
     Names(&'static Schema),
@@ -157,10 +162,38 @@ impl Type {
 /// An error, with the data that decides which error is reported.
 struct SchemaError {
     path: Vec<String>,
+    /// Docker's message, in which `{path}` stands for the path.
     message: String,
-    is_type: bool,
+    is_wrong_type: bool,
     span: Span,
     help: Option<String>,
+}
+
+impl SchemaError {
+    /// The number of parts in the dotted path. The path of the root has one, too.
+    fn depth(&self) -> usize {
+        let parts = self.path.iter().flat_map(|key| key.split('.'));
+        parts.count().max(1)
+    }
+
+    /// Whether docker reports this error rather than an earlier one.
+    fn outranks(&self, earlier: &Self) -> bool {
+        if self.depth() == earlier.depth() {
+            self.is_wrong_type && !earlier.is_wrong_type
+        } else {
+            self.depth() > earlier.depth()
+        }
+    }
+
+    fn into_compose_error(self) -> ComposeError {
+        let path = if self.path.is_empty() {
+            "(root)".to_owned()
+        } else {
+            self.path.join(".")
+        };
+        let message = format!("{path} {}", self.message.replace("{path}", &path));
+        ComposeError::at(self.span, message).with_help(self.help)
+    }
 }
 
 /// Validates a file of version 3.`minor`.
@@ -172,35 +205,16 @@ pub(super) fn validate(root: &ComposeNode, minor: u8, schema: Schema) -> Result<
         score: 0,
     };
     check.value(root, root.span, schema);
-    let mut worst: Option<SchemaError> = None;
+
+    let mut reported: Option<SchemaError> = None;
     for mistake in check.mistakes {
-        let depth = |mistake: &SchemaError| {
-            mistake
-                .path
-                .iter()
-                .map(|part| part.split('.').count())
-                .sum::<usize>()
-        };
-        let wins = worst.as_ref().is_none_or(|worst| {
-            // The path of the root has a length of one, too.
-            let (own, other) = (depth(&mistake).max(1), depth(worst).max(1));
-            own > other || (own == other && mistake.is_type && !worst.is_type)
-        });
-        if wins {
-            worst = Some(mistake);
+        if reported.as_ref().is_none_or(|it| mistake.outranks(it)) {
+            reported = Some(mistake);
         }
     }
-    match worst {
+    match reported {
         None => Ok(()),
-        Some(mistake) => {
-            let place = if mistake.path.is_empty() {
-                "(root)".to_owned()
-            } else {
-                mistake.path.join(".")
-            };
-            let message = format!("{place} {}", mistake.message.replace("{path}", &place));
-            Err(ComposeError::at(mistake.span, message).with_help(mistake.help))
-        }
+        Some(mistake) => Err(mistake.into_compose_error()),
     }
 }
 
@@ -214,32 +228,34 @@ struct SchemaCheck {
 
 impl SchemaCheck {
     fn mistake(&mut self, span: Span, message: impl Into<String>, help: Option<String>) {
-        self.score -= 2;
+        self.score -= ERROR_PENALTY;
         self.mistakes.push(SchemaError {
             path: self.path.clone(),
             message: message.into(),
-            is_type: false,
+            is_wrong_type: false,
             span,
             help,
         });
     }
 
     fn wrong_type(&mut self, node: &ComposeNode, span: Span, expected: &[Type]) {
-        let words: Vec<&str> = expected.iter().map(|one| one.word()).collect();
+        let words: Vec<&str> = expected.iter().map(|kind| kind.word()).collect();
         let words = match words.as_slice() {
-            [rest @ .., last] if !rest.is_empty() => format!("{} or {last}", rest.join(", ")),
+            [others @ .., last] if !others.is_empty() => format!("{} or {last}", others.join(", ")),
             words => words.concat(),
         };
-        self.score -= 2;
+
+        self.score -= ERROR_PENALTY;
         self.mistakes.push(SchemaError {
             path: self.path.clone(),
             message: format!("must be a {words}"),
-            is_type: true,
+            is_wrong_type: true,
             span,
-            help: advice::of_type(&node.data, expected),
+            help: advice::wrong_type(&node.data, expected),
         });
     }
 
+    /// Validates a value. Its errors are reported at `span`.
     fn value(&mut self, node: &ComposeNode, span: Span, schema: Schema) {
         let is_checked = match schema {
             Schema::Any | Schema::Unchecked(_) | Schema::As(..) => false,
@@ -247,65 +263,78 @@ impl SchemaCheck {
             _ => schema.takes(&node.data),
         };
         if is_checked {
-            self.score += if matches!(node.data, ComposeValue::Null | ComposeValue::Bool(_)) {
-                3
-            } else {
-                4
+            self.score += match node.data {
+                ComposeValue::Null | ComposeValue::Bool(_) => NULL_OR_BOOL_POINTS,
+                _ => OTHER_VALUE_POINTS,
             };
         }
+
         match schema {
             Schema::Any | Schema::Unchecked(_) => {}
             Schema::As(_, schema) => self.value(node, span, *schema),
             Schema::Is(types) => {
-                if !types.iter().any(|one| one.fits(&node.data)) {
+                if !types.iter().any(|kind| kind.fits(&node.data)) {
                     self.wrong_type(node, span, types);
                 }
             }
-            Schema::Duration => match &node.data {
-                ComposeValue::Text(text)
-                    if parse_duration(text.strip_prefix('-').unwrap_or(text)).is_ok() => {}
-                ComposeValue::Text(_) => {
-                    let help = Some(advice::DURATION.to_owned());
-                    self.mistake(span, "Does not match format 'duration'", help);
-                }
-                _ => {
-                    self.wrong_type(node, span, &[Type::Text]);
-                    if let Some(mistake) = self.mistakes.last_mut() {
-                        mistake.help = Some(advice::DURATION.to_owned());
-                    }
-                }
-            },
-            Schema::OneOf(words) => match &node.data {
-                ComposeValue::Text(text) if words.contains(&text.as_str()) => {}
-                ComposeValue::Text(text) => {
-                    let help = advice::word(text, words.iter().copied());
-                    let words: Vec<String> = words.iter().map(|word| format!("{word:?}")).collect();
-                    let words = words.join(", ");
-                    let message = format!("{{path}} must be one of the following: {words}");
-                    self.mistake(span, message, help);
-                }
-                _ => self.wrong_type(node, span, &[Type::Text]),
-            },
-            Schema::Size => {
-                if !Type::Integer.fits(&node.data) {
-                    self.wrong_type(node, span, &[Type::Integer]);
-                } else if matches!(node.data, ComposeValue::Int(size) if size < 0) {
-                    self.mistake(span, "Must be greater than or equal to 0", None);
-                }
-            }
-            Schema::Port(kind) => {
-                if !kind.fits(&node.data) {
-                    self.wrong_type(node, span, &[kind]);
-                } else if !matches!(node.data, ComposeValue::Float(_))
-                    && !node.printed().is_some_and(|text| is_port_spec(&text))
-                {
-                    let help = Some(advice::PORT.to_owned());
-                    self.mistake(span, "Does not match format 'ports'", help);
-                }
-            }
+            Schema::Duration => self.duration(node, span),
+            Schema::OneOf(words) => self.one_of(node, span, words),
+            Schema::Size => self.size(node, span),
+            Schema::Port(kind) => self.port(node, span, kind),
             Schema::List(item, repeats) => self.list(node, span, item, repeats),
             Schema::Map(map) => self.map(node, span, map),
             Schema::Either(schemas) => self.either(node, span, schemas),
+        }
+    }
+
+    fn duration(&mut self, node: &ComposeNode, span: Span) {
+        let Some(text) = node.text() else {
+            self.wrong_type(node, span, &[Type::Text]);
+            if let Some(mistake) = self.mistakes.last_mut() {
+                mistake.help = Some(advice::DURATION.to_owned());
+            }
+            return;
+        };
+
+        if parse_duration(text.strip_prefix('-').unwrap_or(text)).is_err() {
+            let help = Some(advice::DURATION.to_owned());
+            self.mistake(span, "Does not match format 'duration'", help);
+        }
+    }
+
+    fn one_of(&mut self, node: &ComposeNode, span: Span, words: &[&str]) {
+        let Some(text) = node.text() else {
+            return self.wrong_type(node, span, &[Type::Text]);
+        };
+
+        if !words.contains(&text) {
+            let help = advice::did_you_mean(text, words.iter().copied());
+            let quoted: Vec<String> = words.iter().map(|word| format!("{word:?}")).collect();
+            let choices = quoted.join(", ");
+            let message = format!("{{path}} must be one of the following: {choices}");
+            self.mistake(span, message, help);
+        }
+    }
+
+    fn size(&mut self, node: &ComposeNode, span: Span) {
+        if !Type::Integer.fits(&node.data) {
+            self.wrong_type(node, span, &[Type::Integer]);
+        } else if matches!(node.data, ComposeValue::Int(size) if size < 0) {
+            self.mistake(span, "Must be greater than or equal to 0", None);
+        }
+    }
+
+    fn port(&mut self, node: &ComposeNode, span: Span, kind: Type) {
+        if !kind.fits(&node.data) {
+            return self.wrong_type(node, span, &[kind]);
+        }
+
+        // A float is refused later, when the file is normalised.
+        let is_valid = matches!(node.data, ComposeValue::Float(_))
+            || node.printed().is_some_and(|text| is_port_spec(&text));
+        if !is_valid {
+            let help = Some(advice::PORT.to_owned());
+            self.mistake(span, "Does not match format 'ports'", help);
         }
     }
 
@@ -327,92 +356,110 @@ impl SchemaCheck {
                 best = Some(check);
             }
         }
+
         if let Some(best) = best {
-            self.score += best.score - 2;
+            self.score += best.score - ERROR_PENALTY;
             self.mistakes.extend(best.mistakes);
         }
     }
 
-    fn list(&mut self, node: &ComposeNode, span: Span, item: &Schema, repeats: Repeats) {
+    fn list(&mut self, node: &ComposeNode, span: Span, item_schema: &Schema, repeats: Repeats) {
         let ComposeValue::List(items) = &node.data else {
             return self.wrong_type(node, span, &[Type::List]);
         };
         if repeats == Repeats::Refused {
-            // The last pair is the reported one.
-            'search: for (later, one) in items.iter().enumerate() {
-                for (earlier, other) in items[..later].iter().enumerate() {
-                    if same(one, other) {
-                        let message = format!("array items[{earlier},{later}] must be unique");
-                        self.mistake(one.span, message, None);
-                        break 'search;
-                    }
-                }
-            }
+            self.unique(items);
         }
-        for (index, one) in items.iter().enumerate() {
+
+        for (index, item) in items.iter().enumerate() {
             self.path.push(index.to_string());
-            self.value(one, one.span, *item);
+            self.value(item, item.span, *item_schema);
             self.path.pop();
+        }
+    }
+
+    /// Reports the first item that repeats an earlier one.
+    fn unique(&mut self, items: &[ComposeNode]) {
+        for (later, item) in items.iter().enumerate() {
+            if let Some(earlier) = items[..later].iter().position(|other| same(item, other)) {
+                let message = format!("array items[{earlier},{later}] must be unique");
+                self.mistake(item.span, message, None);
+                return;
+            }
         }
     }
 
     fn map(&mut self, node: &ComposeNode, span: Span, map: &Map) {
         let ComposeValue::Map(entries) = &node.data else {
-            if map.or.iter().any(|one| one.fits(&node.data)) {
-                return;
-            }
-            let mut types = vec![Type::Map];
-            types.extend(map.or);
-            if map.or == [Type::Bool] {
-                types.reverse();
-            }
-            return self.wrong_type(node, span, &types);
+            return self.instead_of_map(node, span, map);
         };
+
         for key in map.required {
             if node.get(key).is_none() {
                 self.mistake(span, format!("{key} is required"), None);
             } else {
-                self.score += 1;
+                self.score += KEY_POINTS;
             }
         }
-        let mut known: Vec<(&super::value::ComposeEntry, Schema)> = Vec::new();
+
+        // All keys are checked before any value, since the order of the errors matters.
+        let mut allowed: Vec<(&ComposeEntry, Schema)> = Vec::new();
         for entry in entries {
             match self.schema_of(map, &entry.key) {
-                Some(schema) => known.push((entry, schema)),
+                Some(schema) => allowed.push((entry, schema)),
                 None => {
                     let message = format!("Additional property {} is not allowed", entry.key);
-                    let help = advice::key(map, &entry.key, self.minor);
+                    let help = advice::unknown_key(map, &entry.key, self.minor);
                     self.mistake(entry.key_span, message, help);
                 }
             }
         }
-        for (entry, schema) in known {
-            self.score += i64::from(map.keys.is_empty());
-            self.path.push(entry.key.clone());
-            let span = if matches!(
-                entry.value.data,
-                ComposeValue::Map(_) | ComposeValue::List(_)
-            ) {
-                entry.key_span
-            } else {
-                entry.value.span
-            };
-            self.value(&entry.value, span, schema);
-            self.path.pop();
+
+        for (entry, schema) in allowed {
+            if map.keys.is_empty() {
+                self.score += KEY_POINTS;
+            }
+            self.entry(entry, schema);
         }
+    }
+
+    /// Validates a value of another type where a mapping is expected.
+    fn instead_of_map(&mut self, node: &ComposeNode, span: Span, map: &Map) {
+        if map.or.iter().any(|kind| kind.fits(&node.data)) {
+            return;
+        }
+
+        // Docker says "mapping or null", but "boolean or mapping".
+        let mut types = vec![Type::Map];
+        types.extend(map.or);
+        if map.or == [Type::Bool] {
+            types.reverse();
+        }
+        self.wrong_type(node, span, &types);
+    }
+
+    fn entry(&mut self, entry: &ComposeEntry, schema: Schema) {
+        let span = match entry.value.data {
+            ComposeValue::Map(_) | ComposeValue::List(_) => entry.key_span,
+            _ => entry.value.span,
+        };
+        self.path.push(entry.key.clone());
+        self.value(&entry.value, span, schema);
+        self.path.pop();
     }
 
     /// The schema of a key; none if the key is invalid.
     fn schema_of(&self, map: &Map, key: &str) -> Option<Schema> {
-        if let Some(known) = map.key(key, self.minor) {
-            return Some(known.value);
+        if let Some(row) = map.key(key, self.minor) {
+            return Some(row.value);
         }
-        let extends = map
+        let allows_extensions = map
             .extensions_since
             .is_some_and(|since| since <= self.minor);
-        if extends && key.starts_with("x-") {
+        if allows_extensions && key.starts_with("x-") {
             return Some(Schema::Any);
         }
+
         let is_name = || {
             !key.is_empty()
                 && key
@@ -448,13 +495,13 @@ impl Schema {
         match self {
             Self::Any | Self::Unchecked(_) => true,
             Self::As(_, schema) => schema.takes(data),
-            Self::Is(types) => types.iter().any(|one| one.fits(data)),
+            Self::Is(types) => types.iter().any(|kind| kind.fits(data)),
             Self::Duration | Self::OneOf(_) => Type::Text.fits(data),
             Self::Size => Type::Integer.fits(data),
             Self::Port(kind) => kind.fits(data),
             Self::List(..) => Type::List.fits(data),
-            Self::Map(map) => Type::Map.fits(data) || map.or.iter().any(|one| one.fits(data)),
-            Self::Either(schemas) => schemas.iter().any(|one| one.takes(data)),
+            Self::Map(map) => Type::Map.fits(data) || map.or.iter().any(|kind| kind.fits(data)),
+            Self::Either(schemas) => schemas.iter().any(|schema| schema.takes(data)),
         }
     }
 }

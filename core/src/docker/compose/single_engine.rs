@@ -4,7 +4,8 @@
 //! Upstream: docker/compose `pkg/compose/{build,push,create,down}.go`. The file is read as a stack
 //! file, so keys that only Compose has are refused.
 
-use super::types::ServiceConfig;
+use super::types::{ServiceConfig, StackConfig};
+use super::value::ComposeNode;
 use super::{Purpose, load_files};
 use crate::base::escape::flag_field;
 use crate::docker::cli::compose::{ComposeCommand, ComposeVerb};
@@ -24,7 +25,7 @@ const OVERRIDE_FILES: [&str; 4] = [
     "docker-compose.override.yaml",
 ];
 /// The keys of a service that `up` passes on, or that mean nothing on one engine.
-const KEYS: [&str; 9] = [
+const SUPPORTED_KEYS: [&str; 9] = [
     "build",
     "command",
     "container_name",
@@ -38,53 +39,72 @@ const KEYS: [&str; 9] = [
 
 /// The files that a command may read.
 pub(crate) fn files_for(command: &ComposeCommand) -> Vec<String> {
-    let defaults = DEFAULT_FILES
-        .iter()
-        .chain(&OVERRIDE_FILES)
-        .filter(|_| command.files.is_empty());
-    let defaults = defaults.map(|it| (*it).to_owned());
-    defaults
-        .chain(command.files.clone())
-        .chain([variables_file(command)])
-        .collect()
+    let mut files = command.files.clone();
+    if files.is_empty() {
+        files.extend(DEFAULT_FILES.map(str::to_owned));
+        files.extend(OVERRIDE_FILES.map(str::to_owned));
+    }
+    files.push(variables_file(command));
+    files
 }
 
 /// `.env` beside the first file.
 fn variables_file(command: &ComposeCommand) -> String {
     let first = command.files.first().map_or("", String::as_str);
-    format!("{}.env", &first[..first.rfind('/').map_or(0, |at| at + 1)])
+    match first.rsplit_once('/') {
+        Some((folder, _)) => format!("{folder}/.env"),
+        None => ".env".to_owned(),
+    }
 }
 
-/// The shell of a command, with the variables of that file which it lacks. `docker stack` does not
-/// read them.
+/// Returns the shell of a command, with the variables of `.env` that it does not export yet.
+/// `docker stack` does not read that file.
 pub(crate) fn shell_for(
     command: &ComposeCommand,
     client: &HostShells,
     shell: &Shell,
 ) -> Result<Shell, String> {
-    let (name, mut own) = (variables_file(command), shell.clone());
-    for (number, line) in (1..).zip(client.read(&name).map_or("", |it| it).lines()) {
+    let name = variables_file(command);
+    let mut extended = shell.clone();
+    let Ok(content) = client.read(&name) else {
+        return Ok(extended);
+    };
+
+    for (number, line) in (1..).zip(content.lines()) {
         let line = line.trim().trim_start_matches("export ");
-        let Some((key, value)) = line.split_once('=').filter(|_| !line.starts_with('#')) else {
+        if line.starts_with('#') {
+            continue;
+        }
+        let Some((key, value)) = line.split_once('=') else {
             continue;
         };
-        let (key, value) = (key.trim(), value.trim());
-        let plain = match value.chars().next() {
-            Some(quote @ ('"' | '\'')) => value[1..].split_once(quote).map(|it| it.0),
-            _ => value.split(" #").next().map(str::trim_end),
-        };
-        let plain = plain.filter(|it| value.starts_with('\'') || !it.contains(['$', '\\']));
-        let plain = plain.ok_or_else(|| {
+
+        let key = key.trim();
+        let literal = literal_value(value.trim()).ok_or_else(|| {
             format!(
                 "{name}:{number}: a value with variables, escapes or several lines is not simulated"
             )
         })?;
         if shell.exported(key).is_none() {
-            own.set(key, plain);
-            own.export(key);
+            extended.set(key, literal);
+            extended.export(key);
         }
     }
-    Ok(own)
+    Ok(extended)
+}
+
+/// Returns a value of `.env` without its quotes and its comment, or `None` if it has variables,
+/// escapes or several lines.
+fn literal_value(value: &str) -> Option<&str> {
+    let content = match value.chars().next() {
+        Some(quote @ ('"' | '\'')) => {
+            let (quoted, _) = value[1..].split_once(quote)?;
+            quoted
+        }
+        _ => value.split(" #").next()?.trim_end(),
+    };
+    let is_literal = value.starts_with('\'') || !content.contains(['$', '\\']);
+    is_literal.then_some(content)
 }
 
 /// The docker commands that do what a command asks, as their words.
@@ -92,179 +112,257 @@ pub(crate) fn commands_for(
     command: &ComposeCommand,
     client: &HostShells,
 ) -> Result<Vec<Vec<String>>, String> {
-    let (mut files, wanted) = (command.files.clone(), &command.services);
-    if let Some(list) = client.variable("COMPOSE_FILE").filter(|_| files.is_empty()) {
-        files.extend(list.split(':').map(str::to_owned));
-    } else if files.is_empty() {
-        let found = [DEFAULT_FILES, OVERRIDE_FILES]
-            .map(|names| names.into_iter().find(|it| client.read(it).is_ok()));
-        files.extend(found.into_iter().map_while(|it| it.map(str::to_owned)));
-    }
-    let first = client.path(
-        files
-            .first()
-            .ok_or("no configuration file provided: not found")?,
-    );
-    let folder = directory(&first).rsplit('/').next().unwrap_or_default();
-    let project = ComposeProject(
-        command
-            .project
-            .as_deref()
-            .or(client.variable("COMPOSE_PROJECT_NAME"))
-            .unwrap_or(folder)
-            .to_lowercase(),
-    );
+    let files = compose_files(command, client);
+    let first_file = files
+        .first()
+        .ok_or("no configuration file provided: not found")?;
     let config = load_files(client, &files, Purpose::Deploy).map_err(|why| why.message)?;
-    let has = |name: &&String| config.services.iter().any(|it| it.name == **name);
-    if let Some(name) = wanted.iter().find(|name| !has(name)) {
-        return Err(format!("no such service: {name}"));
-    }
-    let services = config.services.iter();
-    let services = services.filter(|it| wanted.is_empty() || wanted.contains(&it.name));
-    let built = services
-        .clone()
-        .filter(|it| !it.body.at("build").is_empty());
-    let builds = built
-        .clone()
-        .map(|it| docker(&["build", "--tag", &project.image(it), "."]));
-    let network = project.scoped("default");
-    let mut commands: Vec<Vec<String>> = match command.verb {
+    let project = ComposeProject {
+        name: project_name(command, client, first_file),
+        services: selected_services(&config, &command.services)?,
+    };
+
+    let mut commands = match command.verb {
         ComposeVerb::Config { is_quiet: true, .. } => Vec::new(),
         ComposeVerb::Config {
             lists_services: true,
             ..
-        } => {
-            return Ok(services
-                .map(|it| vec!["echo".to_owned(), it.name.clone()])
-                .collect());
-        }
-        ComposeVerb::Config { .. } => {
-            let files: Vec<_> = files.iter().map(|it| flag_field(it)).collect();
-            let flags = files.iter().flat_map(|it| ["--compose-file", it]);
-            vec![docker(
-                &["stack", "config"]
-                    .into_iter()
-                    .chain(flags)
-                    .collect::<Vec<_>>(),
-            )]
-        }
-        ComposeVerb::Build => builds.collect(),
-        ComposeVerb::Push => built
-            .filter(|it| !it.body.text_of("image").is_empty())
-            .map(|it| docker(&["push", &project.image(it)]))
-            .collect(),
-        ComposeVerb::Ps => vec![docker(&[
-            "ps",
-            "--filter",
-            &format!("label={}", project.label()),
-        ])],
-        ComposeVerb::Up => {
-            let runs: Result<Vec<_>, _> = services.map(|it| project.run(it)).collect();
-            let network = docker(&["network", "create", &network]);
-            builds.chain([network]).chain(runs?).collect()
-        }
+        } => return Ok(project.echo_services()),
+        ComposeVerb::Config { .. } => vec![stack_config(&files)],
+        ComposeVerb::Build => project.build(),
+        ComposeVerb::Push => project.push(),
+        ComposeVerb::Ps => vec![project.ps()],
+        ComposeVerb::Up => project.up()?,
         ComposeVerb::Down { removes_volumes } => {
-            let containers = services.map(|it| docker(&["rm", "--force", &project.container(it)]));
-            let mut commands: Vec<_> = containers.collect();
-            commands.extend(
-                wanted
-                    .is_empty()
-                    .then(|| docker(&["network", "rm", &network])),
-            );
-            let volumes = config.volumes.keys().filter(|_| removes_volumes);
-            commands.extend(
-                volumes.map(|it| docker(&["volume", "rm", "--force", &project.scoped(it)])),
-            );
+            let mut commands = project.remove_containers();
+            if command.services.is_empty() {
+                commands.push(arguments(&["network", "rm", &project.network()]));
+            }
+            if removes_volumes {
+                commands.extend(project.remove_volumes(&config));
+            }
             commands
         }
     };
+
     for words in &mut commands {
         *words = [&["docker".to_owned()], &command.global_flags[..], words].concat();
     }
     Ok(commands)
 }
 
-/// The arguments of a docker command.
-fn docker(arguments: &[&str]) -> Vec<String> {
-    arguments.iter().map(|word| (*word).to_owned()).collect()
+/// Returns the files of `--file`, or else of `COMPOSE_FILE`, or else the default ones that exist.
+fn compose_files(command: &ComposeCommand, client: &HostShells) -> Vec<String> {
+    if !command.files.is_empty() {
+        return command.files.clone();
+    }
+    if let Some(list) = client.variable("COMPOSE_FILE") {
+        return list.split(':').map(str::to_owned).collect();
+    }
+
+    let exists = |name: &&str| client.read(name).is_ok();
+    let Some(base) = DEFAULT_FILES.into_iter().find(exists) else {
+        return Vec::new();
+    };
+    match OVERRIDE_FILES.into_iter().find(exists) {
+        Some(override_file) => vec![base.to_owned(), override_file.to_owned()],
+        None => vec![base.to_owned()],
+    }
 }
 
-/// The name that the objects of a file share.
-struct ComposeProject(String);
+fn project_name(command: &ComposeCommand, client: &HostShells, first_file: &str) -> String {
+    let path = client.path(first_file);
+    let folder = directory(&path).rsplit('/').next().unwrap_or_default();
+    command
+        .project
+        .as_deref()
+        .or(client.variable("COMPOSE_PROJECT_NAME"))
+        .unwrap_or(folder)
+        .to_lowercase()
+}
 
-impl ComposeProject {
+/// Returns the services with these names, or all of them if there are no names.
+fn selected_services<'c>(
+    config: &'c StackConfig,
+    names: &[String],
+) -> Result<Vec<&'c ServiceConfig>, String> {
+    for name in names {
+        if !config.services.iter().any(|service| service.name == *name) {
+            return Err(format!("no such service: {name}"));
+        }
+    }
+
+    let selected = config
+        .services
+        .iter()
+        .filter(|service| names.is_empty() || names.contains(&service.name));
+    Ok(selected.collect())
+}
+
+fn stack_config(files: &[String]) -> Vec<String> {
+    let mut words = arguments(&["stack", "config"]);
+    for file in files {
+        words.extend(arguments(&["--compose-file", &flag_field(file)]));
+    }
+    words
+}
+
+/// The arguments of a docker command.
+fn arguments(words: &[&str]) -> Vec<String> {
+    words.iter().map(|word| (*word).to_owned()).collect()
+}
+
+/// The part of a project that a command works on.
+struct ComposeProject<'c> {
+    /// The name that the objects of the project share.
+    name: String,
+    services: Vec<&'c ServiceConfig>,
+}
+
+impl ComposeProject<'_> {
     fn scoped(&self, name: &str) -> String {
-        format!("{}_{name}", self.0)
+        format!("{}_{name}", self.name)
+    }
+
+    fn network(&self) -> String {
+        self.scoped("default")
     }
 
     fn label(&self) -> String {
-        format!("com.docker.compose.project={}", self.0)
+        format!("com.docker.compose.project={}", self.name)
     }
 
     fn image(&self, service: &ServiceConfig) -> String {
         match service.body.text_of("image") {
-            image if image.is_empty() => format!("{}-{}", self.0, service.name),
+            image if image.is_empty() => format!("{}-{}", self.name, service.name),
             image => image,
         }
     }
 
     fn container(&self, service: &ServiceConfig) -> String {
         match service.body.text_of("container_name") {
-            name if name.is_empty() => format!("{}-{}-1", self.0, service.name),
+            name if name.is_empty() => format!("{}-{}-1", self.name, service.name),
             name => name,
         }
     }
 
-    /// The `docker run` of a service.
-    fn run(&self, service: &ServiceConfig) -> Result<Vec<String>, String> {
-        let body = &service.body;
-        let mut entries = body.entries().iter();
-        if let Some(entry) = entries.find(|it| !KEYS.contains(&&*it.key) && !it.value.is_empty()) {
-            let (name, key) = (&service.name, &entry.key);
-            return Err(format!(
-                "services.{name}.{key} is not simulated for `docker compose up`; `docker stack deploy` reads it"
-            ));
+    /// Returns shell commands, not docker commands, that print the names of the services.
+    fn echo_services(&self) -> Vec<Vec<String>> {
+        self.services
+            .iter()
+            .map(|service| vec!["echo".to_owned(), service.name.clone()])
+            .collect()
+    }
+
+    fn build(&self) -> Vec<Vec<String>> {
+        self.services
+            .iter()
+            .filter(|service| is_built(service))
+            .map(|service| arguments(&["build", "--tag", &self.image(service), "."]))
+            .collect()
+    }
+
+    fn push(&self) -> Vec<Vec<String>> {
+        self.services
+            .iter()
+            .filter(|service| is_built(service) && !service.body.text_of("image").is_empty())
+            .map(|service| arguments(&["push", &self.image(service)]))
+            .collect()
+    }
+
+    fn ps(&self) -> Vec<String> {
+        arguments(&["ps", "--filter", &format!("label={}", self.label())])
+    }
+
+    fn up(&self) -> Result<Vec<Vec<String>>, String> {
+        let mut commands = self.build();
+        commands.push(arguments(&["network", "create", &self.network()]));
+        for service in &self.services {
+            check_keys(service)?;
+            commands.push(self.run(service));
         }
-        let mut words = docker(&["run", "--detach"]);
+        Ok(commands)
+    }
+
+    fn remove_containers(&self) -> Vec<Vec<String>> {
+        self.services
+            .iter()
+            .map(|service| arguments(&["rm", "--force", &self.container(service)]))
+            .collect()
+    }
+
+    fn remove_volumes(&self, config: &StackConfig) -> Vec<Vec<String>> {
+        config
+            .volumes
+            .keys()
+            .map(|volume| arguments(&["volume", "rm", "--force", &self.scoped(volume)]))
+            .collect()
+    }
+
+    /// The `docker run` of a service.
+    fn run(&self, service: &ServiceConfig) -> Vec<String> {
+        let body = &service.body;
+        let mut words = arguments(&["run", "--detach"]);
+
         let mut add = |flag: &str, value: String| words.extend([flag.to_owned(), value]);
         add("--name", self.container(service));
         add("--label", self.label());
-        add("--network", self.scoped("default"));
+        add("--network", self.network());
         add("--network-alias", service.name.clone());
         for port in body.at("ports").items() {
-            let published = port.count_of("published").map(|it| format!("{it}:"));
-            let target = port.count_of("target").unwrap_or_default();
-            let protocol = if port.text_of("protocol") == "udp" {
-                "/udp"
-            } else {
-                ""
-            };
-            add(
-                "--publish",
-                format!("{}{target}{protocol}", published.unwrap_or_default()),
-            );
+            add("--publish", publish_value(port));
         }
         for (name, value) in &body.labels_of("environment") {
             add("--env", format!("{name}={value}"));
         }
         for volume in body.at("volumes").items() {
-            let source = match volume.text_of("source") {
-                source if source.is_empty() => source,
-                source if volume.text_of("type") == "bind" => source + ":",
-                source => self.scoped(&source) + ":",
-            };
-            let mode = if volume.bool_of("read_only") == Some(true) {
-                ":ro"
-            } else {
-                ""
-            };
-            add(
-                "--volume",
-                format!("{source}{}{mode}", volume.text_of("target")),
-            );
+            add("--volume", self.volume_value(volume));
         }
+
         words.push(self.image(service));
         words.extend(body.texts_of("command"));
-        Ok(words)
+        words
     }
+
+    /// Returns a mount as `[SOURCE:]TARGET[:ro]`.
+    fn volume_value(&self, volume: &ComposeNode) -> String {
+        let source = match volume.text_of("source") {
+            source if source.is_empty() => source,
+            source if volume.text_of("type") == "bind" => source + ":",
+            source => self.scoped(&source) + ":",
+        };
+        let is_read_only = volume.bool_of("read_only") == Some(true);
+        let mode = if is_read_only { ":ro" } else { "" };
+        format!("{source}{}{mode}", volume.text_of("target"))
+    }
+}
+
+/// Returns a port as `[PUBLISHED:]TARGET[/udp]`.
+fn publish_value(port: &ComposeNode) -> String {
+    let target = port.count_of("target").unwrap_or_default();
+    let is_udp = port.text_of("protocol") == "udp";
+    let protocol = if is_udp { "/udp" } else { "" };
+    match port.count_of("published") {
+        Some(published) => format!("{published}:{target}{protocol}"),
+        None => format!("{target}{protocol}"),
+    }
+}
+
+fn is_built(service: &ServiceConfig) -> bool {
+    !service.body.at("build").is_empty()
+}
+
+/// Refuses a service with a key that `up` would lose.
+fn check_keys(service: &ServiceConfig) -> Result<(), String> {
+    let name = &service.name;
+    for entry in service.body.entries() {
+        let key = entry.key.as_str();
+        if !SUPPORTED_KEYS.contains(&key) && !entry.value.is_empty() {
+            return Err(format!(
+                "services.{name}.{key} is not simulated for `docker compose up`; \
+                 `docker stack deploy` reads it"
+            ));
+        }
+    }
+    Ok(())
 }

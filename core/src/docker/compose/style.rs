@@ -2,6 +2,8 @@
 
 use super::value::{ComposeNode, ComposeValue, resolve};
 
+const DEFAULT_STEP: usize = 2;
+
 /// A value that is about to be written. Where it repeats a value that has an anchor, it is an
 /// alias.
 pub(super) enum NewYaml {
@@ -12,31 +14,50 @@ pub(super) enum NewYaml {
 
 /// How a file indents its blocks and ends its lines.
 pub(super) struct FileStyle {
+    /// How much deeper than its key a nested mapping stands.
     pub(super) step: usize,
     /// How much deeper than its key the dash of an item stands.
     pub(super) dash_step: usize,
     pub(super) line_end: &'static str,
 }
 
+/// A line that is neither blank nor a comment.
+struct IndentedLine<'t> {
+    indent: usize,
+    content: &'t str,
+}
+
 impl FileStyle {
-    pub(super) fn of(text: &str) -> Self {
-        let lines = text
+    /// Takes the style from the first nested mapping and the first list of a file.
+    pub(super) fn detect(text: &str) -> Self {
+        let lines: Vec<_> = text
             .lines()
-            .map(|it| (it.len() - it.trim_start().len(), it.trim()));
-        let lines: Vec<_> = lines
-            .filter(|it| !it.1.is_empty() && !it.1.starts_with('#'))
-            .collect();
-        let first_step = |is_list: bool| {
-            lines.windows(2).find_map(|pair| {
-                let step = pair[1].0.checked_sub(pair[0].0)?;
-                let opens = pair[0].1.ends_with(':') && pair[1].1.starts_with("- ") == is_list;
-                (opens && (is_list || step > 0)).then_some(step)
+            .map(|line| IndentedLine {
+                indent: line.len() - line.trim_start().len(),
+                content: line.trim(),
             })
-        };
-        let step = first_step(false).unwrap_or(2);
+            .filter(|line| !line.content.is_empty() && !line.content.starts_with('#'))
+            .collect();
+
+        let mut map_step = None;
+        let mut dash_step = None;
+        for (key, child) in lines.iter().zip(lines.iter().skip(1)) {
+            let opens_block = key.content.ends_with(':') && child.indent >= key.indent;
+            if !opens_block {
+                continue;
+            }
+            let step = child.indent - key.indent;
+            if child.content.starts_with("- ") {
+                dash_step.get_or_insert(step);
+            } else if step > 0 {
+                map_step.get_or_insert(step);
+            }
+        }
+
+        let step = map_step.unwrap_or(DEFAULT_STEP);
         Self {
             step,
-            dash_step: first_step(true).unwrap_or(step),
+            dash_step: dash_step.unwrap_or(step),
             line_end: if text.contains("\r\n") { "\r\n" } else { "\n" },
         }
     }
@@ -47,11 +68,13 @@ impl FileStyle {
         let start = format!("{}{:depth$}", self.line_end, "");
         let lines: Vec<String> = match value {
             NewYaml::Word(_) => Vec::new(),
-            NewYaml::List(items) => (items.iter())
-                .map(|it| format!("{start}- {}", it.flow(false)))
+            NewYaml::List(items) => items
+                .iter()
+                .map(|item| format!("{start}- {}", item.flow()))
                 .collect(),
-            NewYaml::Map(entries) => (entries.iter())
-                .map(|(key, it)| format!("{start}{key}:{}", self.after_key(it, depth)))
+            NewYaml::Map(entries) => entries
+                .iter()
+                .map(|(key, child)| format!("{start}{key}:{}", self.after_key(child, depth)))
                 .collect(),
         };
         lines.concat()
@@ -62,7 +85,7 @@ impl FileStyle {
         match value {
             NewYaml::List(items) if !items.is_empty() => self.block(value, depth + self.dash_step),
             NewYaml::Map(entries) if !entries.is_empty() => self.block(value, depth + self.step),
-            _ => format!(" {}", value.flow(false)),
+            _ => format!(" {}", value.flow()),
         }
     }
 }
@@ -70,53 +93,69 @@ impl FileStyle {
 impl NewYaml {
     /// Returns how to write `wanted` in place of `old`, which is a value of `text` that is written
     /// elsewhere.
-    pub(super) fn of(wanted: &ComposeNode, old: Option<&ComposeNode>, text: &str) -> Self {
-        let alias = old.and_then(|it| {
-            let mut words = text
-                .get(it.span.range())?
-                .strip_prefix('&')?
-                .split_whitespace();
-            Some(Self::Word(format!("*{}", words.next()?)))
-        });
-        let is_kept = |old: &ComposeNode| old.means(wanted);
-        match (&wanted.data, alias) {
-            (_, Some(alias)) if old.is_some_and(is_kept) => alias,
-            (ComposeValue::Map(entries), alias) => {
-                // A merge can override the keys of an anchor, but cannot remove one.
-                let keeps_keys = |old: &&ComposeNode| {
-                    old.entries().iter().all(|it| wanted.get(&it.key).is_some())
-                };
-                let base = old
-                    .filter(|it| alias.is_some() && !it.entries().is_empty())
-                    .filter(keeps_keys);
-                let own = entries
+    pub(super) fn new(wanted: &ComposeNode, old: Option<&ComposeNode>, text: &str) -> Self {
+        if let Some(old) = old
+            && let Some(alias) = Self::alias_to(old, text)
+            && old.means(wanted)
+        {
+            return alias;
+        }
+
+        match &wanted.data {
+            ComposeValue::Map(_) => Self::mapping(wanted, old, text),
+            ComposeValue::List(items) => Self::List(
+                items
                     .iter()
-                    .filter(|it| base.is_none_or(|base| !base.at(&it.key).means(&it.value)));
-                let own = own.map(|it| {
-                    (
-                        word(&it.key),
-                        Self::of(&it.value, old.and_then(|old| old.get(&it.key)), text),
-                    )
-                });
-                let merge = base.and(alias).map(|it| ("<<".to_owned(), it));
-                Self::Map(merge.into_iter().chain(own).collect())
-            }
-            (ComposeValue::List(items), _) => {
-                Self::List(items.iter().map(|it| Self::of(it, None, text)).collect())
-            }
-            (ComposeValue::Text(value), _) => Self::Word(word(value)),
+                    .map(|item| Self::new(item, None, text))
+                    .collect(),
+            ),
+            ComposeValue::Text(value) => Self::Word(word(value)),
             _ => Self::Word(wanted.printed().unwrap_or_else(|| "null".to_owned())),
         }
     }
 
-    /// Returns the value on one line.
-    pub(super) fn flow(&self, is_in_brackets: bool) -> String {
+    /// Returns `*name` if a value of `text` has the anchor `&name`.
+    fn alias_to(node: &ComposeNode, text: &str) -> Option<Self> {
+        let written = text.get(node.span.range())?;
+        let anchor = written.strip_prefix('&')?.split_whitespace().next()?;
+        Some(Self::Word(format!("*{anchor}")))
+    }
+
+    /// Returns a mapping. Where possible, it merges `old` with `<<` and has only the differences.
+    fn mapping(wanted: &ComposeNode, old: Option<&ComposeNode>, text: &str) -> Self {
+        let mut entries = Vec::new();
+        let mut base = None;
+        if let Some(old) = old
+            && let Some(alias) = Self::alias_to(old, text)
+            && can_merge(old, wanted)
+        {
+            entries.push(("<<".to_owned(), alias));
+            base = Some(old);
+        }
+
+        for entry in wanted.entries() {
+            let is_inherited = base.is_some_and(|base| base.at(&entry.key).means(&entry.value));
+            if !is_inherited {
+                let old_value = old.and_then(|old| old.get(&entry.key));
+                entries.push((word(&entry.key), Self::new(&entry.value, old_value, text)));
+            }
+        }
+        Self::Map(entries)
+    }
+
+    /// Returns the value on one line, for use inside brackets, where more words need quotes.
+    pub(super) fn flow_in_brackets(&self) -> String {
         match self {
-            Self::Word(word)
-                if is_in_brackets && !word.starts_with('"') && word.contains(['{', '}', ':']) =>
-            {
+            Self::Word(word) if !word.starts_with('"') && word.contains(['{', '}', ':']) => {
                 quoted(word)
             }
+            _ => self.flow(),
+        }
+    }
+
+    /// Returns the value on one line.
+    pub(super) fn flow(&self) -> String {
+        match self {
             Self::Word(word) => word.clone(),
             Self::List(_) => format!("[{}]", self.flow_children()),
             Self::Map(_) => format!("{{{}}}", self.flow_children()),
@@ -127,24 +166,34 @@ impl NewYaml {
     pub(super) fn flow_children(&self) -> String {
         let children: Vec<String> = match self {
             Self::Word(_) => Vec::new(),
-            Self::List(items) => items.iter().map(|it| it.flow(true)).collect(),
+            Self::List(items) => items.iter().map(Self::flow_in_brackets).collect(),
             Self::Map(entries) => entries
                 .iter()
-                .map(|(key, it)| format!("{key}: {}", it.flow(true)))
+                .map(|(key, value)| format!("{key}: {}", value.flow_in_brackets()))
                 .collect(),
         };
         children.join(", ")
     }
 }
 
+/// Whether `wanted` can build on `base`. A merge can override keys, but cannot remove one.
+fn can_merge(base: &ComposeNode, wanted: &ComposeNode) -> bool {
+    let entries = base.entries();
+    !entries.is_empty() && entries.iter().all(|entry| wanted.get(&entry.key).is_some())
+}
+
 /// Returns a text without quotes if every version of YAML reads it as that text.
 fn word(text: &str) -> String {
-    let is_plain = text.starts_with(|it: char| it.is_ascii_alphabetic() || matches!(it, '$' | '/'))
+    const YAML_1_1_BOOLEANS: [&str; 6] = ["y", "n", "yes", "no", "on", "off"];
+
+    let has_plain_characters = text
+        .starts_with(|c: char| c.is_ascii_alphabetic() || matches!(c, '$' | '/'))
         && text
             .chars()
-            .all(|it| it.is_ascii_alphanumeric() || "$/_.:={}!-".contains(it))
-        && !text.ends_with(':')
-        && !["y", "n", "yes", "no", "on", "off"].contains(&text.to_ascii_lowercase().as_str())
+            .all(|c| c.is_ascii_alphanumeric() || "$/_.:={}!-".contains(c))
+        && !text.ends_with(':');
+    let is_plain = has_plain_characters
+        && !YAML_1_1_BOOLEANS.contains(&text.to_ascii_lowercase().as_str())
         && matches!(resolve(text), ComposeValue::Text(_));
     if is_plain {
         text.to_owned()

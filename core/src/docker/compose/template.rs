@@ -13,53 +13,60 @@ pub(super) fn substitute<'v>(
 ) -> Result<String, String> {
     match expand(template, variable, &mut |_, _| {}) {
         (text, None) => Ok(text),
-        (_, Some(wrong)) => Err(wrong),
+        (_, Some(invalid_part)) => Err(invalid_part),
     }
 }
 
-/// The text with the valid variables replaced, and the invalid part if there is one. `see` gets the
-/// name of each variable, and where its value or its default is in the text.
+/// The text with the valid variables replaced, and the invalid part if there is one. `on_variable`
+/// gets the name of each variable, and where its value or its default is in the text.
 pub(super) fn expand<'v>(
     template: &str,
     variable: &impl Fn(&str) -> Option<&'v str>,
-    see: &mut dyn FnMut(&str, Range<usize>),
+    on_variable: &mut dyn FnMut(&str, Range<usize>),
 ) -> (String, Option<String>) {
     let mut text = String::with_capacity(template.len());
-    let mut wrong: Option<String> = None;
-    let mut rest = template;
-    while let Some(at) = rest.find('$') {
-        text.push_str(&rest[..at]);
-        rest = &rest[at + 1..];
-        if let Some(after) = rest.strip_prefix('$') {
+    let mut invalid_part: Option<String> = None;
+    let mut unread = template;
+
+    while let Some(at) = unread.find('$') {
+        text.push_str(&unread[..at]);
+        unread = &unread[at + 1..];
+        if let Some(after) = unread.strip_prefix('$') {
             text.push('$');
-            rest = after;
+            unread = after;
             continue;
         }
-        let (body, length) = match rest.strip_prefix('{') {
-            Some(inside) => match body(inside) {
-                Some(body) if inside[body.len()..].starts_with('}') => (body, body.len() + 2),
-                _ => ("", 0),
-            },
-            None => body(rest).map_or(("", 0), |body| (body, body.len())),
+
+        let Some((body, after)) = split_substitution(unread) else {
+            invalid_part = Some(template.to_owned());
+            continue;
         };
-        rest = &rest[length..];
-        if body.is_empty() {
-            wrong = Some(template.to_owned());
-            continue;
-        }
+        unread = after;
+
         let start = text.len();
         match value(body, variable) {
             Ok(value) => {
-                wrong = None;
+                // As in docker, a valid variable hides an earlier error.
+                invalid_part = None;
                 text.push_str(&value);
             }
-            Err(missing) => wrong = Some(missing),
+            Err(missing) => invalid_part = Some(missing),
         }
         let name = body.split([':', '-', '?']).next().unwrap_or_default();
-        see(name, start..text.len());
+        on_variable(name, start..text.len());
     }
-    text.push_str(rest);
-    (text, wrong)
+
+    text.push_str(unread);
+    (text, invalid_part)
+}
+
+/// Splits the text after a `$` into the body of a substitution, without braces, and what follows.
+fn split_substitution(text: &str) -> Option<(&str, &str)> {
+    let Some(inside) = text.strip_prefix('{') else {
+        return Some(text.split_at(body(text)?.len()));
+    };
+    let (body, after) = inside.split_at(body(inside)?.len());
+    Some((body, after.strip_prefix('}')?))
 }
 
 /// A name, optionally with an operator and its operand, up to a closing brace.
@@ -68,16 +75,17 @@ fn body(text: &str) -> Option<&str> {
     if !text.starts_with(is_first) {
         return None;
     }
-    let name = text
+
+    let name_length = text
         .find(|c: char| !c.is_ascii_alphanumeric() && c != '_')
         .unwrap_or(text.len());
-    let after = &text[name..];
+    let after = &text[name_length..];
     let operator = after.strip_prefix(':').unwrap_or(after);
     if operator.starts_with(['-', '?']) {
         let end = after.find('}').unwrap_or(after.len());
-        return Some(&text[..name + end]);
+        return Some(&text[..name_length + end]);
     }
-    Some(&text[..name])
+    Some(&text[..name_length])
 }
 
 /// The value of a substitution, or the error for a missing variable.
@@ -90,6 +98,7 @@ fn value<'v>(body: &str, variable: &impl Fn(&str) -> Option<&'v str>) -> Result<
     if let Some((name, default)) = body.split_once('-') {
         return Ok(variable(name).unwrap_or(default).to_owned());
     }
+
     for (operator, may_be_empty) in [(":?", false), ("?", true)] {
         let Some((name, message)) = body.split_once(operator) else {
             continue;

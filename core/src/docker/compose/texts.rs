@@ -1,6 +1,7 @@
 //! Every text of stack files, as it is written and with its variables replaced. Files need not be
 //! valid.
 
+use std::cell::Cell;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -47,16 +48,19 @@ const FREE_KEYS: [&str; 7] = [
 ];
 
 impl StackText {
-    /// Returns the words of a command that it stands for. Docker splits a string, but no item of a
-    /// list.
+    /// Returns the words of the text as a command. Docker splits a string, but no item of a list.
     pub(crate) fn words(&self) -> Vec<String> {
         let text = if self.is_refused {
             &self.written
         } else {
             &self.expanded
         };
-        let words = self.list.is_none().then(|| split_command_line(text).ok());
-        words.flatten().unwrap_or_else(|| vec![text.clone()])
+        if self.list.is_none()
+            && let Ok(words) = split_command_line(text)
+        {
+            return words;
+        }
+        vec![text.clone()]
     }
 
     /// Returns the unset variables that the user has to export.
@@ -64,41 +68,40 @@ impl StackText {
         self.unset.iter().filter(|it| !self.is_stray(it))
     }
 
-    /// Returns the variables that it takes as empty: those of [`Self::unset`], and the optional
+    /// Returns the variables that docker takes as empty: those of [`Self::unset`], and the optional
     /// ones, as in `${NAME:-}`.
     pub(crate) fn empty_variables(&self) -> impl Iterator<Item = &String> {
         let optional = self
             .variables
             .iter()
-            .filter(|(name, place)| place.is_empty() && !self.unset.contains(name));
-        self.unset().chain(
-            optional
-                .map(|it| &it.0)
-                .filter(|it| self.written.contains(&format!("${{{it}"))),
-        )
+            .filter(|(name, place)| place.is_empty() && !self.unset.contains(name))
+            .map(|(name, _)| name)
+            .filter(|name| self.written.contains(&format!("${{{name}")));
+        self.unset().chain(optional)
     }
 
     /// Whether an unset variable is more likely the rest of a value with a `$` in it, as in
     /// `k9$plum`.
     fn is_stray(&self, name: &str) -> bool {
         let is_free = |key: &String| FREE_KEYS.contains(&key.as_str()) || key.starts_with("x-");
-        let Some((before, _)) = self
-            .written
-            .split_once(&format!("${name}"))
-            .filter(|_| self.path.iter().any(is_free))
-        else {
+        if !self.path.iter().any(is_free) {
+            return false;
+        }
+        let Some((before, _)) = self.written.split_once(&format!("${name}")) else {
             return false;
         };
+
+        let has_mixed_case = name.contains(char::is_lowercase) && name.contains(char::is_uppercase);
+        has_mixed_case || before.ends_with(char::is_alphanumeric) || self.is_in_password(name)
+    }
+
+    fn is_in_password(&self, variable: &str) -> bool {
         let key = self.path.last().map_or("", String::as_str);
-        let is_password = || {
-            self.is_in_credential
-                || credentials::is_named_password(key, &self.written)
-                || credentials::found_in(std::slice::from_ref(&self.written))
-                    .iter()
-                    .any(|it| it.contains(name))
-        };
-        let is_mixed = name.contains(char::is_lowercase) && name.contains(char::is_uppercase);
-        is_mixed || before.ends_with(char::is_alphanumeric) || is_password()
+        self.is_in_credential
+            || credentials::is_named_password(key, &self.written)
+            || credentials::found_in(std::slice::from_ref(&self.written))
+                .iter()
+                .any(|credential| credential.contains(variable))
     }
 }
 
@@ -107,18 +110,19 @@ pub(crate) fn stack_texts(
     client: &HostShells,
     names: &[String],
 ) -> (Vec<StackText>, Vec<Arc<str>>) {
-    let (mut reader, mut unparsed) = (
-        TextReader {
-            client,
-            texts: Vec::new(),
-            bytes: 0.into(),
-        },
-        Vec::new(),
-    );
+    let mut reader = TextReader {
+        client,
+        texts: Vec::new(),
+        expanded_bytes: Cell::new(0),
+    };
+    let mut unparsed = Vec::new();
     let input = client.input();
     for name in names {
-        let piped = input.as_ref().filter(|_| name == "-");
-        let Some(text) = piped.or(client.read(name).ok()) else {
+        let content = match &input {
+            Some(input) if name == "-" => Ok(input),
+            _ => client.read(name),
+        };
+        let Ok(text) = content else {
             continue;
         };
         match parse(text) {
@@ -126,45 +130,75 @@ pub(crate) fn stack_texts(
             Err(_) => unparsed.push(Arc::clone(text)),
         }
     }
-    let first = client.path(names.first().map_or("", String::as_str));
-    let (mut texts, mut passed, mut env_files) = (reader.texts, Vec::new(), Vec::new());
-    for text in &texts {
-        let [_, service, key, name @ ..] = text.path.as_slice() else {
+
+    let first_file = client.path(names.first().map_or("", String::as_str));
+    let mut texts = reader.texts;
+    let imported = imported_variables(client, &texts, directory(&first_file));
+    texts.extend(imported);
+    (texts, unparsed)
+}
+
+/// Returns the variables that services get from env files and from the client's environment.
+fn imported_variables(
+    client: &HostShells,
+    texts: &[StackText],
+    working_directory: &str,
+) -> Vec<StackText> {
+    let mut imported = Vec::new();
+    let mut seen_env_files = Vec::new();
+    for text in texts {
+        let [_, service, key, subkeys @ ..] = text.path.as_slice() else {
             continue;
         };
-        let variables = match (key.as_str(), name) {
-            ("env_file", []) if !env_files.contains(&&text.expanded) => {
-                env_files.push(&text.expanded);
-                env_file_values(client, &absolute(directory(&first), &text.expanded))
+        let variables = match (key.as_str(), subkeys) {
+            ("env_file", []) if !seen_env_files.contains(&&text.expanded) => {
+                seen_env_files.push(&text.expanded);
+                env_file_values(client, &absolute(working_directory, &text.expanded))
             }
             // Docker fills in a missing value, and an empty one.
             ("environment", [name]) if text.expanded.is_empty() => passed_on(client, name),
             ("environment", []) => passed_on(client, text.expanded.trim_end_matches('=')),
             _ => continue,
         };
-        let is_passed =
-            |name: &String, value: &String| client.variable(name).unwrap_or_default() == value;
-        passed.extend(variables.into_iter().map(|(name, value)| StackText {
-            variables: Vec::from_iter(
-                is_passed(&name, &value).then(|| (name.clone(), 0..value.len())),
-            ),
-            path: vec![
-                "services".to_owned(),
-                service.clone(),
-                "environment".to_owned(),
-                name,
-            ],
-            written: value.clone(),
-            expanded: value,
-            is_refused: false,
-            list: None,
-            is_in_credential: false,
-            line: text.line,
-            unset: Vec::new(),
-        }));
+
+        for (name, value) in variables {
+            imported.push(environment_text(client, service, name, value, text.line));
+        }
     }
-    texts.extend(passed);
-    (texts, unparsed)
+    imported
+}
+
+/// Returns a variable as if it were written under the `environment` of a service.
+fn environment_text(
+    client: &HostShells,
+    service: &str,
+    name: String,
+    value: String,
+    line: u32,
+) -> StackText {
+    let is_from_client = client.variable(&name).unwrap_or_default() == value;
+    let variables = if is_from_client {
+        vec![(name.clone(), 0..value.len())]
+    } else {
+        Vec::new()
+    };
+
+    StackText {
+        variables,
+        path: vec![
+            "services".to_owned(),
+            service.to_owned(),
+            "environment".to_owned(),
+            name,
+        ],
+        written: value.clone(),
+        expanded: value,
+        is_refused: false,
+        list: None,
+        is_in_credential: false,
+        line,
+        unset: Vec::new(),
+    }
 }
 
 /// The variables that stack files substitute, or pass on to containers. None if they have no
@@ -172,13 +206,13 @@ pub(crate) fn stack_texts(
 pub(crate) fn variable_uses(client: &HostShells, names: &[String]) -> Option<Vec<String>> {
     let (texts, _) = stack_texts(client, names);
     let is_of_service =
-        |it: &StackText| matches!(&it.path[..], [first, _, ..] if first == "services");
+        |text: &StackText| matches!(&text.path[..], [first, _, ..] if first == "services");
     let has_services = texts.iter().any(is_of_service);
-    let variables = texts.into_iter().flat_map(|it| it.variables);
+    let variables = texts.into_iter().flat_map(|text| text.variables);
     has_services.then(|| variables.map(|(name, _)| name).collect())
 }
 
-/// Those of them that the user has to export.
+/// The variables of stack files that are not set, and that the user has to export.
 pub(crate) fn unset_variables(client: &HostShells, names: &[String]) -> Vec<String> {
     let (texts, _) = stack_texts(client, names);
     texts.iter().flat_map(StackText::unset).cloned().collect()
@@ -187,48 +221,54 @@ pub(crate) fn unset_variables(client: &HostShells, names: &[String]) -> Vec<Stri
 /// Returns the lines of a stack file in which docker takes a part of a value for an unset variable.
 /// That part may belong to a password, so no report names it.
 pub(crate) fn stray_dollar_lines(client: &HostShells, name: &str) -> Vec<u32> {
-    let texts = stack_texts(client, &[name.to_owned()]).0.into_iter();
+    let (texts, _) = stack_texts(client, &[name.to_owned()]);
     texts
-        .filter(|text| text.unset.iter().any(|it| text.is_stray(it)))
-        .map(|it| it.line)
+        .iter()
+        .filter(|text| text.unset.iter().any(|variable| text.is_stray(variable)))
+        .map(|text| text.line)
         .collect()
 }
 
 /// The variables of an env file. A line that docker refuses is a value without a name.
 pub(crate) fn env_file_values(client: &HostShells, path: &str) -> Vec<(String, String)> {
-    let text = client.read(path);
-    let lines = text.iter().flat_map(|it| it.lines()).map(str::trim);
-    let variables =
-        lines
-            .filter(|it| !it.starts_with('#'))
-            .flat_map(|line| match line.split_once('=') {
-                Some((name, "")) if !name.contains([' ', '\t']) => passed_on(client, name),
-                Some((name, value)) if !name.contains([' ', '\t']) => {
-                    vec![(name.to_owned(), value.to_owned())]
-                }
-                Some((before, value)) if !before.starts_with("export ") => [before, value]
-                    .map(|it| (String::new(), it.to_owned()))
-                    .into(),
-                Some((_, value)) => vec![(String::new(), value.to_owned())],
-                None if line.contains([' ', '\t']) => vec![(String::new(), line.to_owned())],
-                None => passed_on(client, line),
-            });
-    variables.collect()
+    let Ok(text) = client.read(path) else {
+        return Vec::new();
+    };
+    text.lines()
+        .map(str::trim)
+        .filter(|line| !line.starts_with('#'))
+        .flat_map(|line| env_line_values(client, line))
+        .collect()
+}
+
+fn env_line_values(client: &HostShells, line: &str) -> Vec<(String, String)> {
+    let has_blank = |text: &str| text.contains([' ', '\t']);
+    let nameless = |value: &str| (String::new(), value.to_owned());
+    match line.split_once('=') {
+        Some((name, "")) if !has_blank(name) => passed_on(client, name),
+        Some((name, value)) if !has_blank(name) => vec![(name.to_owned(), value.to_owned())],
+        Some((before, value)) if before.starts_with("export ") => vec![nameless(value)],
+        Some((before, value)) => vec![nameless(before), nameless(value)],
+        None if has_blank(line) => vec![nameless(line)],
+        None => passed_on(client, line),
+    }
 }
 
 /// A variable that a container takes from the client. It is empty if it is not set, and still
 /// counts as used.
 fn passed_on(client: &HostShells, name: &str) -> Vec<(String, String)> {
+    if name.is_empty() || name.contains('=') {
+        return Vec::new();
+    }
     let value = client.variable(name).unwrap_or_default();
-    let is_name = !name.is_empty() && !name.contains('=');
-    Vec::from_iter(is_name.then(|| (name.to_owned(), value.to_owned())))
+    vec![(name.to_owned(), value.to_owned())]
 }
 
 struct TextReader<'c> {
     client: &'c HostShells,
     texts: Vec<StackText>,
     /// How much the variables have added. A long value in many places could fill any memory.
-    bytes: std::cell::Cell<usize>,
+    expanded_bytes: Cell<usize>,
 }
 
 impl TextReader<'_> {
@@ -239,9 +279,10 @@ impl TextReader<'_> {
                 for item in items {
                     self.walk(item, path);
                 }
-                let own = self.texts[first..].iter_mut();
-                let own = own.filter(|it| it.list.is_none() && it.path == *path);
-                note_list(own.collect(), first);
+                let direct_items = self.texts[first..]
+                    .iter_mut()
+                    .filter(|text| text.list.is_none() && text.path == *path);
+                note_list(direct_items.collect(), first);
             }
             ComposeValue::Map(entries) if !entries.is_empty() => {
                 for entry in entries {
@@ -250,49 +291,74 @@ impl TextReader<'_> {
                     path.pop();
                 }
             }
-            _ => {
-                let (written, mut variables) = (node.printed().unwrap_or_default(), Vec::new());
-                let value_of = |name: &str| {
-                    let value = self.client.variable(name)?;
-                    self.bytes.set(self.bytes.get().saturating_add(value.len()));
-                    (self.bytes.get() <= TEXT_BYTES_MAX).then_some(value)
-                };
-                let mut see = |name: &str, place| variables.push((name.to_owned(), place));
-                let (expanded, wrong) = expand(&written, &value_of, &mut see);
-                let is_refused = wrong.as_ref() == Some(&written);
-                // `${NAME:-}` asks for nothing.
-                let is_needed = |name: &str| {
-                    let mut uses = written.split(name).skip(1);
-                    uses.any(|rest| !rest.trim_start_matches(':').starts_with('-'))
-                };
-                let unset = variables.iter().filter(|(name, place)| {
-                    place.is_empty() && self.client.variable(name).is_none() && is_needed(name)
-                });
-                self.texts.push(StackText {
-                    line: node.span.line,
-                    unset: unset.map(|it| it.0.clone()).collect(),
-                    path: path.clone(),
-                    written,
-                    expanded,
-                    variables,
-                    is_refused,
-                    list: None,
-                    is_in_credential: false,
-                });
+            _ => self.add_scalar(node, path),
+        }
+    }
+
+    fn add_scalar(&mut self, node: &ComposeNode, path: &[String]) {
+        let written = node.printed().unwrap_or_default();
+        let mut variables = Vec::new();
+        let (expanded, invalid_part) = expand(
+            &written,
+            &|name| self.counted_value(name),
+            &mut |name, place| variables.push((name.to_owned(), place)),
+        );
+        let is_refused = invalid_part.as_ref() == Some(&written);
+
+        let mut unset = Vec::new();
+        for (name, place) in &variables {
+            let has_no_value = place.is_empty() && self.client.variable(name).is_none();
+            if has_no_value && is_used_without_default(&written, name) {
+                unset.push(name.clone());
             }
         }
+
+        self.texts.push(StackText {
+            line: node.span.line,
+            unset,
+            path: path.to_vec(),
+            written,
+            expanded,
+            variables,
+            is_refused,
+            list: None,
+            is_in_credential: false,
+        });
+    }
+
+    /// Returns the value of a variable, as long as all values together are within the limit.
+    fn counted_value(&self, name: &str) -> Option<&str> {
+        let value = self.client.variable(name)?;
+        let total_bytes = self.expanded_bytes.get().saturating_add(value.len());
+        self.expanded_bytes.set(total_bytes);
+        (total_bytes <= TEXT_BYTES_MAX).then_some(value)
     }
 }
 
-/// Marks the items of one list.
+/// Whether a text needs a variable. An empty default, as in `${NAME:-}`, makes it optional.
+fn is_used_without_default(text: &str, name: &str) -> bool {
+    text.split(name)
+        .skip(1)
+        .any(|after_name| !after_name.trim_start_matches(':').starts_with('-'))
+}
+
+/// Gives the items of one list their common number, and marks those that end with a credential
+/// that has a `$` in it.
 fn note_list(items: Vec<&mut StackText>, number: usize) {
-    let has_unset = items.iter().any(|it| !it.unset.is_empty());
-    let written = items.iter().filter(|_| has_unset);
-    let found = credentials::found_in(&written.map(|it| it.written.clone()).collect::<Vec<_>>());
-    let found: FlatSet<&String> = found.iter().collect();
+    let has_unset = items.iter().any(|item| !item.unset.is_empty());
+    let words: Vec<String> = if has_unset {
+        items.iter().map(|item| item.written.clone()).collect()
+    } else {
+        Vec::new()
+    };
+    let secrets = credentials::found_in(&words);
+    let distinct_secrets: FlatSet<&String> = secrets.iter().collect();
+
     for item in items {
         item.list = Some(number);
         item.is_in_credential = !item.unset.is_empty()
-            && (found.iter()).any(|it| it.contains('$') && item.written.ends_with(*it));
+            && distinct_secrets
+                .iter()
+                .any(|secret| secret.contains('$') && item.written.ends_with(*secret));
     }
 }

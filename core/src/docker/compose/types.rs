@@ -69,9 +69,12 @@ impl std::fmt::Display for WrittenPort {
 impl ServiceConfig {
     /// The services that it names under `depends_on`.
     pub fn depends_on(&self) -> Vec<&str> {
-        let named = self.body.at("depends_on");
-        let keys = named.entries().iter().map(|entry| entry.key.as_str());
-        let items = named.items().iter().filter_map(ComposeNode::text);
+        let dependencies = self.body.at("depends_on");
+        let keys = dependencies
+            .entries()
+            .iter()
+            .map(|entry| entry.key.as_str());
+        let items = dependencies.items().iter().filter_map(ComposeNode::text);
         keys.chain(items).collect()
     }
 }
@@ -79,16 +82,16 @@ impl ServiceConfig {
 impl StackConfig {
     /// The names of the external secrets, which must exist already.
     pub fn external_secrets(&self) -> impl Iterator<Item = String> {
-        external(&self.secrets)
+        external_names(&self.secrets)
     }
 
     /// The names of the external configs, which must exist already.
     pub fn external_configs(&self) -> impl Iterator<Item = String> {
-        external(&self.configs)
+        external_names(&self.configs)
     }
 }
 
-fn external(objects: &Objects) -> impl Iterator<Item = String> {
+fn external_names(objects: &Objects) -> impl Iterator<Item = String> {
     let objects = objects.values().filter(|object| is_external(object));
     objects.map(|object| object.text_of("name"))
 }

@@ -116,7 +116,7 @@ impl ComposeNode {
         }
     }
 
-    /// Whether docker omits it: null, zero, false or empty.
+    /// Whether docker omits the value, because it is null, zero, false or empty.
     pub(super) fn is_empty(&self) -> bool {
         match &self.data {
             ComposeValue::Null => true,
@@ -133,22 +133,27 @@ impl ComposeNode {
     /// Whether another value means the same, wherever and however it is written. An empty mapping
     /// or list means the same as null, and so as a key that is absent.
     pub(super) fn means(&self, other: &Self) -> bool {
-        let covers =
-            |a: &Self, b: &Self| a.entries().iter().all(|it| it.value.means(b.at(&it.key)));
+        self.printed() == other.printed()
+            && self.text().is_some() == other.text().is_some()
+            && self.has_same_items(other)
+            && self.has_same_entries(other)
+    }
+
+    fn has_same_items(&self, other: &Self) -> bool {
+        let mut pairs = self.items().iter().zip(other.items());
+        self.items().len() == other.items().len() && pairs.all(|(a, b)| a.means(b))
+    }
+
+    fn has_same_entries(&self, other: &Self) -> bool {
+        let keeps_values = self
+            .entries()
+            .iter()
+            .all(|entry| entry.value.means(other.at(&entry.key)));
         let mut added = other
             .entries()
             .iter()
-            .filter(|it| self.get(&it.key).is_none());
-        self.printed() == other.printed()
-            && self.text().is_some() == other.text().is_some()
-            && self.items().len() == other.items().len()
-            && self
-                .items()
-                .iter()
-                .zip(other.items())
-                .all(|(a, b)| a.means(b))
-            && covers(self, other)
-            && added.all(|it| it.value.means(NOTHING))
+            .filter(|entry| self.get(&entry.key).is_none());
+        keeps_values && added.all(|entry| entry.value.means(NOTHING))
     }
 
     /// Returns a mapping or a list without its children, or else null.
@@ -209,7 +214,7 @@ impl ComposeNode {
         u64::try_from(self.at(key).int()?).ok()
     }
 
-    /// Whether it is a duration below zero, which only the manager refuses.
+    /// Whether the value is a duration below zero, which only the manager refuses.
     pub(super) fn is_negative_duration(&self) -> bool {
         let text = self.text().and_then(|text| text.strip_prefix('-'));
         text.is_some_and(|text| parse_duration(text).is_ok_and(|ns| ns > 0))
@@ -244,16 +249,19 @@ impl ComposeNode {
 
     /// Any value as Go's `%v` prints it.
     pub(super) fn go_value(&self) -> String {
-        let mut parts: Vec<String> = self
-            .entries()
-            .iter()
-            .map(|one| format!("{}:{}", one.key, one.value.go_value()))
-            .collect();
-        parts.order();
-        parts.extend(self.items().iter().map(Self::go_value));
-        match self.data {
-            ComposeValue::List(_) => format!("[{}]", parts.join(" ")),
-            ComposeValue::Map(_) => format!("map[{}]", parts.join(" ")),
+        match &self.data {
+            ComposeValue::List(items) => {
+                let parts: Vec<String> = items.iter().map(Self::go_value).collect();
+                format!("[{}]", parts.join(" "))
+            }
+            ComposeValue::Map(entries) => {
+                let mut parts: Vec<String> = entries
+                    .iter()
+                    .map(|entry| format!("{}:{}", entry.key, entry.value.go_value()))
+                    .collect();
+                parts.order();
+                format!("map[{}]", parts.join(" "))
+            }
             _ => self.printed().unwrap_or_else(|| "<nil>".to_owned()),
         }
     }
@@ -293,12 +301,14 @@ pub(super) fn resolve(text: &str) -> ComposeValue {
         ".nan" | ".NaN" | ".NAN" => return ComposeValue::Float(f64::NAN),
         _ => {}
     }
+
     if !text.starts_with(|c: char| c.is_ascii_digit() || matches!(c, '+' | '-' | '.')) {
         return ComposeValue::Text(text.to_owned());
     }
     if let Some(time) = Timestamp::parse(text) {
         return ComposeValue::Time(Box::new(time));
     }
+
     let plain = text.replace('_', "");
     if let Some(number) = parse_int(&plain) {
         return ComposeValue::Int(number);
@@ -322,6 +332,7 @@ fn parse_int(text: &str) -> Option<i64> {
     if !digits.bytes().all(|byte| byte.is_ascii_alphanumeric()) {
         return None;
     }
+
     let lower = digits.to_ascii_lowercase();
     let (radix, digits) = if let Some(rest) = lower.strip_prefix("0x") {
         (16, rest)
@@ -344,12 +355,14 @@ fn is_float(text: &str) -> bool {
         Some((mantissa, exponent)) => (mantissa, Some(exponent)),
         None => (text, None),
     };
+
     let all_digits = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
     let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, "0"));
     let is_exponent = |text: &str| {
         let digits = text.strip_prefix(['-', '+']).unwrap_or(text);
         !digits.is_empty() && all_digits(digits)
     };
+
     all_digits(whole)
         && all_digits(fraction)
         && !(whole.is_empty() && fraction.is_empty())
@@ -365,10 +378,12 @@ pub(super) fn go_float(number: f64) -> String {
     if number.is_infinite() {
         return if number > 0.0 { "+Inf" } else { "-Inf" }.to_owned();
     }
+
     let size = number.abs();
     if size == 0.0 || (1e-4..1e6).contains(&size) {
         return number.to_string();
     }
+
     let text = format!("{number:e}");
     let (mantissa, exponent) = text.split_once('e').unwrap_or((&text, "0"));
     let (sign, digits) = match exponent.strip_prefix('-') {

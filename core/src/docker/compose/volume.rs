@@ -8,80 +8,92 @@ use super::tables::MOUNT;
 use super::value::{ComposeNode, ComposeValue};
 use crate::shell::{HostShells, absolute};
 
-/// Parses the short form of a mount.
-pub(super) fn short(spec: &str) -> Result<ComposeValue, String> {
-    const PROPAGATIONS: [&str; 6] = [
-        "rprivate", "private", "rshared", "shared", "rslave", "slave",
-    ];
-    let (mut source, mut target) = (String::new(), String::new());
-    let (mut read_only, mut no_copy, mut propagation) = (false, false, None);
-    if spec.is_empty() {
-        return Err("invalid empty volume spec".to_owned());
+const PROPAGATIONS: [&str; 6] = [
+    "rprivate", "private", "rshared", "shared", "rslave", "slave",
+];
+
+/// The options after the last colon of a mount.
+#[derive(Default)]
+struct ShortMountOptions {
+    read_only: bool,
+    no_copy: bool,
+    propagation: String,
+}
+
+impl ShortMountOptions {
+    fn parse(text: &str) -> Self {
+        let mut options = Self::default();
+        for option in text.split(',') {
+            match option {
+                "ro" => options.read_only = true,
+                "rw" => options.read_only = false,
+                "nocopy" => options.no_copy = true,
+                _ if PROPAGATIONS.contains(&option) => option.clone_into(&mut options.propagation),
+                // Docker ignores other options.
+                _ => {}
+            }
+        }
+        options
     }
+}
+
+/// Parses the short form of a mount, and returns the long form.
+pub(super) fn parse_short(spec: &str) -> Result<ComposeValue, String> {
     let sections = match spec.len() {
-        ..=2 => vec![spec.to_owned()],
+        0 => return Err("invalid empty volume spec".to_owned()),
+        // Too short for both a source and a target.
+        1 | 2 => vec![spec.to_owned()],
         _ => sections(spec),
     };
-    let last = sections.len() - 1;
-    for (index, section) in sections.into_iter().enumerate() {
-        let why = if section.is_empty() {
-            "empty section between colons"
-        } else if source.is_empty() && index < last {
-            source = section;
-            continue;
-        } else if target.is_empty() {
-            target = section;
-            continue;
-        } else if index < last {
-            "too many colons"
-        } else {
-            for option in section.split(',') {
-                match option {
-                    "ro" => read_only = true,
-                    "rw" => read_only = false,
-                    "nocopy" => no_copy = true,
-                    option if PROPAGATIONS.contains(&option) => {
-                        propagation = Some(option.to_owned());
-                    }
-                    // Docker ignores other options.
-                    _ => {}
-                }
-            }
-            continue;
-        };
-        return Err(format!("invalid spec: {spec}: {why}"));
+
+    // Docker reads no further than the third section.
+    if sections.iter().take(3).any(String::is_empty) {
+        return Err(format!(
+            "invalid spec: {spec}: empty section between colons"
+        ));
     }
-    let kind = if is_path(&source) { "bind" } else { "volume" };
-    let propagation = propagation.map_or(ComposeValue::Null, |propagation| {
-        mapping([("propagation", ComposeValue::Text(propagation))])
-    });
-    Ok(mapping([
+    match sections.as_slice() {
+        [target] => Ok(long_form("", target, "")),
+        [source, target] => Ok(long_form(source, target, "")),
+        [source, target, options] => Ok(long_form(source, target, options)),
+        _ => Err(format!("invalid spec: {spec}: too many colons")),
+    }
+}
+
+fn long_form(source: &str, target: &str, options: &str) -> ComposeValue {
+    let kind = if is_path(source) { "bind" } else { "volume" };
+    let options = ShortMountOptions::parse(options);
+    let bind = mapping([("propagation", ComposeValue::Text(options.propagation))]);
+    let volume = mapping([("nocopy", ComposeValue::Bool(options.no_copy))]);
+
+    mapping([
         ("type", ComposeValue::Text(kind.to_owned())),
-        ("source", ComposeValue::Text(source)),
-        ("target", ComposeValue::Text(target)),
-        ("read_only", ComposeValue::Bool(read_only)),
-        ("bind", propagation),
-        ("volume", mapping([("nocopy", ComposeValue::Bool(no_copy))])),
-    ]))
+        ("source", ComposeValue::Text(source.to_owned())),
+        ("target", ComposeValue::Text(target.to_owned())),
+        ("read_only", ComposeValue::Bool(options.read_only)),
+        ("bind", bind),
+        ("volume", volume),
+    ])
 }
 
 /// Splits a mount at its colons. A colon after a single letter belongs to a Windows drive, so a
 /// volume with a one-letter name becomes part of the target.
 fn sections(spec: &str) -> Vec<String> {
-    let mut sections = vec![String::new()];
+    let mut sections = Vec::new();
+    let mut section = String::new();
     for c in spec.chars() {
-        if let Some(section) = sections.last_mut() {
-            let mut chars = section.chars();
-            let is_drive =
-                matches!((chars.next(), chars.next()), (Some(c), None) if c.is_alphabetic());
-            if c != ':' || is_drive {
-                section.push(c);
-                continue;
-            }
+        if c == ':' && !is_drive_letter(&section) {
+            sections.push(std::mem::take(&mut section));
+        } else {
+            section.push(c);
         }
-        sections.push(String::new());
     }
+    sections.push(section);
     sections
+}
+
+fn is_drive_letter(text: &str) -> bool {
+    text.strip_prefix(char::is_alphabetic) == Some("")
 }
 
 fn is_path(source: &str) -> bool {
@@ -106,13 +118,16 @@ pub(super) fn resolve(
         let why = "invalid mount config for type \"bind\": field Source must not be empty";
         return Err(why.to_owned());
     }
-    if let Some(rest) = source.strip_prefix('~')
+
+    if let Some(below_home) = source.strip_prefix('~')
         && let Some(home) = client.variable("HOME")
     {
-        source = format!("{home}{rest}");
+        source = format!("{home}{below_home}");
     }
-    let drive = source.get(1..3);
-    let is_windows = drive == Some(":\\") || drive == Some(":/") || source.starts_with("\\\\");
+
+    let after_drive = source.get(1..3);
+    let is_windows =
+        after_drive == Some(":\\") || after_drive == Some(":/") || source.starts_with("\\\\");
     if !source.starts_with('/') && !is_windows {
         source = absolute(directory, &source);
     }
@@ -145,7 +160,7 @@ mod tests {
                 "invalid spec: data:/x:ro:z: too many colons",
             ),
         ] {
-            let got = short(spec).map_or_else(
+            let got = parse_short(spec).map_or_else(
                 |why| why,
                 |mount| {
                     let mount = ComposeNode::new(mount);

@@ -4,52 +4,63 @@
 
 use std::fmt::Write as _;
 
-use super::normal::named;
-use super::types::{Objects, StackConfig};
+use super::normal::sorted_mapping;
+use super::types::StackConfig;
 use super::value::{ComposeEntry, ComposeNode, ComposeValue, go_float, resolve};
 use crate::base::collections::StableSort as _;
 
+/// A longer key is written in the explicit form, after `? `.
+const SIMPLE_KEY_BYTES_MAX: usize = 128;
+
+const YAML_1_1_BOOLEANS: [&str; 16] = [
+    "y", "Y", "yes", "Yes", "YES", "on", "On", "ON", "n", "N", "no", "No", "NO", "off", "Off",
+    "OFF",
+];
+
 /// Prints the merged files as YAML.
 pub fn to_yaml(config: &StackConfig) -> String {
-    let services = config.services.iter();
-    let services = services.map(|one| (one.name.clone(), without_empty_collections(&one.body)));
-    let objects = |objects: &Objects| {
-        named(
-            objects
-                .iter()
-                .map(|(name, object)| (name.clone(), object.data.clone())),
+    let version = ComposeValue::Text(config.version.clone());
+    let services = config.services.iter().map(|service| {
+        (
+            service.name.clone(),
+            without_empty_collections(&service.body),
         )
-    };
+    });
+    let mut document = vec![
+        ComposeEntry::new("version", ComposeNode::new(version)),
+        ComposeEntry::new("services", ComposeNode::new(sorted_mapping(services))),
+    ];
+
     let sections = [
         ("networks", &config.networks),
         ("volumes", &config.volumes),
         ("secrets", &config.secrets),
         ("configs", &config.configs),
     ];
-    let mut whole = vec![
-        ComposeEntry::new(
-            "version",
-            ComposeNode::new(ComposeValue::Text(config.version.clone())),
-        ),
-        ComposeEntry::new("services", ComposeNode::new(named(services))),
-    ];
-    let sections = sections.into_iter().filter(|(_, all)| !all.is_empty());
-    whole.extend(
-        sections.map(|(name, all)| ComposeEntry::new(name, ComposeNode::new(objects(all)))),
-    );
-    whole.extend(config.extensions.iter().cloned());
+    for (key, objects) in sections {
+        if objects.is_empty() {
+            continue;
+        }
+        let entries = objects
+            .iter()
+            .map(|(name, object)| (name.clone(), object.data.clone()));
+        let section = ComposeNode::new(sorted_mapping(entries));
+        document.push(ComposeEntry::new(key, section));
+    }
+    document.extend(config.extensions.iter().cloned());
+
     let mut text = String::new();
-    write_map(&mut text, &whole, 0);
+    write_map(&mut text, &document, 0);
     text
 }
 
 /// A service without the empty collections that were only kept for merging.
 fn without_empty_collections(service: &ComposeNode) -> ComposeValue {
     let mut entries = service.entries().to_vec();
-    entries.retain(|one| {
-        one.key.starts_with("x-") || one.value.data != ComposeValue::List(Vec::new())
+    entries.retain(|entry| {
+        entry.key.starts_with("x-") || entry.value.data != ComposeValue::List(Vec::new())
     });
-    if let Some(logging) = entries.iter_mut().find(|one| one.key == "logging")
+    if let Some(logging) = entries.iter_mut().find(|entry| entry.key == "logging")
         && let ComposeValue::Map(parts) = &mut logging.value.data
     {
         parts.retain(|part| !part.value.is_empty());
@@ -63,29 +74,47 @@ pub(super) fn order_names(entries: &mut [ComposeEntry]) {
     entries.order_by(|a, b| name_parts(&a.key).cmp(name_parts(&b.key)));
 }
 
-/// The numbers and other characters of a key, each as its rank, its value and its length.
-fn name_parts(mut rest: &str) -> impl Iterator<Item = (u8, u64, usize)> {
+/// A number or another character of a key. The variants are in the order in which they sort.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum KeySortPart {
+    LetterAfterDigit(char),
+    Sign(char),
+    Number { value: u64, digits: usize },
+    Letter(char),
+}
+
+fn name_parts(mut unread: &str) -> impl Iterator<Item = KeySortPart> {
     let mut follows_digit = false;
     std::iter::from_fn(move || {
-        let first = rest.chars().next()?;
-        let digits = rest.bytes().take_while(u8::is_ascii_digit).count();
-        let (part, after) = rest.split_at(digits.max(first.len_utf8()));
-        let (rank, value) = match first.is_alphabetic() {
-            true if follows_digit => (0, first.into()),
-            false if digits == 0 => (1, first.into()),
-            false => (2, part.parse().unwrap_or(u64::MAX)),
-            true => (3, first.into()),
+        let first = unread.chars().next()?;
+        let digits = unread.bytes().take_while(u8::is_ascii_digit).count();
+        let (text, after) = unread.split_at(digits.max(first.len_utf8()));
+
+        let part = if digits > 0 {
+            let value = text.parse().unwrap_or(u64::MAX);
+            KeySortPart::Number { value, digits }
+        } else if !first.is_alphabetic() {
+            KeySortPart::Sign(first)
+        } else if follows_digit {
+            KeySortPart::LetterAfterDigit(first)
+        } else {
+            KeySortPart::Letter(first)
         };
-        (rest, follows_digit) = (after, digits > 0);
-        Some((rank, value, digits))
+
+        unread = after;
+        follows_digit = digits > 0;
+        Some(part)
     })
 }
 
 /// Writes entries. The line of the first one is indented already.
 fn write_map(text: &mut String, entries: &[ComposeEntry], indent: usize) {
     for (index, ComposeEntry { key, value, .. }) in entries.iter().enumerate() {
-        push_indent(text, if index > 0 { indent } else { 0 });
-        let is_simple = key.len() <= 128 && !key.contains('\n');
+        if index > 0 {
+            push_indent(text, indent);
+        }
+
+        let is_simple = key.len() <= SIMPLE_KEY_BYTES_MAX && !key.contains('\n');
         let key = scalar(key, indent + 2);
         if is_simple {
             text.push_str(&key);
@@ -94,7 +123,9 @@ fn write_map(text: &mut String, entries: &[ComposeEntry], indent: usize) {
             push_indent(text, indent);
         }
         text.push(':');
-        if is_simple && value.entries().len() + value.items().len() > 0 {
+
+        let has_children = !value.entries().is_empty() || !value.items().is_empty();
+        if is_simple && has_children {
             text.push('\n');
             push_indent(text, indent + 2);
         } else {
@@ -115,7 +146,9 @@ fn write_value(text: &mut String, value: &ComposeNode, indent: usize) {
         }
         ComposeValue::List(items) if !items.is_empty() => {
             for (index, item) in items.iter().enumerate() {
-                push_indent(text, if index > 0 { indent } else { 0 });
+                if index > 0 {
+                    push_indent(text, indent);
+                }
                 text.push_str("- ");
                 write_value(text, item, indent + 2);
             }
@@ -142,12 +175,13 @@ fn is_printable(letter: char) -> bool {
 fn double_quoted(text: &str) -> String {
     const ESCAPED: &str = "\0\x07\x08\t\n\x0b\x0c\r\x1b\"\\\u{85}\u{2028}\u{2029}";
     const ESCAPES: &str = "0abtnvfre\"\\NLP";
+
     let mut quoted = String::from('"');
     for letter in text.chars() {
         let escape = ESCAPED
             .chars()
             .zip(ESCAPES.chars())
-            .find(|(own, _)| *own == letter);
+            .find(|(escaped, _)| *escaped == letter);
         let _ = match (escape, u32::from(letter)) {
             (Some((_, escape)), _) => write!(quoted, "\\{escape}"),
             _ if is_printable(letter) => write!(quoted, "{letter}"),
@@ -161,21 +195,29 @@ fn double_quoted(text: &str) -> String {
 
 /// A block scalar, without its last line break.
 fn literal(text: &str, indent: usize) -> String {
+    // The header states the indentation if the first line does not show it, and whether the final
+    // line breaks are stripped (`-`) or kept (`+`).
     let mut block = String::from('|');
     if text.starts_with([' ', '\n']) {
         block.push('2');
     }
-    let shorter = text.strip_suffix('\n');
-    match shorter {
+    let without_break = text.strip_suffix('\n');
+    match without_break {
         None => block.push('-'),
-        Some(rest) if rest.is_empty() || rest.ends_with('\n') => block.push('+'),
+        Some(body) if body.is_empty() || body.ends_with('\n') => block.push('+'),
         Some(_) => {}
     }
+
     // go-yaml loses an empty first line.
-    let lines = shorter.unwrap_or(text).split('\n');
-    for line in lines.skip(usize::from(text.starts_with('\n'))) {
+    let mut lines = without_break.unwrap_or(text).split('\n');
+    if text.starts_with('\n') {
+        lines.next();
+    }
+    for line in lines {
         block.push('\n');
-        push_indent(&mut block, if line.is_empty() { 0 } else { indent });
+        if !line.is_empty() {
+            push_indent(&mut block, indent);
+        }
         block.push_str(line);
     }
     block
@@ -183,38 +225,47 @@ fn literal(text: &str, indent: usize) -> String {
 
 /// A string in the plainest style that keeps its value.
 fn scalar(text: &str, indent: usize) -> String {
-    let fits_block = text
-        .chars()
-        .all(|c| is_printable(c) || matches!(c, '\n' | '\t'));
-    if text.contains('\n') && fits_block && !text.contains(" \n") && !text.ends_with(' ') {
-        return literal(text, indent);
+    if text.contains('\n') && fits_block(text) {
+        literal(text, indent)
+    } else if !text.chars().all(is_printable) || reads_as_other_type(text) {
+        double_quoted(text)
+    } else if starts_with_indicator(text) || breaks_plain_scalar(text) {
+        format!("'{}'", text.replace('\'', "''"))
+    } else {
+        text.to_owned()
     }
-    if !text.chars().all(is_printable) {
-        return double_quoted(text);
-    }
-    let old_words = [
-        "y", "Y", "yes", "Yes", "YES", "on", "On", "ON", "n", "N", "no", "No", "NO", "off", "Off",
-        "OFF",
-    ];
-    let is_other = !matches!(resolve(text), ComposeValue::Text(same) if same == text);
-    if is_other || old_words.contains(&text) || is_sexagesimal(text) {
-        return double_quoted(text);
-    }
-    let begins_as_other = text.starts_with([
-        ',', '[', ']', '{', '}', '#', '&', '*', '!', '|', '>', '\'', '"', '%', '@', '`',
-    ]) || ["- ", "? ", ": ", "---", "..."]
-        .iter()
-        .any(|two| text.starts_with(two))
-        || matches!(text, "-" | "?" | ":");
-    let is_broken = text.starts_with(' ')
+}
+
+fn fits_block(text: &str) -> bool {
+    let has_trailing_space = text.contains(" \n") || text.ends_with(' ');
+    !has_trailing_space
+        && text
+            .chars()
+            .all(|c| is_printable(c) || matches!(c, '\n' | '\t'))
+}
+
+/// Whether some version of YAML would not take the unquoted text for a string.
+fn reads_as_other_type(text: &str) -> bool {
+    let stays_text = matches!(resolve(text), ComposeValue::Text(same) if same == text);
+    !stays_text || YAML_1_1_BOOLEANS.contains(&text) || is_sexagesimal(text)
+}
+
+fn starts_with_indicator(text: &str) -> bool {
+    const CHARACTERS: &str = ",[]{}#&*!|>'\"%@`";
+    const PREFIXES: [&str; 5] = ["- ", "? ", ": ", "---", "..."];
+
+    text.starts_with(|c: char| CHARACTERS.contains(c))
+        || PREFIXES.iter().any(|prefix| text.starts_with(prefix))
+        || matches!(text, "-" | "?" | ":")
+}
+
+/// Whether the unquoted text would be trimmed or end early.
+fn breaks_plain_scalar(text: &str) -> bool {
+    text.starts_with(' ')
         || text.ends_with([' ', ':'])
         || text.contains(": ")
         || text.contains(" #")
-        || text.contains(['\u{2028}', '\u{2029}']);
-    if begins_as_other || is_broken {
-        return format!("'{}'", text.replace('\'', "''"));
-    }
-    text.to_owned()
+        || text.contains(['\u{2028}', '\u{2029}'])
 }
 
 /// `[-+]?[0-9][0-9_]*(:[0-5]?[0-9])+(\.[0-9_]*)?`: a number in YAML 1.1.
@@ -230,11 +281,12 @@ fn is_sexagesimal(text: &str) -> bool {
         [ten, one] => (b'0'..=b'5').contains(ten) && one.is_ascii_digit(),
         _ => false,
     };
-    let Some((first, rest)) = whole.split_once(':') else {
+
+    let Some((first, sixtieths)) = whole.split_once(':') else {
         return false;
     };
     first.starts_with(|c: char| c.is_ascii_digit())
         && is_number(first)
         && is_number(fraction)
-        && rest.split(':').all(is_sixtieth)
+        && sixtieths.split(':').all(is_sixtieth)
 }
