@@ -72,6 +72,7 @@ impl Row for ContainerRow {
     fn fields(&self) -> RowFields {
         /// Longer commands are truncated.
         const COMMAND_WIDTH: usize = 20;
+
         let (id, image, command) = if self.no_trunc {
             (self.id.as_str(), self.image.as_str(), self.command.clone())
         } else {
@@ -81,6 +82,7 @@ impl Row for ContainerRow {
                 ellipsis(&self.command, COMMAND_WIDTH),
             )
         };
+
         RowFields::from([
             ("ID", Value::from(id)),
             ("Image", Value::from(image)),

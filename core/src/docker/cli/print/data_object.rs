@@ -122,45 +122,44 @@ pub fn data_pretty(objects: &[DataPretty]) -> String {
     let mut text = String::new();
     for object in objects {
         match &object.data {
-            Some(data) => config(&mut text, object, data),
-            None => secret(&mut text, object),
+            Some(data) => write_config(&mut text, object, data),
+            None => write_secret(&mut text, object),
         }
         text.push('\n');
     }
     text
 }
 
-/// A secret. Writing to a `String` cannot fail.
-fn secret(text: &mut String, secret: &DataPretty) {
+fn write_secret(text: &mut String, secret: &DataPretty) {
     let name = &secret.annotations.name;
     let _ = writeln!(
         text,
         "ID:              {}\nName:              {name}",
         secret.id
     );
-    labels(text, &secret.annotations.labels);
+    write_labels(text, &secret.annotations.labels);
     let _ = writeln!(
         text,
         "Driver:            \nCreated at:        {}\nUpdated at:        {}",
-        moment(secret.meta.created_at),
-        moment(secret.meta.updated_at)
+        pretty_time(secret.meta.created_at),
+        pretty_time(secret.meta.updated_at)
     );
 }
 
-fn config(text: &mut String, config: &DataPretty, data: &[u8]) {
+fn write_config(text: &mut String, config: &DataPretty, data: &[u8]) {
     let name = &config.annotations.name;
     let _ = writeln!(text, "ID:\t\t\t{}\nName:\t\t\t{name}", config.id);
-    labels(text, &config.annotations.labels);
+    write_labels(text, &config.annotations.labels);
     let _ = writeln!(
         text,
         "Created at:            \t{}\nUpdated at:            \t{}\nData:\n{}",
-        moment(config.meta.created_at),
-        moment(config.meta.updated_at),
+        pretty_time(config.meta.created_at),
+        pretty_time(config.meta.updated_at),
         String::from_utf8_lossy(data)
     );
 }
 
-fn labels(text: &mut String, labels: &Labels) {
+fn write_labels(text: &mut String, labels: &Labels) {
     if labels.is_empty() {
         return;
     }
@@ -172,7 +171,7 @@ fn labels(text: &mut String, labels: &Labels) {
 }
 
 /// A time as Go prints it, in lower case as in the client's templates.
-fn moment(time: SimTime) -> String {
+fn pretty_time(time: SimTime) -> String {
     time.to_rfc3339()
         .replace('T', " ")
         .replace('Z', " +0000 utc")

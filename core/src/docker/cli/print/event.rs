@@ -6,6 +6,7 @@ use std::fmt::Write as _;
 
 use serde_json::json;
 
+use super::BAD_TEMPLATE;
 use crate::base::classified::Classified;
 use crate::base::go_template::Template;
 use crate::base::time::{EPOCH_UNIX_SECONDS, SECOND, SimTime};
@@ -61,21 +62,23 @@ impl EventFormat {
             "json" => return Ok(Self::Json),
             text => text,
         };
-        let nothing = EngineEvent {
+
+        let empty_event = EngineEvent {
             at: SimTime::ZERO,
             kind: "",
             action: String::new(),
             id: String::new(),
             attributes: Labels::new(),
         };
-        let read = Template::parse_format(text).and_then(|template| {
-            fill(&template, &nothing)?;
+        let tested = Template::parse_format(text).and_then(|template| {
+            fill(&template, &empty_event)?;
             Ok(template)
         });
-        read.map(Self::Template).map_err(|error| {
+
+        tested.map(Self::Template).map_err(|error| {
             let error =
                 error.map(|it| it.trim_start_matches("template parsing error: ").to_owned());
-            CommandOutput::from(error.after("Error parsing format")).with_exit_code(64)
+            CommandOutput::from(error.after("Error parsing format")).with_exit_code(BAD_TEMPLATE)
         })
     }
 }
@@ -89,9 +92,11 @@ pub fn event_line(event: &EngineEvent, format: &EventFormat) -> String {
         EventFormat::Text => {
             let at = event.at.to_rfc3339_nano();
             let mut text = format!("{at} {} {} {}", event.kind, event.action, event.id);
-            let attributes = event.attributes.iter();
-            let attributes: Vec<String> =
-                attributes.map(|(key, it)| format!("{key}={it}")).collect();
+            let attributes: Vec<String> = event
+                .attributes
+                .iter()
+                .map(|(key, value)| format!("{key}={value}"))
+                .collect();
             if !attributes.is_empty() {
                 let _ = write!(text, " ({})", attributes.join(", "));
             }
@@ -123,6 +128,7 @@ fn message(event: &EngineEvent) -> EventMessage {
     } else {
         ("", "")
     };
+
     EventMessage {
         status: status.to_owned(),
         id: id.to_owned(),

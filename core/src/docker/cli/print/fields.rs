@@ -4,8 +4,8 @@ use crate::state::model::Labels;
 
 /// Labels in a cell: `a=1,b=2`.
 pub(super) fn label_list(labels: &Labels) -> String {
-    let labels = labels.iter();
     let labels: Vec<String> = labels
+        .iter()
         .map(|(key, value)| format!("{key}={value}"))
         .collect();
     labels.join(",")
@@ -30,17 +30,11 @@ pub(super) fn ellipsis(text: &str, width: usize) -> String {
 pub fn familiar_image(image: &str) -> &str {
     let image = image.strip_prefix("docker.io/").unwrap_or(image);
     let image = image.strip_prefix("library/").unwrap_or(image);
-    match image.split_once('@') {
-        Some((name, _))
-            if name
-                .rsplit('/')
-                .next()
-                .is_some_and(|last| last.contains(':')) =>
-        {
-            name
-        }
-        _ => image,
-    }
+    let Some((name, _digest)) = image.split_once('@') else {
+        return image;
+    };
+    let has_tag = name.rsplit('/').next().is_some_and(|it| it.contains(':'));
+    if has_tag { name } else { image }
 }
 
 /// A memory size with four significant digits: `23.54GiB` (go-units `BytesSize`, `%.4g`).
@@ -62,14 +56,17 @@ pub(super) fn significant(numerator: u128, denominator: u128, digits: usize) -> 
         .map_or(1, |log| log as usize + 1);
     let decimals = digits.saturating_sub(whole_digits);
     let scale = 10_u128.pow(u32::try_from(decimals).expect("a few digits"));
+
     // Rounds half to even, as C and Go do.
     let scaled = numerator * scale;
-    let (mut quotient, rest) = (scaled / denominator, scaled % denominator);
-    if rest * 2 > denominator || (rest * 2 == denominator && quotient % 2 == 1) {
+    let mut quotient = scaled / denominator;
+    let remainder = scaled % denominator;
+    if remainder * 2 > denominator || (remainder * 2 == denominator && quotient % 2 == 1) {
         quotient += 1;
     }
-    let (whole, fraction) = (quotient / scale, quotient % scale);
-    let fraction = format!("{fraction:0decimals$}");
+
+    let whole = quotient / scale;
+    let fraction = format!("{:0decimals$}", quotient % scale);
     match fraction.trim_end_matches('0') {
         "" => whole.to_string(),
         fraction => format!("{whole}.{fraction}"),

@@ -2,9 +2,10 @@
 
 use std::fmt::Write;
 
-use serde_json::{Map, Value};
+use serde_json::Value;
 
 use super::TextTable;
+use crate::base::classified::Classified;
 use crate::base::collections::CollectTree as _;
 use crate::base::go_template::{TEMPLATE_ERROR, Template, check_size};
 use crate::docker::cli::CommandOutput;
@@ -61,7 +62,8 @@ impl InspectFormat {
         Self::read_with_pretty(matches).map_err(|error| error.with_exit_code(BAD_TEMPLATE))
     }
 
-    /// The same for commands that have `--pretty`, where an invalid template is an ordinary error.
+    /// Parses `--format` and `--pretty`. For commands that have both, an invalid template is an
+    /// ordinary error.
     pub fn read_with_pretty(matches: &Matches) -> Result<Self, CommandOutput> {
         if matches.flag("pretty") {
             return Ok(Self::Pretty);
@@ -122,23 +124,56 @@ struct RowKind {
     columns: &'static [&'static str],
 }
 
+impl RowKind {
+    fn heading(&self, field: &str) -> &'static str {
+        let entry = self.headings.iter().find(|(name, _)| *name == field);
+        entry.map_or("", |(_, heading)| *heading)
+    }
+
+    /// A row whose fields hold their own headings, from which a template makes the header.
+    fn heading_row(&self) -> RowFields {
+        self.headings
+            .iter()
+            .map(|&(field, heading)| (field, Value::from(heading)))
+            .collect()
+    }
+}
+
+/// Renders rows with a template, and limits the size of all of them together.
+struct RowRenderer<'k> {
+    kind: &'k RowKind,
+    rendered_bytes: usize,
+}
+
+impl RowRenderer<'_> {
+    fn render(&mut self, template: &Template, row: RowFields) -> Result<String, CommandOutput> {
+        let kind = self.kind;
+        let to_output = |error: Classified| {
+            let reworded = error.map(|it| it.replacen(TEMPLATE_ERROR, kind.template_error, 1));
+            CommandOutput::from(reworded)
+        };
+
+        let text = template
+            .render(&object(row), kind.type_name)
+            .map_err(to_output)?;
+        self.rendered_bytes += text.len();
+        check_size(self.rendered_bytes).map_err(to_output)?;
+        Ok(text)
+    }
+}
+
 fn print_rows(
     kind: &RowKind,
     rows: &mut dyn Iterator<Item = RowFields>,
     format: &Format,
     quiet: bool,
 ) -> Result<String, CommandOutput> {
-    let mut filled_bytes = 0;
-    let mut fill = |template: &Template, value: &Value| {
-        let filled = template.render(value, kind.type_name).and_then(|text| {
-            filled_bytes += text.len();
-            check_size(filled_bytes).map(|()| text)
-        });
-        filled.map_err(|why| {
-            CommandOutput::from(why.map(|it| it.replacen(TEMPLATE_ERROR, kind.template_error, 1)))
-        })
+    let mut renderer = RowRenderer {
+        kind,
+        rendered_bytes: 0,
     };
     let mut text = String::new();
+
     match format {
         Format::Table if quiet => {
             for mut row in rows {
@@ -146,32 +181,12 @@ fn print_rows(
                 text.push('\n');
             }
         }
-        Format::Table => {
-            let heading = |field: &&str| {
-                kind.headings
-                    .iter()
-                    .find(|(name, _)| name == field)
-                    .map_or("", |(_, text)| *text)
-            };
-            let mut table = TextTable::new(kind.columns.iter().map(heading));
-            for mut cells in rows {
-                table.line(
-                    kind.columns
-                        .iter()
-                        .map(|field| take_cell(&mut cells, field)),
-                );
-            }
-            text = table.render();
-        }
+        Format::Table => text = default_table(kind, rows),
         Format::TableOf(template) => {
-            let headings: Map<String, Value> = kind
-                .headings
-                .iter()
-                .map(|&(field, heading)| (field.to_owned(), Value::from(heading)))
-                .collect_tree();
-            let mut table = TextTable::new(fill(template, &Value::Object(headings))?.split('\t'));
+            let header = renderer.render(template, kind.heading_row())?;
+            let mut table = TextTable::new(header.split('\t'));
             for row in rows {
-                table.line(fill(template, &object(row))?.split('\t'));
+                table.line(renderer.render(template, row)?.split('\t'));
             }
             text = table.render();
         }
@@ -182,7 +197,7 @@ fn print_rows(
         }
         Format::Template(template) => {
             for row in rows {
-                text += &fill(template, &object(row))?;
+                text += &renderer.render(template, row)?;
                 text.push('\n');
             }
         }
@@ -190,9 +205,17 @@ fn print_rows(
     Ok(text)
 }
 
+fn default_table(kind: &RowKind, rows: &mut dyn Iterator<Item = RowFields>) -> String {
+    let mut table = TextTable::new(kind.columns.iter().map(|field| kind.heading(field)));
+    for mut row in rows {
+        table.line(kind.columns.iter().map(|field| take_cell(&mut row, field)));
+    }
+    table.render()
+}
+
 /// Takes the text of a field; empty if there is no such field.
 fn take_cell(fields: &mut RowFields, name: &str) -> String {
-    match fields.iter_mut().find(|(own, _)| *own == name) {
+    match fields.iter_mut().find(|(field, _)| *field == name) {
         Some((_, Value::String(text))) => std::mem::take(text),
         Some((_, value)) => value.to_string(),
         None => String::new(),

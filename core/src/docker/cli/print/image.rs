@@ -64,58 +64,80 @@ pub fn image_ls(
 ) -> Result<String, CommandOutput> {
     let mut rows = Vec::new();
     for image in images {
-        let digests = || {
-            image
-                .repo_digests
-                .iter()
-                .filter_map(|it| it.split_once('@'))
-        };
-        let mut names: Vec<_> = image
-            .repo_tags
-            .iter()
-            .filter_map(|it| it.rsplit_once(':'))
-            .collect();
-        for (repository, _) in digests() {
-            if names.iter().all(|(other, _)| *other != repository) {
-                names.push((repository, NONE));
-            }
-        }
-        if names.is_empty() {
-            names.push((NONE, NONE));
-        }
-        let id = if options.no_trunc {
-            &image.id
-        } else {
-            short_id(image.id.trim_start_matches("sha256:"))
-        };
-        let created = image
-            .created
-            .to_rfc3339_seconds()
-            .replace('T', " ")
-            .replace('Z', " +0000 UTC");
-        for (repository, tag) in names {
-            let digest = digests().find(|(own, _)| options.digests && *own == repository);
-            rows.push(ImageRow(RowFields::from([
-                ("Containers", "N/A".into()),
-                ("CreatedAt", created.as_str().into()),
-                (
-                    "CreatedSince",
-                    format!("{} ago", human_age(now.since(image.created))).into(),
-                ),
-                ("Digest", digest.map_or(NONE, |(_, digest)| digest).into()),
-                ("ID", id.into()),
-                ("Repository", repository.into()),
-                ("SharedSize", "N/A".into()),
-                ("Size", decimal_size(image.size, 3).into()),
-                ("Tag", tag.into()),
-                ("UniqueSize", "N/A".into()),
-                ("VirtualSize", decimal_size(image.size, 4).into()),
-            ])));
+        for (repository, tag) in repositories_and_tags(image) {
+            rows.push(image_row(image, repository, tag, options, now));
         }
     }
+
     if options.format == Format::Table && options.digests && !options.quiet {
         let columns = Template::parse_format(WITH_DIGESTS)?;
         return list(&rows, &Format::TableOf(columns), false);
     }
     list(&rows, &options.format, options.quiet)
+}
+
+/// Returns the repositories in which an image has a digest, each with that digest.
+fn digests(image: &ImageSummary) -> impl Iterator<Item = (&str, &str)> {
+    image
+        .repo_digests
+        .iter()
+        .filter_map(|reference| reference.split_once('@'))
+}
+
+/// Returns the names under which an image is listed, with `<none>` for what it lacks.
+fn repositories_and_tags(image: &ImageSummary) -> Vec<(&str, &str)> {
+    let mut names: Vec<_> = image
+        .repo_tags
+        .iter()
+        .filter_map(|reference| reference.rsplit_once(':'))
+        .collect();
+    for (repository, _) in digests(image) {
+        if names.iter().all(|(other, _)| *other != repository) {
+            names.push((repository, NONE));
+        }
+    }
+
+    if names.is_empty() {
+        names.push((NONE, NONE));
+    }
+    names
+}
+
+fn image_row(
+    image: &ImageSummary,
+    repository: &str,
+    tag: &str,
+    options: &ImageListOptions,
+    now: SimTime,
+) -> ImageRow {
+    let id = if options.no_trunc {
+        &image.id
+    } else {
+        short_id(image.id.trim_start_matches("sha256:"))
+    };
+    let digest = match digests(image).find(|(name, _)| *name == repository) {
+        Some((_, digest)) if options.digests => digest,
+        _ => NONE,
+    };
+
+    let created_at = image
+        .created
+        .to_rfc3339_seconds()
+        .replace('T', " ")
+        .replace('Z', " +0000 UTC");
+    let created_since = format!("{} ago", human_age(now.since(image.created)));
+
+    ImageRow(RowFields::from([
+        ("Containers", "N/A".into()),
+        ("CreatedAt", created_at.into()),
+        ("CreatedSince", created_since.into()),
+        ("Digest", digest.into()),
+        ("ID", id.into()),
+        ("Repository", repository.into()),
+        ("SharedSize", "N/A".into()),
+        ("Size", decimal_size(image.size, 3).into()),
+        ("Tag", tag.into()),
+        ("UniqueSize", "N/A".into()),
+        ("VirtualSize", decimal_size(image.size, 4).into()),
+    ]))
 }

@@ -9,7 +9,7 @@ use super::binary_size;
 use crate::base::collections::StableSort as _;
 use crate::base::time::human_age;
 use crate::docker::cli::{CLIENT_VERSION, CommandOutput};
-use crate::state::model::{Founding, NodeDescription};
+use crate::state::model::{Engine, Founding, NodeDescription};
 
 /// The data of `docker info`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -119,7 +119,7 @@ pub fn info(engine: &EngineInfo) -> CommandOutput {
     info_with_plugins(engine, None)
 }
 
-/// The same with the plugins of the engine that has this description.
+/// Prints `docker info` with the plugins that the description of the node lists.
 pub(crate) fn info_with_plugins(
     engine: &EngineInfo,
     description: Option<&NodeDescription>,
@@ -144,20 +144,15 @@ pub(crate) fn info_with_plugins(
         engine.images,
         engine.server_version
     );
-    if let Some(described) = description.and_then(|it| it.engine.as_ref()) {
-        text += " Plugins:\n";
-        for kind in ["Volume", "Network", "Log"] {
-            let _ = write!(text, "  {kind}:");
-            for plugin in described.plugins.iter().filter(|it| it.kind == kind) {
-                let _ = write!(text, " {}", plugin.name);
-            }
-            text.push('\n');
-        }
+
+    if let Some(description) = description.and_then(|node| node.engine.as_ref()) {
+        write_plugins(&mut text, description);
     }
     match &engine.swarm {
         None => text += " Swarm: inactive\n",
-        Some(swarm) => swarm_lines(&mut text, swarm),
+        Some(swarm) => write_swarm(&mut text, swarm),
     }
+
     let _ = write!(
         text,
         " OSType: {}\n Architecture: {}\n CPUs: {}\n Total Memory: {}\n Name: {}\n",
@@ -174,73 +169,42 @@ pub(crate) fn info_with_plugins(
         }
     }
     text += " Experimental: false\n\n";
+
     CommandOutput {
         stderr: warnings(engine),
         ..CommandOutput::printed(text)
     }
 }
 
-/// Writes the swarm section. Writing to a `String` cannot fail.
-fn swarm_lines(text: &mut String, swarm: &SwarmInfo) {
+fn write_plugins(text: &mut String, engine: &Engine) {
+    text.push_str(" Plugins:\n");
+    for kind in ["Volume", "Network", "Log"] {
+        let _ = write!(text, "  {kind}:");
+        for plugin in engine.plugins.iter().filter(|it| it.kind == kind) {
+            let _ = write!(text, " {}", plugin.name);
+        }
+        text.push('\n');
+    }
+}
+
+fn write_swarm(text: &mut String, swarm: &SwarmInfo) {
     let state = swarm.state.as_str();
     if swarm.state == LocalState::Locked {
         let _ = writeln!(text, " Swarm: {state}");
         return;
     }
+
     let _ = writeln!(text, " Swarm: {state}\n  NodeID: {}", swarm.node_id);
     if !swarm.error.is_empty() {
         let _ = writeln!(text, "  Error: {}", swarm.error);
     }
     let _ = writeln!(text, "  Is Manager: {}", swarm.manager.is_some());
-    if let Some(manager) = swarm.manager.as_ref().filter(|_| swarm.error.is_empty()) {
-        let history = match manager.task_history_limit {
-            limit if limit < 0 => "unlimited".to_owned(),
-            limit => limit.to_string(),
-        };
-        let pools = match manager.founding.address_pools.as_slice() {
-            [] => String::new(),
-            pools => {
-                let pools: Vec<String> = pools.iter().map(ToString::to_string).collect();
-                let (pools, bits) = (pools.join("  "), manager.founding.subnet_bits);
-                format!("  Default Address Pool: {pools}  \n  SubnetSize: {bits}\n")
-            }
-        };
-        let _ = write!(
-            text,
-            "\x20 ClusterID: {}\n\
-             \x20 Managers: {}\n\
-             \x20 Nodes: {}\n\
-             {pools}\
-             \x20 Data Path Port: {}\n\
-             \x20 Orchestration:\n\
-             \x20  Task History Retention Limit: {history}\n\
-             \x20 Raft:\n\
-             \x20  Snapshot Interval: {}\n\
-             \x20  Number of Old Snapshots to Retain: {}\n\
-             \x20  Heartbeat Tick: {}\n\
-             \x20  Election Tick: {}\n\
-             \x20 Dispatcher:\n\
-             \x20  Heartbeat Period: {}\n\
-             \x20 CA Configuration:\n\
-             \x20  Expiry Duration: {}\n\
-             \x20  Force Rotate: {}\n\
-             \x20 Autolock Managers: {}\n\
-             \x20 Root Rotation In Progress: {}\n",
-            manager.cluster_id,
-            manager.managers,
-            manager.nodes,
-            manager.founding.data_path_port,
-            manager.snapshot_interval,
-            manager.old_snapshots,
-            manager.heartbeat_tick,
-            manager.election_tick,
-            human_age(manager.dispatcher_heartbeat_ns),
-            human_age(manager.certificate_expiry_ns),
-            manager.force_rotate,
-            manager.autolock,
-            manager.root_rotation
-        );
+    if swarm.error.is_empty()
+        && let Some(manager) = &swarm.manager
+    {
+        write_manager(text, manager);
     }
+
     let _ = writeln!(text, "  Node Address: {}", swarm.node_address);
     if !swarm.manager_addresses.is_empty() {
         text.push_str("  Manager Addresses:\n");
@@ -250,6 +214,66 @@ fn swarm_lines(text: &mut String, swarm: &SwarmInfo) {
             let _ = writeln!(text, "   {address}");
         }
     }
+}
+
+fn write_manager(text: &mut String, manager: &SwarmManagerInfo) {
+    let history = match manager.task_history_limit {
+        limit if limit < 0 => "unlimited".to_owned(),
+        limit => limit.to_string(),
+    };
+    let pools = address_pool_lines(&manager.founding);
+
+    let _ = write!(
+        text,
+        "\x20 ClusterID: {}\n\
+         \x20 Managers: {}\n\
+         \x20 Nodes: {}\n\
+         {pools}\
+         \x20 Data Path Port: {}\n\
+         \x20 Orchestration:\n\
+         \x20  Task History Retention Limit: {history}\n\
+         \x20 Raft:\n\
+         \x20  Snapshot Interval: {}\n\
+         \x20  Number of Old Snapshots to Retain: {}\n\
+         \x20  Heartbeat Tick: {}\n\
+         \x20  Election Tick: {}\n\
+         \x20 Dispatcher:\n\
+         \x20  Heartbeat Period: {}\n\
+         \x20 CA Configuration:\n\
+         \x20  Expiry Duration: {}\n\
+         \x20  Force Rotate: {}\n\
+         \x20 Autolock Managers: {}\n\
+         \x20 Root Rotation In Progress: {}\n",
+        manager.cluster_id,
+        manager.managers,
+        manager.nodes,
+        manager.founding.data_path_port,
+        manager.snapshot_interval,
+        manager.old_snapshots,
+        manager.heartbeat_tick,
+        manager.election_tick,
+        human_age(manager.dispatcher_heartbeat_ns),
+        human_age(manager.certificate_expiry_ns),
+        manager.force_rotate,
+        manager.autolock,
+        manager.root_rotation
+    );
+}
+
+fn address_pool_lines(founding: &Founding) -> String {
+    let Founding {
+        address_pools,
+        subnet_bits,
+        ..
+    } = founding;
+    if address_pools.is_empty() {
+        return String::new();
+    }
+    let pools: Vec<String> = address_pools.iter().map(ToString::to_string).collect();
+    format!(
+        "  Default Address Pool: {}  \n  SubnetSize: {subnet_bits}\n",
+        pools.join("  ")
+    )
 }
 
 fn warnings(engine: &EngineInfo) -> String {

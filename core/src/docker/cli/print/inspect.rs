@@ -1,5 +1,8 @@
 //! The output formats of `inspect` (docker/cli `cli/command/inspect/inspector.go`).
 
+use std::iter::Peekable;
+use std::str::Chars;
+
 use serde::Serialize;
 
 use super::InspectFormat;
@@ -14,7 +17,7 @@ pub fn inspect<T: Serialize>(
     inspect_as(objects, format, crate::base::go_template::fields::RAW)
 }
 
-/// The same for objects that templates see as a Go struct of this type.
+/// Prints objects that templates see as Go structs of the type `type_name`.
 pub fn inspect_as<T: Serialize>(
     objects: &[T],
     format: &InspectFormat,
@@ -61,19 +64,10 @@ fn print(
 /// JSON with a value on each line, as Go indents it.
 fn indented(json: &str) -> String {
     let mut text = String::with_capacity(json.len() * 2);
-    let (mut depth, mut in_string, mut is_escaped) = (0_usize, false, false);
-    let line = |text: &mut String, depth: usize| {
-        text.push('\n');
-        text.extend(std::iter::repeat_n("    ", depth));
-    };
+    let mut depth = 0_usize;
+
     let mut letters = json.chars().peekable();
     while let Some(letter) = letters.next() {
-        if in_string {
-            in_string = is_escaped || letter != '"';
-            is_escaped = !is_escaped && letter == '\\';
-            text.push(letter);
-            continue;
-        }
         match letter {
             '{' | '[' => {
                 text.push(letter);
@@ -81,26 +75,44 @@ fn indented(json: &str) -> String {
                     text.push(end);
                 } else {
                     depth += 1;
-                    line(&mut text, depth);
+                    start_line(&mut text, depth);
                 }
             }
             '}' | ']' => {
                 depth = depth.saturating_sub(1);
-                line(&mut text, depth);
+                start_line(&mut text, depth);
                 text.push(letter);
             }
             ',' => {
                 text.push(letter);
-                line(&mut text, depth);
+                start_line(&mut text, depth);
             }
             ':' => text.push_str(": "),
-            letter => {
-                in_string = letter == '"';
+            '"' => {
                 text.push(letter);
+                copy_string(&mut letters, &mut text);
             }
+            _ => text.push(letter),
         }
     }
     text
+}
+
+fn start_line(text: &mut String, depth: usize) {
+    text.push('\n');
+    text.extend(std::iter::repeat_n("    ", depth));
+}
+
+/// Copies the rest of a JSON string, including its closing quote.
+fn copy_string(letters: &mut Peekable<Chars<'_>>, text: &mut String) {
+    while let Some(letter) = letters.next() {
+        text.push(letter);
+        match letter {
+            '"' => return,
+            '\\' => text.extend(letters.next()),
+            _ => {}
+        }
+    }
 }
 
 #[cfg(test)]

@@ -31,35 +31,45 @@ pub fn service_log_line(
     options: &ServiceLogs,
     slot_digits: usize,
 ) -> String {
-    let [node_id, service_id, task_id] = &source.ids;
     let mut text = log_time(at, options.timestamps);
-    if options.raw {
-        if options.details {
-            let _ = write!(
-                text,
-                "com.docker.swarm.node.id={node_id},com.docker.swarm.service.id={service_id},\
-                 com.docker.swarm.task.id={task_id} "
-            );
-        }
-    } else {
-        let slot = source.slot.to_string();
-        let _ = write!(text, "{}.{slot}", source.service);
-        if !options.no_task_ids {
-            let id = if options.no_trunc {
-                task_id
-            } else {
-                short_id(task_id)
-            };
-            let _ = write!(text, ".{id}");
-        }
-        let padding = " ".repeat(slot_digits.saturating_sub(slot.len()));
-        let _ = write!(text, "@{}{padding}    | ", source.node);
-        if options.details {
-            // There are no details other than the IDs, so only the separator is left.
-            text.push(' ');
-        }
+    if !options.raw {
+        write_task_prefix(&mut text, source, options, slot_digits);
+    } else if options.details {
+        let [node_id, service_id, task_id] = &source.ids;
+        let _ = write!(
+            text,
+            "com.docker.swarm.node.id={node_id},com.docker.swarm.service.id={service_id},\
+             com.docker.swarm.task.id={task_id} "
+        );
     }
     text + line + "\n"
+}
+
+/// Writes `SERVICE.SLOT.TASK@NODE    | `, padded so that slots of any length line up.
+fn write_task_prefix(
+    text: &mut String,
+    source: &LogSource,
+    options: &ServiceLogs,
+    slot_digits: usize,
+) {
+    let [_, _, task_id] = &source.ids;
+    let slot = source.slot.to_string();
+    let _ = write!(text, "{}.{slot}", source.service);
+    if !options.no_task_ids {
+        let id = if options.no_trunc {
+            task_id
+        } else {
+            short_id(task_id)
+        };
+        let _ = write!(text, ".{id}");
+    }
+
+    let padding = " ".repeat(slot_digits.saturating_sub(slot.len()));
+    let _ = write!(text, "@{}{padding}    | ", source.node);
+    if options.details {
+        // There are no details other than the IDs, so only the separator is left.
+        text.push(' ');
+    }
 }
 
 /// A line of a container's output.

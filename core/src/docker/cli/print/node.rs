@@ -96,12 +96,8 @@ impl Row for NodeRow {
 
     fn cells(&self) -> RowFields {
         let mut cells = self.fields();
-        cells[0] = (
-            "ID",
-            [self.id.as_str(), if self.is_self { " *" } else { "  " }]
-                .concat()
-                .into(),
-        );
+        let marker = if self.is_self { " *" } else { "  " };
+        cells[0] = ("ID", Value::from([self.id.as_str(), marker].concat()));
         cells
     }
 }

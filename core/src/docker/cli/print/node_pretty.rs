@@ -6,7 +6,7 @@ use super::binary_size;
 use crate::base::go_template::capitalised;
 use crate::base::time::SimTime;
 use crate::state::api::TlsInfo;
-use crate::state::model::{Availability, Labels, NodeDescription, NodeState};
+use crate::state::model::{Availability, Engine, Labels, NodeDescription, NodeState};
 
 /// A node for `inspect --pretty`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -46,15 +46,31 @@ pub struct ManagerPretty {
 
 /// Prints nodes, one after the other.
 pub fn node_pretty(nodes: &[NodePretty]) -> String {
-    nodes.iter().map(one).collect()
+    nodes.iter().map(node_text).collect()
 }
 
-/// One node. Writing to a `String` cannot fail.
-fn one(node: &NodePretty) -> String {
-    const NANO: i64 = 1_000_000_000;
+fn node_text(node: &NodePretty) -> String {
     let description = &node.description;
     let mut text = format!("ID:\t\t\t{}\n", node.id);
-    labels(&mut text, "Labels", &node.labels);
+    write_labels(&mut text, "Labels", &node.labels);
+    write_status(&mut text, node);
+    if let Some(manager) = &node.manager {
+        write_manager(&mut text, manager);
+    }
+
+    write_machine(&mut text, description);
+    write_engine(&mut text, &description.engine.clone().unwrap_or_default());
+    if let Some(tls) = &node.tls {
+        let _ = writeln!(
+            text,
+            "TLS Info:\n TrustRoot:\n{}\n Issuer Subject:\t{}\n Issuer Public Key:\t{}",
+            tls.trust_root, tls.issuer_subject, tls.issuer_public_key
+        );
+    }
+    text
+}
+
+fn write_status(text: &mut String, node: &NodePretty) {
     let joined = node
         .joined_at
         .to_rfc3339()
@@ -66,9 +82,10 @@ fn one(node: &NodePretty) -> String {
          Joined at:             \t{joined}\n\
          Status:\n \
          State:\t\t\t{}\n",
-        description.hostname,
+        node.description.hostname,
         capitalised(node.state.as_str())
     );
+
     if !node.message.is_empty() {
         let _ = writeln!(
             text,
@@ -82,19 +99,25 @@ fn one(node: &NodePretty) -> String {
         capitalised(node.availability.as_str()),
         node.address
     );
-    if let Some(manager) = &node.manager {
-        let _ = writeln!(
-            text,
-            "Manager Status:\n Address:\t\t{}\n Raft Status:\t\t{}\n Leader:\t\t{}",
-            manager.address,
-            if manager.reachable {
-                "Reachable"
-            } else {
-                "Unreachable"
-            },
-            if manager.leader { "Yes" } else { "No" }
-        );
-    }
+}
+
+fn write_manager(text: &mut String, manager: &ManagerPretty) {
+    let _ = writeln!(
+        text,
+        "Manager Status:\n Address:\t\t{}\n Raft Status:\t\t{}\n Leader:\t\t{}",
+        manager.address,
+        if manager.reachable {
+            "Reachable"
+        } else {
+            "Unreachable"
+        },
+        if manager.leader { "Yes" } else { "No" }
+    );
+}
+
+fn write_machine(text: &mut String, description: &NodeDescription) {
+    const NANO: i64 = 1_000_000_000;
+
     let platform = description.platform.clone().unwrap_or_default();
     let resources = description.resources.clone().unwrap_or_default();
     let _ = writeln!(
@@ -106,9 +129,11 @@ fn one(node: &NodePretty) -> String {
         resources.cpu_nano / NANO,
         binary_size(u64::try_from(resources.memory_bytes).unwrap_or(0))
     );
-    let engine = description.engine.clone().unwrap_or_default();
+}
+
+fn write_engine(text: &mut String, engine: &Engine) {
     if !engine.plugins.is_empty() {
-        text += "Plugins:\n";
+        text.push_str("Plugins:\n");
     }
     for kind in ["Log", "Network", "Volume"] {
         let names: Vec<&str> = engine
@@ -121,19 +146,12 @@ fn one(node: &NodePretty) -> String {
             let _ = writeln!(text, " {kind}:\t\t{}", names.join(", "));
         }
     }
+
     let _ = writeln!(text, "Engine Version:\t\t{}", engine.engine_version);
-    labels(&mut text, "Engine Labels", &engine.labels);
-    if let Some(tls) = &node.tls {
-        let _ = writeln!(
-            text,
-            "TLS Info:\n TrustRoot:\n{}\n Issuer Subject:\t{}\n Issuer Public Key:\t{}",
-            tls.trust_root, tls.issuer_subject, tls.issuer_public_key
-        );
-    }
-    text
+    write_labels(text, "Engine Labels", &engine.labels);
 }
 
-fn labels(text: &mut String, title: &str, labels: &Labels) {
+fn write_labels(text: &mut String, title: &str, labels: &Labels) {
     if labels.is_empty() {
         return;
     }

@@ -8,6 +8,7 @@ use crate::state::model::{PortConfig, PortProtocol, PublishMode};
 pub fn ingress_ports(ports: &[PortConfig]) -> String {
     let mut sorted: Vec<&PortConfig> = ports.iter().collect();
     sorted.order_by_key(|port| (port.protocol.as_str(), port.published_port));
+
     let mut ranges: Vec<PortRange> = Vec::new();
     for port in sorted {
         if port.publish_mode != PublishMode::Ingress {
@@ -16,19 +17,20 @@ pub fn ingress_ports(ports: &[PortConfig]) -> String {
         if let Some(range) = ranges.last_mut()
             && range.takes(port)
         {
-            range.published.1 = port.published_port;
-            range.target.1 = port.target_port;
+            range.published.last = port.published_port;
+            range.target.last = port.target_port;
         } else {
             ranges.push(PortRange {
                 protocol: port.protocol,
-                published: (port.published_port, port.published_port),
-                target: (port.target_port, port.target_port),
+                published: PortNumberRun::single(port.published_port),
+                target: PortNumberRun::single(port.target_port),
             });
         }
     }
+
     let texts: Vec<String> = ranges
         .iter()
-        .filter(|range| range.published.0 > 0)
+        .filter(|range| range.published.first > 0)
         .map(PortRange::text)
         .collect();
     texts.join(", ")
@@ -49,35 +51,56 @@ pub fn host_ports(ports: &[PortConfig]) -> String {
     texts.join(",")
 }
 
+/// Consecutive port numbers.
+struct PortNumberRun {
+    first: u32,
+    last: u32,
+}
+
+impl PortNumberRun {
+    fn single(number: u32) -> Self {
+        Self {
+            first: number,
+            last: number,
+        }
+    }
+
+    /// Whether a number is the last one again, or the one after it.
+    fn reaches(&self, number: u32) -> bool {
+        number.wrapping_sub(self.last) <= 1
+    }
+
+    fn text(&self) -> String {
+        if self.first == self.last {
+            self.first.to_string()
+        } else {
+            format!("{}-{}", self.first, self.last)
+        }
+    }
+}
+
 struct PortRange {
     protocol: PortProtocol,
-    published: (u32, u32),
-    target: (u32, u32),
+    published: PortNumberRun,
+    target: PortNumberRun,
 }
 
 impl PortRange {
     /// Whether the port continues the range.
     fn takes(&self, port: &PortConfig) -> bool {
-        let is_range = self.target.0 != self.target.1;
-        let overlaps = port.target_port <= self.target.1;
+        let is_range = self.target.first != self.target.last;
+        let overlaps = port.target_port <= self.target.last;
         self.protocol == port.protocol
-            && port.published_port.wrapping_sub(self.published.1) <= 1
-            && port.target_port.wrapping_sub(self.target.1) <= 1
+            && self.published.reaches(port.published_port)
+            && self.target.reaches(port.target_port)
             && !(is_range && overlaps)
     }
 
     fn text(&self) -> String {
-        let span = |(start, end): (u32, u32)| {
-            if start == end {
-                start.to_string()
-            } else {
-                format!("{start}-{end}")
-            }
-        };
         format!(
             "*:{}->{}/{}",
-            span(self.published),
-            span(self.target),
+            self.published.text(),
+            self.target.text(),
             self.protocol
         )
     }

@@ -160,19 +160,19 @@ impl ProgressMessage {
     }
 
     /// How many nodes have a certificate of the new root.
-    pub fn certificates(count: u64, of: u64) -> Self {
+    pub fn certificates(count: u64, total: u64) -> Self {
         Self {
-            bar: Some((count, of)),
-            counts: format!("{count}/{of} nodes"),
+            bar: Some((count, total)),
+            counts: format!("{count}/{total} nodes"),
             ..Self::new("  rotated TLS certificates", "")
         }
     }
 
     /// How many nodes trust the new root.
-    pub fn trusted_roots(count: u64, of: u64) -> Self {
+    pub fn trusted_roots(count: u64, total: u64) -> Self {
         Self {
-            bar: Some((count, of)),
-            counts: format!("{count}/{of} nodes"),
+            bar: Some((count, total)),
+            counts: format!("{count}/{total} nodes"),
             ..Self::new("  rotated CA certificates", " ")
         }
     }
@@ -190,7 +190,7 @@ impl ProgressMessage {
         Self::plain("", "Operation continuing in background.")
     }
 
-    /// The command that shows the progress after that.
+    /// The hint with the command that shows the progress after an interrupted wait.
     pub fn where_to_look(service: &str) -> Self {
         let text = format!("Use `docker service ps {service}` to check progress.");
         Self::plain("", text)
@@ -217,12 +217,13 @@ impl Screen {
             .bar
             .is_none()
             .then(|| format!("{}\n", message.line()));
-        match self
+
+        let earlier = self
             .messages
             .iter_mut()
-            .find(|other| !other.is_plain && other.id == message.id)
-        {
-            Some(place) if !message.is_plain => *place = message,
+            .find(|other| !other.is_plain && other.id == message.id);
+        match earlier {
+            Some(earlier) if !message.is_plain => *earlier = message,
             _ => self.messages.push(message),
         }
         line
@@ -232,6 +233,7 @@ impl Screen {
     pub fn terminal(&self, columns: u16) -> String {
         /// Bars need a terminal wider than this.
         const COLUMNS_WITH_BAR: u16 = 110;
+
         let mut text = String::new();
         for message in &self.messages {
             text += &message.line();
@@ -239,8 +241,11 @@ impl Screen {
                 text.push('\n');
                 continue;
             }
+
             text.push(' ');
-            if let Some((current, total)) = message.bar.filter(|_| columns > COLUMNS_WITH_BAR) {
+            if columns > COLUMNS_WITH_BAR
+                && let Some((current, total)) = message.bar
+            {
                 text += &bar(current, total);
             }
             text += &message.counts;
@@ -253,7 +258,8 @@ impl Screen {
 /// A progress bar: 50 characters and the head of the arrow.
 fn bar(current: u64, total: u64) -> String {
     const STEPS: u64 = 50;
-    let filled = (current * 100 / total.max(1) / 2).min(STEPS);
+    let percent = current * 100 / total.max(1);
+    let filled = (percent / 2).min(STEPS);
     let count = |n: u64| usize::try_from(n).expect("at most fifty");
     format!(
         "[{}>{}] ",

@@ -7,7 +7,8 @@ use super::fields::significant;
 use crate::base::collections::CollectTree as _;
 use crate::base::time::{format_duration, human_age};
 use crate::state::model::{
-    ContainerSpec, Labels, PortConfig, ResourceAmounts, ServiceMode, ServiceSpec, UpdateConfig,
+    ContainerSpec, DriverConfig, FileReference, Labels, Mount, Placement, PortConfig,
+    ResourceAmounts, RuntimeOptions, ServiceMode, ServiceSpec, TaskSpec, Ulimit, UpdateConfig,
     UpdateState,
 };
 
@@ -43,35 +44,55 @@ pub struct UpdateStatusPretty {
 pub fn service_pretty(services: &[ServicePretty]) -> String {
     let mut text = String::new();
     for service in services {
-        text += &one(service);
-        text += "
-
-";
+        write_service(&mut text, service);
+        text += "\n\n";
     }
     text
 }
 
-/// A service without its last newline. Writing to a `String` cannot fail.
-fn one(service: &ServicePretty) -> String {
+/// Writes a service. As in docker's template, each line begins with its newline.
+fn write_service(text: &mut String, service: &ServicePretty) {
     let spec = &service.spec;
-    let mut text = format!(
-        "\nID:\t\t{}\nName:\t\t{}",
-        service.id, spec.annotations.name
-    );
-    pairs(&mut text, "Labels", &spec.annotations.labels, "=");
-    text += "\nService Mode:";
-    match spec.mode {
+    let name = &spec.annotations.name;
+    let _ = write!(text, "\nID:\t\t{}\nName:\t\t{name}", service.id);
+    write_pairs(text, "Labels", &spec.annotations.labels, "=");
+    write_mode(text, spec.mode);
+    if let Some(status) = &service.update_status {
+        write_update_status(text, status);
+    }
+
+    write_placement(text, &spec.task.placement);
+    write_update_config(text, "Update", &spec.update.unwrap_or_default());
+    write_update_config(text, "Rollback", &spec.rollback.unwrap_or_default());
+
+    write_container(text, &spec.task.container);
+    if let Some(driver) = &spec.task.log_driver {
+        write_log_driver(text, driver);
+    }
+    write_resources(text, &spec.task);
+
+    if !service.networks.is_empty() {
+        let _ = write!(text, "\nNetworks: {} ", service.networks.join(" "));
+    }
+    let mode = spec.endpoint.as_ref().map(|it| it.mode).unwrap_or_default();
+    let _ = write!(text, "\nEndpoint Mode:\t{mode}");
+    write_ports(text, &service.ports);
+    write_health(text, &spec.task.container);
+}
+
+fn write_mode(text: &mut String, mode: ServiceMode) {
+    text.push_str("\nService Mode:");
+    match mode {
         ServiceMode::Replicated { replicas } => {
             let _ = write!(text, "\tReplicated\n Replicas:\t{replicas}");
         }
-        ServiceMode::Global => text += "\tGlobal",
+        ServiceMode::Global => text.push_str("\tGlobal"),
         ServiceMode::ReplicatedJob { .. } | ServiceMode::GlobalJob => {}
     }
-    if let Some(status) = &service.update_status {
-        update_status(&mut text, status);
-    }
-    let placement = &spec.task.placement;
-    text += "\nPlacement:";
+}
+
+fn write_placement(text: &mut String, placement: &Placement) {
+    text.push_str("\nPlacement:");
     if !placement.constraints.is_empty() {
         let _ = write!(
             text,
@@ -94,56 +115,36 @@ fn one(service: &ServicePretty) -> String {
             placement.max_replicas
         );
     }
-    update_config(&mut text, "Update", &spec.update.unwrap_or_default());
-    update_config(&mut text, "Rollback", &spec.rollback.unwrap_or_default());
-    container(&mut text, &spec.task.container);
-    if let Some(driver) = &spec.task.log_driver {
-        text += "\nLog Driver:";
-        if !driver.name.is_empty() {
-            let _ = write!(text, "\n Name:\t\t{}", driver.name);
-        }
-        if !driver.options.is_empty() {
-            text += "\n LogOpts:";
-            for (key, value) in &driver.options {
-                let _ = write!(text, "\n  {key}{}", after(":       ", value));
-            }
-        }
-        text += "\n";
-    }
-    text += "\nResources:";
-    resources(
-        &mut text,
-        "Reservations",
-        &spec.task.resources.reservations,
-        0,
-    );
-    let pids = spec.task.container.runtime.pids_limit;
-    resources(&mut text, "Limits", &spec.task.resources.limits, pids);
-    if !service.networks.is_empty() {
-        let _ = write!(text, "\nNetworks: {} ", service.networks.join(" "));
-    }
-    let mode = spec
-        .endpoint
-        .as_deref()
-        .map_or_else(Default::default, |endpoint| endpoint.mode);
-    let _ = write!(text, "\nEndpoint Mode:\t{mode}");
-    ports(&mut text, &service.ports);
-    health(&mut text, &spec.task.container);
-    text
 }
 
-fn update_status(text: &mut String, status: &UpdateStatusPretty) {
+fn write_log_driver(text: &mut String, driver: &DriverConfig) {
+    text.push_str("\nLog Driver:");
+    if !driver.name.is_empty() {
+        let _ = write!(text, "\n Name:\t\t{}", driver.name);
+    }
+    if !driver.options.is_empty() {
+        text.push_str("\n LogOpts:");
+        for (key, value) in &driver.options {
+            let _ = write!(text, "\n  {key}{}", separated(":       ", value));
+        }
+    }
+    text.push('\n');
+}
+
+fn write_update_status(text: &mut String, status: &UpdateStatusPretty) {
     let _ = write!(text, "\nUpdateStatus:\n State:\t\t{}", status.state);
     if let Some(ago) = status.started_ago_ns {
         let _ = write!(text, "\n Started:\t{} ago", human_age(ago));
     }
-    if let (UpdateState::Completed, Some(ago)) = (status.state, status.completed_ago_ns) {
+    if status.state == UpdateState::Completed
+        && let Some(ago) = status.completed_ago_ns
+    {
         let _ = write!(text, "\n Completed:\t{} ago", human_age(ago));
     }
     let _ = write!(text, "\n Message:\t{}", status.message);
 }
 
-fn update_config(text: &mut String, what: &str, config: &UpdateConfig) {
+fn write_update_config(text: &mut String, what: &str, config: &UpdateConfig) {
     let _ = write!(
         text,
         "\n{what}Config:\n Parallelism:\t{}",
@@ -164,7 +165,7 @@ fn update_config(text: &mut String, what: &str, config: &UpdateConfig) {
     let _ = write!(text, "\n {:<18} {}", format!("{what} order:"), config.order);
 }
 
-fn container(text: &mut String, container: &ContainerSpec) {
+fn write_container(text: &mut String, container: &ContainerSpec) {
     let runtime = &container.runtime;
     let _ = write!(
         text,
@@ -185,6 +186,16 @@ fn container(text: &mut String, container: &ContainerSpec) {
     if !runtime.user.is_empty() {
         let _ = write!(text, "\n User: {}", runtime.user);
     }
+
+    write_capabilities(text, runtime);
+    write_pairs(text, "SysCtls", &runtime.sysctls, ": ");
+    write_ulimits(text, &runtime.ulimits);
+    write_mounts(text, &container.mounts);
+    write_references(text, "Configs", &runtime.configs);
+    write_references(text, "Secrets", &runtime.secrets);
+}
+
+fn write_capabilities(text: &mut String, runtime: &RuntimeOptions) {
     let capabilities = [
         ("Add", &runtime.capability_add),
         ("Drop", &runtime.capability_drop),
@@ -197,51 +208,61 @@ fn container(text: &mut String, container: &ContainerSpec) {
             let _ = write!(text, "\n {what}: {}", names.join(", "));
         }
     }
-    pairs(text, "SysCtls", &runtime.sysctls, ": ");
-    let ulimits: Labels = runtime
-        .ulimits
+}
+
+fn write_ulimits(text: &mut String, ulimits: &[Ulimit]) {
+    let by_name: Labels = ulimits
         .iter()
-        .map(|ulimit| {
-            (
-                ulimit.name.clone(),
-                format!("{}:{}", ulimit.soft, ulimit.hard),
-            )
-        })
+        .map(|Ulimit { name, soft, hard }| (name.clone(), format!("{soft}:{hard}")))
         .collect_tree();
-    pairs(text, "Ulimits", &ulimits, ": ");
-    if !container.mounts.is_empty() {
+    write_pairs(text, "Ulimits", &by_name, ": ");
+}
+
+fn write_mounts(text: &mut String, mounts: &[Mount]) {
+    if !mounts.is_empty() {
         text.push_str("\nMounts:");
     }
-    for mount in &container.mounts {
+    for mount in mounts {
         let _ = write!(
             text,
             "\n Target:\t{}\n  Source:\t{}\n  ReadOnly:\t{}\n  Type:\t\t{}",
             mount.target, mount.source, mount.read_only, mount.kind
         );
     }
-    for (what, references) in [("Configs", &runtime.configs), ("Secrets", &runtime.secrets)] {
-        if !references.is_empty() {
-            let _ = write!(text, "\n{what}:");
-        }
-        for reference in references {
-            let _ = write!(
-                text,
-                "\n Target:\t{}\n  Source:\t{}",
-                reference.target, reference.source
-            );
-        }
+}
+
+fn write_references(text: &mut String, title: &str, references: &[FileReference]) {
+    if !references.is_empty() {
+        let _ = write!(text, "\n{title}:");
+    }
+    for reference in references {
+        let _ = write!(
+            text,
+            "\n Target:\t{}\n  Source:\t{}",
+            reference.target, reference.source
+        );
     }
 }
 
-fn resources(text: &mut String, what: &str, amounts: &ResourceAmounts, pids: i64) {
+fn write_resources(text: &mut String, task: &TaskSpec) {
+    let pids_limit = task.container.runtime.pids_limit;
+    text.push_str("\nResources:");
+    write_amounts(text, "Reservations", &task.resources.reservations, 0);
+    write_amounts(text, "Limits", &task.resources.limits, pids_limit);
+}
+
+fn write_amounts(text: &mut String, title: &str, amounts: &ResourceAmounts, pids: i64) {
     const NANO: u128 = 1_000_000_000;
+    /// The most digits that Go prints of a `float64`.
+    const FLOAT_DIGITS: usize = 17;
+
     let cpu = u128::try_from(amounts.cpu_nano).unwrap_or(0);
     let memory = u64::try_from(amounts.memory_bytes).unwrap_or(0);
     if cpu > 0 || memory > 0 || pids > 0 {
-        let _ = write!(text, "\n {what}:");
+        let _ = write!(text, "\n {title}:");
     }
     if cpu > 0 {
-        let _ = write!(text, "\n  CPU:\t\t{}", significant(cpu, NANO, 17));
+        let _ = write!(text, "\n  CPU:\t\t{}", significant(cpu, NANO, FLOAT_DIGITS));
     }
     if memory > 0 {
         let _ = write!(text, "\n  Memory:\t{}", binary_size(memory));
@@ -251,7 +272,7 @@ fn resources(text: &mut String, what: &str, amounts: &ResourceAmounts, pids: i64
     }
 }
 
-fn ports(text: &mut String, ports: &[PortConfig]) {
+fn write_ports(text: &mut String, ports: &[PortConfig]) {
     if ports.is_empty() {
         return;
     }
@@ -266,7 +287,7 @@ fn ports(text: &mut String, ports: &[PortConfig]) {
     text.push(' ');
 }
 
-fn health(text: &mut String, container: &ContainerSpec) {
+fn write_health(text: &mut String, container: &ContainerSpec) {
     let Some(health) = &container.healthcheck else {
         return;
     };
@@ -287,21 +308,21 @@ fn health(text: &mut String, container: &ContainerSpec) {
     }
 }
 
-fn pairs(text: &mut String, title: &str, labels: &Labels, between: &str) {
+fn write_pairs(text: &mut String, title: &str, labels: &Labels, separator: &str) {
     if labels.is_empty() {
         return;
     }
     let _ = write!(text, "\n{title}:");
     for (key, value) in labels {
-        let _ = write!(text, "\n {key}{}", after(between, value));
+        let _ = write!(text, "\n {key}{}", separated(separator, value));
     }
 }
 
 /// The separator and the value; nothing if the value is empty.
-fn after(between: &str, value: &str) -> String {
+fn separated(separator: &str, value: &str) -> String {
     if value.is_empty() {
         String::new()
     } else {
-        format!("{between}{value}")
+        format!("{separator}{value}")
     }
 }

@@ -4,7 +4,8 @@ use std::cmp::Ordering;
 
 /// Compares two texts; `web.2` comes before `web.10`.
 pub fn natural(a: &str, b: &str) -> Ordering {
-    let (mut a, mut b) = (a.as_bytes(), b.as_bytes());
+    let mut a = a.as_bytes();
+    let mut b = b.as_bytes();
     loop {
         let (first, second) = match (a, b) {
             ([], []) => return Ordering::Equal,
@@ -12,13 +13,17 @@ pub fn natural(a: &str, b: &str) -> Ordering {
             (_, []) => return Ordering::Greater,
             ([first, ..], [second, ..]) => (*first, *second),
         };
+
         if !first.is_ascii_digit() || !second.is_ascii_digit() {
             if first != second {
                 return first.cmp(&second);
             }
-            (a, b) = (&a[1..], &b[1..]);
+            a = &a[1..];
+            b = &b[1..];
             continue;
         }
+
+        // Without leading zeros, the longer number is the larger one.
         let (number_a, zeros_a) = take_number(&mut a);
         let (number_b, zeros_b) = take_number(&mut b);
         let order = number_a

@@ -48,6 +48,8 @@ pub fn leave_warning(managers: Option<(u64, u64)>) -> String {
     let mut text = "You are attempting to leave the swarm on a node that is participating as a \
                     manager. "
         .to_owned();
+
+    // The quorum is lost if the other reachable managers are no majority of the present ones.
     if let Some((reachable, unreachable)) = managers
         && reachable <= unreachable + 2
     {
@@ -64,6 +66,7 @@ pub fn leave_warning(managers: Option<(u64, u64)>) -> String {
             reachable + unreachable
         );
     }
+
     text + "The only way to restore a swarm that has lost consensus is to reinitialize it with \
             `--force-new-cluster`. Use `--force` to suppress this message."
 }

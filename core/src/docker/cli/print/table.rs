@@ -1,5 +1,9 @@
 //! Tables with docker's settings of Go's tabwriter: columns at least 10 wide, padding 3.
 
+const GAP: usize = 3;
+const NARROW_GAP: usize = 2;
+const COLUMN_WIDTH_MIN: usize = 10;
+
 /// A table: rows of cells.
 #[derive(Clone, Debug, Default)]
 pub struct TextTable {
@@ -21,26 +25,28 @@ impl TextTable {
 
     /// Renders the table. The last cell of a row and empty cells are not padded.
     pub fn render(&self) -> String {
-        self.aligned(3, 10)
+        self.aligned(GAP, COLUMN_WIDTH_MIN)
     }
 
     /// Renders a table with many narrow columns. Docker has no such table.
     pub fn render_narrow(&self) -> String {
-        let text = self.aligned(2, 0);
+        let text = self.aligned(NARROW_GAP, 0);
         text.lines()
             .flat_map(|line| [line.trim_end(), "\n"])
             .collect()
     }
 
+    /// Renders the table with at least `gap` spaces between cells. `width_min` includes the gap.
     pub(crate) fn aligned(&self, gap: usize, width_min: usize) -> String {
         let mut widths: Vec<usize> = Vec::new();
         for line in &self.lines {
-            let padded = line.len().saturating_sub(1);
-            widths.resize(widths.len().max(padded), width_min);
-            for (width, cell) in widths.iter_mut().zip(&line[..padded]) {
+            let padded_count = line.len().saturating_sub(1);
+            widths.resize(widths.len().max(padded_count), width_min);
+            for (width, cell) in widths.iter_mut().zip(&line[..padded_count]) {
                 *width = (*width).max(width_of(cell) + gap);
             }
         }
+
         let spaces = " ".repeat(widths.iter().copied().max().unwrap_or(0));
         let mut text = String::with_capacity(widths.iter().sum::<usize>() * self.lines.len());
         for line in &self.lines {

@@ -63,12 +63,12 @@ impl TaskListOptions {
 }
 
 /// A task and how it is printed.
-struct Shown {
+struct PrintedTask {
     task: TaskRow,
     no_trunc: bool,
 }
 
-impl Row for Shown {
+impl Row for PrintedTask {
     const TYPE_NAME: &'static str = "*task.taskContext";
     const HEADINGS: &'static [(&'static str, &'static str)] = &[
         ("ID", "ID"),
@@ -94,6 +94,7 @@ impl Row for Shown {
     fn fields(&self) -> RowFields {
         /// Longer errors are truncated.
         const ERROR_WIDTH: usize = 30;
+
         let task = &self.task;
         let (id, image, error) = if self.no_trunc {
             (task.id.as_str(), task.image.as_str(), task.error.clone())
@@ -104,7 +105,8 @@ impl Row for Shown {
                 ellipsis(&task.error, ERROR_WIDTH),
             )
         };
-        let quoted = if error.is_empty() {
+
+        let quoted_error = if error.is_empty() {
             error
         } else {
             format!("\"{error}\"")
@@ -114,6 +116,7 @@ impl Row for Shown {
             capitalised(task.state.as_str()),
             human_age(task.age_ns).to_lowercase()
         );
+
         RowFields::from([
             ("ID", Value::from(id)),
             ("Name", Value::from(task.name.as_str())),
@@ -124,7 +127,7 @@ impl Row for Shown {
                 Value::from(capitalised(task.desired_state.as_str())),
             ),
             ("CurrentState", Value::from(state)),
-            ("Error", Value::from(quoted)),
+            ("Error", Value::from(quoted_error)),
             ("Ports", Value::from(host_ports(&task.ports))),
         ])
     }
@@ -135,19 +138,20 @@ pub fn task_ls(mut rows: Vec<TaskRow>, options: &TaskListOptions) -> Result<Stri
     // Rows are in creation order: of two with the same time, the later row is the newer task.
     rows.reverse();
     rows.order_by(|a, b| natural(&a.name, &b.name).then(b.created_at.cmp(&a.created_at)));
-    let mut shown: Vec<Shown> = Vec::new();
-    let mut previous = String::new();
+
+    let is_table = matches!(options.format, Format::Table | Format::TableOf(_));
+    let mut printed: Vec<PrintedTask> = Vec::new();
+    let mut previous_name = String::new();
     for mut task in rows {
         let name = task.name.clone();
-        let lists_names = matches!(options.format, Format::Table | Format::TableOf(_));
-        if lists_names && previous == name {
+        if is_table && previous_name == name {
             task.name = format!(" \\_ {name}");
         }
-        previous = name;
-        shown.push(Shown {
+        previous_name = name;
+        printed.push(PrintedTask {
             task,
             no_trunc: options.no_trunc,
         });
     }
-    list(&shown, &options.format, options.quiet)
+    list(&printed, &options.format, options.quiet)
 }

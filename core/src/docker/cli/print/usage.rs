@@ -1,19 +1,23 @@
 //! `docker stats` and `docker system df` (docker/cli `cli/command/container/formatter_stats.go`,
 //! `cli/command/formatter/disk_usage.go`).
 
-use super::fields::significant;
 use super::format::{Row, RowFields};
-use super::{binary_size, short_id};
+use super::{binary_size, decimal_size, short_id};
 use crate::state::api::Stats;
 
 /// A size with decimal units and four digits (`units.HumanSize`).
 pub fn disk_size(bytes: u64) -> String {
-    let power = bytes.max(1).ilog(1_000);
-    let unit = ["B", "kB", "MB", "GB", "TB", "PB", "EB"][power as usize];
-    format!(
-        "{}{unit}",
-        significant(bytes.into(), 1_000_u128.pow(power), 4)
-    )
+    decimal_size(bytes, 4)
+}
+
+/// Returns a share rounded to two decimals, such as `12.35%`. A share of nothing is `0.00%`.
+fn percentage(part: u64, total: u64) -> String {
+    const HUNDREDTHS_IN_WHOLE: u128 = 100 * 100;
+
+    // Halving the doubled quotient upwards rounds it to the nearest.
+    let doubled = (u128::from(part) * HUNDREDTHS_IN_WHOLE * 2).checked_div(total.into());
+    let hundredths = doubled.unwrap_or(0).div_ceil(2);
+    format!("{}.{:02}%", hundredths / 100, hundredths % 100)
 }
 
 /// A container in `docker stats`.
@@ -49,24 +53,17 @@ impl Row for StatsRow {
         } else {
             short_id(&stats.id)
         };
-        let (used, limit) = (stats.memory_bytes, stats.limit_bytes);
-        let share = (u128::from(used) * 20_000)
-            .checked_div(limit.into())
-            .unwrap_or(0)
-            .div_ceil(2);
+        let used = stats.memory_bytes;
+        let limit = stats.limit_bytes;
+        let usage = format!("{} / {}", binary_size(used), binary_size(limit));
+
         RowFields::from([
             ("Container", id.into()),
             ("ID", id.into()),
             ("Name", stats.name.as_str().into()),
             ("CPUPerc", "0.00%".into()),
-            (
-                "MemUsage",
-                format!("{} / {}", binary_size(used), binary_size(limit)).into(),
-            ),
-            (
-                "MemPerc",
-                format!("{}.{:02}%", share / 100, share % 100).into(),
-            ),
+            ("MemUsage", usage.into()),
+            ("MemPerc", percentage(used, limit).into()),
             ("NetIO", "0B / 0B".into()),
             ("BlockIO", "0B / 0B".into()),
             ("PIDs", stats.pids.to_string().into()),
@@ -96,25 +93,28 @@ impl Row for DiskRow {
         &["Type", "TotalCount", "Active", "Size", "Reclaimable"];
 
     fn fields(&self) -> RowFields {
-        let unused = || self.objects.iter().filter(|(_, is_used)| !is_used);
-        let add = |sum: u64, object: &(u64, bool)| sum.saturating_add(object.0);
-        let (size, free) = (self.objects.iter().fold(0, add), unused().fold(0, add));
-        let share = free
-            .saturating_mul(100)
-            .checked_div(size)
-            .map(|share| format!(" ({share}%)"));
+        let mut total_bytes = 0_u64;
+        let mut unused_bytes = 0_u64;
+        let mut active_count = 0_usize;
+        for &(bytes, is_used) in &self.objects {
+            total_bytes = total_bytes.saturating_add(bytes);
+            if is_used {
+                active_count += 1;
+            } else {
+                unused_bytes = unused_bytes.saturating_add(bytes);
+            }
+        }
+
+        let reclaimable = match unused_bytes.saturating_mul(100).checked_div(total_bytes) {
+            Some(percent) => format!("{} ({percent}%)", disk_size(unused_bytes)),
+            None => disk_size(unused_bytes),
+        };
         RowFields::from([
             ("Type", self.kind.into()),
             ("TotalCount", self.objects.len().to_string().into()),
-            (
-                "Active",
-                (self.objects.len() - unused().count()).to_string().into(),
-            ),
-            ("Size", disk_size(size).into()),
-            (
-                "Reclaimable",
-                (disk_size(free) + &share.unwrap_or_default()).into(),
-            ),
+            ("Active", active_count.to_string().into()),
+            ("Size", disk_size(total_bytes).into()),
+            ("Reclaimable", reclaimable.into()),
         ])
     }
 }

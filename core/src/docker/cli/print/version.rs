@@ -70,6 +70,7 @@ pub fn version(server: &ServerVersion) -> String {
          Server:\n\
          \x20Engine:\n"
     );
+
     let api = format!(
         "{} (minimum version {})",
         server.api_version, server.api_version_min
@@ -86,6 +87,7 @@ pub fn version(server: &ServerVersion) -> String {
     ] {
         let _ = writeln!(text, "  {name:<17} {value}");
     }
+
     for component in &server.components {
         let _ = writeln!(text, " {}:", component.name);
         let _ = writeln!(text, "  {:<17} {}", "Version:", component.version);

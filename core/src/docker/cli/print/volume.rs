@@ -75,40 +75,31 @@ impl Row for AnyVolume {
 
     fn fields(&self) -> RowFields {
         const UNKNOWN: &str = "N/A";
-        let (place, scope, group, availability, state) = match self {
-            Self::Local(row) => {
-                let unknown = || UNKNOWN.to_owned();
-                (
-                    mountpoint(&row.name),
-                    "local",
-                    unknown(),
-                    UNKNOWN,
-                    unknown(),
-                )
-            }
-            Self::Cluster(volume) => {
-                let availability = volume.availability.as_str();
-                (
-                    String::new(),
-                    "global",
-                    volume.group.clone(),
-                    availability,
-                    status(volume),
-                )
-            }
-        };
-        RowFields::from([
+
+        let mut fields = RowFields::from([
             ("Driver", Value::from(self.driver())),
             ("Name", Value::from(self.name())),
             ("Labels", Value::from(label_list(self.labels()))),
-            ("Mountpoint", Value::from(place)),
-            ("Scope", Value::from(scope)),
-            ("Group", Value::from(group)),
-            ("Availability", Value::from(availability)),
-            ("Status", Value::from(state)),
-            ("Links", Value::from(UNKNOWN)),
-            ("Size", Value::from(UNKNOWN)),
-        ])
+        ]);
+        fields.extend(match self {
+            Self::Local(row) => [
+                ("Mountpoint", Value::from(mountpoint(&row.name))),
+                ("Scope", Value::from("local")),
+                ("Group", Value::from(UNKNOWN)),
+                ("Availability", Value::from(UNKNOWN)),
+                ("Status", Value::from(UNKNOWN)),
+            ],
+            Self::Cluster(volume) => [
+                ("Mountpoint", Value::from("")),
+                ("Scope", Value::from("global")),
+                ("Group", Value::from(volume.group.as_str())),
+                ("Availability", Value::from(volume.availability.as_str())),
+                ("Status", Value::from(status(volume))),
+            ],
+        });
+        fields.push(("Links", Value::from(UNKNOWN)));
+        fields.push(("Size", Value::from(UNKNOWN)));
+        fields
     }
 }
 
