@@ -8,7 +8,7 @@ use super::tree::ROOT;
 use super::{DockerCommand, flags, parse};
 use crate::shell::{Call, Outside, UNKNOWN};
 
-/// Such a command.
+/// A command that works only where a person types.
 #[derive(Debug)]
 pub(crate) enum AttendedCommand {
     /// A command of Compose, or why it is refused.
@@ -20,12 +20,13 @@ pub(crate) enum AttendedCommand {
 }
 
 impl AttendedCommand {
-    /// None for any other call.
+    /// Returns the attended command that a call runs, or `None` for any other call.
     pub(crate) fn of(call: &Call) -> Option<Self> {
         let (name, arguments) = call.words.split_first()?;
         if name.rsplit('/').next() == Some("docker-compose") {
             return Some(Self::Compose(ComposeCommand::read(&[], arguments)));
         }
+
         let (global_flags, command) = split(call)?;
         match command.first()?.as_str() {
             "compose" => Some(Self::Compose(ComposeCommand::read(
@@ -40,10 +41,13 @@ impl AttendedCommand {
                     password_stdin: false,
                     ..
                 }) => {
-                    let (start, rest) = call.words.split_at(global_flags.len() + 2);
-                    let flags = ["--password-stdin", "-u", "user"].map(str::to_owned);
-                    let flags = &flags[..if has_user { 1 } else { 3 }];
-                    Some(Self::Login([start, flags, rest].concat()))
+                    // The flags go after `docker`, its global flags, and `login`.
+                    let (before, after) = call.words.split_at(global_flags.len() + 2);
+                    let mut flags = vec!["--password-stdin".to_owned()];
+                    if !has_user {
+                        flags.extend(["-u".to_owned(), "user".to_owned()]);
+                    }
+                    Some(Self::Login([before, &flags, after].concat()))
                 }
                 _ => None,
             },
@@ -51,7 +55,7 @@ impl AttendedCommand {
         }
     }
 
-    /// Whether a call of a forecast can turn out to be one, once its command is known.
+    /// Whether a call of a forecast can turn out to be attended, once its command is known.
     pub(crate) fn may_hide_in(call: &Call) -> bool {
         match split(call) {
             Some((_, [group, name, ..])) if group == "swarm" => name.contains(UNKNOWN),
@@ -63,8 +67,10 @@ impl AttendedCommand {
 
 /// The arguments of `docker`: its own flags, and the command.
 fn split(call: &Call) -> Option<(&[String], &[String])> {
-    let arguments = call.words.get(1..);
-    let arguments = arguments.filter(|_| call.program == Some(Outside::Docker))?;
+    if call.program != Some(Outside::Docker) {
+        return None;
+    }
+    let arguments = call.words.get(1..)?;
     let command = flags::parse(&ROOT.flags, false, arguments).ok()?.args;
     arguments.split_at_checked(arguments.len().checked_sub(command.len())?)
 }

@@ -2,10 +2,10 @@
 //!
 //! Left out: all commands but `config`, `build`, `push`, `up --detach`, `ps` and `down`.
 
-use crate::shell::OptionTable;
+use crate::shell::{OptionTable, ParsedOptions};
 
-const USAGE: &str = "only `docker compose [-f FILE] [-p NAME] config|build|push|up -d|ps|down` is simulated; \
-                     a swarm runs stacks: `docker stack deploy -c FILE STACK`";
+const USAGE: &str = "only `docker compose [-f FILE] [-p NAME] config|build|push|up -d|ps|down` is \
+                     simulated; a swarm runs stacks: `docker stack deploy -c FILE STACK`";
 
 /// A command of Compose.
 #[derive(Debug)]
@@ -38,42 +38,47 @@ pub(crate) enum ComposeVerb {
 
 impl ComposeCommand {
     pub(super) fn read(global_flags: &[String], arguments: &[String]) -> Result<Self, String> {
-        let read = |table, arguments| {
-            let options = OptionTable(table).read(arguments);
-            options.map_err(|error| format!("docker compose: {}; {USAGE}", error.text()))
-        };
-        let common = read("+ -f|--file= -p|--project-name=", arguments)?;
+        // With `+`, the options end at the name of the command.
+        let common = read_options("+ -f|--file= -p|--project-name=", arguments)?;
         let (name, arguments) = common.operands.split_first().ok_or(USAGE)?;
-        let own = read(
-            match name.as_str() {
-                "up" => "-d|--detach",
-                "config" => "-q|--quiet --services",
-                "down" => "-v|--volumes",
-                "build" | "push" | "ps" => "",
-                _ => "*",
-            },
-            arguments,
-        )?;
+
+        let table = match name.as_str() {
+            "up" => "-d|--detach",
+            "config" => "-q|--quiet --services",
+            "down" => "-v|--volumes",
+            "build" | "push" | "ps" => "",
+            // Any words pass here, because the command itself is refused below.
+            _ => "*",
+        };
+        let options = read_options(table, arguments)?;
+
         let verb = match name.as_str() {
-            "config" if own.operands.is_empty() => ComposeVerb::Config {
-                is_quiet: own.has("-q"),
-                lists_services: own.has("--services"),
+            "config" if options.operands.is_empty() => ComposeVerb::Config {
+                is_quiet: options.has("-q"),
+                lists_services: options.has("--services"),
             },
             "build" => ComposeVerb::Build,
             "push" => ComposeVerb::Push,
-            "up" if own.has("-d") => ComposeVerb::Up,
+            "up" if options.has("-d") => ComposeVerb::Up,
             "ps" => ComposeVerb::Ps,
             "down" => ComposeVerb::Down {
-                removes_volumes: own.has("-v"),
+                removes_volumes: options.has("-v"),
             },
             _ => return Err(USAGE.to_owned()),
         };
+
         Ok(Self {
             global_flags: global_flags.to_vec(),
             files: common.values("-f").into_iter().map(str::to_owned).collect(),
             project: common.value("-p").map(str::to_owned),
             verb,
-            services: own.operands,
+            services: options.operands,
         })
     }
+}
+
+fn read_options(table: &'static str, arguments: &[String]) -> Result<ParsedOptions, String> {
+    OptionTable(table)
+        .read(arguments)
+        .map_err(|error| format!("docker compose: {}; {USAGE}", error.text()))
 }

@@ -7,7 +7,7 @@ use crate::shell::Call;
 /// The engine that the global flags or the environment name.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum EngineChoice {
-    /// That of the machine on which the command runs.
+    /// The engine of the machine on which the command runs.
     Local,
     Context(String),
     /// The name or IP address of a machine, and the whole address.
@@ -19,65 +19,61 @@ pub(crate) enum EngineChoice {
 
 impl EngineChoice {
     pub(crate) fn of(call: &Call) -> Result<Self, CommandOutput> {
-        let mistake = |text: &str| Err(CommandOutput::refused(text).as_mistake());
-        let words = call
-            .words
-            .get(1..)
-            .filter(|it| it.first().is_some_and(|word| word.starts_with('-')));
-        let global = words
-            .and_then(|words| flags::parse(&ROOT.flags, false, words).ok())
-            .unwrap_or_default();
-        let variable = |name| call.shell.exported(name).filter(|it| !it.is_empty());
-        let context = |name: &str| {
-            if name == "default" {
-                Self::Local
-            } else {
-                Self::Context(name.to_owned())
+        let global_flags = match call.words.get(1..) {
+            Some(words @ [first, ..]) if first.starts_with('-') => {
+                flags::parse(&ROOT.flags, false, words).unwrap_or_default()
             }
+            _ => flags::Matches::default(),
         };
-        match (
-            &global.texts("host")[..],
-            global.text("context").filter(|it| !it.is_empty()),
-        ) {
-            ([_, ..], Some(_)) => {
-                mistake("conflicting options: cannot specify both --host and --context")
-            }
-            ([_, _, ..], None) => mistake("Specify only one -H"),
-            ([address], None) => Self::at(address),
+        let hosts = global_flags.texts("host");
+        let context = global_flags.text("context").filter(|it| !it.is_empty());
+
+        match (hosts.as_slice(), context) {
+            ([_, ..], Some(_)) => Err(mistake(
+                "conflicting options: cannot specify both --host and --context",
+            )),
+            ([_, _, ..], None) => Err(mistake("Specify only one -H")),
+            ([address], None) => Self::from_address(address),
             ([], Some(name)) if name != "default" => Ok(Self::Context(name)),
-            ([], name) => match variable("DOCKER_HOST") {
-                Some(address) => Self::at(address),
-                None => Ok(name
-                    .as_deref()
-                    .or(variable("DOCKER_CONTEXT"))
-                    .map_or(Self::Local, context)),
-            },
+            ([], context) => Self::from_environment(call, context.as_deref()),
         }
     }
 
-    fn at(address: &str) -> Result<Self, CommandOutput> {
-        let (scheme, rest) = address.split_once("://").unwrap_or(("tcp", address));
-        let name = rest
-            .rsplit('@')
-            .next()
-            .and_then(|it| it.split([':', '/']).next())
-            .unwrap_or_default();
+    /// `--context default` overrides `DOCKER_CONTEXT`, but not `DOCKER_HOST`.
+    fn from_environment(call: &Call, context_flag: Option<&str>) -> Result<Self, CommandOutput> {
+        let variable = |name| call.shell.exported(name).filter(|it| !it.is_empty());
+        if let Some(address) = variable("DOCKER_HOST") {
+            return Self::from_address(address);
+        }
+
+        Ok(match context_flag.or(variable("DOCKER_CONTEXT")) {
+            None | Some("default") => Self::Local,
+            Some(name) => Self::Context(name.to_owned()),
+        })
+    }
+
+    fn from_address(address: &str) -> Result<Self, CommandOutput> {
+        let (scheme, location) = address.split_once("://").unwrap_or(("tcp", address));
+        let without_user = location.rsplit('@').next().unwrap_or_default();
+        let name = without_user.split([':', '/']).next().unwrap_or_default();
+
         match (scheme, name) {
-            ("unix", _) if matches!(rest, "" | "/var/run/docker.sock" | "/run/docker.sock") => {
+            ("unix", _) if matches!(location, "" | "/var/run/docker.sock" | "/run/docker.sock") => {
                 Ok(Self::Local)
             }
             ("tcp" | "ssh", "" | "localhost" | "127.0.0.1") => Ok(Self::Local),
             ("tcp" | "ssh", name) => Ok(Self::Host {
                 name: name.to_owned(),
-                address: format!("{scheme}://{rest}"),
+                address: format!("{scheme}://{location}"),
             }),
             ("unix" | "npipe" | "fd", _) => Err(CommandOutput::not_simulated(format!(
                 "an engine at {address} is not simulated"
             ))),
-            _ => Err(
-                CommandOutput::refused(format!("invalid bind address format: {address}"))
-                    .as_mistake(),
-            ),
+            _ => Err(mistake(&format!("invalid bind address format: {address}"))),
         }
     }
+}
+
+fn mistake(message: &str) -> CommandOutput {
+    CommandOutput::refused(message).as_mistake()
 }

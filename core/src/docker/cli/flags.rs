@@ -95,7 +95,7 @@ pub enum ReferenceKind {
 
 impl FlagKind {
     /// The kind of a flag by the word after its name in the help; a flag without one is a boolean.
-    fn of_help(word: &str) -> Self {
+    fn from_help(word: &str) -> Self {
         match word {
             "" => Self::Bool,
             "list" | "map" => Self::List(ItemKind::Any),
@@ -127,19 +127,20 @@ impl FlagKind {
 impl Flag {
     /// Parses a row of the help, such as `  -d, --detach` or `      --name string   Service name`.
     /// `None` for the continuation lines of a long description.
-    pub(super) fn of_help(row: &'static str) -> Option<Self> {
+    pub(super) fn from_help(row: &'static str) -> Option<Self> {
         let row = row.strip_prefix("  ")?;
         let (short, row) = match row.strip_prefix('-') {
             Some(row) => (row.chars().next(), row.get("d, ".len()..)?),
             None => (None, row.strip_prefix("    ")?),
         };
-        let (name, rest) = row.strip_prefix("--")?.split_once(' ')?;
-        let word = rest.split(' ').next().unwrap_or_default();
-        let kind = FlagKind::of_help(word);
+
+        let (name, after_name) = row.strip_prefix("--")?.split_once(' ')?;
+        let type_word = after_name.split(' ').next().unwrap_or_default();
+        let kind = FlagKind::from_help(type_word);
         Some(Self { name, short, kind })
     }
 
-    /// Whether it may be given without a value.
+    /// Whether the flag may be given without a value.
     pub(crate) fn stands_alone(&self) -> bool {
         self.kind == FlagKind::Bool
     }
@@ -182,20 +183,20 @@ impl FlagError {
 /// them; `--` always does.
 pub fn parse(flags: &[Flag], interspersed: bool, words: &[String]) -> Result<Matches, FlagError> {
     let mut matches = Matches::default();
-    let mut rest = words.iter().map(String::as_str);
-    while let Some(word) = rest.next() {
+    let mut next_words = words.iter().map(String::as_str);
+    while let Some(word) = next_words.next() {
         if let Some(long) = word.strip_prefix("--") {
             if long.is_empty() {
-                matches.args.extend(rest.map(str::to_owned));
+                matches.args.extend(next_words.map(str::to_owned));
                 break;
             }
-            matches.read_long(flags, long, &mut rest)?;
+            matches.read_long(flags, long, &mut next_words)?;
         } else if word.len() > 1 && word.starts_with('-') {
-            matches.read_short(flags, &word[1..], &mut rest)?;
+            matches.read_short(flags, &word[1..], &mut next_words)?;
         } else {
             matches.args.push(word.to_owned());
             if !interspersed {
-                matches.args.extend(rest.map(str::to_owned));
+                matches.args.extend(next_words.map(str::to_owned));
                 break;
             }
         }
@@ -204,15 +205,17 @@ pub fn parse(flags: &[Flag], interspersed: bool, words: &[String]) -> Result<Mat
 }
 
 impl Matches {
+    /// Reads `--name`, `--name=value` or `--name value`. `word` lacks the dashes.
     fn read_long<'a>(
         &mut self,
         flags: &[Flag],
         word: &str,
-        rest: &mut impl Iterator<Item = &'a str>,
+        next_words: &mut impl Iterator<Item = &'a str>,
     ) -> Result<(), FlagError> {
         if word.starts_with(['-', '=']) {
             return Err(FlagError::new(format!("bad flag syntax: --{word}")));
         }
+
         let (name, value) = match word.split_once('=') {
             Some((name, value)) => (name, Some(value)),
             None => (word, None),
@@ -223,21 +226,24 @@ impl Matches {
                 unknown: Some(name.to_owned()),
             });
         };
+
         let value = match value {
             Some(value) => value,
             None if flag.stands_alone() => "true",
-            None => rest
+            None => next_words
                 .next()
                 .ok_or_else(|| FlagError::new(format!("flag needs an argument: --{name}")))?,
         };
         self.set(&flag, value)
     }
 
+    /// Reads one-letter flags, as in `-dit`. The last may have a value: `-p=80`, `-p80` or `-p 80`.
+    /// `word` lacks the dash.
     fn read_short<'a>(
         &mut self,
         flags: &[Flag],
         word: &str,
-        rest: &mut impl Iterator<Item = &'a str>,
+        next_words: &mut impl Iterator<Item = &'a str>,
     ) -> Result<(), FlagError> {
         let mut letters = word;
         while let Some(letter) = letters.chars().next() {
@@ -248,6 +254,7 @@ impl Matches {
                     unknown: None,
                 });
             };
+
             let assigned = after.strip_prefix('=').filter(|value| !value.is_empty());
             if let Some(value) = assigned {
                 return self.set(&flag, value);
@@ -262,7 +269,7 @@ impl Matches {
             }
             let missing =
                 || FlagError::new(format!("flag needs an argument: {letter:?} in -{letters}"));
-            return self.set(&flag, rest.next().ok_or_else(missing)?);
+            return self.set(&flag, next_words.next().ok_or_else(missing)?);
         }
         Ok(())
     }
@@ -283,11 +290,9 @@ impl Matches {
 
     /// Whether a flag of a family was given: `--update-delay` is of the family `update`.
     pub fn changed_family(&self, family: &str) -> bool {
-        let mut rests = self
-            .given
-            .iter()
-            .filter_map(|(given, _)| given.strip_prefix(family));
-        rests.any(|rest| rest.starts_with('-'))
+        self.names()
+            .filter_map(|name| name.strip_prefix(family))
+            .any(|suffix| suffix.starts_with('-'))
     }
 
     /// Whether a flag was given at all.
@@ -411,7 +416,7 @@ impl Matches {
         }
     }
 
-    /// The same without a flag.
+    /// Returns the matches without any use of this flag.
     pub(super) fn without(mut self, name: &str) -> Self {
         self.given.retain(|(flag, _)| *flag != name);
         self
@@ -427,6 +432,5 @@ impl Matches {
 }
 
 fn find(flags: &[Flag], test: impl Fn(&Flag) -> bool) -> Option<Flag> {
-    let own = flags.iter().copied().find(&test);
-    own.or_else(|| test(&HELP).then_some(HELP))
+    flags.iter().copied().chain([HELP]).find(test)
 }

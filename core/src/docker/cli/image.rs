@@ -6,6 +6,9 @@ use super::flags::Matches;
 use super::print::{Format, ImageListOptions, InspectFormat};
 use super::values::ListFilter;
 
+/// Flags that are refused.
+const NOT_SIMULATED: [&str; 3] = ["tree", "all-tags", "iidfile"];
+
 /// A command about images or registries.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(missing_docs, reason = "the names are docker's commands and flags")]
@@ -56,20 +59,18 @@ pub enum ImageCommand {
 
 impl ImageCommand {
     pub(super) fn read(name: &str, matches: &Matches) -> Result<Self, CommandOutput> {
-        if let Some(flag) = ["tree", "all-tags", "iidfile"]
-            .iter()
-            .find(|it| matches.changed(it))
-        {
+        if let Some(flag) = NOT_SIMULATED.iter().find(|flag| matches.changed(flag)) {
             return Err(CommandOutput::not_simulated(format!(
                 "--{flag} is not simulated for images"
             )));
         }
-        let (images, mut filters) = (matches.args.clone(), matches.filters());
+
         let arg = |index: usize| matches.args.get(index).cloned().unwrap_or_default();
-        let (quiet, force) = (matches.flag("quiet"), matches.flag("force"));
+        let quiet = matches.flag("quiet");
+        let force = matches.flag("force");
         Ok(match name {
             "inspect" => Self::Inspect {
-                images,
+                images: matches.args.clone(),
                 format: InspectFormat::read(matches)?,
             },
             "build" => Self::Build {
@@ -88,9 +89,12 @@ impl ImageCommand {
                 source: arg(0),
                 target: arg(1),
             },
-            "rm" | "rmi" => Self::Rm { images, force },
+            "rm" | "rmi" => Self::Rm {
+                images: matches.args.clone(),
+                force,
+            },
             "prune" => Self::Prune {
-                filters,
+                filters: matches.filters(),
                 all: matches.flag("all"),
                 force,
             },
@@ -101,20 +105,25 @@ impl ImageCommand {
                 password_stdin: matches.flag("password-stdin"),
             },
             "logout" => Self::Logout { server: arg(0) },
-            _ => {
-                filters.extend(images.into_iter().map(|value| ListFilter {
-                    key: "reference".to_owned(),
-                    value,
-                }));
-                let options = ImageListOptions {
-                    format: Format::of_list(matches)?,
-                    quiet,
-                    no_trunc: matches.flag("no-trunc"),
-                    digests: matches.flag("digests")
-                        || matches.text_or_empty("format").contains("{{.Digest}}"),
-                };
-                Self::Ls { filters, options }
-            }
+            _ => Self::read_ls(matches)?,
         })
+    }
+
+    fn read_ls(matches: &Matches) -> Result<Self, CommandOutput> {
+        // An argument is short for `--filter reference=...`.
+        let mut filters = matches.filters();
+        filters.extend(matches.args.iter().map(|image| ListFilter {
+            key: "reference".to_owned(),
+            value: image.clone(),
+        }));
+
+        let options = ImageListOptions {
+            format: Format::of_list(matches)?,
+            quiet: matches.flag("quiet"),
+            no_trunc: matches.flag("no-trunc"),
+            digests: matches.flag("digests")
+                || matches.text_or_empty("format").contains("{{.Digest}}"),
+        };
+        Ok(Self::Ls { filters, options })
     }
 }

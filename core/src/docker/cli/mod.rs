@@ -6,7 +6,7 @@
 //! docker exactly; only the hints after them are our own.
 //!
 //! This module has no store and no clock. A [`DockerCommand`] is a valid request; an invalid line
-//! is an [`CommandOutput`] already. [`crate::docker::daemon`] runs commands.
+//! is a [`CommandOutput`] already. [`crate::docker::daemon`] runs commands.
 //!
 //! Left out: commands without a part in a swarm (known by name only), plugins but Compose,
 //! `docker context`.
@@ -48,6 +48,9 @@ pub const CLIENT_VERSION: &str = "28.2.2";
 
 /// The commit from which that client was built.
 pub const CLIENT_COMMIT: &str = "e6534b4";
+
+/// The exit code for invalid flags, and for an error of `docker run` itself.
+const EXIT_CLIENT_ERROR: u8 = 125;
 
 /// A parsed command.
 #[derive(Clone, Debug, PartialEq)]
@@ -120,8 +123,10 @@ pub struct Invocation {
 impl Invocation {
     /// Returns the command of a call, if that is a valid one of docker.
     pub(crate) fn of_call(call: &shell::Call) -> Option<Self> {
-        let is_docker = call.program == Some(shell::Outside::Docker);
-        invocation(call.words.get(1..).filter(|_| is_docker)?).ok()
+        if call.program != Some(shell::Outside::Docker) {
+            return None;
+        }
+        invocation(call.words.get(1..)?).ok()
     }
 }
 
@@ -135,7 +140,7 @@ fn parse_line(line: &str) -> Result<DockerCommand, CommandOutput> {
 pub fn parse(words: &[String]) -> Result<DockerCommand, CommandOutput> {
     let words = match words {
         [] => return Err(CommandOutput::default()),
-        [docker, rest @ ..] if shell::name_of(docker) == ROOT.name => rest,
+        [docker, arguments @ ..] if shell::name_of(docker) == ROOT.name => arguments,
         words => words,
     };
     // An error of the client does not depend on the cluster.
@@ -176,7 +181,8 @@ fn typed(invocation: Invocation) -> Result<DockerCommand, CommandOutput> {
         ["info"] | ["system", "info"] => DockerCommand::Info(EngineFormat::read("", matches)?),
         ["version"] => DockerCommand::Version(EngineFormat::read("version", matches)?),
         ["container", name] | [name] => {
-            match container::ContainerCommand::read(name, matches, invocation.path.len() > 1) {
+            let is_in_group = invocation.path.len() > 1;
+            match container::ContainerCommand::read(name, matches, is_in_group) {
                 Some(command) => DockerCommand::Container(command?),
                 None => DockerCommand::Other(invocation),
             }
@@ -191,6 +197,7 @@ pub(crate) fn invocation(words: &[String]) -> Result<Invocation, CommandOutput> 
     let mut path = vec![ROOT.name];
     let mut words = words;
     let mut help_wanted = false;
+
     // Flags before the name of a command belong to its group.
     while let Some((index, child)) = next_command(spec, &path.join(" "), words) {
         let matches = read_flags(spec, &path, &words[..index])?;
@@ -199,14 +206,16 @@ pub(crate) fn invocation(words: &[String]) -> Result<Invocation, CommandOutput> 
         spec = child;
         path.push(child.name);
     }
+
+    let name = path.join(" ");
     if !spec.modelled {
-        let name = path.join(" ");
         return Err(CommandOutput::not_simulated(format!(
             "docker: '{name}' has no part in a swarm and is not simulated"
         )));
     }
     let matches = read_flags(spec, &path, words)?;
-    let name = path.join(" ");
+
+    // Help ends the command just as an error does, so it is returned as one.
     if help_wanted || matches.flag("help") {
         return Err(CommandOutput::printed(spec.help(&name)));
     }
@@ -220,6 +229,7 @@ pub(crate) fn invocation(words: &[String]) -> Result<Invocation, CommandOutput> 
         let message = format!("docker: '{name}' {complaint}");
         return Err(CommandOutput::misused(&message, &name, spec, verb));
     }
+
     Ok(Invocation {
         path: path.split_off(1),
         matches,
@@ -232,20 +242,10 @@ fn next_command(
     path: &str,
     words: &[String],
 ) -> Option<(usize, &'static CommandSpec)> {
-    let alone = |test: &dyn Fn(&flags::Flag) -> bool| {
-        spec.flags().any(|flag| test(flag) && flag.stands_alone())
-    };
     let mut value_follows = false;
     for (index, word) in words.iter().enumerate() {
-        let has_value = word.contains('=');
-        if let Some(name) = word.strip_prefix("--") {
-            value_follows = !has_value && name != "help" && !alone(&|flag| flag.name == name);
-        } else if word.len() > 1 && word.starts_with('-') {
-            let letter = word[1..].chars().next();
-            value_follows = !has_value
-                && word.len() == 2
-                && letter != Some('h')
-                && !alone(&|flag| flag.short == letter);
+        if word.len() > 1 && word.starts_with('-') {
+            value_follows = takes_next_word(spec, word);
         } else if value_follows {
             value_follows = false;
         } else {
@@ -253,6 +253,21 @@ fn next_command(
         }
     }
     None
+}
+
+/// Whether the word after a flag is its value. An unknown flag is assumed to have one.
+fn takes_next_word(spec: &CommandSpec, word: &str) -> bool {
+    if word.contains('=') || matches!(word, "--help" | "-h") {
+        return false;
+    }
+
+    let mut switches = spec.flags().filter(|flag| flag.stands_alone());
+    if let Some(name) = word.strip_prefix("--") {
+        return !switches.any(|flag| flag.name == name);
+    }
+    let is_one_letter = word.len() == "-x".len();
+    let letter = word.chars().nth(1);
+    is_one_letter && !switches.any(|flag| flag.short == letter)
 }
 
 fn read_flags(
@@ -267,13 +282,17 @@ fn read_flags(
             nearest(unknown, names).map(|name| format!("did you mean --{name}?"))
         });
         CommandOutput::misused(&error.message, &path, spec, "Run")
-            .with_exit_code(125)
+            .with_exit_code(EXIT_CLIENT_ERROR)
             .with_hint(hint)
     })?;
-    let names_file = |it: &values::FlagValue| matches!(it, values::FlagValue::ExternalCa(ca) if ca.options.contains_key("cacert"));
-    if matches.given().any(|(_, value)| names_file(value)) {
+
+    let names_certificate_file = matches.given().any(|(_, value)| match value {
+        values::FlagValue::ExternalCa(ca) => ca.options.contains_key("cacert"),
+        _ => false,
+    });
+    if names_certificate_file {
         let why = "--external-ca: files with certificates (cacert=) are not simulated yet";
-        return Err(CommandOutput::not_simulated(why).with_exit_code(125));
+        return Err(CommandOutput::not_simulated(why).with_exit_code(EXIT_CLIENT_ERROR));
     }
     Ok(matches)
 }
@@ -291,12 +310,14 @@ fn group_alone(spec: &CommandSpec, path: &str, matches: &Matches) -> CommandOutp
             ..CommandOutput::default()
         };
     };
+
     let names = spec.children.iter().map(|child| child.name);
     let hint = if spec.name == ROOT.name && word == "compose" {
         Some("a swarm runs stacks: docker stack deploy -c FILE STACK".to_owned())
     } else {
         nearest(word, names).map(|name| format!("did you mean {path} {name}?"))
     };
+
     let message = format!("docker: unknown command: {path} {word}");
     let refusal = if spec.name == ROOT.name {
         CommandOutput::refused(format!(
@@ -312,17 +333,13 @@ fn group_alone(spec: &CommandSpec, path: &str, matches: &Matches) -> CommandOutp
 fn help_command(words: &[String]) -> CommandOutput {
     let mut spec: &'static CommandSpec = &ROOT;
     let mut path = ROOT.name.to_owned();
-    let mut rest = words;
-    while let [word, after @ ..] = rest {
+    for (index, word) in words.iter().enumerate() {
         let Some(child) = spec.child(&path, word) else {
-            break;
+            let topic = words[index..].join(" ");
+            return CommandOutput::refused(format!("unknown help topic: {topic}"));
         };
         spec = child;
         path = format!("{path} {}", child.name);
-        rest = after;
-    }
-    if !rest.is_empty() {
-        return CommandOutput::refused(format!("unknown help topic: {}", rest.join(" ")));
     }
     CommandOutput::printed(spec.help(&path))
 }

@@ -86,7 +86,7 @@ impl CommandOutput {
         ))
     }
 
-    /// The same error with a text before its message.
+    /// Returns the error with a text before its message.
     #[must_use]
     pub fn after(self, text: &str) -> Self {
         Self {
@@ -95,7 +95,7 @@ impl CommandOutput {
         }
     }
 
-    /// The same error as a mistake in the command, unless the simulator lacks a feature.
+    /// Marks an error as a mistake in the command, unless the simulator lacks a feature.
     #[must_use]
     pub fn as_mistake(self) -> Self {
         if self.exit_code == 0 {
@@ -135,13 +135,13 @@ impl CommandOutput {
         stream.push_str(text);
     }
 
-    /// The same with another exit code.
+    /// Sets the exit code.
     #[must_use]
     pub fn with_exit_code(self, exit_code: u8) -> Self {
         Self { exit_code, ..self }
     }
 
-    /// The same with a hint on a line after docker's text.
+    /// Adds a hint on a line after docker's text.
     #[must_use]
     pub fn with_hint(mut self, hint: Option<String>) -> Self {
         if let Some(hint) = hint {
@@ -157,6 +157,7 @@ pub(super) fn nearest<'a>(
     wrong: &str,
     valid: impl IntoIterator<Item = &'a str>,
 ) -> Option<&'a str> {
+    // One edit is tolerated for every three letters, and at least one.
     valid
         .into_iter()
         .map(|word| (strsim::damerau_levenshtein(wrong, word), word))
@@ -166,7 +167,7 @@ pub(super) fn nearest<'a>(
 }
 
 impl From<Refusal> for CommandOutput {
-    /// As the docker client prints it.
+    /// Returns the refusal as the docker client prints it.
     fn from(refusal: Refusal) -> Self {
         let is_by_client = refusal.is_by_client;
         let error = refusal.classified();

@@ -76,38 +76,30 @@ pub struct StackServices {
 impl StackCommand {
     /// Parses the flags of a command.
     pub(super) fn read(name: &str, matches: &Matches) -> Result<Self, CommandOutput> {
-        let stack = || matches.args.first().cloned().unwrap_or_default();
-        let files = || matches.texts("compose-file");
         Ok(match name {
             "config" => Self::Config(StackConfigPrint {
-                files: files(),
+                files: matches.texts("compose-file"),
                 skips_interpolation: matches.flag("skip-interpolation"),
             }),
-            "deploy" => {
-                check_name(&stack())?;
-                Self::Deploy(StackDeploy {
-                    files: files(),
-                    stack: stack(),
-                    detach: matches.bool("detach"),
-                    prune: matches.flag("prune"),
-                    quiet: matches.flag("quiet"),
-                    with_registry_auth: matches.flag("with-registry-auth"),
-                    resolve_image: matches
-                        .text("resolve-image")
-                        .unwrap_or_else(|| "always".to_owned()),
-                })
-            }
+            "deploy" => Self::Deploy(StackDeploy {
+                stack: stack_name(matches)?,
+                files: matches.texts("compose-file"),
+                detach: matches.bool("detach"),
+                prune: matches.flag("prune"),
+                quiet: matches.flag("quiet"),
+                with_registry_auth: matches.flag("with-registry-auth"),
+                resolve_image: matches
+                    .text("resolve-image")
+                    .unwrap_or_else(|| "always".to_owned()),
+            }),
             "ls" => Self::Ls {
                 format: Format::of_list(matches)?,
             },
-            "ps" => {
-                check_name(&stack())?;
-                Self::Ps(StackPs {
-                    stack: stack(),
-                    filters: matches.filters(),
-                    options: TaskListOptions::read(matches)?,
-                })
-            }
+            "ps" => Self::Ps(StackPs {
+                stack: stack_name(matches)?,
+                filters: matches.filters(),
+                options: TaskListOptions::read(matches)?,
+            }),
             "rm" => {
                 matches.args.iter().try_for_each(|name| check_name(name))?;
                 Self::Rm {
@@ -115,18 +107,21 @@ impl StackCommand {
                     detach: matches.bool("detach").unwrap_or(true),
                 }
             }
-            "services" => {
-                check_name(&stack())?;
-                Self::Services(StackServices {
-                    stack: stack(),
-                    filters: matches.filters(),
-                    format: Format::of_list(matches)?,
-                    quiet: matches.flag("quiet"),
-                })
-            }
+            "services" => Self::Services(StackServices {
+                stack: stack_name(matches)?,
+                filters: matches.filters(),
+                format: Format::of_list(matches)?,
+                quiet: matches.flag("quiet"),
+            }),
             _ => unreachable!("the tree has no other command"),
         })
     }
+}
+
+fn stack_name(matches: &Matches) -> Result<String, CommandOutput> {
+    let name = matches.args.first().cloned().unwrap_or_default();
+    check_name(&name)?;
+    Ok(name)
 }
 
 /// Refuses a name of only blanks and quotes. Other invalid names are refused later, by the engine.

@@ -71,7 +71,7 @@ const KINDS: &[(&str, &[&str], FlagKind)] = &[
     ),
     ("docker volume create", &["label"], LABELS),
 ];
-/// The same for the flags that `docker run` and `docker create` share.
+/// The flags of `docker run` and `docker create` whose type is more specific than the help says.
 const CONTAINER_KINDS: &[(&str, FlagKind)] = &[
     ("add-host", FlagKind::List(ItemKind::Host)),
     ("dns", FlagKind::List(ItemKind::Ip)),
@@ -163,12 +163,14 @@ pub enum Arity {
 
 impl Arity {
     /// Reads a usage such as `[OPTIONS] SERVICE [SERVICE...]`.
-    fn of_usage(usage: &str) -> Self {
-        let words = usage.lines().next().unwrap_or_default().split_whitespace();
-        let words = words.filter(|word| *word != "[OPTIONS]");
-        let (optional, required): (Vec<&str>, Vec<&str>) =
-            words.partition(|word| word.starts_with('['));
+    fn from_usage(usage: &str) -> Self {
+        let first_line = usage.lines().next().unwrap_or_default();
+        let (optional, required): (Vec<&str>, Vec<&str>) = first_line
+            .split_whitespace()
+            .filter(|word| *word != "[OPTIONS]")
+            .partition(|word| word.starts_with('['));
         let repeats = optional.iter().any(|word| word.ends_with("...]"));
+
         match (required.len(), optional.len()) {
             (0, _) if repeats => Self::Any,
             (least, _) if repeats => Self::AtLeast(least),
@@ -210,67 +212,57 @@ impl Arity {
 impl CommandSpec {
     /// Parses a command and its subcommands.
     fn read(path: &str, name: &'static str, texts: &[HelpText]) -> Self {
-        let Some(text) = texts.iter().find(|text| text.is_of(path)) else {
+        let Some(text) = texts.iter().find(|text| text.describes(path)) else {
             return Self::known_by_name(name);
         };
-        let (mut flags, mut children) = (Vec::new(), Vec::new());
+
+        let mut flags = Vec::new();
+        let mut children = Vec::new();
         let mut section = "";
         for line in text.help.lines() {
             if !line.starts_with(' ') {
                 section = line;
             } else if section.ends_with("Options:") {
-                flags.extend(Flag::of_help(line));
+                flags.extend(Flag::from_help(line));
             } else if section.ends_with("Commands:") {
                 let name = line.split_whitespace().next().unwrap_or_default();
                 children.push(Self::read(&format!("{path} {name}"), name, texts));
             }
         }
-        for (command, names, kind) in KINDS {
-            if text.path.starts_with(command) {
-                let flags = flags.iter_mut().filter(|flag| names.contains(&flag.name));
-                flags.for_each(|flag| flag.kind = *kind);
+
+        complete_flags(text.path, &mut flags);
+        for hidden in HIDDEN {
+            if let Some((group, name)) = hidden.rsplit_once(' ')
+                && group == path
+            {
+                children.push(Self::read(hidden, name, texts));
             }
         }
-        if matches!(text.path, "docker run" | "docker create") {
-            for flag in &mut flags {
-                flag.kind = lookup(CONTAINER_KINDS, flag.name).unwrap_or(flag.kind);
-            }
-            // The help does not list this older name of `--network`.
-            flags.push(Flag {
-                name: "net",
-                short: None,
-                kind: FlagKind::Network,
-            });
-        }
-        if matches!(text.path, "docker service create" | "docker service update") {
-            flags.extend(SINCE_29);
-        }
-        let hidden = HIDDEN.iter().filter_map(|hidden| {
-            let (group, name) = hidden.rsplit_once(' ')?;
-            (group == path).then(|| Self::read(hidden, name, texts))
-        });
-        children.extend(hidden);
-        let usage = if children.is_empty() {
-            text.help.split("\n\n").next().unwrap_or_default().trim()
-        } else {
+
+        let is_group = !children.is_empty();
+        let usage = if is_group {
             lookup(GROUP_USAGE, path).unwrap_or_default()
+        } else {
+            text.help.split("\n\n").next().unwrap_or_default().trim()
         };
         let args = match lookup(ARGS, path) {
             Some(args) => args,
-            None if !children.is_empty() => Arity::Any,
-            None => Arity::of_usage(usage),
+            None if is_group => Arity::Any,
+            None => Arity::from_usage(usage),
         };
+        // Flags after a program belong to the program.
+        let runs_program = usage.ends_with("[ARG...]") || name == "top";
+
         Self {
+            name,
             usage,
             args,
-            // Flags after a program belong to the program.
-            interspersed: !children.is_empty() || !(usage.ends_with("[ARG...]") || name == "top"),
+            interspersed: is_group || !runs_program,
             children,
             modelled: true,
             flags,
             aliases: text.aliases().collect(),
             path: text.path,
-            ..Self::known_by_name(name)
         }
     }
 
@@ -291,8 +283,8 @@ impl CommandSpec {
     /// The command of this group with a name or an alias.
     pub fn child(&self, path: &str, name: &str) -> Option<&Self> {
         let is_alias = |alias: &&str| {
-            let rest = alias.strip_prefix(path);
-            rest.and_then(|rest| rest.strip_prefix(' ')) == Some(name)
+            let after_group = alias.strip_prefix(path);
+            after_group.and_then(|it| it.strip_prefix(' ')) == Some(name)
         };
         let mut children = self.children.iter();
         children.find(|child| child.name == name || child.aliases.iter().any(&is_alias))
@@ -312,6 +304,33 @@ impl CommandSpec {
     pub fn help(&self, path: &str) -> String {
         let text = HelpText::all(HELP).find(|text| text.path == self.path);
         format!("{USAGE}{path}{}", text.map_or("", |text| text.help))
+    }
+}
+
+/// Adds what the help of a command does not say: more specific types, and unlisted flags.
+fn complete_flags(path: &str, flags: &mut Vec<Flag>) {
+    for (command, names, kind) in KINDS {
+        if path.starts_with(command) {
+            for flag in flags.iter_mut().filter(|flag| names.contains(&flag.name)) {
+                flag.kind = *kind;
+            }
+        }
+    }
+
+    match path {
+        "docker run" | "docker create" => {
+            for flag in flags.iter_mut() {
+                flag.kind = lookup(CONTAINER_KINDS, flag.name).unwrap_or(flag.kind);
+            }
+            // The help does not list this older name of `--network`.
+            flags.push(Flag {
+                name: "net",
+                short: None,
+                kind: FlagKind::Network,
+            });
+        }
+        "docker service create" | "docker service update" => flags.extend(SINCE_29),
+        _ => {}
     }
 }
 
@@ -346,9 +365,10 @@ impl HelpText {
         let names = line.split(' ').take_while(|word| is_name(word));
         let length: usize = names.map(|name| name.len() + 1).sum();
         let (path, help) = text.split_at(length.saturating_sub(1));
-        let mut lines = help.lines();
-        let heading = lines.find(|line| *line == "Aliases:");
-        let aliases = heading.and_then(|_| lines.next()).unwrap_or_default();
+
+        let mut alias_section = help.lines().skip_while(|line| *line != "Aliases:");
+        let aliases = alias_section.nth(1).unwrap_or_default();
+
         Self {
             path,
             help,
@@ -361,7 +381,7 @@ impl HelpText {
         aliases.filter(|alias| !alias.is_empty())
     }
 
-    fn is_of(&self, path: &str) -> bool {
+    fn describes(&self, path: &str) -> bool {
         self.path == path || self.aliases().any(|alias| alias == path)
     }
 }

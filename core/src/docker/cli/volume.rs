@@ -82,7 +82,7 @@ pub struct ClusterVolume {
 
 /// The flags that make a volume a cluster volume. Three more flags only apply to cluster volumes,
 /// but do not make one.
-const OF_CLUSTER: [&str; 7] = [
+const CLUSTER_FLAGS: [&str; 7] = [
     "availability",
     "group",
     "limit-bytes",
@@ -98,13 +98,13 @@ impl VolumeCommand {
         let names = matches.args.clone();
         Ok(Some(match name {
             "create" => {
-                let is_of_cluster = OF_CLUSTER.iter().any(|flag| matches.changed(flag));
+                let is_cluster_volume = CLUSTER_FLAGS.iter().any(|flag| matches.changed(flag));
                 Self::Create(VolumeCreate {
                     name: names.first().cloned().unwrap_or_default(),
                     driver: matches.text("driver").unwrap_or_else(|| "local".to_owned()),
                     labels: key_values(&matches.texts("label")),
                     options: key_values(&matches.texts("opt")),
-                    cluster: is_of_cluster.then(|| Box::new(ClusterVolume::read(matches))),
+                    cluster: is_cluster_volume.then(|| Box::new(ClusterVolume::read(matches))),
                 })
             }
             "inspect" => Self::Inspect {
@@ -132,34 +132,34 @@ impl VolumeCommand {
 
 impl ClusterVolume {
     fn read(matches: &Matches) -> Self {
-        let word = |flag: &str, default: &str| {
-            let given = matches.text(flag);
-            given.unwrap_or_else(|| default.to_owned())
-        };
-        let places = |flag: &str| -> Vec<Labels> {
-            let texts = matches.texts(flag);
-            let segments = texts.iter().map(|text| {
-                let pairs: Vec<String> = text.split(',').map(str::to_owned).collect();
-                key_values(&pairs)
-            });
-            segments.collect()
-        };
-        let access_type = word("type", "block");
+        let access_type = matches.text("type").unwrap_or_else(|| "block".to_owned());
         Self {
-            group: word("group", ""),
-            scope: word("scope", ""),
-            sharing: word("sharing", ""),
-            availability: word("availability", ""),
+            group: matches.text_or_empty("group"),
+            scope: matches.text_or_empty("scope"),
+            sharing: matches.text_or_empty("sharing"),
+            availability: matches.text_or_empty("availability"),
             request: VolumeRequest {
                 options: key_values(&matches.texts("opt")),
                 is_block: access_type == "block",
                 required_bytes: matches.int("required-bytes").unwrap_or_default(),
                 limit_bytes: matches.int("limit-bytes").unwrap_or_default(),
                 secrets: key_values(&matches.texts("secret")),
-                requisite: places("topology-required"),
-                preferred: places("topology-preferred"),
+                requisite: topologies(matches, "topology-required"),
+                preferred: topologies(matches, "topology-preferred"),
             },
             access_type,
         }
     }
+}
+
+/// Returns a topology for each use of a flag, whose value is like `region=R1,zone=Z1`.
+fn topologies(matches: &Matches, flag: &str) -> Vec<Labels> {
+    matches
+        .texts(flag)
+        .iter()
+        .map(|text| {
+            let segments: Vec<String> = text.split(',').map(str::to_owned).collect();
+            key_values(&segments)
+        })
+        .collect()
 }

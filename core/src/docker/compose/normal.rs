@@ -362,7 +362,7 @@ impl Normalizer<'_> {
 
     /// Expands a port or a range in the short syntax to ports in the long syntax.
     fn short_port(&mut self, text: &str) -> Result<Vec<ComposeNode>, String> {
-        let (mut ports, _) = values::port_spec(text)?;
+        let mut ports = values::port_spec(text)?.ports;
         // The client sorts target ports as text.
         ports.order_by_key(|port| format!("{}/{}", port.target_port, port.protocol));
         self.warn_of_address(text, &ports);

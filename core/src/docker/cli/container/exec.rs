@@ -40,15 +40,17 @@ impl ContainerExec {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ContainerCopy {
-    /// A path, or `CONTAINER:PATH`.
+    /// What to copy: a path, or `CONTAINER:PATH`.
     pub source: String,
-    /// The same.
+    /// Where to copy it: a path, or `CONTAINER:PATH`.
     pub target: String,
 }
 
 impl ContainerCopy {
     pub(in crate::docker) fn read(matches: &Matches) -> Self {
-        let [source, target] = [0, 1].map(|at| matches.args.get(at).cloned().unwrap_or_default());
-        Self { source, target }
+        Self {
+            source: matches.args.first().cloned().unwrap_or_default(),
+            target: matches.args.get(1).cloned().unwrap_or_default(),
+        }
     }
 }

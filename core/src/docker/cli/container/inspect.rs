@@ -57,39 +57,42 @@ impl ObjectType {
 impl Inspect {
     /// `docker container inspect` finds only containers.
     pub(super) fn read(matches: &Matches, containers_only: bool) -> Result<Self, CommandOutput> {
-        const WORDS: &str = "\"config\", \"container\", \"image\", \"network\", \"node\", \
-                             \"plugin\", \"secret\", \"service\", \"task\", \"volume\"";
-        let kind = match matches.text_or_empty("type").as_str() {
-            _ if containers_only => Some(ObjectType::Container),
-            "" if matches.changed("type") => {
-                return Err(CommandOutput::refused(format!(
-                    "type is empty: must be one of {WORDS}"
-                )));
-            }
-            "" => None,
-            word @ ("config" | "plugin" | "secret") => {
-                return Err(CommandOutput::not_simulated(format!(
-                    "docker inspect --type {word} is not simulated yet"
-                )));
-            }
-            word => match ObjectType::ALL.iter().find(|kind| kind.as_str() == word) {
-                Some(kind) => Some(*kind),
-                None => {
-                    return Err(CommandOutput::refused(format!(
-                        "unknown type: {word:?}: must be one of {WORDS}"
-                    )));
-                }
-            },
+        let kind = if containers_only {
+            Some(ObjectType::Container)
+        } else {
+            matches
+                .text("type")
+                .as_deref()
+                .map(parse_type)
+                .transpose()?
         };
         if matches.flag("size") {
             return Err(CommandOutput::not_simulated(
                 "docker inspect --size is not simulated yet",
             ));
         }
+
         Ok(Self {
             objects: matches.args.clone(),
             kind,
             format: InspectFormat::read(matches)?,
         })
     }
+}
+
+/// Parses the value of `--type`.
+fn parse_type(word: &str) -> Result<ObjectType, CommandOutput> {
+    const WORDS: &str = "\"config\", \"container\", \"image\", \"network\", \"node\", \
+                         \"plugin\", \"secret\", \"service\", \"task\", \"volume\"";
+
+    if let Some(kind) = ObjectType::ALL.iter().find(|kind| kind.as_str() == word) {
+        return Ok(*kind);
+    }
+    Err(match word {
+        "" => CommandOutput::refused(format!("type is empty: must be one of {WORDS}")),
+        "config" | "plugin" | "secret" => CommandOutput::not_simulated(format!(
+            "docker inspect --type {word} is not simulated yet"
+        )),
+        _ => CommandOutput::refused(format!("unknown type: {word:?}: must be one of {WORDS}")),
+    })
 }

@@ -74,75 +74,69 @@ pub enum ContainerCommand {
 
 impl ContainerCommand {
     /// Parses the flags of a command; `None` for a command that is not one of these.
+    /// `is_in_group` says that it was typed as `docker container NAME`.
     pub(super) fn read(
         name: &str,
         matches: &Matches,
         is_in_group: bool,
     ) -> Option<Result<Self, CommandOutput>> {
-        let (all, first) = (|| matches.args.clone(), || matches.args[0].clone());
-        let stop = || ContainerStop {
-            containers: all(),
-            signal: matches.text_or_empty("signal"),
-            timeout_s: matches.int("timeout"),
-        };
-        let create = || ContainerCreate::read(name, matches).map(Box::new);
+        let containers = || matches.args.clone();
+        let container = || matches.args[0].clone();
+
         Some(match name {
             "inspect" => Inspect::read(matches, is_in_group).map(Self::Inspect),
             "kill" => Ok(Self::Kill(ContainerKill {
-                containers: matches.args.clone(),
+                containers: containers(),
                 signal: matches.text_or_empty("signal"),
             })),
             "logs" => Ok(Self::Logs(ContainerLogs::read(matches))),
             "ls" | "ps" => ContainerPs::read(matches).map(Self::Ps),
             "rm" => ContainerRm::read(matches).map(Self::Rm),
-            "stop" => Ok(Self::Stop(stop())),
+            "stop" => Ok(Self::Stop(ContainerStop::read(matches))),
             "attach" => Ok(Self::Attach {
-                container: first(),
+                container: container(),
                 stdin: !matches.flag("no-stdin"),
                 sig_proxy: matches.bool("sig-proxy") != Some(false),
             }),
-            "create" => create().map(Self::Create),
+            "create" => ContainerCreate::read(name, matches).map(|it| Self::Create(Box::new(it))),
             "cp" => Ok(Self::Cp(ContainerCopy::read(matches))),
             "exec" => Ok(Self::Exec(ContainerExec::read(matches))),
-            "diff" => Ok(Self::Diff(first())),
-            "pause" => Ok(Self::Pause(all())),
+            "diff" => Ok(Self::Diff(container())),
+            "pause" => Ok(Self::Pause(containers())),
             "port" => Ok(Self::Port {
-                container: first(),
+                container: container(),
                 port: matches.args.get(1).cloned(),
             }),
             "rename" => Ok(Self::Rename {
-                old: first(),
+                old: container(),
                 new: matches.args[1].clone(),
             }),
-            "restart" => Ok(Self::Restart(stop())),
-            "run" => create().map(Self::Run),
+            "restart" => Ok(Self::Restart(ContainerStop::read(matches))),
+            "run" => ContainerCreate::read(name, matches).map(|it| Self::Run(Box::new(it))),
             "start" => Self::read_start(matches),
-            "stats" => Format::of_list(matches).map(|format| {
-                Self::Stats(ContainerStats {
-                    containers: all(),
-                    all: matches.flag("all"),
-                    no_trunc: matches.flag("no-trunc"),
-                    format,
-                })
-            }),
+            "stats" => ContainerStats::read(matches).map(Self::Stats),
             "top" => Ok(Self::Top {
-                container: first(),
+                container: container(),
                 options: matches.args[1..].join(" "),
             }),
-            "unpause" => Ok(Self::Unpause(all())),
+            "unpause" => Ok(Self::Unpause(containers())),
             "update" => Self::read_update(matches),
-            "wait" => Ok(Self::Wait(all())),
+            "wait" => Ok(Self::Wait(containers())),
             _ => return None,
         })
     }
 
     fn read_start(matches: &Matches) -> Result<Self, CommandOutput> {
+        if matches.changed("checkpoint") || matches.changed("checkpoint-dir") {
+            return Err(CommandOutput::not_simulated(
+                "docker start --checkpoint is not simulated",
+            ));
+        }
+
         let stdin = matches.flag("interactive");
+        let attaches = stdin || matches.flag("attach");
         match matches.args.as_slice() {
-            _ if matches.changed("checkpoint") || matches.changed("checkpoint-dir") => Err(
-                CommandOutput::not_simulated("docker start --checkpoint is not simulated"),
-            ),
-            all if !stdin && !matches.flag("attach") => Ok(Self::Start(all.to_vec())),
+            containers if !attaches => Ok(Self::Start(containers.to_vec())),
             [container] => Ok(Self::StartAttached {
                 container: container.clone(),
                 stdin,
@@ -166,7 +160,8 @@ impl ContainerCommand {
 
     /// Parses `docker network connect` or `disconnect`.
     pub(super) fn read_connection(name: &str, matches: &Matches) -> Self {
-        let (network, container) = (matches.args[0].clone(), matches.args[1].clone());
+        let network = matches.args[0].clone();
+        let container = matches.args[1].clone();
         if name == "disconnect" {
             return Self::Disconnect { network, container };
         }
@@ -191,6 +186,17 @@ pub struct ContainerStats {
     pub format: Format,
 }
 
+impl ContainerStats {
+    fn read(matches: &Matches) -> Result<Self, CommandOutput> {
+        Ok(Self {
+            containers: matches.args.clone(),
+            all: matches.flag("all"),
+            no_trunc: matches.flag("no-trunc"),
+            format: Format::of_list(matches)?,
+        })
+    }
+}
+
 /// `docker kill` (docker/cli `cli/command/container/kill.go`).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ContainerKill {
@@ -210,6 +216,16 @@ pub struct ContainerStop {
     /// The timeout until the process is killed; by default that of the container. Negative: no
     /// timeout.
     pub timeout_s: Option<i64>,
+}
+
+impl ContainerStop {
+    fn read(matches: &Matches) -> Self {
+        Self {
+            containers: matches.args.clone(),
+            signal: matches.text_or_empty("signal"),
+            timeout_s: matches.int("timeout"),
+        }
+    }
 }
 
 /// `docker rm` (docker/cli `cli/command/container/rm.go`).

@@ -29,6 +29,7 @@ impl ContainerPs {
                 "docker ps --size is not simulated yet",
             ));
         }
+
         let last = match matches.int("last") {
             Some(count) if count > 0 => usize::try_from(count).ok(),
             _ => None,

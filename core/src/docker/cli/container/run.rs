@@ -1,18 +1,21 @@
 //! `docker run` and `docker create` (docker/cli `cli/command/container/{opts,run,create}.go`).
 
 use crate::base::collections::CollectTree as _;
-use crate::docker::cli::CommandOutput;
 use crate::docker::cli::flags::Matches;
 use crate::docker::cli::service::{health, key_values};
 use crate::docker::cli::values::{FlagValue, port_spec};
+use crate::docker::cli::{CommandOutput, EXIT_CLIENT_ERROR};
 use crate::state::api::{
     self, ContainerConfig, ContainerRestart, ContainerSettings, EndpointIpam, EndpointSettings,
     HostConfig, INERT_SETTINGS, LogConfig, Nothing, PortBinding, port_key,
 };
+use crate::state::model::PortConfig;
 
 /// Flags that are refused. `docs/reference/ignored.md` lists those that are accepted without
 /// effect.
 const NOT_SIMULATED: &[&str] = &["label-file", "use-api-socket"];
+
+const EXIT_PROGRAM_NOT_FOUND: u8 = 127;
 
 /// When the image is pulled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -60,17 +63,21 @@ impl ContainerCreate {
             "never" => Pull::Never,
             word => {
                 return Err(CommandOutput::refused(format!(
-                    "invalid pull option: '{word}': must be one of \"always\", \"missing\" or \"never\""
+                    "invalid pull option: '{word}': must be one of \"always\", \"missing\" or \
+                     \"never\""
                 )));
             }
         };
+
         let mut settings = ContainerSettings {
             config: config(matches)?,
             host: host_config(matches).map_err(CommandOutput::refused)?,
             networks: api::Networks::new(),
         };
-        ports(matches, &mut settings).map_err(CommandOutput::refused)?;
-        networks(matches, &mut settings).map_err(CommandOutput::refused)?;
+        expose_ports(matches, &mut settings.config).map_err(CommandOutput::refused)?;
+        publish_ports(matches, &mut settings).map_err(CommandOutput::refused)?;
+        add_networks(matches, &mut settings).map_err(CommandOutput::refused)?;
+
         Ok(Self {
             name: matches.text_or_empty("name"),
             settings,
@@ -95,15 +102,13 @@ pub(super) fn refuse_unsupported(command: &str, matches: &Matches) -> Result<(),
 /// An error in the form that `docker run` gives it.
 pub fn with_help(command: &str, error: CommandOutput) -> CommandOutput {
     let code = if is_missing_program(&error.stderr) {
-        127
+        EXIT_PROGRAM_NOT_FOUND
     } else {
-        125
+        EXIT_CLIENT_ERROR
     };
     let mut error = error.after("docker: ").with_exit_code(code);
-    error.push(
-        true,
-        &format!("\nRun 'docker {command} --help' for more information\n"),
-    );
+    let help = format!("\nRun 'docker {command} --help' for more information\n");
+    error.stderr.push_str(&help);
     error
 }
 
@@ -114,34 +119,41 @@ pub(crate) fn is_missing_program(error: &str) -> bool {
 }
 
 fn config(matches: &Matches) -> Result<ContainerConfig, CommandOutput> {
-    let mut check = None;
-    health(matches, &mut check)?;
-    let (streams, is_attached) = (matches.texts("attach"), !matches.flag("detach"));
-    let names = |stream: &str| streams.iter().any(|it| it.eq_ignore_ascii_case(stream));
+    let mut healthcheck = None;
+    health(matches, &mut healthcheck)?;
+
+    // Without `--attach`, both output streams are attached.
+    let streams = matches.texts("attach");
+    let is_attached = !matches.flag("detach");
+    let has_stream = |stream: &str| streams.iter().any(|it| it.eq_ignore_ascii_case(stream));
     let open_stdin = matches.flag("interactive");
-    let attach_stdin = is_attached && (open_stdin || names("stdin"));
-    let mut anonymous = matches.texts("volume");
-    anonymous.retain(|volume| !volume.contains(':'));
+    let attach_stdin = is_attached && (open_stdin || has_stream("stdin"));
+
+    // Volumes with a source belong to the host config.
+    let mut anonymous_volumes = matches.texts("volume");
+    anonymous_volumes.retain(|volume| !volume.contains(':'));
+    let volumes = (!anonymous_volumes.is_empty()).then(|| {
+        anonymous_volumes
+            .into_iter()
+            .map(|path| (path, Nothing {}))
+            .collect_tree()
+    });
+
     Ok(ContainerConfig {
         hostname: matches.text_or_empty("hostname"),
         domainname: matches.text_or_empty("domainname"),
         user: matches.text_or_empty("user"),
         attach_stdin,
-        attach_stdout: is_attached && (streams.is_empty() || names("stdout")),
-        attach_stderr: is_attached && (streams.is_empty() || names("stderr")),
+        attach_stdout: is_attached && (streams.is_empty() || has_stream("stdout")),
+        attach_stderr: is_attached && (streams.is_empty() || has_stream("stderr")),
         tty: matches.flag("tty"),
         open_stdin,
         stdin_once: open_stdin && attach_stdin,
         env: matches.texts("env"),
         cmd: matches.args[1..].to_vec(),
-        healthcheck: check.as_ref().map(api::Healthcheck::from),
+        healthcheck: healthcheck.as_ref().map(api::Healthcheck::from),
         image: matches.args[0].clone(),
-        volumes: (!anonymous.is_empty()).then(|| {
-            anonymous
-                .into_iter()
-                .map(|path| (path, Nothing {}))
-                .collect_tree()
-        }),
+        volumes,
         working_dir: matches.text_or_empty("workdir"),
         entrypoint: matches.text("entrypoint").into_iter().collect(),
         mac_address: matches.text_or_empty("mac-address"),
@@ -155,7 +167,6 @@ fn config(matches: &Matches) -> Result<ContainerConfig, CommandOutput> {
 /// The settings in the flags of `docker run`, or in those of them that `docker update` has.
 pub(super) fn host_config(matches: &Matches) -> Result<HostConfig, String> {
     let mut host = HostConfig {
-        binds: matches.texts("volume"),
         log_config: LogConfig {
             driver: matches.text_or_empty("log-driver"),
             config: key_values(&matches.texts("log-opt")),
@@ -184,38 +195,59 @@ pub(super) fn host_config(matches: &Matches) -> Result<HostConfig, String> {
         init: matches.bool("init"),
         ..HostConfig::default()
     };
-    host.binds.retain(|volume| volume.contains(':'));
+
     if host.auto_remove && !matches!(host.restart_policy.name.as_str(), "" | "no") {
         return Err("conflicting options: cannot specify both --restart and --rm".to_owned());
     }
+
+    add_mounts(matches, &mut host)?;
+    for value in matches.all("ulimit") {
+        if let FlagValue::Ulimit(limit) = value {
+            host.ulimits.push(api::Limit::of_ulimit(limit));
+        }
+    }
+    add_inert_settings(matches, &mut host);
+    Ok(host)
+}
+
+fn add_mounts(matches: &Matches, host: &mut HostConfig) -> Result<(), String> {
+    // Volumes without a source belong to the container config.
+    host.binds = matches.texts("volume");
+    host.binds.retain(|volume| volume.contains(':'));
+
     for text in matches.texts("tmpfs") {
         let (path, options) = text.split_once(':').unwrap_or((&text, ""));
         host.tmpfs.insert(path.to_owned(), options.to_owned());
     }
-    for value in matches.all("mount").chain(matches.all("ulimit")) {
-        match value {
-            FlagValue::Mount(mount) => host.mounts.push((&mount.clone()?).into()),
-            FlagValue::Ulimit(limit) => host.ulimits.push(api::Limit::of_ulimit(limit)),
-            _ => {}
+
+    for value in matches.all("mount") {
+        if let FlagValue::Mount(parsed) = value {
+            let mount = parsed.as_ref().map_err(String::clone)?;
+            host.mounts.push(mount.into());
         }
     }
+    Ok(())
+}
+
+/// Stores the flags that have no effect in the simulation, as JSON values.
+fn add_inert_settings(matches: &Matches, host: &mut HostConfig) {
     for &(key, flag, default) in INERT_SETTINGS {
+        let is_list = default == "null";
         let value = match matches.last(flag) {
             Some(&FlagValue::Bool(value)) => value.into(),
             Some(&FlagValue::Int(value)) => value.into(),
-            Some(FlagValue::Text(_)) if default == "null" => matches.texts(flag).into(),
+            Some(FlagValue::Text(_)) if is_list => matches.texts(flag).into(),
             Some(FlagValue::Text(text)) => text.as_str().into(),
             _ => continue,
         };
         host.inert.insert(key.to_owned(), value);
     }
-    Ok(host)
 }
 
 fn restart_policy(text: &str) -> Result<ContainerRestart, String> {
-    let wrong = |why| format!("invalid restart policy format: {why}");
+    let invalid = |why| format!("invalid restart policy format: {why}");
     let (name, count) = match text.split_once(':') {
-        Some(("", _)) => return Err(wrong("no policy provided before colon")),
+        Some(("", _)) => return Err(invalid("no policy provided before colon")),
         Some((name, "")) => (name, "0"),
         parts => parts.unwrap_or((text, "0")),
     };
@@ -223,68 +255,82 @@ fn restart_policy(text: &str) -> Result<ContainerRestart, String> {
         name: name.to_owned(),
         maximum_retry_count: count
             .parse()
-            .map_err(|_| wrong("maximum retry count must be an integer"))?,
+            .map_err(|_| invalid("maximum retry count must be an integer"))?,
     })
 }
 
-fn ports(matches: &Matches, settings: &mut ContainerSettings) -> Result<(), String> {
-    let exposed = &mut settings.config.exposed_ports;
+fn expose_ports(matches: &Matches, config: &mut ContainerConfig) -> Result<(), String> {
     for text in matches.texts("expose") {
         if text.contains(':') {
             return Err(format!("invalid port format for --expose: {text}"));
         }
-        let ports = port_spec(&text)?.0.into_iter();
-        exposed.extend(ports.map(|port| (port_key(port.target_port, port.protocol), Nothing {})));
+        for port in port_spec(&text)?.ports {
+            let key = port_key(port.target_port, port.protocol);
+            config.exposed_ports.insert(key, Nothing {});
+        }
     }
+    Ok(())
+}
+
+fn publish_ports(matches: &Matches, settings: &mut ContainerSettings) -> Result<(), String> {
     for text in matches.texts("publish") {
         let address = text.rsplitn(3, ':').nth(2).unwrap_or_default();
+        let ports = port_spec(&text)?.ports;
+
         // Several host ports for one container port are a range to choose from.
-        for range in port_spec(&text)?
-            .0
-            .chunk_by(|a, b| a.target_port == b.target_port)
-        {
+        for range in ports.chunk_by(|a, b| a.target_port == b.target_port) {
             let key = port_key(range[0].target_port, range[0].protocol);
-            exposed.insert(key.clone(), Nothing {});
+            settings
+                .config
+                .exposed_ports
+                .insert(key.clone(), Nothing {});
             let bindings = settings.host.port_bindings.entry(key).or_default();
             bindings.get_or_insert_default().push(PortBinding {
                 host_ip: address.trim_matches(['[', ']']).to_owned(),
-                host_port: match range {
-                    [first, .., last] => {
-                        format!("{}-{}", first.published_port, last.published_port)
-                    }
-                    [port] if port.published_port != 0 => port.published_port.to_string(),
-                    _ => String::new(),
-                },
+                host_port: host_port(range),
             });
         }
     }
     Ok(())
 }
 
-fn networks(matches: &Matches, settings: &mut ContainerSettings) -> Result<(), String> {
+/// Returns `8080` or `8080-8090`; empty if the engine picks the port.
+fn host_port(range: &[PortConfig]) -> String {
+    match range {
+        [first, .., last] => format!("{}-{}", first.published_port, last.published_port),
+        [port] if port.published_port != 0 => port.published_port.to_string(),
+        _ => String::new(),
+    }
+}
+
+fn add_networks(matches: &Matches, settings: &mut ContainerSettings) -> Result<(), String> {
     // `--ip` and similar flags apply to the first network.
-    let mut first = Some(endpoint(matches, "network-alias"));
+    let mut first_endpoint = Some(endpoint(matches, "network-alias"));
     for value in matches.all("network").chain(matches.all("net")) {
         let FlagValue::Network(network, ipam) = value else {
             continue;
         };
         let name = &network.target;
-        if first.is_some() {
+        if first_endpoint.is_some() {
             settings.host.network_mode.clone_from(name);
         }
-        let mut endpoint = first.take().unwrap_or_default();
+
+        let mut endpoint = first_endpoint.take().unwrap_or_default();
         if *ipam != EndpointIpam::default() {
             endpoint.ipam_config = Some(ipam.clone());
         }
         endpoint.aliases.extend_from_slice(&network.aliases);
         endpoint.driver_opts = Some(network.driver_opts.clone()).filter(|it| !it.is_empty());
+
         if settings.networks.insert(name.clone(), endpoint).is_some() {
             return Err(format!("network {name:?} is specified multiple times"));
         }
     }
-    settings
-        .networks
-        .extend(first.map(|it| ("default".to_owned(), it)));
+
+    // Without `--network`, those flags apply to the default network.
+    if let Some(endpoint) = first_endpoint {
+        settings.networks.insert("default".to_owned(), endpoint);
+    }
     Ok(())
 }
 

@@ -22,30 +22,9 @@ pub struct NetworkCreate {
 
 impl NetworkCreate {
     pub(super) fn read(matches: &Matches) -> Result<Self, CommandOutput> {
-        let mut subnets = matches.texts("subnet").into_iter();
-        let flag = matches.flag("ipv6").then(|| "--ipv6".to_owned());
-        if let Some(what) = flag.or_else(|| subnets.find(|it| ipv6::is_address(it))) {
-            return Err(CommandOutput::not_simulated(ipv6::refusal(&what)));
-        }
-        let not_yet = [
-            ("ipv4=false", matches.bool("ipv4") == Some(false)),
-            ("config-only", matches.flag("config-only")),
-            ("config-from", matches.changed("config-from")),
-            ("aux-address", matches.changed("aux-address")),
-            ("ipam-opt", matches.changed("ipam-opt")),
-            (
-                "ipam-driver",
-                matches
-                    .text("ipam-driver")
-                    .is_some_and(|name| name != "default"),
-            ),
-        ];
-        if let Some((name, _)) = not_yet.iter().find(|(_, is_asked_for)| *is_asked_for) {
-            return Err(CommandOutput::not_simulated(format!(
-                "--{name} is not simulated yet"
-            )));
-        }
-        let ipam = ranges(
+        refuse_unsupported(matches)?;
+
+        let ipam = ipam_configs(
             &matches.texts("subnet"),
             &matches.texts("ip-range"),
             &matches.texts("gateway"),
@@ -55,6 +34,7 @@ impl NetworkCreate {
             name: matches.args[0].clone(),
             labels: key_values(&matches.texts("label")),
         };
+
         Ok(Self {
             spec: NetworkSpec {
                 annotations,
@@ -69,6 +49,32 @@ impl NetworkCreate {
             },
             scope: matches.text_or_empty("scope"),
         })
+    }
+}
+
+fn refuse_unsupported(matches: &Matches) -> Result<(), CommandOutput> {
+    if matches.flag("ipv6") {
+        return Err(CommandOutput::not_simulated(ipv6::refusal("--ipv6")));
+    }
+    let subnets = matches.texts("subnet");
+    if let Some(subnet) = subnets.iter().find(|subnet| ipv6::is_address(subnet)) {
+        return Err(CommandOutput::not_simulated(ipv6::refusal(subnet)));
+    }
+
+    let ipam_driver = matches.text("ipam-driver");
+    let unsupported = [
+        ("ipv4=false", matches.bool("ipv4") == Some(false)),
+        ("config-only", matches.flag("config-only")),
+        ("config-from", matches.changed("config-from")),
+        ("aux-address", matches.changed("aux-address")),
+        ("ipam-opt", matches.changed("ipam-opt")),
+        ("ipam-driver", ipam_driver.is_some_and(|it| it != "default")),
+    ];
+    match unsupported.iter().find(|(_, is_given)| *is_given) {
+        Some((name, _)) => Err(CommandOutput::not_simulated(format!(
+            "--{name} is not simulated yet"
+        ))),
+        None => Ok(()),
     }
 }
 
@@ -89,7 +95,7 @@ fn matches_subnet(subnet: &str, data: &str) -> Result<bool, String> {
 }
 
 /// Matches IP ranges and gateways with their subnets.
-fn ranges(
+fn ipam_configs(
     subnets: &[String],
     ranges: &[String],
     gateways: &[String],
@@ -97,6 +103,7 @@ fn ranges(
     if subnets.len() < ranges.len() || subnets.len() < gateways.len() {
         return Err("every ip-range or gateway must have a corresponding subnet".to_owned());
     }
+
     let mut configs: Vec<IpamConfig> = Vec::new();
     for subnet in subnets {
         for other in &configs {
@@ -109,45 +116,60 @@ fn ranges(
             ..IpamConfig::default()
         });
     }
+
     for range in ranges {
-        let mut is_matched = false;
-        for config in &mut configs {
-            if !matches_subnet(&config.subnet, range)? {
-                continue;
-            }
-            if !config.range.is_empty() {
-                return Err(format!(
-                    "cannot configure multiple ranges ({range}, {}) on the same subnet ({})",
-                    config.range, config.subnet
-                ));
-            }
-            config.range.clone_from(range);
-            is_matched = true;
-        }
-        if !is_matched {
-            return Err(format!("no matching subnet for range {range}"));
-        }
+        assign_range(&mut configs, range)?;
     }
     for gateway in gateways {
-        let mut is_matched = false;
-        for config in &mut configs {
-            if !matches_subnet(&config.subnet, gateway)? {
-                continue;
-            }
-            if !config.gateway.is_empty() {
-                return Err(format!(
-                    "cannot configure multiple gateways ({gateway}, {}) for the same subnet ({})",
-                    config.gateway, config.subnet
-                ));
-            }
-            config.gateway.clone_from(gateway);
-            is_matched = true;
-        }
-        if !is_matched {
-            return Err(format!("no matching subnet for gateway {gateway}"));
-        }
+        assign_gateway(&mut configs, gateway)?;
     }
     Ok(configs)
+}
+
+/// Gives an IP range to the subnet that contains it.
+fn assign_range(configs: &mut [IpamConfig], range: &str) -> Result<(), String> {
+    let mut is_matched = false;
+    for config in configs {
+        if !matches_subnet(&config.subnet, range)? {
+            continue;
+        }
+        if !config.range.is_empty() {
+            return Err(format!(
+                "cannot configure multiple ranges ({range}, {}) on the same subnet ({})",
+                config.range, config.subnet
+            ));
+        }
+        range.clone_into(&mut config.range);
+        is_matched = true;
+    }
+
+    if !is_matched {
+        return Err(format!("no matching subnet for range {range}"));
+    }
+    Ok(())
+}
+
+/// Gives a gateway to the subnet that contains it.
+fn assign_gateway(configs: &mut [IpamConfig], gateway: &str) -> Result<(), String> {
+    let mut is_matched = false;
+    for config in configs {
+        if !matches_subnet(&config.subnet, gateway)? {
+            continue;
+        }
+        if !config.gateway.is_empty() {
+            return Err(format!(
+                "cannot configure multiple gateways ({gateway}, {}) for the same subnet ({})",
+                config.gateway, config.subnet
+            ));
+        }
+        gateway.clone_into(&mut config.gateway);
+        is_matched = true;
+    }
+
+    if !is_matched {
+        return Err(format!("no matching subnet for gateway {gateway}"));
+    }
+    Ok(())
 }
 
 /// Validates address ranges as the engine does, and returns all errors.
@@ -161,6 +183,7 @@ pub fn check_ranges(configs: &[IpamConfig]) -> Result<(), String> {
             ));
             continue;
         };
+
         if subnet != subnet.subnet() {
             errors.push(format!(
                 "invalid subnet {subnet}: it should be {}",
@@ -170,17 +193,11 @@ pub fn check_ranges(configs: &[IpamConfig]) -> Result<(), String> {
         if !config.range.is_empty() {
             check_range(&config.range, subnet, &mut errors);
         }
-        let gateway = &config.gateway;
-        if !gateway.is_empty() {
-            match gateway.parse::<Ipv4Addr>() {
-                Err(_) => errors.push(format!("invalid gateway {gateway}: invalid address")),
-                Ok(address) if !subnet.contains(address) => errors.push(format!(
-                    "invalid gateway {gateway}: parent subnet {subnet} doesn't contain this address"
-                )),
-                Ok(_) => {}
-            }
+        if !config.gateway.is_empty() {
+            check_gateway(&config.gateway, subnet, &mut errors);
         }
     }
+
     if errors.is_empty() {
         return Ok(());
     }
@@ -188,25 +205,36 @@ pub fn check_ranges(configs: &[IpamConfig]) -> Result<(), String> {
     Err(format!("invalid network config:\n{}", lines.join("\n")))
 }
 
+fn check_gateway(gateway: &str, subnet: Cidr, errors: &mut Vec<String>) {
+    match gateway.parse::<Ipv4Addr>() {
+        Err(_) => errors.push(format!("invalid gateway {gateway}: invalid address")),
+        Ok(address) if !subnet.contains(address) => errors.push(format!(
+            "invalid gateway {gateway}: parent subnet {subnet} doesn't contain this address"
+        )),
+        Ok(_) => {}
+    }
+}
+
 fn check_range(range: &str, subnet: Cidr, errors: &mut Vec<String>) {
-    let Ok(part) = range.parse::<Cidr>() else {
+    let Ok(block) = range.parse::<Cidr>() else {
         errors.push(format!(
             "invalid ip-range {range}: invalid CIDR block notation"
         ));
         return;
     };
-    if part.prefix_bits < subnet.prefix_bits {
+
+    if block.prefix_bits < subnet.prefix_bits {
         errors.push(format!(
             "invalid ip-range {range}: CIDR block is bigger than its parent subnet {subnet}"
         ));
     }
-    if part != part.subnet() {
+    if block != block.subnet() {
         errors.push(format!(
-            "invalid ip-range {part}: it should be {}",
-            part.subnet()
+            "invalid ip-range {block}: it should be {}",
+            block.subnet()
         ));
     }
-    if !subnet.overlaps(part) {
+    if !subnet.overlaps(block) {
         errors.push(format!(
             "invalid ip-range {range}: parent subnet {subnet} doesn't contain ip-range"
         ));

@@ -46,6 +46,7 @@ impl NodeUpdate {
                 )));
             }
         }
+
         if let Some(word) = &self.role {
             spec.desired_role = NodeRole::parse(&word.to_lowercase()).ok_or_else(|| {
                 CommandOutput::refused_by_daemon(format!("invalid Role: {word:?}"))

@@ -10,7 +10,7 @@ use crate::docker::cli::flags::{self, Flag, Matches};
 use crate::docker::cli::tree::ROOT;
 use crate::state::model::{ServiceMode, ServiceSpec};
 
-/// These say how the client works, or which service it means.
+/// The flags that say how the client works or which service it means, and so describe no service.
 const CLIENT_FLAGS: [&str; 7] = [
     "detach",
     "env-file",
@@ -21,7 +21,7 @@ const CLIENT_FLAGS: [&str; 7] = [
     "with-registry-auth",
 ];
 
-/// Parsed flags.
+/// Parsed flags that change the spec of a service.
 #[derive(Clone, Debug)]
 pub(crate) struct ServiceFlags {
     matches: Matches,
@@ -32,9 +32,8 @@ pub(crate) struct ServiceFlags {
 fn flags_of(command: &str) -> impl Iterator<Item = &'static Flag> + use<> {
     let spec = ROOT
         .child("docker", "service")
-        .and_then(|it| it.child("docker service", command));
-    spec.into_iter()
-        .flat_map(|it| it.flags().collect::<Vec<_>>())
+        .and_then(|group| group.child("docker service", command));
+    spec.into_iter().flat_map(|spec| &spec.flags)
 }
 
 impl ServiceFlags {
@@ -49,12 +48,9 @@ impl ServiceFlags {
 
     /// Finds a flag. A list of `create`, such as `constraint`, is the one that `update` adds to.
     pub(crate) fn find(name: &str) -> Option<Flag> {
-        let own = Self::all().into_iter().find(|it| it.name == name)?;
-        Some(
-            flags_of("update")
-                .find(|it| it.name.strip_suffix("-add") == Some(name))
-                .map_or(own, |it| *it),
-        )
+        let flag = Self::all().into_iter().find(|it| it.name == name)?;
+        let add_flag = flags_of("update").find(|it| it.name.strip_suffix("-add") == Some(name));
+        Some(add_flag.copied().unwrap_or(flag))
     }
 
     /// Whether `docker service update` has a flag.
@@ -69,14 +65,10 @@ impl ServiceFlags {
             .map(|(flag, value)| format!("--{}={value}", flag.name))
             .collect();
         let mut matches = flags::parse(&Self::all(), true, &words).map_err(|it| it.message)?;
+        // `ServiceUpdate::read` expects the name of a service.
         matches.args.push(String::new());
-        // Docker checks words such as `start-first` only when it builds the spec.
-        let empty = &mut ServiceSpec::default();
-        check_swap("update", &matches)
-            .and_then(|()| spec::apply(&matches, empty))
-            .and_then(|()| spec::endpoint_mode(matches.text("endpoint-mode"), empty))
-            .and_then(|()| create::mode(&matches.clone().without("max-concurrent")))
-            .map_err(|it| it.error)?;
+        check_values(&matches).map_err(|output| output.error)?;
+
         Ok(Self {
             matches,
             replaces_health_check: false,
@@ -93,31 +85,21 @@ impl ServiceFlags {
         let update = ServiceUpdate::read(&matches.clone().without("replicas"));
         let mut new = update.with_networks(network_id)?.apply(old)?;
         new.mode = self.mode(old.mode)?;
+
         let task = Arc::make_mut(&mut new.task);
         if self.replaces_health_check {
             task.container.healthcheck = None;
         }
+
         // Unlike `create`, `update` ignores `--health-start-interval`, sorts the mounts, and
         // repeats items of lists.
         spec::health(matches, &mut task.container.healthcheck)?;
         if !matches.changed_family("mount") {
             task.container.mounts.clone_from(&old.task.container.mounts);
         }
-        let (own, before) = (&mut task.placement, &old.task.placement);
-        for (list, before) in [
-            (&mut own.constraints, &before.constraints),
-            (&mut own.preferences, &before.preferences),
-        ] {
-            let (kept, known): (FlatSet<_>, FlatSet<_>) =
-                (list.iter().collect(), before.iter().collect());
-            let added = list.iter().filter(|it| !known.contains(it));
-            *list = before
-                .iter()
-                .filter(|it| kept.contains(it))
-                .chain(added)
-                .cloned()
-                .collect();
-        }
+        let placement = &mut task.placement;
+        restore_order(&mut placement.constraints, &old.task.placement.constraints);
+        restore_order(&mut placement.preferences, &old.task.placement.preferences);
         Ok(new)
     }
 
@@ -125,36 +107,51 @@ impl ServiceFlags {
         let matches = &self.matches;
         if matches.changed("mode") {
             let new = create::mode(matches)?;
-            return Ok(
-                if std::mem::discriminant(&new) == std::mem::discriminant(&old) {
-                    old
-                } else {
-                    new
-                },
-            );
+            let is_same_kind = std::mem::discriminant(&new) == std::mem::discriminant(&old);
+            return Ok(if is_same_kind { old } else { new });
         }
-        match (
-            old,
-            matches.uint("replicas"),
-            matches.uint("max-concurrent"),
-        ) {
-            (_, None, None) => Ok(old),
-            (ServiceMode::Replicated { .. }, Some(replicas), None) => {
+
+        let replicas = matches.uint("replicas");
+        let concurrent = matches.uint("max-concurrent");
+        if let ServiceMode::ReplicatedJob {
+            max_concurrent,
+            total_completions,
+        } = old
+        {
+            return Ok(ServiceMode::ReplicatedJob {
+                max_concurrent: concurrent.unwrap_or(max_concurrent),
+                total_completions: replicas.unwrap_or(total_completions),
+            });
+        }
+
+        if concurrent.is_some() {
+            return Err(CommandOutput::refused(create::CONCURRENT_ERROR));
+        }
+        match (old, replicas) {
+            (_, None) => Ok(old),
+            (ServiceMode::Replicated { .. }, Some(replicas)) => {
                 Ok(ServiceMode::Replicated { replicas })
             }
-            (
-                ServiceMode::ReplicatedJob {
-                    max_concurrent,
-                    total_completions,
-                },
-                total,
-                concurrent,
-            ) => Ok(ServiceMode::ReplicatedJob {
-                max_concurrent: concurrent.unwrap_or(max_concurrent),
-                total_completions: total.unwrap_or(total_completions),
-            }),
-            (_, _, Some(_)) => Err(CommandOutput::refused(create::CONCURRENT)),
-            _ => Err(CommandOutput::refused(create::REPLICAS)),
+            (_, Some(_)) => Err(CommandOutput::refused(create::REPLICAS_ERROR)),
         }
     }
+}
+
+/// Applies flags to an empty spec, because docker checks words such as `start-first` only then.
+fn check_values(matches: &Matches) -> Result<(), CommandOutput> {
+    let mut empty = ServiceSpec::default();
+    check_swap("update", matches)?;
+    spec::apply(matches, &mut empty)?;
+    spec::endpoint_mode(matches.text("endpoint-mode"), &mut empty)?;
+    create::mode(&matches.clone().without("max-concurrent"))?;
+    Ok(())
+}
+
+/// Rebuilds a list from the items of `old` that it still has, followed by its new ones.
+fn restore_order(list: &mut Vec<String>, old: &[String]) {
+    let current_items: FlatSet<_> = list.iter().collect();
+    let old_items: FlatSet<_> = old.iter().collect();
+    let kept = old.iter().filter(|it| current_items.contains(it));
+    let added = list.iter().filter(|it| !old_items.contains(it));
+    *list = kept.chain(added).cloned().collect();
 }

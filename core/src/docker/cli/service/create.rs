@@ -8,7 +8,7 @@ use crate::docker::cli::CommandOutput;
 use crate::docker::cli::flags::Matches;
 use crate::docker::cli::values::{FlagValue, generic_resources, with_default_tag};
 use crate::state::model::{
-    EndpointSpec, FileReference, ServiceMode, ServiceSpec, SpecForm, SpecPart,
+    EndpointSpec, FileReference, RuntimeOptions, ServiceMode, ServiceSpec, SpecForm, SpecPart,
 };
 
 /// A service to create.
@@ -37,10 +37,6 @@ pub struct ServiceCreate {
 
 impl ServiceCreate {
     pub(super) fn read(matches: &Matches) -> Result<Self, CommandOutput> {
-        let mut spec = ServiceSpec {
-            endpoint: Some(Arc::new(EndpointSpec::default())),
-            ..ServiceSpec::default()
-        };
         spec::check_health(matches)?;
         let mode = mode(matches)?;
         if mode.is_job() && changes_updates(matches) {
@@ -48,23 +44,29 @@ impl ServiceCreate {
                 "update and rollback configuration is not supported for jobs",
             ));
         }
-        spec.mode = mode;
+
+        let endpoint = EndpointSpec {
+            ports: spec::ports(matches, "publish"),
+            ..EndpointSpec::default()
+        };
+        let mut spec = ServiceSpec {
+            mode,
+            endpoint: Some(Arc::new(endpoint)),
+            ..ServiceSpec::default()
+        };
         spec.annotations.name = matches.text_or_empty("name");
         spec.annotations.labels = spec::key_values(&matches.texts("label"));
-        endpoint(matches, &mut spec);
-        task(matches, &mut spec)?;
+        set_task(matches, &mut spec)?;
+
         // The engine reports the errors from here on, not the client.
-        spec::endpoint_mode(
-            matches
-                .text("endpoint-mode")
-                .map(|word| word.to_lowercase()),
-            &mut spec,
-        )?;
-        let usual =
+        let endpoint_mode = matches.text("endpoint-mode").map(|it| it.to_lowercase());
+        spec::endpoint_mode(endpoint_mode, &mut spec)?;
+        let always_sent =
             SpecForm::of(&|it| !matches!(it, SpecPart::Privileges | SpecPart::RestartWindow));
-        let form = spec::form_after(matches, &spec, usual);
+        let form = spec::form_after(matches, &spec, always_sent);
         spec::apply(matches, &mut spec)?;
         Arc::make_mut(&mut spec.task).container.mounts = spec::mounts(matches, "mount")?;
+
         Ok(Self {
             spec,
             form,
@@ -81,47 +83,41 @@ fn changes_updates(matches: &Matches) -> bool {
     matches.changed_family("update") || matches.changed_family("rollback")
 }
 
-pub(super) const REPLICAS: &str =
+pub(super) const REPLICAS_ERROR: &str =
     "replicas can only be used with replicated or replicated-job mode";
-const MAX_PER_NODE: &str =
+const MAX_PER_NODE_ERROR: &str =
     "replicas-max-per-node can only be used with replicated or replicated-job mode";
-pub(super) const CONCURRENT: &str = "max-concurrent can only be used with replicated-job mode";
+pub(super) const CONCURRENT_ERROR: &str =
+    "max-concurrent can only be used with replicated-job mode";
 
 pub(super) fn mode(matches: &Matches) -> Result<ServiceMode, CommandOutput> {
-    let refuse_if = |wrong: bool, message: &str| {
-        if wrong {
-            Err(CommandOutput::refused(message))
-        } else {
-            Ok(())
-        }
-    };
     let word = matches
         .text("mode")
         .unwrap_or_else(|| "replicated".to_owned());
     let replicas = matches.uint("replicas");
     let concurrent = matches.uint("max-concurrent");
-    let no_replicas = || refuse_if(replicas.is_some(), REPLICAS);
-    let no_concurrent = || refuse_if(concurrent.is_some(), CONCURRENT);
-    let no_max = || {
-        let max = matches.uint("replicas-max-per-node");
-        refuse_if(max > Some(0), MAX_PER_NODE)
-    };
+    let limits_per_node = matches.uint("replicas-max-per-node") > Some(0);
+
+    // Only the first error is reported, and the order of the checks differs between the modes.
     match word.as_str() {
-        "global" => no_replicas()
-            .and_then(|()| no_max())
-            .and_then(|()| no_concurrent())?,
-        "global-job" => no_max()
-            .and_then(|()| no_concurrent())
-            .and_then(|()| no_replicas())?,
-        "replicated" => no_concurrent()?,
-        _ => {}
-    }
-    match word.as_str() {
-        "global" => Ok(ServiceMode::Global),
-        "global-job" => Ok(ServiceMode::GlobalJob),
-        "replicated" => Ok(ServiceMode::Replicated {
-            replicas: replicas.unwrap_or(1),
-        }),
+        "global" => {
+            refuse_if(replicas.is_some(), REPLICAS_ERROR)?;
+            refuse_if(limits_per_node, MAX_PER_NODE_ERROR)?;
+            refuse_if(concurrent.is_some(), CONCURRENT_ERROR)?;
+            Ok(ServiceMode::Global)
+        }
+        "global-job" => {
+            refuse_if(limits_per_node, MAX_PER_NODE_ERROR)?;
+            refuse_if(concurrent.is_some(), CONCURRENT_ERROR)?;
+            refuse_if(replicas.is_some(), REPLICAS_ERROR)?;
+            Ok(ServiceMode::GlobalJob)
+        }
+        "replicated" => {
+            refuse_if(concurrent.is_some(), CONCURRENT_ERROR)?;
+            Ok(ServiceMode::Replicated {
+                replicas: replicas.unwrap_or(1),
+            })
+        }
         "replicated-job" => Ok(ServiceMode::ReplicatedJob {
             max_concurrent: concurrent.or(replicas).unwrap_or(1),
             total_completions: replicas.or(concurrent).unwrap_or(1),
@@ -132,7 +128,15 @@ pub(super) fn mode(matches: &Matches) -> Result<ServiceMode, CommandOutput> {
     }
 }
 
-fn task(matches: &Matches, spec: &mut ServiceSpec) -> Result<(), CommandOutput> {
+fn refuse_if(is_invalid: bool, message: &str) -> Result<(), CommandOutput> {
+    if is_invalid {
+        return Err(CommandOutput::refused(message));
+    }
+    Ok(())
+}
+
+/// Writes the image, its arguments and the flags that are lists into the task template.
+fn set_task(matches: &Matches, spec: &mut ServiceSpec) -> Result<(), CommandOutput> {
     let task = Arc::make_mut(&mut spec.task);
     let container = &mut task.container;
     if let [image, args @ ..] = matches.args.as_slice() {
@@ -141,7 +145,29 @@ fn task(matches: &Matches, spec: &mut ServiceSpec) -> Result<(), CommandOutput> 
     }
     container.labels = spec::key_values(&matches.texts("container-label"));
     container.env = environment(&matches.texts("env"));
-    let runtime = &mut container.runtime;
+    set_runtime_options(matches, &mut container.runtime);
+
+    task.placement.constraints = matches.texts("constraint");
+    task.placement.preferences = spec::preferences(matches, "placement-pref");
+
+    for value in matches.all("network") {
+        if let FlagValue::Network(network, _) = value {
+            if network.target.is_empty() {
+                return Err(CommandOutput::refused(
+                    "invalid network name or ID: value is empty",
+                ));
+            }
+            task.networks.push(network.clone());
+        }
+    }
+    task.networks.order_by(|a, b| a.target.cmp(&b.target));
+
+    task.resources.reservations.generic =
+        generic_resources(&matches.texts("generic-resource")).map_err(CommandOutput::refused)?;
+    Ok(())
+}
+
+fn set_runtime_options(matches: &Matches, runtime: &mut RuntimeOptions) {
     runtime.groups = matches.texts("group");
     runtime.hosts = matches
         .texts("host")
@@ -156,43 +182,7 @@ fn task(matches: &Matches, spec: &mut ServiceSpec) -> Result<(), CommandOutput> 
     runtime.init = Some(matches.flag("init"));
     runtime.secrets = references(matches, "secret");
     runtime.configs = references(matches, "config");
-    for value in matches.all("ulimit") {
-        if let FlagValue::Ulimit(ulimit) = value {
-            runtime.ulimits.retain(|other| other.name != ulimit.name);
-            runtime.ulimits.push(ulimit.clone());
-        }
-    }
-    runtime.ulimits.order_by(|a, b| a.name.cmp(&b.name));
-    task.placement.constraints = matches.texts("constraint");
-    for value in matches.all("placement-pref") {
-        if let FlagValue::Preference(descriptor) = value {
-            task.placement.preferences.push(descriptor.clone());
-        }
-    }
-    for value in matches.all("network") {
-        if let FlagValue::Network(network, _) = value {
-            if network.target.is_empty() {
-                return Err(CommandOutput::refused(
-                    "invalid network name or ID: value is empty",
-                ));
-            }
-            task.networks.push(network.clone());
-        }
-    }
-    task.networks.order_by(|a, b| a.target.cmp(&b.target));
-    task.resources.reservations.generic =
-        generic_resources(&matches.texts("generic-resource")).map_err(CommandOutput::refused)?;
-    Ok(())
-}
-
-fn endpoint(matches: &Matches, spec: &mut ServiceSpec) {
-    let mut endpoint = spec.endpoint.as_deref().cloned().unwrap_or_default();
-    for value in matches.all("publish") {
-        if let FlagValue::Ports(ports) = value {
-            endpoint.ports.extend(ports);
-        }
-    }
-    spec.endpoint = Some(Arc::new(endpoint));
+    spec::add_ulimits(matches, "ulimit", &mut runtime.ulimits);
 }
 
 /// The secrets or configs of a flag.
@@ -214,11 +204,7 @@ fn environment(variables: &[String]) -> Vec<String> {
         let name = variable
             .split_once('=')
             .map_or(variable.as_str(), |(name, _)| name);
-        kept.retain(|other| {
-            other
-                .strip_prefix(name)
-                .is_none_or(|rest| !rest.starts_with('='))
-        });
+        kept.retain(|earlier| earlier.split_once('=').is_none_or(|(key, _)| key != name));
         kept.push(variable.clone());
     }
     kept

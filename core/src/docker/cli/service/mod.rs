@@ -65,10 +65,8 @@ impl ServiceCommand {
     }
 }
 
-#[cfg(test)]
-mod tests;
-
-/// Nothing swaps here, so the settings are validated and not stored.
+/// Validates `--memory-swap` and `--memory-swappiness`. Nothing swaps in the simulation, so they
+/// are not stored.
 fn check_swap(command: &str, matches: &Matches) -> Result<(), CommandOutput> {
     let Some(flag) = matches.names().find(|name| name.starts_with("memory-swap")) else {
         return Ok(());
@@ -78,6 +76,8 @@ fn check_swap(command: &str, matches: &Matches) -> Result<(), CommandOutput> {
             "docker service update --{flag} is not simulated; like --force, it replaces the tasks"
         )));
     }
+
+    // -1 means unlimited swap.
     if let Some(text) = matches.text("memory-swap").filter(|it| it != "-1") {
         super::values::read(super::flags::FlagKind::Bytes, &text).map_err(|why| {
             CommandOutput::refused(format!(
@@ -88,6 +88,7 @@ fn check_swap(command: &str, matches: &Matches) -> Result<(), CommandOutput> {
             return Err(CommandOutput::refused("--memory-swap needs --limit-memory"));
         }
     }
+
     match matches.int("memory-swappiness") {
         None | Some(-1..=100) => Ok(()),
         Some(value) => Err(CommandOutput::refused(format!(
@@ -95,3 +96,6 @@ fn check_swap(command: &str, matches: &Matches) -> Result<(), CommandOutput> {
         ))),
     }
 }
+
+#[cfg(test)]
+mod tests;

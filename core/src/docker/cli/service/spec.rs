@@ -13,26 +13,36 @@ use crate::docker::cli::values::{FlagValue, MountValue};
 use crate::state::api::Signed;
 use crate::state::model::{
     ContainerSpec, DriverConfig, EndpointMode, FailureAction, HealthConfig, Labels, Mount,
-    ResourceRequirements, RestartCondition, RestartPolicy, RuntimeOptions, ServiceSpec, SpecForm,
-    SpecPart, TaskSpec, UpdateConfig, UpdateOrder,
+    PortConfig, ResourceRequirements, RestartCondition, RuntimeOptions, ServiceSpec, SpecForm,
+    SpecPart, TaskSpec, Ulimit, UpdateConfig, UpdateOrder,
 };
+
+/// The name that stands for every capability.
+const ALL: &str = "ALL";
+/// In place of a capability, this empties the list that the spec has.
+const RESET: &str = "RESET";
 
 /// Writes every flag with one value into the spec.
 pub(super) fn apply(matches: &Matches, spec: &mut ServiceSpec) -> Result<(), CommandOutput> {
     let mut task = (*spec.task).clone();
-    container(matches, &mut task.container)?;
-    resources(matches, &mut task.resources);
+    set_container(matches, &mut task.container)?;
+    set_resources(matches, &mut task.resources);
     if let Some(limit) = matches.int("limit-pids") {
         task.container.runtime.pids_limit = limit;
     }
-    restart(matches, &mut task)?;
+    set_restart_policy(matches, &mut task)?;
     if let Some(count) = matches.uint("replicas-max-per-node") {
         task.placement.max_replicas = count;
     }
-    log_driver(matches, &mut task);
+    set_log_driver(matches, &mut task);
     spec.task = Arc::new(task);
-    update_config(matches, "update", &mut spec.update)?;
-    update_config(matches, "rollback", &mut spec.rollback)?;
+
+    set_update_config(matches, "update", &mut spec.update)?;
+    set_update_config(matches, "rollback", &mut spec.rollback)?;
+    refuse_negative_values(matches)
+}
+
+fn refuse_negative_values(matches: &Matches) -> Result<(), CommandOutput> {
     let is_negative = |it: &&Signed| matches.int(it.flag).is_some_and(i64::is_negative);
     match Signed::ALL.iter().find(is_negative) {
         Some(value) if value.is_invalid() => Err(CommandOutput::refused_by_daemon(value.error())),
@@ -43,31 +53,38 @@ pub(super) fn apply(matches: &Matches, spec: &mut ServiceSpec) -> Result<(), Com
 
 /// The form of a spec after [`apply`]: a flag sets its part, even to the default.
 pub(super) fn form_after(matches: &Matches, spec: &ServiceSpec, form: SpecForm) -> SpecForm {
-    let any = |names: &[&str]| names.iter().any(|name| matches.changed(name));
+    SpecPart::ALL
+        .into_iter()
+        .filter(|&part| sets_part(matches, spec, part))
+        .fold(form, |form, part| form.with(part, true))
+}
+
+/// Whether the flags set an optional part of a spec.
+fn sets_part(matches: &Matches, spec: &ServiceSpec, part: SpecPart) -> bool {
     let has_amounts = || matches.changed_family("limit") || matches.changed_family("reserve");
-    let has_generic = || any(&["generic-resource-add", "generic-resource-rm"]);
-    // The first flag of a family brings the defaults of the others.
-    let has_monitor = |family: &str, is_new: bool| {
-        is_new && matches.changed_family(family) || matches.changed(&format!("{family}-monitor"))
-    };
-    let is_set = |part: &SpecPart| match part {
-        SpecPart::Resources | SpecPart::Reservations => has_amounts() || has_generic(),
+
+    match part {
+        SpecPart::Resources | SpecPart::Reservations => {
+            has_amounts()
+                || matches.changed("generic-resource-add")
+                || matches.changed("generic-resource-rm")
+        }
         SpecPart::Limits => has_amounts(),
         SpecPart::Placement => {
             matches.changed_family("constraint") || matches.changed_family("placement-pref")
         }
         SpecPart::Dns => matches.changed_family("dns"),
         SpecPart::Privileges => matches.changed("credential-spec"),
-        SpecPart::RestartDelay => {
-            spec.task.restart.is_none() && matches.changed_family("restart")
-                || matches.changed("restart-delay")
-        }
         SpecPart::RestartWindow => matches.changed("restart-window"),
-        SpecPart::UpdateMonitor => has_monitor("update", spec.update.is_none()),
-        SpecPart::RollbackMonitor => has_monitor("rollback", spec.rollback.is_none()),
-    };
-    let parts = SpecPart::ALL.into_iter().filter(is_set);
-    parts.fold(form, |form, part| form.with(part, true))
+
+        // The first flag of a family brings the defaults of the others.
+        SpecPart::RestartDelay if spec.task.restart.is_none() => matches.changed_family("restart"),
+        SpecPart::RestartDelay => matches.changed("restart-delay"),
+        SpecPart::UpdateMonitor if spec.update.is_none() => matches.changed_family("update"),
+        SpecPart::UpdateMonitor => matches.changed("update-monitor"),
+        SpecPart::RollbackMonitor if spec.rollback.is_none() => matches.changed_family("rollback"),
+        SpecPart::RollbackMonitor => matches.changed("rollback-monitor"),
+    }
 }
 
 /// Sets the endpoint mode. Only `create` converts the word to lower case before.
@@ -84,12 +101,13 @@ pub(super) fn endpoint_mode(
     Ok(())
 }
 
-fn container(matches: &Matches, container: &mut ContainerSpec) -> Result<(), CommandOutput> {
+fn set_container(matches: &Matches, container: &mut ContainerSpec) -> Result<(), CommandOutput> {
     let set = |name: &str, field: &mut String| {
         if let Some(text) = matches.text(name) {
             *field = text;
         }
     };
+
     set("hostname", &mut container.hostname);
     set("stop-signal", &mut container.stop_signal);
     if matches.changed("entrypoint") {
@@ -98,6 +116,7 @@ fn container(matches: &Matches, container: &mut ContainerSpec) -> Result<(), Com
     if let Some(period) = matches.nanos("stop-grace-period") {
         container.stop_grace_period_ns = Some(period);
     }
+
     let runtime = &mut container.runtime;
     set("workdir", &mut runtime.dir);
     set("user", &mut runtime.user);
@@ -116,7 +135,8 @@ fn container(matches: &Matches, container: &mut ContainerSpec) -> Result<(), Com
     if let Some(score) = matches.int("oom-score-adj") {
         runtime.oom_score_adj = score;
     }
-    capabilities(matches, container);
+
+    set_capabilities(matches, runtime);
     health(matches, &mut container.healthcheck)
 }
 
@@ -148,6 +168,7 @@ pub(super) fn check_health(matches: &Matches) -> Result<(), CommandOutput> {
     Ok(())
 }
 
+/// Applies `--no-healthcheck` or the `--health-*` flags to a health check.
 pub(in crate::docker::cli) fn health(
     matches: &Matches,
     health: &mut Option<HealthConfig>,
@@ -163,10 +184,13 @@ pub(in crate::docker::cli) fn health(
     if !HEALTH_SETTINGS.iter().any(|name| matches.changed(name)) {
         return Ok(());
     }
+
+    // Any setting enables a check that was disabled.
     let health = health.get_or_insert_default();
     if health.test.first().is_some_and(|word| word == "NONE") {
         health.test.clear();
     }
+
     let set = |name: &str, field: &mut u64| {
         if let Some(duration) = matches.nanos(name) {
             *field = duration;
@@ -179,6 +203,7 @@ pub(in crate::docker::cli) fn health(
     if let Some(retries) = matches.int("health-retries") {
         health.retries = retries.unsigned_abs();
     }
+
     match matches.text("health-cmd") {
         Some(command) if command.is_empty() => health.test.clear(),
         Some(command) => health.test = vec!["CMD-SHELL".to_owned(), command],
@@ -189,58 +214,61 @@ pub(in crate::docker::cli) fn health(
 
 /// Adds and drops capabilities. A capability that is both added and dropped is added. Adding one
 /// that the spec drops only removes it from the dropped ones, and the other way round.
-fn capabilities(matches: &Matches, container: &mut ContainerSpec) {
-    const ALL: &str = "ALL";
-    const RESET: &str = "RESET";
+fn set_capabilities(matches: &Matches, runtime: &mut RuntimeOptions) {
     if !matches.changed("cap-add") && !matches.changed("cap-drop") {
         return;
     }
-    let listed = |name: &str, field: &mut Vec<String>| -> BTreeSet<String> {
-        let mut names: BTreeSet<String> = matches
-            .texts(name)
-            .iter()
-            .map(|word| match word.trim().to_uppercase() {
-                upper if upper == ALL || upper == RESET || upper.starts_with("CAP_") => upper,
-                upper => format!("CAP_{upper}"),
-            })
-            .collect_tree();
-        if names.remove(RESET) {
-            field.clear();
-        }
-        names
-    };
-    let runtime = &mut container.runtime;
-    let add = listed("cap-add", &mut runtime.capability_add);
-    let drop = listed("cap-drop", &mut runtime.capability_drop);
-    let flip = |names: &mut dyn Iterator<Item = &String>,
-                opposite: &mut Vec<String>,
-                field: &mut Vec<String>| {
-        for name in names {
-            if let Some(place) = opposite.iter().position(|other| other == name) {
-                opposite.remove(place);
-            } else {
-                field.push(name.clone());
-            }
-        }
-        field.order();
-        field.dedup();
-        if field.iter().any(|name| name == ALL) {
-            *field = vec![ALL.to_owned()];
-        }
-    };
-    flip(
-        &mut drop.difference(&add),
-        &mut runtime.capability_add,
-        &mut runtime.capability_drop,
-    );
-    flip(
-        &mut add.iter(),
-        &mut runtime.capability_drop,
-        &mut runtime.capability_add,
-    );
+
+    let added = &mut runtime.capability_add;
+    let dropped = &mut runtime.capability_drop;
+    let mut to_add = capability_names(matches, "cap-add");
+    let mut to_drop = capability_names(matches, "cap-drop");
+    if to_add.remove(RESET) {
+        added.clear();
+    }
+    if to_drop.remove(RESET) {
+        dropped.clear();
+    }
+
+    to_drop.retain(|name| !to_add.contains(name));
+    extend_capabilities(dropped, added, to_drop);
+    extend_capabilities(added, dropped, to_add);
 }
 
-fn resources(matches: &Matches, resources: &mut ResourceRequirements) {
+/// The values of a flag in upper case, and with `CAP_`.
+fn capability_names(matches: &Matches, flag: &str) -> BTreeSet<String> {
+    matches
+        .texts(flag)
+        .iter()
+        .map(|word| match word.trim().to_uppercase() {
+            upper if upper == ALL || upper == RESET || upper.starts_with("CAP_") => upper,
+            upper => format!("CAP_{upper}"),
+        })
+        .collect_tree()
+}
+
+/// Adds names to `list`. A name that `opposite` has is removed from there instead.
+fn extend_capabilities(
+    list: &mut Vec<String>,
+    opposite: &mut Vec<String>,
+    names: BTreeSet<String>,
+) {
+    for name in names {
+        if let Some(index) = opposite.iter().position(|other| *other == name) {
+            opposite.remove(index);
+        } else {
+            list.push(name);
+        }
+    }
+
+    list.order();
+    list.dedup();
+    if list.iter().any(|name| name == ALL) {
+        *list = vec![ALL.to_owned()];
+    }
+}
+
+fn set_resources(matches: &Matches, resources: &mut ResourceRequirements) {
     let set = |name: &str, field: &mut i64| {
         if let Some(amount) = matches.int(name) {
             *field = amount;
@@ -253,40 +281,34 @@ fn resources(matches: &Matches, resources: &mut ResourceRequirements) {
 }
 
 /// One flag of the restart policy sets the whole policy, with defaults for the rest.
-fn restart(matches: &Matches, task: &mut TaskSpec) -> Result<(), CommandOutput> {
-    let mut policy: RestartPolicy = task.restart.unwrap_or_default();
-    let mut any = false;
+fn set_restart_policy(matches: &Matches, task: &mut TaskSpec) -> Result<(), CommandOutput> {
+    let policy = &mut task.restart;
     if let Some(word) = matches.text("restart-condition") {
-        any = true;
         // An empty value means the default.
-        policy.condition = if word.is_empty() {
+        let condition = if word.is_empty() {
             RestartCondition::Any
         } else {
             RestartCondition::parse(&word).ok_or_else(|| {
                 CommandOutput::refused_by_daemon(format!("invalid RestartCondition: {word:?}"))
             })?
         };
+        policy.get_or_insert_default().condition = condition;
     }
-    let mut set = |value: Option<u64>, field: &mut u64| {
-        if let Some(value) = value {
-            any = true;
-            *field = value;
-        }
-    };
-    set(matches.nanos("restart-delay"), &mut policy.delay_ns);
-    set(
-        matches.uint("restart-max-attempts"),
-        &mut policy.max_attempts,
-    );
-    set(matches.nanos("restart-window"), &mut policy.window_ns);
-    if any {
-        task.restart = Some(policy);
+
+    if let Some(delay_ns) = matches.nanos("restart-delay") {
+        policy.get_or_insert_default().delay_ns = delay_ns;
+    }
+    if let Some(max_attempts) = matches.uint("restart-max-attempts") {
+        policy.get_or_insert_default().max_attempts = max_attempts;
+    }
+    if let Some(window_ns) = matches.nanos("restart-window") {
+        policy.get_or_insert_default().window_ns = window_ns;
     }
     Ok(())
 }
 
 /// One flag of the family sets the whole config, with defaults for the rest.
-fn update_config(
+fn set_update_config(
     matches: &Matches,
     family: &str,
     config: &mut Option<UpdateConfig>,
@@ -294,8 +316,9 @@ fn update_config(
     if !matches.changed_family(family) {
         return Ok(());
     }
+
     let config = config.get_or_insert_default();
-    let name = |rest: &str| format!("{family}-{rest}");
+    let name = |setting: &str| format!("{family}-{setting}");
     if let Some(parallelism) = matches.uint(&name("parallelism")) {
         config.parallelism = parallelism;
     }
@@ -308,6 +331,7 @@ fn update_config(
     if let Some(ratio) = matches.ratio(&name("max-failure-ratio")) {
         config.max_failure_ratio = ratio;
     }
+
     if let Some(word) = matches.text(&name("failure-action")) {
         config.failure_action = word_or_default(&word, FailureAction::parse).ok_or_else(|| {
             CommandOutput::refused_by_daemon(format!("unrecognized update failure action {word}"))
@@ -329,7 +353,7 @@ fn word_or_default<T: Default>(word: &str, parse: impl Fn(&str) -> Option<T>) ->
     }
 }
 
-fn log_driver(matches: &Matches, task: &mut TaskSpec) {
+fn set_log_driver(matches: &Matches, task: &mut TaskSpec) {
     if let Some(name) = matches.text("log-driver").filter(|name| !name.is_empty()) {
         task.log_driver = Some(Arc::new(DriverConfig {
             name,
@@ -357,6 +381,39 @@ pub(super) fn mounts(matches: &Matches, name: &str) -> Result<Vec<Mount>, Comman
         })
         .map(|mount: &MountValue| mount.clone().map_err(CommandOutput::refused_by_daemon))
         .collect()
+}
+
+/// The ports of all uses of a flag.
+pub(super) fn ports(matches: &Matches, name: &str) -> Vec<PortConfig> {
+    let mut ports = Vec::new();
+    for value in matches.all(name) {
+        if let FlagValue::Ports(range) = value {
+            ports.extend_from_slice(range);
+        }
+    }
+    ports
+}
+
+/// The descriptors of the placement preferences of a flag.
+pub(super) fn preferences(matches: &Matches, name: &str) -> Vec<String> {
+    matches
+        .all(name)
+        .filter_map(|value| match value {
+            FlagValue::Preference(descriptor) => Some(descriptor.clone()),
+            _ => None,
+        })
+        .collect()
+}
+
+/// Adds the ulimits of a flag in place of those with the same names, and sorts the list.
+pub(super) fn add_ulimits(matches: &Matches, name: &str, ulimits: &mut Vec<Ulimit>) {
+    for value in matches.all(name) {
+        if let FlagValue::Ulimit(ulimit) = value {
+            ulimits.retain(|other| other.name != ulimit.name);
+            ulimits.push(ulimit.clone());
+        }
+    }
+    ulimits.order_by(|a, b| a.name.cmp(&b.name));
 }
 
 /// `host:ip` as a line of `/etc/hosts`.

@@ -13,8 +13,8 @@ use crate::docker::cli::CommandOutput;
 use crate::docker::cli::flags::Matches;
 use crate::docker::cli::values::{FlagValue, generic_resources, with_default_tag};
 use crate::state::model::{
-    ContainerSpec, FileReference, Labels, Mount, PortConfig, Service, ServiceMode, ServiceSpec,
-    SpecForm, TaskSpec,
+    ContainerSpec, FileReference, Labels, Mount, PortConfig, RuntimeOptions, Service, ServiceMode,
+    ServiceSpec, SpecForm, TaskSpec,
 };
 
 /// A change to a service.
@@ -61,36 +61,33 @@ impl ServiceUpdate {
     /// The error for `--rollback` with flags that conflict with it. The client reports it only
     /// after it has found the service.
     pub fn rollback_conflict(&self) -> Option<CommandOutput> {
-        let alone = ["rollback", "detach", "quiet"];
-        let conflict = self.rollback && self.flags.names().any(|name| !alone.contains(&name));
+        let compatible = ["rollback", "detach", "quiet"];
+        let conflict = self.rollback && self.flags.names().any(|name| !compatible.contains(&name));
         conflict.then(|| CommandOutput::refused("other flags may not be combined with --rollback"))
     }
 
-    /// The same change with other names of networks, since a spec may refer to them by id.
+    /// Replaces the names of networks in the flags, since a spec may refer to networks by id.
     pub fn with_networks(
         mut self,
         mut rename: impl FnMut(&str) -> Result<String, CommandOutput>,
     ) -> Result<Self, CommandOutput> {
-        self.flags
-            .edit::<CommandOutput>(|name, value| match (name, value) {
-                ("network-rm", FlagValue::Text(text)) => {
-                    *text = rename(text)?;
-                    Ok(())
-                }
+        self.flags.edit::<CommandOutput>(|name, value| {
+            match (name, value) {
+                ("network-rm", FlagValue::Text(text)) => *text = rename(text)?,
                 ("network-rm", FlagValue::Texts(texts)) => {
                     for text in texts {
                         *text = rename(text)?;
                     }
-                    Ok(())
                 }
                 ("network-add", FlagValue::Network(network, _)) => {
                     let id = rename(&network.target)?;
                     let typed = std::mem::replace(&mut network.target, id.clone());
                     self.typed_networks.insert(id, typed);
-                    Ok(())
                 }
-                _ => Ok(()),
-            })?;
+                _ => {}
+            }
+            Ok(())
+        })?;
         Ok(self)
     }
 
@@ -101,24 +98,27 @@ impl ServiceUpdate {
 
     /// The spec after the change.
     pub fn apply(&self, current: &ServiceSpec) -> Result<ServiceSpec, CommandOutput> {
-        let flags = &self.flags;
-        let mut spec = current.clone();
         if let Some(conflict) = self.rollback_conflict() {
             return Err(conflict);
         }
+
+        let flags = &self.flags;
+        let mut spec = current.clone();
         spec::endpoint_mode(flags.text("endpoint-mode"), &mut spec)?;
         // The client accepts this flag and does not read it (`updateHealthcheck`).
         spec::apply(&flags.clone().without("health-start-interval"), &mut spec)?;
-        labels(flags, "label", &mut spec.annotations.labels);
+        change_labels(flags, "label", &mut spec.annotations.labels);
+
         let mut task = (*spec.task).clone();
-        container(flags, &mut task.container)?;
-        placement(flags, &mut task);
-        networks(flags, &self.typed_networks, &mut task)?;
-        generics(flags, &mut task)?;
+        change_container(flags, &mut task.container)?;
+        change_placement(flags, &mut task);
+        change_networks(flags, &self.typed_networks, &mut task)?;
+        change_generic_resources(flags, &mut task)?;
         if flags.flag("force") {
             task.force_update += 1;
         }
         spec.task = Arc::new(task);
+
         if let Some(count) = flags.uint("replicas") {
             let ServiceMode::Replicated { replicas } = &mut spec.mode else {
                 return Err(CommandOutput::refused(
@@ -127,77 +127,78 @@ impl ServiceUpdate {
             };
             *replicas = count;
         }
+
         if flags.changed("publish-add") || flags.changed("publish-rm") {
             let mut endpoint = spec.endpoint.as_deref().cloned().unwrap_or_default();
-            ports(flags, &mut endpoint.ports);
+            change_ports(flags, &mut endpoint.ports);
             spec.endpoint = Some(Arc::new(endpoint));
         }
         Ok(spec)
     }
 }
 
-fn container(flags: &Matches, container: &mut ContainerSpec) -> Result<(), CommandOutput> {
-    labels(flags, "container-label", &mut container.labels);
+fn change_container(flags: &Matches, container: &mut ContainerSpec) -> Result<(), CommandOutput> {
+    change_labels(flags, "container-label", &mut container.labels);
     if let Some(image) = flags.text("image") {
         container.set_reference(&with_default_tag(&image));
     }
     if flags.changed("args") {
         container.args = spec::last_words(flags, "args");
     }
-    environment(flags, &mut container.env);
-    mounts(flags, &mut container.mounts)?;
-    let runtime = &mut container.runtime;
-    let list = |name: &str, field: &mut Vec<String>| {
-        change_list(flags, name, field);
-    };
-    list("group", &mut runtime.groups);
-    list("dns", &mut runtime.dns.nameservers);
-    list("dns-search", &mut runtime.dns.search);
-    list("dns-option", &mut runtime.dns.options);
-    let dns = &mut runtime.dns;
-    for names in [&mut dns.nameservers, &mut dns.search, &mut dns.options] {
+    change_environment(flags, &mut container.env);
+    change_mounts(flags, &mut container.mounts)?;
+    change_runtime_options(flags, &mut container.runtime);
+    Ok(())
+}
+
+fn change_runtime_options(flags: &Matches, runtime: &mut RuntimeOptions) {
+    change_list(flags, "group", &mut runtime.groups);
+    for (flag, list) in [
+        ("dns", &mut runtime.dns.nameservers),
+        ("dns-search", &mut runtime.dns.search),
+        ("dns-option", &mut runtime.dns.options),
+    ] {
+        change_list(flags, flag, list);
         // The list is sorted if anything changed, so duplicates are adjacent.
-        names.dedup();
+        list.dedup();
     }
-    hosts(flags, &mut runtime.hosts);
+    change_hosts(flags, &mut runtime.hosts);
+
     for setting in flags.texts("sysctl-rm") {
         runtime.sysctls.remove(name_of(&setting));
     }
     runtime
         .sysctls
         .extend(spec::key_values(&flags.texts("sysctl-add")));
+
     if flags.changed("ulimit-add") || flags.changed("ulimit-rm") {
         let removed = flags.texts("ulimit-rm");
         runtime
             .ulimits
             .retain(|ulimit| !removed.iter().any(|text| name_of(text) == ulimit.name));
-        for value in flags.all("ulimit-add") {
-            if let FlagValue::Ulimit(ulimit) = value {
-                runtime.ulimits.retain(|other| other.name != ulimit.name);
-                runtime.ulimits.push(ulimit.clone());
-            }
-        }
-        runtime.ulimits.order_by(|a, b| a.name.cmp(&b.name));
+        spec::add_ulimits(flags, "ulimit-add", &mut runtime.ulimits);
     }
+
     change_references(flags, "secret", &mut runtime.secrets);
     change_references(flags, "config", &mut runtime.configs);
-    Ok(())
 }
 
-/// Adds, then removes; the result is sorted.
+/// Applies `--NAME-add`, then `--NAME-rm`, and sorts the list.
 fn change_list(flags: &Matches, name: &str, field: &mut Vec<String>) {
-    let (add, remove) = (format!("{name}-add"), format!("{name}-rm"));
+    let add = format!("{name}-add");
+    let remove = format!("{name}-rm");
     if !flags.changed(&add) && !flags.changed(&remove) {
         return;
     }
+
     let removed = flags.texts(&remove);
     field.extend(flags.texts(&add));
     field.retain(|text| !removed.contains(text));
     field.order();
 }
 
-/// Removes, then adds.
-fn labels(flags: &Matches, name: &str, field: &mut Labels) {
+/// Applies `--NAME-rm`, then `--NAME-add`.
+fn change_labels(flags: &Matches, name: &str, field: &mut Labels) {
     for key in flags.texts(&format!("{name}-rm")) {
         field.remove(&key);
     }
@@ -208,14 +209,16 @@ fn name_of(variable: &str) -> &str {
     variable.split_once('=').map_or(variable, |(name, _)| name)
 }
 
-/// Removes, then adds. Upstream iterates over a map here, in random order; we sort by name.
-fn environment(flags: &Matches, env: &mut Vec<String>) {
+/// Applies `--env-rm`, then `--env-add`. Upstream iterates over a map here, in random order; we
+/// sort by name.
+fn change_environment(flags: &Matches, env: &mut Vec<String>) {
     let by_name = |variables: &[String]| -> FlatMap<String, String> {
         variables
             .iter()
             .map(|variable| (name_of(variable).to_owned(), variable.clone()))
             .collect()
     };
+
     let removed = flags.texts("env-rm");
     env.retain(|variable| !removed.iter().any(|name| name == name_of(variable)));
     if flags.changed("env-add") {
@@ -225,7 +228,8 @@ fn environment(flags: &Matches, env: &mut Vec<String>) {
     }
 }
 
-fn mounts(flags: &Matches, mounts: &mut Vec<Mount>) -> Result<(), CommandOutput> {
+/// Applies `--mount-add`, which replaces a mount with the same target, then `--mount-rm`.
+fn change_mounts(flags: &Matches, mounts: &mut Vec<Mount>) -> Result<(), CommandOutput> {
     let mut by_target: FlatMap<String, Mount> = FlatMap::new();
     for mount in spec::mounts(flags, "mount-add")? {
         if by_target.insert(mount.target.clone(), mount).is_some() {
@@ -235,6 +239,7 @@ fn mounts(flags: &Matches, mounts: &mut Vec<Mount>) -> Result<(), CommandOutput>
     for mount in mounts.drain(..) {
         by_target.entry(mount.target.clone()).or_insert(mount);
     }
+
     let removed = flags.texts("mount-rm");
     mounts.extend(
         by_target
@@ -247,39 +252,41 @@ fn mounts(flags: &Matches, mounts: &mut Vec<Mount>) -> Result<(), CommandOutput>
 
 /// Removes `host` everywhere, or `host:ip` at that address; then adds. The order stays, because
 /// the first entry for a host is the one that counts.
-fn hosts(flags: &Matches, hosts: &mut Vec<String>) {
+fn change_hosts(flags: &Matches, hosts: &mut Vec<String>) {
     if !flags.changed("host-add") && !flags.changed("host-rm") {
         return;
     }
+
     let removed = flags.texts("host-rm");
-    let mut lines: Vec<String> = Vec::new();
-    for line in hosts.iter() {
-        let mut words = line.split_whitespace();
-        let address = words.next().unwrap_or_default();
-        let names: Vec<&str> = words
-            .filter(|name| {
-                !removed.iter().any(|entry| {
-                    let (host, only_at) = entry.split_once(':').unwrap_or((entry, ""));
-                    host == *name && (only_at.is_empty() || only_at == address)
-                })
-            })
-            .collect();
-        if !names.is_empty() {
-            lines.push(format!("{address} {}", names.join(" ")));
-        }
+    let mut lines: Vec<String> = hosts
+        .iter()
+        .filter_map(|line| without_hosts(line, &removed))
+        .collect();
+    for host in flags.texts("host-add") {
+        lines.push(spec::host_line(&host));
     }
-    lines.extend(
-        flags
-            .texts("host-add")
-            .iter()
-            .map(|host| spec::host_line(host)),
-    );
+
     hosts.clear();
     for line in lines {
         if !hosts.contains(&line) {
             hosts.push(line);
         }
     }
+}
+
+/// Returns a line of `/etc/hosts` without the removed names, or `None` if no name is left.
+fn without_hosts(line: &str, removed: &[String]) -> Option<String> {
+    let mut words = line.split_whitespace();
+    let address = words.next().unwrap_or_default();
+    let mut names: Vec<&str> = words.collect();
+
+    for entry in removed {
+        let (host, only_at) = entry.split_once(':').unwrap_or((entry, ""));
+        if only_at.is_empty() || only_at == address {
+            names.retain(|name| *name != host);
+        }
+    }
+    (!names.is_empty()).then(|| format!("{address} {}", names.join(" ")))
 }
 
 /// Removes by the name of the secret or config, then adds.
@@ -289,37 +296,18 @@ fn change_references(flags: &Matches, name: &str, field: &mut Vec<FileReference>
     field.extend(references(flags, &format!("{name}-add")));
 }
 
-fn placement(flags: &Matches, task: &mut TaskSpec) {
-    let placement = &mut task.placement;
-    if flags.changed("constraint-add") || flags.changed("constraint-rm") {
-        let removed = flags.texts("constraint-rm");
-        placement.constraints.extend(flags.texts("constraint-add"));
-        placement
-            .constraints
-            .retain(|constraint| !removed.contains(constraint));
-        placement.constraints.order();
-    }
-    let preferences = |name: &str| -> Vec<String> {
-        flags
-            .all(name)
-            .filter_map(|value| match value {
-                FlagValue::Preference(descriptor) => Some(descriptor.clone()),
-                _ => None,
-            })
-            .collect()
-    };
-    let removed = preferences("placement-pref-rm");
-    placement
-        .preferences
-        .retain(|preference| !removed.contains(preference));
-    placement
-        .preferences
-        .extend(preferences("placement-pref-add"));
+fn change_placement(flags: &Matches, task: &mut TaskSpec) {
+    change_list(flags, "constraint", &mut task.placement.constraints);
+
+    let preferences = &mut task.placement.preferences;
+    let removed = spec::preferences(flags, "placement-pref-rm");
+    preferences.retain(|preference| !removed.contains(preference));
+    preferences.extend(spec::preferences(flags, "placement-pref-add"));
 }
 
-/// Compares networks by name. The caller has resolved names and IDs before, so that both sides use
-/// the same.
-fn networks(
+/// Applies `--network-rm`, then `--network-add`. The caller has resolved names and IDs, so the
+/// flags and the spec name networks alike; `typed` has the original names for the error.
+fn change_networks(
     flags: &Matches,
     typed: &FlatMap<String, String>,
     task: &mut TaskSpec,
@@ -327,18 +315,16 @@ fn networks(
     if !flags.changed("network-add") && !flags.changed("network-rm") {
         return Ok(());
     }
+
     let removed = flags.texts("network-rm");
     task.networks
         .retain(|network| !removed.contains(&network.target));
+
     for value in flags.all("network-add") {
         let FlagValue::Network(network, _) = value else {
             continue;
         };
-        if task
-            .networks
-            .iter()
-            .any(|other| other.target == network.target)
-        {
+        if task.networks.iter().any(|it| it.target == network.target) {
             let target = typed.get(&network.target).unwrap_or(&network.target);
             return Err(CommandOutput::refused(format!(
                 "service is already attached to network {target}"
@@ -346,40 +332,34 @@ fn networks(
         }
         task.networks.push(network.clone());
     }
+
     task.networks.order_by(|a, b| a.target.cmp(&b.target));
     Ok(())
 }
 
-/// Adds, then removes.
-fn generics(flags: &Matches, task: &mut TaskSpec) -> Result<(), CommandOutput> {
+/// Applies `--generic-resource-add`, then `--generic-resource-rm`.
+fn change_generic_resources(flags: &Matches, task: &mut TaskSpec) -> Result<(), CommandOutput> {
     let added =
         generic_resources(&flags.texts("generic-resource-add")).map_err(CommandOutput::refused)?;
     let generic = &mut task.resources.reservations.generic;
     generic.retain(|request| added.iter().all(|other| other.kind != request.kind));
     generic.extend(added);
     generic.order_by(|a, b| a.kind.cmp(&b.kind));
+
     for kind in flags.texts("generic-resource-rm") {
-        let Some(place) = generic.iter().position(|request| request.kind == kind) else {
+        let Some(index) = generic.iter().position(|request| request.kind == kind) else {
             return Err(CommandOutput::refused(format!(
                 "could not find generic-resource `{kind}` to remove it"
             )));
         };
-        generic.remove(place);
+        generic.remove(index);
     }
     Ok(())
 }
 
-fn ports(flags: &Matches, ports: &mut Vec<PortConfig>) {
-    let listed = |name: &str| -> Vec<PortConfig> {
-        flags
-            .all(name)
-            .filter_map(|value| match value {
-                FlagValue::Ports(ports) => Some(ports.clone()),
-                _ => None,
-            })
-            .flatten()
-            .collect()
-    };
+/// Applies `--publish-rm`, which ignores the published number, then `--publish-add`. A port that
+/// the service had before is not added, even if it has just been removed.
+fn change_ports(flags: &Matches, ports: &mut Vec<PortConfig>) {
     let mut before: Vec<PortConfig> = Vec::new();
     for port in ports.drain(..) {
         if !before.contains(&port) {
@@ -387,18 +367,20 @@ fn ports(flags: &Matches, ports: &mut Vec<PortConfig>) {
         }
     }
     ports.clone_from(&before);
-    let removed = listed("publish-rm");
-    ports.retain(|port| {
-        !removed.iter().any(|other| {
-            (other.protocol, other.target_port, other.publish_mode)
-                == (port.protocol, port.target_port, port.publish_mode)
-        })
-    });
-    ports.extend(
-        listed("publish-add")
-            .into_iter()
-            .filter(|port| !before.contains(port)),
-    );
+
+    for removed in spec::ports(flags, "publish-rm") {
+        ports.retain(|port| {
+            port.protocol != removed.protocol
+                || port.target_port != removed.target_port
+                || port.publish_mode != removed.publish_mode
+        });
+    }
+    for added in spec::ports(flags, "publish-add") {
+        if !before.contains(&added) {
+            ports.push(added);
+        }
+    }
+
     // Ports are sorted as text, so 10000 comes before 9000.
     ports.order_by_key(|port| {
         format!(

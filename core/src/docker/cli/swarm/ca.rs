@@ -21,13 +21,13 @@ pub struct SwarmCa {
 
 impl SwarmCa {
     pub(super) fn read(matches: &Matches) -> Self {
-        let given = ["ca-cert", "ca-key", "cert-expiry", "external-ca"];
+        let rotation_flags = ["ca-cert", "ca-key", "cert-expiry", "external-ca"];
         Self {
             rotate: matches.flag("rotate"),
             detach: matches.flag("detach"),
             quiet: matches.flag("quiet"),
             settings: SwarmSettings::read(matches),
-            given: given
+            given: rotation_flags
                 .into_iter()
                 .filter(|name| matches.changed(name))
                 .collect(),
@@ -36,7 +36,6 @@ impl SwarmCa {
 
     /// The checks of the client, which run after it has fetched the current state.
     pub fn check(&self) -> Result<(), CommandOutput> {
-        let has = |name| self.given.contains(&name);
         if !self.rotate {
             return match self.given.first() {
                 None => Ok(()),
@@ -45,6 +44,8 @@ impl SwarmCa {
                 ))),
             };
         }
+
+        let has = |name| self.given.contains(&name);
         if has("external-ca") && !has("ca-cert") {
             return Err(CommandOutput::refused(
                 "rotating to an external CA requires the `--ca-cert` flag to specify the external \
@@ -58,6 +59,7 @@ impl SwarmCa {
                  provided as well",
             ));
         }
+
         if has("ca-cert") || has("ca-key") {
             return Err(CommandOutput::not_simulated(
                 "docker swarm ca --rotate with certificates of one's own is not simulated yet",

@@ -48,6 +48,7 @@ impl SwarmSettings {
                 *field = value;
             }
         }
+
         set(
             &mut spec.orchestration.task_history_retention_limit,
             self.task_history_limit,

@@ -11,26 +11,32 @@ pub(super) fn parse(text: &str) -> Result<i64, String> {
         .ok_or_else(|| format!("invalid size: '{text}'"))?;
     let suffix = text[last + 1..].to_lowercase();
     let number = text[..=last].strip_suffix(' ').unwrap_or(&text[..=last]);
-    let size = Rational::parse(number)
-        .filter(|_| !number.contains('/'))
-        .ok_or_else(|| failure("ParseFloat", number, SYNTAX))?;
+
+    // Unlike amounts of CPU, sizes cannot be fractions such as `1/2`.
+    let size = match Rational::parse(number) {
+        Some(size) if !number.contains('/') => size,
+        _ => return Err(failure("ParseFloat", number, SYNTAX)),
+    };
     if size.numerator < 0 {
         return Err(format!("invalid size: '{text}'"));
     }
-    let power = match suffix.as_bytes() {
-        [] | [b'b'] => 0,
-        [unit] | [unit, b'b'] | [unit, b'i', b'b'] => match unit {
-            b'k' => 1,
-            b'm' => 2,
-            b'g' => 3,
-            b't' => 4,
-            b'p' => 5,
-            _ => return Err(format!("invalid suffix: '{suffix}'")),
-        },
-        _ => return Err(format!("invalid suffix: '{suffix}'")),
-    };
-    match size.times(1 << (10 * power)) {
-        Some((bytes, _)) => Ok(bytes),
+
+    let unit = unit_bytes(&suffix).ok_or_else(|| format!("invalid suffix: '{suffix}'"))?;
+    match size.times(unit) {
+        Some(bytes) => Ok(bytes.value),
         None => Err(failure("ParseFloat", number, RANGE)),
     }
+}
+
+fn unit_bytes(suffix: &str) -> Option<i64> {
+    let power = match suffix {
+        "" | "b" => 0,
+        "k" | "kb" | "kib" => 1,
+        "m" | "mb" | "mib" => 2,
+        "g" | "gb" | "gib" => 3,
+        "t" | "tb" | "tib" => 4,
+        "p" | "pb" | "pib" => 5,
+        _ => return None,
+    };
+    Some(1024_i64.pow(power))
 }

@@ -5,49 +5,54 @@ pub(super) fn fields(line: &str) -> Result<Vec<String>, String> {
     if line.is_empty() {
         return Err("EOF".to_owned());
     }
-    let error = |column: usize, what: &str| {
-        Err(format!(
-            "parse error on line 1, column {}: {what}",
-            column + 1
-        ))
-    };
+
     let mut fields = Vec::new();
-    let mut rest = line;
+    let mut start = 0;
     loop {
-        let start = line.len() - rest.len();
-        let Some(mut quoted) = rest.strip_prefix('"') else {
-            let end = rest.find(',').unwrap_or(rest.len());
-            if let Some(quote) = rest[..end].find('"') {
-                return error(start + quote, "bare \" in non-quoted-field");
-            }
-            fields.push(rest[..end].to_owned());
-            match rest.get(end + 1..) {
-                Some(after) => rest = after,
-                None => return Ok(fields),
-            }
-            continue;
+        let (field, end) = if line[start..].starts_with('"') {
+            quoted_field(line, start)?
+        } else {
+            plain_field(line, start)?
         };
-        let mut field = String::new();
-        loop {
-            let Some(quote) = quoted.find('"') else {
-                return error(line.len(), "extraneous or missing \" in quoted-field");
-            };
-            field.push_str(&quoted[..quote]);
-            let after = &quoted[quote + 1..];
-            if let Some(more) = after.strip_prefix('"') {
+        fields.push(field);
+        if end == line.len() {
+            return Ok(fields);
+        }
+        start = end + ",".len();
+    }
+}
+
+/// Reads the field at `start`. Also returns its end, which is a comma or the end of the line.
+fn plain_field(line: &str, start: usize) -> Result<(String, usize), String> {
+    let field = line[start..].split(',').next().unwrap_or_default();
+    if let Some(quote) = field.find('"') {
+        return Err(parse_error(start + quote, "bare \" in non-quoted-field"));
+    }
+    Ok((field.to_owned(), start + field.len()))
+}
+
+/// Reads the field whose opening quote is at `start`, and in which `""` stands for a quote. Also
+/// returns its end, which is a comma or the end of the line.
+fn quoted_field(line: &str, start: usize) -> Result<(String, usize), String> {
+    const BAD_QUOTE: &str = "extraneous or missing \" in quoted-field";
+
+    let mut field = String::new();
+    let mut unread = &line[start + 1..];
+    while let Some((text, after_quote)) = unread.split_once('"') {
+        field.push_str(text);
+        let end = line.len() - after_quote.len();
+        match after_quote.chars().next() {
+            Some('"') => {
                 field.push('"');
-                quoted = more;
-            } else if let Some(more) = after.strip_prefix(',') {
-                fields.push(field);
-                rest = more;
-                break;
-            } else if after.is_empty() {
-                fields.push(field);
-                return Ok(fields);
-            } else {
-                let column = line.len() - after.len() - 1;
-                return error(column, "extraneous or missing \" in quoted-field");
+                unread = &after_quote[1..];
             }
+            Some(',') | None => return Ok((field, end)),
+            Some(_) => return Err(parse_error(end - 1, BAD_QUOTE)),
         }
     }
+    Err(parse_error(line.len(), BAD_QUOTE))
+}
+
+fn parse_error(offset: usize, reason: &str) -> String {
+    format!("parse error on line 1, column {}: {reason}", offset + 1)
 }

@@ -8,7 +8,9 @@ use crate::state::model::ExternalCa;
 /// Parses the URL and the options of an external CA.
 pub(super) fn parse(text: &str) -> Result<ExternalCa, String> {
     let mut ca = ExternalCa::default();
-    let (mut has_protocol, mut has_url) = (false, false);
+    let mut has_protocol = false;
+    let mut has_url = false;
+
     for field in csv::fields(text)? {
         let Some((key, value)) = field.split_once('=') else {
             return Err(format!("invalid field '{field}' must be a key=value pair"));
@@ -25,12 +27,12 @@ pub(super) fn parse(text: &str) -> Result<ExternalCa, String> {
                 has_url = true;
                 value.clone_into(&mut ca.url);
             }
-
             _ => {
                 ca.options.insert(key.to_owned(), value.to_owned());
             }
         }
     }
+
     if !has_protocol {
         return Err("the external-ca option needs a protocol= parameter".to_owned());
     }

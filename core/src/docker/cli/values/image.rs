@@ -6,14 +6,11 @@ pub fn with_default_tag(image: &str) -> String {
     let image = image.strip_prefix("docker.io/").unwrap_or(image);
     let image = image
         .strip_prefix("library/")
-        .filter(|rest| !rest.contains('/'))
+        .filter(|name| !name.contains('/'))
         .unwrap_or(image);
+
     let name = image.rsplit('/').next().unwrap_or(image);
-    let has_capitals = image
-        .rsplit_once('/')
-        .map_or(image, |(_, name)| name)
-        .chars()
-        .any(|c| c.is_ascii_uppercase());
+    let has_capitals = name.chars().any(|c| c.is_ascii_uppercase());
     if image.is_empty() || name.contains([':', '@']) || has_capitals {
         return image.to_owned();
     }

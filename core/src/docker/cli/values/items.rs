@@ -3,6 +3,8 @@
 
 use std::net::IpAddr;
 
+const DOMAIN_BYTES_MAX: usize = 255;
+
 /// A label: `key` or `key=value`.
 pub(super) fn label(text: &str) -> Result<String, String> {
     let key = text.split_once('=').map_or(text, |(key, _)| key);
@@ -28,9 +30,10 @@ pub(super) fn host(text: &str) -> Result<String, String> {
         .or_else(|| text.split_once(':'))
         .filter(|(name, _)| !name.is_empty())
         .ok_or_else(|| format!("bad format for add-host: {text:?}"))?;
+
     let bare = address
         .strip_prefix('[')
-        .and_then(|rest| rest.strip_suffix(']'))
+        .and_then(|inner| inner.strip_suffix(']'))
         .unwrap_or(address);
     if address != "host-gateway" && bare.parse::<IpAddr>().is_err() {
         return Err(format!("invalid IP address in add-host: {address:?}"));
@@ -52,22 +55,22 @@ pub(super) fn domain(text: &str) -> Result<String, String> {
     if trimmed == "." {
         return Ok(trimmed.to_owned());
     }
+
     let name = trimmed.trim_end_matches('.');
     let valid = !name.is_empty()
-        && name.len() <= 255
+        && name.len() <= DOMAIN_BYTES_MAX
         && name.chars().any(|c| c.is_ascii_alphabetic())
-        && name.split('.').all(|part| {
-            !part.is_empty()
-                && !part.starts_with('-')
-                && part
-                    .chars()
-                    .all(|c| c.is_ascii_alphanumeric() || matches!(c, '-' | '_'))
-        });
+        && name.split('.').all(is_domain_label);
     if valid {
         Ok(trimmed.to_owned())
     } else {
         Err(format!("{text} is not a valid domain"))
     }
+}
+
+fn is_domain_label(label: &str) -> bool {
+    let is_allowed = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_');
+    !label.is_empty() && !label.starts_with('-') && label.chars().all(is_allowed)
 }
 
 /// A Windows credential spec.

@@ -132,14 +132,14 @@ fn read_item(item: ItemKind, text: &str) -> Result<String, String> {
 /// pflag's `IPNetSlice`. IPv6 subnets are not validated.
 fn read_subnets(text: &str) -> Result<Vec<String>, String> {
     let subnets = csv::fields(&text.replace(['"', '\'', '`'], ""))?;
-    let read = subnets
+    subnets
         .iter()
         .map(|text| match text.trim().parse::<Cidr>() {
             Ok(subnet) => Ok(subnet.subnet().to_string()),
             Err(_) if text.contains(':') && text.contains('/') => Ok(text.trim().to_owned()),
             Err(_) => Err(format!("invalid string being converted to CIDR: {text}")),
-        });
-    read.collect()
+        })
+        .collect()
 }
 
 /// `opts.FilterOpt`: trims the key and the value, and converts the key to lower case.

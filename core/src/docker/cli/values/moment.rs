@@ -21,12 +21,12 @@ pub fn parse_moment(text: &str, now: SimTime) -> Result<SimTime, String> {
         // The client sends whole seconds.
         return Ok(SimTime(moment.0 / SECOND * SECOND));
     }
+
     match parse_date(text) {
         Ok(unix_ns) => Ok(from_unix(unix_ns)),
         Err(error) if text.contains('-') => Err(error),
-        Err(_) => {
-            unix(text).ok_or_else(|| format!("failed to parse value as time or duration: {text:?}"))
-        }
+        Err(_) => parse_unix(text)
+            .ok_or_else(|| format!("failed to parse value as time or duration: {text:?}")),
     }
 }
 
@@ -36,9 +36,9 @@ fn from_unix(unix_ns: i128) -> SimTime {
 }
 
 /// Parses Unix seconds: `1767225600` or `1767225600.5`.
-fn unix(text: &str) -> Option<SimTime> {
+fn parse_unix(text: &str) -> Option<SimTime> {
     let (seconds, fraction) = text.split_once('.').unwrap_or((text, ""));
-    let seconds = unsigned(seconds, 10, u64::MAX >> 1).ok()?;
+    let seconds = unsigned(seconds, 10, i64::MAX.unsigned_abs()).ok()?;
     let ns = if fraction.is_empty() {
         0
     } else {
@@ -59,25 +59,10 @@ fn fraction_ns(digits: &str) -> Option<i128> {
 /// Parses a date with an optional time and time zone. Returns nanoseconds since 1970.
 pub(crate) fn parse_date(text: &str) -> Result<i128, String> {
     let has_zone = text.contains(['z', 'Z', '+']) || text.matches('-').count() == 3;
-    let colons = text.matches(':').count();
-    let own_colons = if has_zone && !text.contains(['z', 'Z']) {
-        colons.saturating_sub(1)
-    } else {
-        colons
-    };
-    let clock = if text.contains('.') {
-        "T15:04:05.999999999"
-    } else if !text.contains('T') {
-        ""
-    } else {
-        match own_colons {
-            0 => "T15",
-            1 => "T15:04",
-            _ => "T15:04:05",
-        }
-    };
+    let clock = clock_layout(text, has_zone);
     let zone = if has_zone { "Z07:00" } else { "" };
     let layout = format!("2006-01-02{clock}{zone}");
+
     let mut reader = LayoutParser {
         text,
         rest: text,
@@ -86,15 +71,56 @@ pub(crate) fn parse_date(text: &str) -> Result<i128, String> {
     reader.moment(clock, has_zone)
 }
 
+/// Returns Go's layout for as much of the time of day as a date seems to have.
+fn clock_layout(text: &str, has_zone: bool) -> &'static str {
+    if text.contains('.') {
+        return "T15:04:05.999999999";
+    }
+    if !text.contains('T') {
+        return "";
+    }
+
+    // One colon belongs to an offset such as `+02:00`.
+    let mut colons = text.matches(':').count();
+    if has_zone && !text.contains(['z', 'Z']) {
+        colons = colons.saturating_sub(1);
+    }
+    match colons {
+        0 => "T15",
+        1 => "T15:04",
+        _ => "T15:04:05",
+    }
+}
+
 /// Parses a text by a layout of Go's `time` package, with Go's error messages.
+///
+/// A layout names its elements by the reference time, `2006-01-02T15:04:05`.
 struct LayoutParser<'t> {
     text: &'t str,
+    /// The end of `text` that has not been read yet.
     rest: &'t str,
     layout: &'t str,
 }
 
 impl LayoutParser<'_> {
     fn moment(&mut self, clock: &str, has_zone: bool) -> Result<i128, String> {
+        let mut unix_ns = i128::from(self.date()?) * i128::from(DAY);
+        unix_ns += self.time_of_day_ns(clock)?;
+        if has_zone {
+            unix_ns -= i128::from(self.zone()?) * i128::from(SECOND);
+        }
+
+        if !self.rest.is_empty() {
+            return Err(format!(
+                "parsing time {:?}: extra text: {:?}",
+                self.text, self.rest
+            ));
+        }
+        Ok(unix_ns)
+    }
+
+    /// Reads a date, as days since 1970-01-01.
+    fn date(&mut self) -> Result<i64, String> {
         let year = self.number(4, "2006")?;
         self.literal("-")?;
         let month = self.number(2, "01")?;
@@ -102,40 +128,35 @@ impl LayoutParser<'_> {
         self.literal("-")?;
         let day = self.number(2, "02")?;
         self.in_range(day, 1, days_in(year, month), "day")?;
-        let mut ns = i128::from(days_from_civil(year, month, day)) * i128::from(DAY);
+        Ok(days_from_civil(year, month, day))
+    }
+
+    /// Reads the parts of the time of day that the layout `clock` has.
+    fn time_of_day_ns(&mut self, clock: &str) -> Result<i128, String> {
+        let mut ns = 0;
         let parts = [
             ("T", "15", 24, HOUR, "hour"),
             (":", "04", 60, MINUTE, "minute"),
             (":", "05", 60, SECOND, "second"),
         ];
-        for (mark, element, limit, unit_ns, what) in parts {
+        for (separator, element, limit, unit_ns, what) in parts {
             if !clock.contains(element) {
                 break;
             }
-            self.literal(mark)?;
+            self.literal(separator)?;
             let value = self.number(2, element)?;
             self.in_range(value, 0, limit - 1, what)?;
             ns += i128::from(value) * i128::from(unit_ns);
         }
-        if clock.contains("05")
-            && let Some(rest) = self.rest.strip_prefix('.')
-        {
-            let length = rest.bytes().take_while(u8::is_ascii_digit).count();
-            ns += fraction_ns(&rest[..length])
+
+        let has_seconds = clock.contains("05");
+        if has_seconds && let Some(decimals) = self.rest.strip_prefix('.') {
+            let length = decimals.bytes().take_while(u8::is_ascii_digit).count();
+            ns += fraction_ns(&decimals[..length])
                 .ok_or_else(|| self.refusal(self.rest, ".999999999"))?;
-            self.rest = &rest[length..];
+            self.rest = &decimals[length..];
         }
-        if has_zone {
-            ns -= i128::from(self.zone()?) * i128::from(SECOND);
-        }
-        if self.rest.is_empty() {
-            Ok(ns)
-        } else {
-            Err(format!(
-                "parsing time {:?}: extra text: {:?}",
-                self.text, self.rest
-            ))
-        }
+        Ok(ns)
     }
 
     /// The offset of the time zone from UTC, in seconds.
@@ -144,6 +165,7 @@ impl LayoutParser<'_> {
             self.rest = rest;
             return Ok(0);
         }
+
         let before = self.rest;
         let sign = match before.bytes().next() {
             Some(b'+') => 1,
@@ -151,13 +173,18 @@ impl LayoutParser<'_> {
             _ => return Err(self.refusal(before, "Z07:00")),
         };
         self.rest = &before[1..];
-        let read = |reader: &mut Self| {
-            let hours = reader.number(2, "Z07:00")?;
-            reader.literal(":")?;
-            let minutes = reader.number(2, "Z07:00")?;
-            Ok((hours * 3600 + minutes * 60) * sign)
-        };
-        read(self).map_err(|_: String| self.refusal(before, "Z07:00"))
+        match self.offset_s() {
+            Ok(offset_s) => Ok(sign * offset_s),
+            Err(_) => Err(self.refusal(before, "Z07:00")),
+        }
+    }
+
+    /// Reads `HH:MM`, in seconds.
+    fn offset_s(&mut self) -> Result<i64, String> {
+        let hours = self.number(2, "Z07:00")?;
+        self.literal(":")?;
+        let minutes = self.number(2, "Z07:00")?;
+        Ok(hours * 3600 + minutes * 60)
     }
 
     fn number(&mut self, digits: usize, element: &str) -> Result<i64, String> {
@@ -170,6 +197,7 @@ impl LayoutParser<'_> {
         if !is_number {
             return Err(self.refusal(self.rest, element));
         }
+
         let (number, rest) = self.rest.split_at(digits);
         self.rest = rest;
         Ok(number.parse().unwrap_or(0))
@@ -206,16 +234,17 @@ fn is_leap(year: i64) -> bool {
 fn days_in(year: i64, month: i64) -> i64 {
     match month {
         4 | 6 | 9 | 11 => 30,
-        2 => 28 + i64::from(is_leap(year)),
+        2 if is_leap(year) => 29,
+        2 => 28,
         _ => 31,
     }
 }
 
 /// Days since 1970-01-01.
 fn days_from_civil(year: i64, month: i64, day: i64) -> i64 {
-    let before = |year: i64| year * 365 + year / 4 - year / 100 + year / 400;
-    let months: i64 = (1..month).map(|month| days_in(year, month)).sum();
-    before(year - 1) - before(1969) + months + day - 1
+    let days_through = |year: i64| year * 365 + year / 4 - year / 100 + year / 400;
+    let days_before_month: i64 = (1..month).map(|month| days_in(year, month)).sum();
+    days_through(year - 1) - days_through(1969) + days_before_month + day - 1
 }
 
 #[cfg(test)]

@@ -12,6 +12,7 @@ pub(super) fn parse(text: &str) -> Result<(NetworkAttachmentConfig, EndpointIpam
         text.clone_into(&mut network.target);
         return Ok((network, ipam));
     }
+
     for field in csv::fields(text)? {
         let (key, value) = field
             .split_once('=')
@@ -35,6 +36,7 @@ pub(super) fn parse(text: &str) -> Result<(NetworkAttachmentConfig, EndpointIpam
             key => return Err(format!("invalid field key {key}")),
         }
     }
+
     if network.target.is_empty() {
         return Err("network name/id is not specified".to_owned());
     }
@@ -43,8 +45,8 @@ pub(super) fn parse(text: &str) -> Result<(NetworkAttachmentConfig, EndpointIpam
 
 /// Whether the value contains `key=value`, that is, has the long form.
 pub(super) fn is_long(text: &str) -> bool {
-    let word = |b: u8| b.is_ascii_alphanumeric() || b == b'_';
+    let is_word = |b: u8| b.is_ascii_alphanumeric() || b == b'_';
     text.as_bytes()
         .windows(3)
-        .any(|window| window[1] == b'=' && word(window[0]) && word(window[2]))
+        .any(|window| window[1] == b'=' && is_word(window[0]) && is_word(window[2]))
 }

@@ -28,7 +28,7 @@ pub(super) fn parse_int(text: &str, base: u32) -> Result<i64, String> {
         Some(digits) => (true, digits),
         None => (false, text.strip_prefix('+').unwrap_or(text)),
     };
-    let limit = if negative { 1 << 63 } else { (1 << 63) - 1 };
+    let limit = if negative { i64::MIN } else { i64::MAX }.unsigned_abs();
     let size = unsigned(digits, base, limit).map_err(|reason| failure("ParseInt", text, reason))?;
     let size = i128::from(size);
     Ok(i64::try_from(if negative { -size } else { size }).expect("within the limit"))
@@ -40,6 +40,7 @@ pub(super) fn parse_duration(text: &str) -> Result<i64, String> {
         Some(size) => (-1, size),
         None => (1, text),
     };
+    // The error quotes the text with its sign.
     let nanos = time::parse_duration(size).map_err(|error| {
         error
             .message
@@ -59,19 +60,24 @@ pub(super) fn unsigned(text: &str, base: u32, limit: u64) -> Result<u64, &'stati
         (0, _) => (10, text),
         (base, _) => (base, text),
     };
-    let underscores = text.starts_with('0') || base == 10;
-    if digits.is_empty() || digits.starts_with('_') && !text.starts_with('0') {
+
+    let has_prefix = text.starts_with('0');
+    let allows_underscores = has_prefix || base == 10;
+    if digits.is_empty() || (digits.starts_with('_') && !has_prefix) {
         return Err(SYNTAX);
     }
+
+    // An invalid digit is reported even after an overflow, so all digits are read.
     let mut value: u64 = 0;
     let mut too_large = false;
     let mut after_underscore = false;
     for c in digits.chars() {
-        if c == '_' && underscores && !after_underscore {
+        if c == '_' && allows_underscores && !after_underscore {
             after_underscore = true;
             continue;
         }
         after_underscore = false;
+
         let digit = c.to_digit(base).ok_or(SYNTAX)?;
         let next = value
             .checked_mul(u64::from(base))
@@ -81,6 +87,7 @@ pub(super) fn unsigned(text: &str, base: u32, limit: u64) -> Result<u64, &'stati
             None => too_large = true,
         }
     }
+
     if after_underscore {
         return Err(SYNTAX);
     }
@@ -96,15 +103,14 @@ pub(super) fn parse_ratio(text: &str) -> Result<f32, String> {
         && text
             .bytes()
             .all(|b| b.is_ascii_digit() || matches!(b, b'.' | b'-' | b'+' | b'e' | b'E'));
-    let value = if plain {
-        text.parse::<f32>().ok()
-    } else {
-        None
-    };
-    match value {
-        Some(value) if value.is_finite() => Ok(value),
-        Some(_) => Err(failure("ParseFloat", text, RANGE)),
-        None => Err(failure("ParseFloat", text, SYNTAX)),
+    if !plain {
+        return Err(failure("ParseFloat", text, SYNTAX));
+    }
+
+    match text.parse::<f32>() {
+        Ok(value) if value.is_finite() => Ok(value),
+        Ok(_) => Err(failure("ParseFloat", text, RANGE)),
+        Err(_) => Err(failure("ParseFloat", text, SYNTAX)),
     }
 }
 

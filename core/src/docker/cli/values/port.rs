@@ -12,13 +12,13 @@ use crate::state::model::{PortConfig, PortProtocol, PublishMode};
 /// Parses a port or a range of ports.
 pub(super) fn parse(text: &str) -> Result<Vec<PortConfig>, String> {
     if is_long(text) {
-        long(text).map(|port| vec![port])
+        parse_long(text).map(|port| vec![port])
     } else {
-        short(text)
+        parse_short(text)
     }
 }
 
-fn long(text: &str) -> Result<PortConfig, String> {
+fn parse_long(text: &str) -> Result<PortConfig, String> {
     let mut port = PortConfig::default();
     for field in csv::fields(text)? {
         let lower = field.to_lowercase();
@@ -26,13 +26,7 @@ fn long(text: &str) -> Result<PortConfig, String> {
             .split_once('=')
             .filter(|(key, _)| !key.is_empty())
             .ok_or_else(|| format!("invalid field: {field}"))?;
-        let number = |what: &str| {
-            unsigned(value, 10, u64::from(u16::MAX))
-                .map(|number| u32::try_from(number).expect("within the limit"))
-                .map_err(|reason| {
-                    format!("invalid {what} port ({value}): value must be an integer: {reason}")
-                })
-        };
+
         match key {
             "protocol" => {
                 port.protocol = PortProtocol::parse(value)
@@ -45,22 +39,35 @@ fn long(text: &str) -> Result<PortConfig, String> {
                     )
                 })?;
             }
-            "target" => port.target_port = number("target")?,
-            "published" => port.published_port = number("published")?,
+            "target" => port.target_port = long_number(key, value)?,
+            "published" => port.published_port = long_number(key, value)?,
             _ => return Err(format!("invalid field key: {key}")),
         }
     }
+
     if port.target_port == 0 {
         return Err("missing mandatory field 'target'".to_owned());
     }
     Ok(port)
 }
 
-fn short(text: &str) -> Result<Vec<PortConfig>, String> {
-    match port_spec(text)? {
-        (_, true) => Err("hostip is not supported".to_owned()),
-        (ports, false) => Ok(ports),
+fn long_number(key: &str, value: &str) -> Result<u32, String> {
+    port_number(value).map_err(|reason| {
+        format!("invalid {key} port ({value}): value must be an integer: {reason}")
+    })
+}
+
+fn port_number(text: &str) -> Result<u32, &'static str> {
+    let number = unsigned(text, 10, u64::from(u16::MAX))?;
+    Ok(u32::try_from(number).expect("within the limit"))
+}
+
+fn parse_short(text: &str) -> Result<Vec<PortConfig>, String> {
+    let spec = port_spec(text)?;
+    if spec.has_host_address {
+        return Err("hostip is not supported".to_owned());
     }
+    Ok(spec.ports)
 }
 
 /// Whether the text is a port or a range of ports in the short form.
@@ -68,12 +75,20 @@ pub(crate) fn is_port_spec(text: &str) -> bool {
     port_spec(text).is_ok()
 }
 
-/// Parses the short form. Also returns whether it has a host address.
-pub(crate) fn port_spec(text: &str) -> Result<(Vec<PortConfig>, bool), String> {
+/// The ports that a text in the short form stands for.
+pub(crate) struct ShortPortSpec {
+    pub(crate) ports: Vec<PortConfig>,
+    has_host_address: bool,
+}
+
+/// Parses the short form, `[[ADDRESS:]HOST:]CONTAINER[/PROTOCOL]`.
+pub(crate) fn port_spec(text: &str) -> Result<ShortPortSpec, String> {
+    // An IPv6 address has colons of its own, so the parts are taken from the end.
     let mut parts: Vec<&str> = text.split(':').collect();
     let container = parts.pop().unwrap_or_default();
     let host = parts.pop().unwrap_or_default();
     let address = parts.join(":");
+
     let mut slashes = container.split('/');
     let container = slashes.next().unwrap_or_default();
     let protocol = slashes
@@ -83,57 +98,61 @@ pub(crate) fn port_spec(text: &str) -> Result<(Vec<PortConfig>, bool), String> {
     if container.is_empty() {
         return Err(format!("no port specified: {text}<empty>"));
     }
-    let bare = address
+
+    let bare_address = address
         .strip_prefix('[')
-        .and_then(|rest| rest.strip_suffix(']'))
+        .and_then(|inner| inner.strip_suffix(']'))
         .unwrap_or(&address);
-    if !bare.is_empty() && bare.parse::<IpAddr>().is_err() {
+    if !bare_address.is_empty() && bare_address.parse::<IpAddr>().is_err() {
         return Err(format!("invalid IP address: {address}"));
     }
-    let targets = range(container).ok_or_else(|| format!("invalid containerPort: {container}"))?;
-    let published = if host.is_empty() {
-        0..=0
-    } else {
-        range(host).ok_or_else(|| format!("invalid hostPort: {host}"))?
-    };
-    let length = |range: &RangeInclusive<u32>| range.end() - range.start();
-    let single = length(&targets) == 0;
-    if !host.is_empty() && !single && length(&targets) != length(&published) {
-        return Err(format!(
-            "invalid ranges specified for container and host Ports: {container} and {host}"
-        ));
-    }
+
+    let mut ports = pair_ranges(host, container)?;
     let protocol = PortProtocol::parse(&protocol.to_lowercase())
         .ok_or_else(|| format!("invalid proto: {protocol}"))?;
+    for port in &mut ports {
+        port.protocol = protocol;
+    }
+    Ok(ShortPortSpec {
+        ports,
+        has_host_address: !bare_address.is_empty(),
+    })
+}
+
+/// Pairs the published ports in `host`, which may be empty, with the target ports in `container`.
+fn pair_ranges(host: &str, container: &str) -> Result<Vec<PortConfig>, String> {
     let port = |target_port, published_port| PortConfig {
-        protocol,
+        protocol: PortProtocol::default(),
         target_port,
         published_port,
         publish_mode: PublishMode::Ingress,
     };
-    let ports = if host.is_empty() {
-        targets.map(|target| port(target, 0)).collect()
-    } else if single {
-        // Several published ports lead to one target port.
-        published
-            .map(|outside| port(*targets.start(), outside))
-            .collect()
-    } else {
-        targets
-            .zip(published)
-            .map(|(target, outside)| port(target, outside))
-            .collect()
-    };
-    Ok((ports, !bare.is_empty()))
+
+    let targets = range(container).ok_or_else(|| format!("invalid containerPort: {container}"))?;
+    if host.is_empty() {
+        return Ok(targets.map(|target| port(target, 0)).collect());
+    }
+
+    let published = range(host).ok_or_else(|| format!("invalid hostPort: {host}"))?;
+    if targets.start() == targets.end() {
+        // Several published ports may lead to one target port.
+        let target = *targets.start();
+        return Ok(published.map(|number| port(target, number)).collect());
+    }
+
+    if targets.end() - targets.start() != published.end() - published.start() {
+        return Err(format!(
+            "invalid ranges specified for container and host Ports: {container} and {host}"
+        ));
+    }
+    let pairs = targets.zip(published);
+    Ok(pairs.map(|(target, number)| port(target, number)).collect())
 }
 
 /// `nat.ParsePortRange`.
 fn range(text: &str) -> Option<RangeInclusive<u32>> {
-    let port = |text: &str| {
-        let number = unsigned(text, 10, u64::from(u16::MAX)).ok()?;
-        u32::try_from(number).ok()
-    };
     let (start, end) = text.split_once('-').unwrap_or((text, text));
-    let (start, end) = (port(start)?, port(end)?);
+    let start = port_number(start).ok()?;
+    let end = port_number(end).ok()?;
     (start <= end).then_some(start..=end)
 }

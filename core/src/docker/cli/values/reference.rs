@@ -17,6 +17,7 @@ pub(super) fn parse(kind: ReferenceKind, text: &str) -> Result<FileReference, St
         name.clone_into(&mut reference.target);
         return Ok(reference);
     }
+
     for field in &fields {
         let (key, value) = field
             .split_once('=')
@@ -27,15 +28,7 @@ pub(super) fn parse(kind: ReferenceKind, text: &str) -> Result<FileReference, St
             "target" => value.clone_into(&mut reference.target),
             "uid" => value.clone_into(&mut reference.uid),
             "gid" => value.clone_into(&mut reference.gid),
-            "mode" => {
-                let mode = unsigned(value, 0, u64::from(u32::MAX)).map_err(|reason| {
-                    format!(
-                        "invalid mode specified: {}",
-                        failure("ParseUint", value, reason)
-                    )
-                })?;
-                reference.mode = u32::try_from(mode).expect("within the limit");
-            }
+            "mode" => reference.mode = parse_mode(value)?,
             key => {
                 let what = match kind {
                     ReferenceKind::Secret => "secret",
@@ -45,6 +38,7 @@ pub(super) fn parse(kind: ReferenceKind, text: &str) -> Result<FileReference, St
             }
         }
     }
+
     if reference.source.is_empty() {
         return Err("source is required".to_owned());
     }
@@ -52,4 +46,12 @@ pub(super) fn parse(kind: ReferenceKind, text: &str) -> Result<FileReference, St
         reference.source.clone_into(&mut reference.target);
     }
     Ok(reference)
+}
+
+fn parse_mode(text: &str) -> Result<u32, String> {
+    let mode = unsigned(text, 0, u64::from(u32::MAX)).map_err(|reason| {
+        let error = failure("ParseUint", text, reason);
+        format!("invalid mode specified: {error}")
+    })?;
+    Ok(u32::try_from(mode).expect("within the limit"))
 }

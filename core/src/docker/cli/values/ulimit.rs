@@ -3,6 +3,8 @@
 use super::number::parse_int;
 use crate::state::model::Ulimit;
 
+const UNLIMITED: i64 = -1;
+
 const NAMES: [&str; 15] = [
     "core",
     "cpu",
@@ -29,6 +31,7 @@ pub(super) fn parse(text: &str) -> Result<Ulimit, String> {
     if !NAMES.contains(&name) {
         return Err(format!("invalid ulimit type: {name}"));
     }
+
     let parts: Vec<&str> = limits.split(':').collect();
     let (soft, hard) = match parts.as_slice() {
         [soft] => (parse_int(soft, 10)?, parse_int(soft, 10)?),
@@ -40,8 +43,9 @@ pub(super) fn parse(text: &str) -> Result<Ulimit, String> {
             ));
         }
     };
-    if hard != -1 && (soft == -1 || soft > hard) {
-        let limits = if soft == -1 {
+
+    if hard != UNLIMITED && (soft == UNLIMITED || soft > hard) {
+        let limits = if soft == UNLIMITED {
             format!("soft: -1 (unlimited), hard: {hard}")
         } else {
             format!("{soft} > {hard}")
@@ -50,6 +54,7 @@ pub(super) fn parse(text: &str) -> Result<Ulimit, String> {
             "ulimit soft limit must be less than or equal to hard limit: {limits}"
         ));
     }
+
     Ok(Ulimit {
         name: name.to_owned(),
         soft,
