@@ -6,13 +6,15 @@
 
 use serde::Serialize;
 
+use super::swarm::hostname;
 use crate::base::collections::FlatMap;
 use crate::base::ids::NodeId;
 use crate::run::report::finding::{FindingKind, FindingSeverity, SwarmObserver};
 use crate::run::report::stalls::{self, Stall};
 use crate::run::simulation::Simulation;
 use crate::state::message::{self, CommandLine, Message, cluster};
-use crate::state::model::{Availability, Node, NodeRole, NodeState, Service, TaskState};
+use crate::state::model::{Availability, Node, NodeRole, NodeState, Service, Task, TaskState};
+use crate::state::store::Store;
 use crate::swarm::{Quorum, Swarm};
 
 /// The maximum number of notices about workers. More would be repetitive.
@@ -51,7 +53,7 @@ impl Notice {
         }
     }
 
-    fn of_stall(stall: Stall) -> Self {
+    fn from_stall(stall: Stall) -> Self {
         Self {
             what: stall.to_string(),
             subject: Some(stall.subject),
@@ -64,90 +66,110 @@ impl Notice {
 /// the first few affected workers get one.
 pub fn of(simulation: &Simulation) -> Vec<Notice> {
     let swarm = simulation.swarm();
-    let mut notices: Vec<Notice> = of_managers(swarm).into_iter().collect();
-    // Skip the findings about quorum losses and outages, because the notices about managers and
-    // about stuck or failing tasks cover them.
-    let events = SwarmObserver::of(simulation).events(&[]).into_iter();
-    let events = events.filter(|it| !matches!(it.kind, FindingKind::Quorum | FindingKind::Outage));
-    let present = events.filter(|it| !it.is_over && it.severity > FindingSeverity::Low);
-    notices.extend(present.map(|it| Notice::new(it.message, it.remedy)));
-    let services = swarm.kernel.store.services();
-    notices.extend(services.flat_map(|service| of_failures(swarm, service)));
-    let stalls = stalls::of(simulation).into_iter();
-    notices.extend(stalls.map(Notice::of_stall));
-    let workers = swarm.kernel.store.nodes();
-    let workers = workers.filter(|node| node.role == NodeRole::Worker);
-    notices.extend(
-        workers
-            .filter_map(|node| of_worker(swarm, node))
-            .take(NODE_COUNT_MAX),
-    );
+    let store = &swarm.kernel.store;
+
+    let mut notices = Vec::from_iter(managers_notice(swarm));
+    notices.extend(finding_notices(simulation));
+    for service in store.services() {
+        notices.extend(failure_notices(swarm, service));
+    }
+    notices.extend(stalls::of(simulation).into_iter().map(Notice::from_stall));
+
+    let worker_notices = store
+        .nodes()
+        .filter(|node| node.role == NodeRole::Worker)
+        .filter_map(|node| worker_notice(swarm, node));
+    notices.extend(worker_notices.take(NODE_COUNT_MAX));
     notices
+}
+
+/// Returns a notice for each present finding that is not minor. Skips quorum losses and outages,
+/// because the notices about managers and about stuck or failing tasks cover them.
+fn finding_notices(simulation: &Simulation) -> Vec<Notice> {
+    SwarmObserver::of(simulation)
+        .events(&[])
+        .into_iter()
+        .filter(|finding| !matches!(finding.kind, FindingKind::Quorum | FindingKind::Outage))
+        .filter(|finding| !finding.is_over && finding.severity > FindingSeverity::Low)
+        .map(|finding| Notice::new(finding.message, finding.remedy))
+        .collect()
 }
 
 /// Returns a notice if managers are unreachable or there is no leader. It says whether the quorum
 /// still holds.
-fn of_managers(swarm: &Swarm) -> Option<Notice> {
+fn managers_notice(swarm: &Swarm) -> Option<Notice> {
     let quorum = Quorum::of(swarm);
-    let (away, count) = (&quorum.away, quorum.total);
-    let (left, majority) = (quorum.left(), quorum.majority());
-    let name = |id: &NodeId| {
-        let node = swarm.kernel.store.node(*id);
-        node.map_or("?", |node| node.hostname()).to_owned()
+    let left = quorum.left() as u64;
+    let total = quorum.total as u64;
+    let majority = quorum.majority() as u64;
+    let store = &swarm.kernel.store;
+    let names: Vec<String> = quorum.away.iter().map(|&id| hostname(store, id)).collect();
+
+    let message = if swarm.can_act() {
+        if names.is_empty() {
+            return None;
+        }
+        if left > majority {
+            cluster::managers_unreachable(&names, left, total)
+        } else {
+            cluster::managers_unreachable_last_majority(&names, left, total)
+        }
+    } else {
+        match names.as_slice() {
+            [only] if total == 1 => cluster::only_manager_unreachable(only),
+            _ if left < majority => cluster::quorum_lost(&names, left, total),
+            _ => cluster::no_leader(),
+        }
     };
-    let names: Vec<String> = away.iter().map(name).collect();
-    let remedy = match away.first() {
+
+    let remedy = match quorum.away.first() {
         Some(&first) => recovery_advice(swarm, first),
         None => cluster::connect_majority(CommandLine::typed(HEAL)),
-    };
-    let (left, total) = (left as u64, count as u64);
-    let message = match names.as_slice() {
-        [] if swarm.can_act() => return None,
-        _ if swarm.can_act() && left > majority as u64 => {
-            cluster::managers_unreachable(&names, left, total)
-        }
-        _ if swarm.can_act() => cluster::managers_unreachable_last_majority(&names, left, total),
-        [only] if total == 1 => cluster::only_manager_unreachable(only),
-        _ if left < majority as u64 => cluster::quorum_lost(&names, left, total),
-        _ => cluster::no_leader(),
     };
     Some(Notice::new(message, Some(remedy)))
 }
 
-/// Returns a notice for each error with which tasks of `service` fail. A slot that runs again after
-/// a single failure does not count.
-fn of_failures(swarm: &Swarm, service: &Service) -> Vec<Notice> {
+/// Returns a notice for each error with which tasks of `service` fail.
+fn failure_notices(swarm: &Swarm, service: &Service) -> Vec<Notice> {
     let store = &swarm.kernel.store;
-    let mut names: FlatMap<&str, Vec<String>> = FlatMap::new();
+    let mut names_by_error: FlatMap<&str, Vec<String>> = FlatMap::new();
     for task in store.tasks_of_service(service.id) {
         if !task.is_wanted() || task.status.state == TaskState::Pending {
             continue;
         }
-        let others = store.tasks_of_slot(service.id, task.slot_key());
-        let failed = others.filter(|other| {
-            let status = &other.status;
-            other.spec_version == task.spec_version
-                && status.state >= TaskState::Failed
-                && !status.err.is_empty()
-        });
-        let failed: Vec<_> = failed.collect();
-        let is_well = task.status.state == TaskState::Running && failed.len() < 2;
-        if let Some(last) = failed.last()
-            && !is_well
-        {
-            let name = store.task_name(task);
-            let same = names.entry(&last.status.err).or_default();
-            if !same.contains(&name) {
-                same.push(name);
-            }
+        let Some(error) = slot_error(store, service, task) else {
+            continue;
+        };
+
+        let name = store.task_name(task);
+        let names = names_by_error.entry(error).or_default();
+        if !names.contains(&name) {
+            names.push(name);
         }
     }
-    let notices = names.into_iter().map(|(error, names)| {
+
+    let notices = names_by_error.into_iter().map(|(error, names)| {
         let attempts = CommandLine::with("docker service ps", service.name());
         let remedy = stalls::possible_remedy(swarm, message::service::list_attempts(attempts));
         Notice::new(message::service::tasks_fail(&names, error), Some(remedy))
     });
     notices.collect()
+}
+
+/// Returns the last error of the tasks that have the slot and the spec of `task`. A slot that runs
+/// again after a single failure does not count.
+fn slot_error<'s>(store: &'s Store, service: &Service, task: &Task) -> Option<&'s str> {
+    let failed: Vec<_> = store
+        .tasks_of_slot(service.id, task.slot_key())
+        .filter(|other| other.spec_version == task.spec_version)
+        .filter(|other| other.status.state >= TaskState::Failed && !other.status.err.is_empty())
+        .collect();
+
+    let has_recovered = task.status.state == TaskState::Running && failed.len() <= 1;
+    if has_recovered {
+        return None;
+    }
+    Some(failed.last()?.status.err.as_str())
 }
 
 /// Returns advice with the command that brings an unreachable node back: `recover`, `thaw` or
@@ -166,7 +188,7 @@ fn recovery_advice(swarm: &Swarm, id: NodeId) -> Message {
 
 /// Returns a notice if a worker is down, drained or paused, or has stopped while the managers still
 /// list it as ready.
-fn of_worker(swarm: &Swarm, node: &Node) -> Option<Notice> {
+fn worker_notice(swarm: &Swarm, node: &Node) -> Option<Notice> {
     let name = node.hostname();
     let is_silent = !swarm.is_up(node.id) || swarm.is_frozen(node.id);
     let activate = || {
@@ -179,6 +201,7 @@ fn of_worker(swarm: &Swarm, node: &Node) -> Option<Notice> {
         let mut tasks = swarm.kernel.store.tasks_of_node(node.id);
         tasks.any(|it| it.status.state <= TaskState::Running)
     };
+
     let (message, remedy) = match (node.status.state, node.spec.availability) {
         (NodeState::Down, _) if !had_tasks() => (
             cluster::empty_node_down(name),
@@ -201,6 +224,7 @@ fn of_worker(swarm: &Swarm, node: &Node) -> Option<Notice> {
         ),
         _ => return None,
     };
+
     Some(Notice {
         is_wanted: !is_silent && node.status.state != NodeState::Down,
         ..Notice::new(message, Some(remedy))

@@ -4,7 +4,6 @@
 //! its own.
 
 use std::fmt::Write as _;
-use std::sync::Arc;
 
 use super::NodeView;
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
@@ -29,6 +28,16 @@ const GAP: usize = 16;
 const CARD_WIDTH: usize = 250;
 const HEAD_HEIGHT: usize = 46;
 const ROW_HEIGHT: usize = 20;
+const CARD_PADDING: usize = 12;
+const CARD_BOTTOM_PADDING: usize = 6;
+/// The room for the icon of a task, before its text.
+const ICON_WIDTH: usize = 20;
+// The baselines of texts, from the top of the picture, of a card or of a row.
+const TITLE_BASELINE: usize = 32;
+const TIME_BASELINE: usize = 52;
+const NAME_BASELINE: usize = 20;
+const ROLE_BASELINE: usize = 36;
+const ROW_BASELINE: usize = 12;
 /// The approximate width of a letter in pixels. It is used to shorten texts that would not fit.
 const LETTER_WIDTH: usize = 7;
 
@@ -36,15 +45,15 @@ const INK: &str = "#191b1e";
 const MUTED: &str = "#5d6268";
 const GOOD: &str = "#1c7a3f";
 const BAD: &str = "#b02318";
+const BROWN: &str = "#8f4b00";
+const BLUE: &str = "#1f4fd1";
+const VIOLET: &str = "#5b3fb0";
+const BOLD: &str = "font-weight=\"600\"";
 
 /// Draws the cluster at the current moment of a simulation: each node with its state and tasks, and
 /// a legend. `scenario` gives the title.
 pub fn svg(simulation: &Simulation, scenario: &Scenario) -> String {
-    draw(
-        simulation,
-        scenario,
-        &cards(simulation, simulation.moment().time),
-    )
+    draw(simulation, scenario, &cards(simulation))
 }
 
 /// Draws the cluster after a change. Tasks that have come or gone since `before` are marked, and
@@ -54,89 +63,41 @@ pub(crate) fn svg_of_change(
     simulation: &Simulation,
     scenario: &Scenario,
 ) -> String {
-    let (store, mut cards) = (
-        &simulation.swarm().kernel.store,
-        cards(simulation, simulation.moment().time),
-    );
-    let is_live = |task: &Task| task.is_wanted() && task.status.state <= TaskState::Running;
+    let mut cards = cards(simulation);
     for card in &mut cards {
-        card.tasks
-            .retain(|it| store.task(it.id).is_some_and(|task| task.is_wanted()));
-        let old = card
-            .node
-            .into_iter()
-            .flat_map(|node| before.tasks_of_node(node));
-        let old =
-            old.filter(|task| is_live(task) && store.task(task.id).is_none_or(|now| !is_live(now)));
-        let mut gone: FlatMap<String, TaskId> =
-            old.map(|task| (before.task_name(task), task.id)).collect();
-        for task in card
-            .tasks
-            .iter_mut()
-            .filter(|it| before.task(it.id).is_none())
-        {
-            let change = if gone.remove(&task.name).is_some() {
-                "replaced"
-            } else {
-                "new"
-            };
-            task.is_changed = true;
-            task.state = match task.look {
-                TaskStyle::Running => change.to_owned(),
-                _ => format!("{change}, {}", task.state),
-            };
-        }
-        card.tasks
-            .extend(gone.into_iter().map(|(name, id)| DrawnTask {
-                id,
-                name,
-                state: "gone".to_owned(),
-                look: TaskStyle::Stopped,
-                is_changed: true,
-            }));
-        card.tasks.order_by_key(|it| !it.is_changed);
+        card.mark_changes(before, &simulation.swarm().kernel.store);
     }
     draw(simulation, scenario, &cards)
 }
 
 fn draw(simulation: &Simulation, scenario: &Scenario, cards: &[Card]) -> String {
-    let now = simulation.moment().time;
-    let columns = (1..COLUMN_COUNT_MAX).find(|count| count * count >= cards.len());
-    let columns = columns.unwrap_or(COLUMN_COUNT_MAX);
+    // The cards form a square, as far as the columns suffice.
+    let columns = (1..COLUMN_COUNT_MAX)
+        .find(|count| count * count >= cards.len())
+        .unwrap_or(COLUMN_COUNT_MAX);
     let width = 2 * MARGIN + columns * CARD_WIDTH + (columns - 1) * GAP;
 
     let mut body = String::new();
-    let mut top = 32;
     let title = scenario.title.as_deref().unwrap_or("Cluster");
-    let letters = (width - 2 * MARGIN) / (LETTER_WIDTH + 1);
-    text(
-        &mut body,
-        TextAnchor::Left(MARGIN, top),
-        "font-size=\"15\" font-weight=\"600\"",
-        &cut(title, letters),
-    );
-    top += 20;
     // Round the time down to whole milliseconds, which are easier to read.
-    let at = format_duration(now.as_nanos() / MILLISECOND * MILLISECOND);
-    text(
-        &mut body,
-        TextAnchor::Left(MARGIN, top),
-        &fill(MUTED),
-        &format!("at {at}"),
-    );
-    top += GAP;
+    let at = format_duration(simulation.moment().time.as_nanos() / MILLISECOND * MILLISECOND);
+    draw_heading(&mut body, title, &at, width);
+
+    let mut top = TIME_BASELINE + GAP;
     for row in cards.chunks(columns) {
         for (column, card) in row.iter().enumerate() {
             card.draw(&mut body, MARGIN + column * (CARD_WIDTH + GAP), top);
         }
         top += row.iter().map(Card::height).max().unwrap_or(0) + GAP;
     }
-    let looks: FlatSet<TaskStyle> = cards
+
+    let styles: FlatSet<TaskStyle> = cards
         .iter()
         .flat_map(|card| &card.tasks)
-        .map(|task| task.look)
+        .map(|task| task.style)
         .collect();
-    let height = legend(&mut body, &looks, width, top) + MARGIN;
+    let height = draw_legend(&mut body, &styles, width, top) + MARGIN;
+
     let label = escape::html(title);
     format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" \
@@ -146,12 +107,19 @@ fn draw(simulation: &Simulation, scenario: &Scenario, cards: &[Card]) -> String 
     )
 }
 
+fn draw_heading(out: &mut String, title: &str, time: &str, width: usize) {
+    // The title has a larger font than the other texts.
+    let title = cut(title, (width - 2 * MARGIN) / (LETTER_WIDTH + 1));
+    let font = format!("font-size=\"15\" {BOLD}");
+    TextAnchor::left(MARGIN, TITLE_BASELINE).write(out, &font, &title);
+    TextAnchor::left(MARGIN, TIME_BASELINE).write(out, &fill(MUTED), &format!("at {time}"));
+}
+
 /// A box in the picture. It shows a node with its tasks, or the tasks that have no node.
 struct Card {
     node: Option<NodeId>,
     name: String,
-    /// The node's role.
-    about: String,
+    role: String,
     /// The node's state, in one word where that is enough.
     state: String,
     colour: &'static str,
@@ -163,59 +131,105 @@ struct DrawnTask {
     is_changed: bool,
     name: String,
     state: String,
-    look: TaskStyle,
+    style: TaskStyle,
 }
 
-fn cards(simulation: &Simulation, now: SimTime) -> Vec<Card> {
-    let store = &simulation.swarm().kernel.store;
-    let is_shown = |task: &&Arc<Task>| {
-        let status = &task.status;
-        status.state <= TaskState::Running || now.since(status.timestamp) < ENDED_SHOWN_NS
-    };
-    let drawn = |task: &Arc<Task>, is_known: bool| DrawnTask {
-        id: task.id,
-        is_changed: false,
-        name: store.task_name(task),
-        state: match task.status.state {
-            // Show a lost task as `was running` or the like, because the managers only have its
-            // last reported state.
-            state if !is_known && state <= TaskState::Running => format!("was {state}"),
-            state if task.desired_state > TaskState::Complete && state <= TaskState::Running => {
-                "stopping".to_owned()
+impl DrawnTask {
+    fn new(store: &Store, task: &Task) -> Self {
+        let style = TaskStyle::of(task);
+        Self {
+            id: task.id,
+            is_changed: false,
+            name: store.task_name(task),
+            state: match style {
+                TaskStyle::Stopping => "stopping".to_owned(),
+                _ => task.status.state.to_string(),
+            },
+            style,
+        }
+    }
+
+    /// Shows a task on its node. A lost task reads `was running` or the like, because the managers
+    /// only have its last reported state.
+    fn on_node(store: &Store, task: &Task, node: &NodeView) -> Self {
+        let state = task.status.state;
+        // Judge a running task by its container, not by its node's engine, because containers can
+        // outlive the engine.
+        let is_lost = match state {
+            TaskState::Running => node.dead_tasks.contains(&task.id.0),
+            _ => !node.is_up,
+        };
+
+        let mut drawn = Self::new(store, task);
+        if is_lost {
+            drawn.style = TaskStyle::Stopped;
+            if state <= TaskState::Running {
+                drawn.state = format!("was {state}");
             }
-            state => state.to_string(),
-        },
-        look: if is_known {
-            TaskStyle::of(task)
-        } else {
-            TaskStyle::Stopped
-        },
-    };
-    let nodes = view::node_view_inputs(simulation);
-    let mut cards: Vec<Card> = nodes
-        .iter()
-        .map(|node| {
-            let node = node.view();
-            let tasks = store.tasks_of_node(NodeId(node.id)).filter(is_shown);
-            // Judge a running task by its container, not by its node's engine, because containers
-            // can outlive the engine.
-            let is_known = |task: &Task| match task.status.state {
-                TaskState::Running => !node.dead_tasks.contains(&task.id.0),
-                _ => node.is_up,
-            };
-            let tasks = tasks.map(|task| drawn(task, is_known(task))).collect();
-            Card::of(node, tasks)
-        })
+        }
+        drawn
+    }
+
+    /// Draws the task as a row of a card, whose content lies between `left` and `right`.
+    fn draw(&self, out: &mut String, left: usize, right: usize, top: usize) {
+        if self.is_changed {
+            draw_highlight(out, left, top);
+        }
+        self.style.draw(out, left, top);
+
+        // The icon and the gap before the state take about four letters.
+        let letters = ((right - left) / LETTER_WIDTH).saturating_sub(self.state.len() + 4);
+        let baseline = top + ROW_BASELINE;
+        TextAnchor::left(left + ICON_WIDTH, baseline).write(out, "", &cut(&self.name, letters));
+        TextAnchor::right(right, baseline).write(out, &fill(self.style.colour()), &self.state);
+    }
+}
+
+/// Draws the background of a row that has changed. It reaches halfway into the card's padding.
+fn draw_highlight(out: &mut String, left: usize, top: usize) {
+    let x = left - CARD_PADDING / 2;
+    let y = top - 1;
+    let width = CARD_WIDTH - CARD_PADDING;
+    let height = ROW_HEIGHT - 2;
+    let _ = writeln!(
+        out,
+        "<rect x=\"{x}\" y=\"{y}\" width=\"{width}\" height=\"{height}\" rx=\"4\" \
+         fill=\"#fff3c4\"/>"
+    );
+}
+
+/// Whether a task has not ended, or has only just ended.
+fn is_shown(task: &Task, now: SimTime) -> bool {
+    task.status.state <= TaskState::Running || now.since(task.status.timestamp) < ENDED_SHOWN_NS
+}
+
+/// Returns a card for each node, and one for the tasks that wait for a node.
+fn cards(simulation: &Simulation) -> Vec<Card> {
+    let store = &simulation.swarm().kernel.store;
+    let now = simulation.moment().time;
+
+    let mut cards = Vec::new();
+    for inputs in view::node_view_inputs(simulation) {
+        let node = inputs.view();
+        let tasks = store
+            .tasks_of_node(NodeId(node.id))
+            .filter(|task| is_shown(task, now))
+            .map(|task| DrawnTask::on_node(store, task, &node))
+            .collect();
+        cards.push(Card::for_node(node, tasks));
+    }
+
+    let waiting: Vec<DrawnTask> = store
+        .tasks()
+        .filter(|task| task.node_id.is_none() && task.desired_state <= TaskState::Running)
+        .filter(|task| is_shown(task, now))
+        .map(|task| DrawnTask::new(store, task))
         .collect();
-    let waiting = store.tasks().filter(|task| {
-        task.node_id.is_none() && task.desired_state <= TaskState::Running && is_shown(task)
-    });
-    let waiting: Vec<DrawnTask> = waiting.map(|task| drawn(task, true)).collect();
     if !waiting.is_empty() {
         cards.push(Card {
             node: None,
             name: "Waiting for a node".to_owned(),
-            about: String::new(),
+            role: String::new(),
             state: String::new(),
             colour: TaskStyle::Waiting.colour(),
             tasks: waiting,
@@ -225,7 +239,7 @@ fn cards(simulation: &Simulation, now: SimTime) -> Vec<Card> {
 }
 
 impl Card {
-    fn of(node: NodeView, tasks: Vec<DrawnTask>) -> Self {
+    fn for_node(node: NodeView, tasks: Vec<DrawnTask>) -> Self {
         let (state, colour) = if node.has_left {
             ("left".to_owned(), MUTED)
         } else if node.is_booting {
@@ -237,16 +251,17 @@ impl Card {
         } else if node.state != "ready" {
             (node.state, BAD)
         } else if node.availability == "drain" {
-            (node.availability, "#8f4b00")
+            (node.availability, BROWN)
         } else if node.availability == "pause" {
-            (node.availability, "#5b3fb0")
+            (node.availability, VIOLET)
         } else {
             (node.state, GOOD)
         };
+
         Self {
             node: Some(NodeId(node.id)),
             name: node.name,
-            about: match node.manager {
+            role: match node.manager {
                 Some(status) if status == "leader" => "manager, leader".to_owned(),
                 _ => node.role,
             },
@@ -256,70 +271,86 @@ impl Card {
         }
     }
 
+    /// Marks the tasks that are new or replaced since `before`, adds those that are gone, and puts
+    /// all of them first.
+    fn mark_changes(&mut self, before: &Store, after: &Store) {
+        let is_live = |task: &Task| task.is_wanted() && task.status.state <= TaskState::Running;
+        let mut gone: FlatMap<String, TaskId> = self
+            .node
+            .into_iter()
+            .flat_map(|node| before.tasks_of_node(node))
+            .filter(|old| is_live(old) && after.task(old.id).is_none_or(|new| !is_live(new)))
+            .map(|old| (before.task_name(old), old.id))
+            .collect();
+
+        self.tasks
+            .retain(|drawn| after.task(drawn.id).is_some_and(|task| task.is_wanted()));
+        for task in &mut self.tasks {
+            if before.task(task.id).is_some() {
+                continue;
+            }
+            let change = match gone.remove(&task.name) {
+                Some(_) => "replaced",
+                None => "new",
+            };
+            task.is_changed = true;
+            task.state = match task.style {
+                TaskStyle::Running => change.to_owned(),
+                _ => format!("{change}, {}", task.state),
+            };
+        }
+
+        for (name, id) in gone {
+            self.tasks.push(DrawnTask {
+                id,
+                name,
+                state: "gone".to_owned(),
+                style: TaskStyle::Stopped,
+                is_changed: true,
+            });
+        }
+        self.tasks.order_by_key(|it| !it.is_changed);
+    }
+
     fn height(&self) -> usize {
+        // One more row counts the tasks that are not drawn.
         let rows = self.tasks.len().min(TASK_COUNT_MAX + 1);
-        HEAD_HEIGHT + rows * ROW_HEIGHT + 6
+        HEAD_HEIGHT + rows * ROW_HEIGHT + CARD_BOTTOM_PADDING
     }
 
     fn draw(&self, out: &mut String, left: usize, top: usize) {
-        let (height, colour) = (self.height(), self.colour);
+        let height = self.height();
+        let colour = self.colour;
         let _ = writeln!(
             out,
             "<rect x=\"{left}\" y=\"{top}\" width=\"{CARD_WIDTH}\" height=\"{height}\" rx=\"8\" \
              fill=\"#fff\" stroke=\"{colour}\"/>"
         );
-        let right = left + CARD_WIDTH - 12;
-        let left = left + 12;
-        let letters = (right - left) / LETTER_WIDTH;
-        let name = cut(&self.name, letters.saturating_sub(self.state.len() + 2));
-        text(
-            out,
-            TextAnchor::Left(left, top + 20),
-            "font-weight=\"600\"",
-            &name,
-        );
-        let state = format!("font-weight=\"600\" {}", fill(colour));
-        text(out, TextAnchor::Right(right, top + 20), &state, &self.state);
-        text(
-            out,
-            TextAnchor::Left(left, top + 36),
-            &fill(MUTED),
-            &self.about,
-        );
-        let mut top = top + HEAD_HEIGHT;
+
+        let inner_left = left + CARD_PADDING;
+        let inner_right = left + CARD_WIDTH - CARD_PADDING;
+        self.draw_head(out, inner_left, inner_right, top);
+
+        let mut row_top = top + HEAD_HEIGHT;
         for task in self.tasks.iter().take(TASK_COUNT_MAX) {
-            if task.is_changed {
-                let (x, y, width, height) = (left - 6, top - 1, CARD_WIDTH - 12, ROW_HEIGHT - 2);
-                let _ = writeln!(
-                    out,
-                    "<rect x=\"{x}\" y=\"{y}\" width=\"{width}\" height=\"{height}\" rx=\"4\" fill=\"#fff3c4\"/>"
-                );
-            }
-            task.look.draw(out, left, top);
-            let letters = letters.saturating_sub(task.state.len() + 4);
-            text(
-                out,
-                TextAnchor::Left(left + 20, top + 12),
-                "",
-                &cut(&task.name, letters),
-            );
-            text(
-                out,
-                TextAnchor::Right(right, top + 12),
-                &fill(task.look.colour()),
-                &task.state,
-            );
-            top += ROW_HEIGHT;
+            task.draw(out, inner_left, inner_right, row_top);
+            row_top += ROW_HEIGHT;
         }
         if self.tasks.len() > TASK_COUNT_MAX {
             let more = format!("and {} more", self.tasks.len() - TASK_COUNT_MAX);
-            text(
-                out,
-                TextAnchor::Left(left + 20, top + 12),
-                &fill(MUTED),
-                &more,
-            );
+            let anchor = TextAnchor::left(inner_left + ICON_WIDTH, row_top + ROW_BASELINE);
+            anchor.write(out, &fill(MUTED), &more);
         }
+    }
+
+    fn draw_head(&self, out: &mut String, left: usize, right: usize, top: usize) {
+        // Leave a gap of two letters before the state.
+        let letters = ((right - left) / LETTER_WIDTH).saturating_sub(self.state.len() + 2);
+        let state_font = format!("{BOLD} {}", fill(self.colour));
+
+        TextAnchor::left(left, top + NAME_BASELINE).write(out, BOLD, &cut(&self.name, letters));
+        TextAnchor::right(right, top + NAME_BASELINE).write(out, &state_font, &self.state);
+        TextAnchor::left(left, top + ROLE_BASELINE).write(out, &fill(MUTED), &self.role);
     }
 }
 
@@ -364,10 +395,10 @@ impl TaskStyle {
 
     const fn colour(self) -> &'static str {
         match self {
-            Self::Waiting => "#8f4b00",
-            Self::Starting => "#1f4fd1",
+            Self::Waiting => BROWN,
+            Self::Starting => BLUE,
             Self::Running | Self::Complete => GOOD,
-            Self::Stopping => "#5b3fb0",
+            Self::Stopping => VIOLET,
             Self::Stopped => MUTED,
             Self::Failed => BAD,
         }
@@ -376,71 +407,101 @@ impl TaskStyle {
     /// Draws the icon of this style. Icons differ in shape as well as in colour, for colour-blind
     /// readers.
     fn draw(self, out: &mut String, left: usize, top: usize) {
-        let ring = "<circle cx=\"8\" cy=\"8\" r=\"6\" fill=\"none\"/>";
-        let shapes = match self {
-            Self::Waiting => "<circle cx=\"8\" cy=\"8\" r=\"6\" fill=\"none\" stroke-dasharray=\"2.1 2.6\"/>".to_owned(),
-            Self::Starting => format!("{ring}<path d=\"M8 4v8a4 4 0 0 0 0-8z\" stroke=\"none\"/>"),
-            Self::Running => "<circle cx=\"8\" cy=\"8\" r=\"6\"/>".to_owned(),
-            Self::Stopping => "<circle cx=\"8\" cy=\"8\" r=\"6\"/><path d=\"M8 5v6M5.5 8.5 8 11l2.5-2.5\" fill=\"none\" stroke=\"#fff\"/>".to_owned(),
-            Self::Complete => format!("{ring}<path d=\"M5 8.3 7.2 10.4 11 6\" fill=\"none\"/>"),
-            Self::Stopped => format!("{ring}<path d=\"M5 8h6\"/>"),
-            Self::Failed => format!("{ring}<path d=\"M5.6 5.6l4.8 4.8M10.4 5.6 5.6 10.4\"/>"),
+        const DISC: &str = r#"<circle cx="8" cy="8" r="6"/>"#;
+        const RING: &str = r#"<circle cx="8" cy="8" r="6" fill="none"/>"#;
+        const DASHED_RING: &str =
+            r#"<circle cx="8" cy="8" r="6" fill="none" stroke-dasharray="2.1 2.6"/>"#;
+        const HALF_DISC: &str = r#"<path d="M8 4v8a4 4 0 0 0 0-8z" stroke="none"/>"#;
+        const ARROW: &str =
+            r##"<path d="M8 5v6M5.5 8.5 8 11l2.5-2.5" fill="none" stroke="#fff"/>"##;
+        const TICK: &str = r#"<path d="M5 8.3 7.2 10.4 11 6" fill="none"/>"#;
+        const DASH: &str = r#"<path d="M5 8h6"/>"#;
+        const CROSS: &str = r#"<path d="M5.6 5.6l4.8 4.8M10.4 5.6 5.6 10.4"/>"#;
+
+        let (circle, symbol) = match self {
+            Self::Waiting => (DASHED_RING, ""),
+            Self::Starting => (RING, HALF_DISC),
+            Self::Running => (DISC, ""),
+            Self::Stopping => (DISC, ARROW),
+            Self::Complete => (RING, TICK),
+            Self::Stopped => (RING, DASH),
+            Self::Failed => (RING, CROSS),
         };
+
         let colour = self.colour();
         let _ = writeln!(
             out,
             "<g transform=\"translate({left} {top})\" fill=\"{colour}\" stroke=\"{colour}\" \
-             stroke-width=\"1.7\">{shapes}</g>"
+             stroke-width=\"1.7\">{circle}{symbol}</g>"
         );
     }
 }
 
 /// Draws a legend of the task icons that the picture uses, and returns the y coordinate of its
 /// bottom.
-fn legend(out: &mut String, looks: &FlatSet<TaskStyle>, width: usize, top: usize) -> usize {
-    let (mut left, mut top) = (MARGIN, top);
-    for look in looks {
-        let own = 20 + (look.name().len() + 2) * LETTER_WIDTH;
-        if left > MARGIN && left + own > width - MARGIN {
-            (left, top) = (MARGIN, top + ROW_HEIGHT);
+fn draw_legend(
+    out: &mut String,
+    styles: &FlatSet<TaskStyle>,
+    width: usize,
+    mut top: usize,
+) -> usize {
+    if styles.is_empty() {
+        return top;
+    }
+
+    let mut left = MARGIN;
+    for style in styles {
+        // A gap of two letters follows each entry.
+        let entry_width = ICON_WIDTH + (style.name().len() + 2) * LETTER_WIDTH;
+        let is_row_full = left > MARGIN && left + entry_width > width - MARGIN;
+        if is_row_full {
+            left = MARGIN;
+            top += ROW_HEIGHT;
         }
-        look.draw(out, left, top);
-        text(
-            out,
-            TextAnchor::Left(left + 20, top + 12),
-            &fill(MUTED),
-            look.name(),
-        );
-        left += own;
+
+        style.draw(out, left, top);
+        let anchor = TextAnchor::left(left + ICON_WIDTH, top + ROW_BASELINE);
+        anchor.write(out, &fill(MUTED), style.name());
+        left += entry_width;
     }
-    if looks.is_empty() {
-        top
-    } else {
-        top + ROW_HEIGHT
-    }
+    top + ROW_HEIGHT
 }
 
 /// Where a text begins or ends, and its baseline.
 #[derive(Clone, Copy)]
-enum TextAnchor {
-    Left(usize, usize),
-    Right(usize, usize),
+struct TextAnchor {
+    x: usize,
+    y: usize,
+    is_end: bool,
 }
 
-fn text(out: &mut String, place: TextAnchor, attributes: &str, text: &str) {
-    if text.is_empty() {
-        return;
+impl TextAnchor {
+    const fn left(x: usize, y: usize) -> Self {
+        Self {
+            x,
+            y,
+            is_end: false,
+        }
     }
-    let (x, y, anchor) = match place {
-        TextAnchor::Left(x, y) => (x, y, ""),
-        TextAnchor::Right(x, y) => (x, y, " text-anchor=\"end\""),
-    };
-    let space = if attributes.is_empty() { "" } else { " " };
-    let text = escape::html(text);
-    let _ = writeln!(
-        out,
-        "<text x=\"{x}\" y=\"{y}\"{anchor}{space}{attributes}>{text}</text>"
-    );
+
+    const fn right(x: usize, y: usize) -> Self {
+        Self { x, y, is_end: true }
+    }
+
+    fn write(self, out: &mut String, attributes: &str, text: &str) {
+        if text.is_empty() {
+            return;
+        }
+
+        let Self { x, y, is_end } = self;
+        let anchor = if is_end { " text-anchor=\"end\"" } else { "" };
+        let space = if attributes.is_empty() { "" } else { " " };
+        let text = escape::html(text);
+        let _ = writeln!(
+            out,
+            "<text x=\"{x}\" y=\"{y}\"{anchor}{space}{attributes}>{text}</text>"
+        );
+    }
 }
 
 fn fill(colour: &str) -> String {
@@ -454,11 +515,11 @@ fn cut(text: &str, letter_count_max: usize) -> String {
     if letters.len() <= letter_count_max {
         return letters.into_iter().collect();
     }
+
     let kept = letter_count_max.saturating_sub(1);
-    let (head, tail) = (kept.div_ceil(2), kept / 2);
-    let begin = letters.iter().take(head);
-    let end = letters.iter().skip(letters.len() - tail);
-    begin.chain(&['…']).chain(end).collect()
+    let head = letters.iter().take(kept.div_ceil(2));
+    let tail = letters.iter().skip(letters.len() - kept / 2);
+    head.chain(&['…']).chain(tail).collect()
 }
 
 #[cfg(test)]

@@ -7,8 +7,10 @@ use serde::Serialize;
 use crate::base::collections::StableSort as _;
 use crate::base::ids::TaskId;
 use crate::manager::scheduler::explain::remedy::Remedy;
-use crate::manager::scheduler::explain::{PlacementReason, TaskDecision};
-use crate::manager::scheduler::filters::{FilterChange as _, Mismatch, UpdateFlag};
+use crate::manager::scheduler::explain::{
+    BranchReport, NodeReport, PlacementReason, Ranked, TaskDecision,
+};
+use crate::manager::scheduler::filters::{FilterChange as _, FilterKind, Mismatch, UpdateFlag};
 use crate::run::simulation::Simulation;
 use crate::shell::quoted;
 use crate::state::message::Message;
@@ -127,19 +129,20 @@ pub fn of(simulation: &Simulation, task: TaskId) -> Option<PlacementReasons> {
 pub fn with_rule(simulation: &Simulation, task: TaskId) -> Option<DecisionView> {
     let (at, decision) = simulation.decision(task)?;
     let store = &simulation.swarm().kernel.store;
-    let service = store.task(task).and_then(|task| task.service_id);
-    let service = service.and_then(|service| store.service(service));
-    let service = service.map_or("", |service| service.name());
+    let service = store
+        .task(task)
+        .and_then(|task| store.service(task.service_id?))
+        .map_or("", |service| service.name());
 
     Some(DecisionView {
-        evidence: words(at.as_nanos(), &decision, service),
+        evidence: placement_reasons(at.as_nanos(), &decision, service),
         reason: decision.reason,
     })
 }
 
 /// Returns the `docker node update` or `docker service update` command that applies `remedy`, or
 /// `None` if no single command can.
-fn line(remedy: &Remedy, service: &str) -> Option<String> {
+fn remedy_command(remedy: &Remedy, service: &str) -> Option<String> {
     let mut flags = String::new();
     let mut subjects = Vec::new();
     for change in &remedy.changes {
@@ -151,6 +154,7 @@ fn line(remedy: &Remedy, service: &str) -> Option<String> {
         let _ = write!(flags, "--{name} {} ", quoted(&value));
         subjects.push(subject);
     }
+
     subjects.dedup();
     let name = match subjects[..] {
         ["node"] => &remedy.hostname,
@@ -164,7 +168,7 @@ fn line(remedy: &Remedy, service: &str) -> Option<String> {
     ))
 }
 
-fn words(at_ns: u64, decision: &TaskDecision, service: &str) -> PlacementReasons {
+fn placement_reasons(at_ns: u64, decision: &TaskDecision, service: &str) -> PlacementReasons {
     let explanation = &decision.explanation;
     let verdict = decision.reason.message.clone();
 
@@ -172,61 +176,90 @@ fn words(at_ns: u64, decision: &TaskDecision, service: &str) -> PlacementReasons
     let mut filters: Vec<_> = reports.map(|report| report.filter).collect();
     filters.order();
     filters.dedup();
-    let place = |level: usize| u32::try_from(level).unwrap_or(u32::MAX);
-    let matrix = explanation.matrix.iter().map(|report| {
-        let findings = filters.iter().map(|filter| {
-            let found = report.filters.iter().find(|one| one.filter == *filter);
-            let failed = found.into_iter().flat_map(|one| &one.failed);
-            failed.map(Mismatch::message).collect()
-        });
-        let findings: Vec<Vec<Message>> = findings.collect();
-        let first = report.first_failure();
-        let first = filters.iter().position(|filter| Some(*filter) == first);
-        WhyNode {
-            name: report.hostname.clone(),
-            failed: findings.iter().map(|failed| texts(failed)).collect(),
-            findings,
-            counted_under: first.map(place),
-        }
-    });
-    let ranking = explanation.ranking.iter().map(|ranked| WhyRank {
-        name: ranked.hostname.clone(),
-        failures: ranked.failures,
-        service_tasks: ranked.service_tasks,
-        active_tasks: ranked.active_tasks,
-        is_candidate: ranked.is_candidate,
-        is_chosen: ranked.is_chosen,
-    });
-    let branches = explanation.branches.iter().map(|branch| WhyBranch {
-        level: place(branch.level),
-        value: branch.value.clone(),
-        tasks: branch.tasks,
-        target: branch.target,
-        asked: branch.asked,
-        took: branch.took,
-        has_task: branch.has_task,
-    });
-    let remedies = explanation.remedies.iter().map(|remedy| {
-        let message = remedy.message();
-        WhyRemedy {
-            text: message.to_string(),
-            message,
-            line: line(remedy, service),
-        }
-    });
     let filter_messages: Vec<Message> = filters.iter().map(|filter| filter.title()).collect();
+
+    let matrix = explanation
+        .matrix
+        .iter()
+        .map(|report| WhyNode::new(report, &filters));
+    let remedies = explanation
+        .remedies
+        .iter()
+        .map(|remedy| WhyRemedy::new(remedy, service));
     PlacementReasons {
         at_ns,
         node: explanation.hostname().map(str::to_owned),
         verdict: verdict.to_string(),
         message: verdict,
         matrix: matrix.collect(),
-        ranking: ranking.collect(),
-        branches: branches.collect(),
+        ranking: explanation.ranking.iter().map(WhyRank::new).collect(),
+        branches: explanation.branches.iter().map(WhyBranch::new).collect(),
         remedies: remedies.collect(),
         filters: texts(&filter_messages),
         filter_messages,
     }
+}
+
+impl WhyNode {
+    fn new(report: &NodeReport, filters: &[FilterKind]) -> Self {
+        let mismatches =
+            |filter: &FilterKind| match report.filters.iter().find(|it| it.filter == *filter) {
+                Some(result) => result.failed.iter().map(Mismatch::message).collect(),
+                None => Vec::new(),
+            };
+        let findings: Vec<Vec<Message>> = filters.iter().map(mismatches).collect();
+
+        let first_failure = report.first_failure();
+        let counted_under = filters.iter().position(|it| Some(*it) == first_failure);
+        Self {
+            name: report.hostname.clone(),
+            failed: findings.iter().map(|failed| texts(failed)).collect(),
+            findings,
+            counted_under: counted_under.map(saturated),
+        }
+    }
+}
+
+impl WhyRank {
+    fn new(ranked: &Ranked) -> Self {
+        Self {
+            name: ranked.hostname.clone(),
+            failures: ranked.failures,
+            service_tasks: ranked.service_tasks,
+            active_tasks: ranked.active_tasks,
+            is_candidate: ranked.is_candidate,
+            is_chosen: ranked.is_chosen,
+        }
+    }
+}
+
+impl WhyBranch {
+    fn new(branch: &BranchReport) -> Self {
+        Self {
+            level: saturated(branch.level),
+            value: branch.value.clone(),
+            tasks: branch.tasks,
+            target: branch.target,
+            asked: branch.asked,
+            took: branch.took,
+            has_task: branch.has_task,
+        }
+    }
+}
+
+impl WhyRemedy {
+    fn new(remedy: &Remedy, service: &str) -> Self {
+        let message = remedy.message();
+        Self {
+            text: message.to_string(),
+            message,
+            line: remedy_command(remedy, service),
+        }
+    }
+}
+
+fn saturated(index: usize) -> u32 {
+    u32::try_from(index).unwrap_or(u32::MAX)
 }
 
 /// Renders messages as English text.

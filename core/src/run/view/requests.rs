@@ -102,8 +102,9 @@ pub struct Pulse {
 /// client is still sending, returns those of the previous second.
 pub fn requests(simulation: &Simulation, scenario: &Scenario) -> Vec<Requests> {
     let now = simulation.moment().time;
-    let present = SimTime(now.0 / INTERVAL_NS * INTERVAL_NS);
-    let before = SimTime(present.0.saturating_sub(INTERVAL_NS));
+    let this_second = SimTime(now.0 / INTERVAL_NS * INTERVAL_NS);
+    let previous_second = SimTime(this_second.0.saturating_sub(INTERVAL_NS));
+
     let clients = scenario.traffic.iter().zip(0..);
     let sums = simulation.swarm().traffic.sums();
     clients
@@ -111,9 +112,11 @@ pub fn requests(simulation: &Simulation, scenario: &Scenario) -> Vec<Requests> {
         .map(|((client, number), (_, sums))| {
             let records = simulation.known_records();
             let is_sending = now < client.until;
-            let found = interval(records, number, present)
-                .or_else(|| interval(records, number, before).filter(|_| is_sending));
-            view(simulation, client, found, present, sums.counts)
+            let interval = match recorded_interval(records, number, this_second) {
+                None if is_sending => recorded_interval(records, number, previous_second),
+                current => current,
+            };
+            client_view(simulation, client, interval, this_second, sums.counts)
         })
         .collect()
 }
@@ -121,8 +124,9 @@ pub fn requests(simulation: &Simulation, scenario: &Scenario) -> Vec<Requests> {
 /// Returns the numbers of answered and failed requests for each interval of the run. Intervals
 /// without traffic are left out.
 pub fn pulse(simulation: &Simulation) -> Vec<Pulse> {
-    let spans = simulation.moment().time.0 / INTERVAL_NS / PULSE_COUNT_MAX + 1;
-    let length_ns = INTERVAL_NS * spans.next_power_of_two();
+    let seconds_per_pulse = simulation.moment().time.0 / INTERVAL_NS / PULSE_COUNT_MAX + 1;
+    let length_ns = INTERVAL_NS * seconds_per_pulse.next_power_of_two();
+
     let mut pulses: Vec<Pulse> = Vec::new();
     for record in simulation.records() {
         let RecordKind::Traffic(interval) = &record.what else {
@@ -147,46 +151,52 @@ pub fn pulse(simulation: &Simulation) -> Vec<Pulse> {
 
 /// The traffic of a client in the second that starts at `from`. It is recorded when the second
 /// ends.
-fn interval(records: &[Record], client: u32, from: SimTime) -> Option<&Interval> {
+fn recorded_interval(records: &[Record], client: u32, from: SimTime) -> Option<&Interval> {
     let end = SimTime(from.0 + INTERVAL_NS);
     let first = records.partition_point(|record| record.at <= from);
-    let records = records[first..].iter();
-    let mut records = records.take_while(|record| record.at <= end);
-    records.find_map(|record| match &record.what {
-        RecordKind::Traffic(interval) if interval.client == client && interval.from_ns >= from => {
-            Some(&**interval)
-        }
-        _ => None,
-    })
+    records[first..]
+        .iter()
+        .take_while(|record| record.at <= end)
+        .find_map(|record| match &record.what {
+            RecordKind::Traffic(interval)
+                if interval.client == client && interval.from_ns >= from =>
+            {
+                Some(&**interval)
+            }
+            _ => None,
+        })
 }
 
-fn view(
+fn client_view(
     simulation: &Simulation,
     client: &ClientSetup,
     interval: Option<&Interval>,
-    present: SimTime,
+    this_second: SimTime,
     total: Counts,
 ) -> Requests {
     let (to, on) = match &client.target {
         TrafficTarget::Port { port, .. } => (port.to_string(), None),
         TrafficTarget::Name { service, on, .. } => (service.clone(), Some(on.clone())),
     };
-    let causes = interval.map_or(&[][..], |interval| &interval.causes);
-    let failures = causes.iter();
+
     let is_updated = is_updated(simulation.swarm(), client);
-    let failures = failures.map(|&(cause, count)| RequestFailure {
-        cause,
-        count,
-        is_updated,
-    });
-    let failures: Vec<RequestFailure> = failures.collect();
+    let failures: Vec<RequestFailure> = interval
+        .into_iter()
+        .flat_map(|interval| &interval.causes)
+        .map(|&(cause, count)| RequestFailure {
+            cause,
+            count,
+            is_updated,
+        })
+        .collect();
+
     Requests {
         client: client.name.clone(),
         to,
         on,
         begins_ns: client.from.0,
         ends_ns: client.until.0,
-        from_ns: interval.map_or(present, |interval| interval.from_ns).0,
+        from_ns: interval.map_or(this_second, |interval| interval.from_ns).0,
         counts: interval.map_or_else(Counts::default, |interval| interval.counts),
         latency: interval.map_or_else(Latency::default, |it| Latency::of_buckets(&it.latencies)),
         total,
@@ -196,14 +206,13 @@ fn view(
             .map(|failure| Notice::new(failure.message(), failure.remedy()))
             .collect(),
         ways: interval.map_or_else(Vec::new, |interval| {
-            let is_open = |node| is_open(simulation, node);
-            ways(interval, is_open)
+            ways(interval, |node| is_reachable(simulation, node))
         }),
     }
 }
 
 /// Whether a node is up and connected, so that requests that enter at it can be answered.
-fn is_open(simulation: &Simulation, node: NodeId) -> bool {
+fn is_reachable(simulation: &Simulation, node: NodeId) -> bool {
     let swarm = simulation.swarm();
     swarm.is_up(node) && swarm.kernel.network.connects_outside(node)
 }
@@ -211,7 +220,7 @@ fn is_open(simulation: &Simulation, node: NodeId) -> bool {
 /// Returns example paths for the requests of `interval`, by distributing each entry node's requests
 /// over the tasks that answered. Unanswered requests count as failed or pending. Returns none if
 /// there would be too many paths.
-fn ways(interval: &Interval, is_open: impl Fn(NodeId) -> bool) -> Vec<WayView> {
+fn ways(interval: &Interval, is_reachable: impl Fn(NodeId) -> bool) -> Vec<WayView> {
     let Interval {
         counts,
         nodes,
@@ -221,75 +230,104 @@ fn ways(interval: &Interval, is_open: impl Fn(NodeId) -> bool) -> Vec<WayView> {
     if nodes.len().saturating_mul(tasks.len()) > PATH_COUNT_MAX {
         return Vec::new();
     }
-    let (open, shut): (Vec<_>, Vec<_>) = nodes.iter().partition(|(node, _)| is_open(*node));
-    let entered: u64 = open.iter().map(|(_, count)| count).sum();
+
+    let (reachable, unreachable): (Vec<_>, Vec<_>) =
+        nodes.iter().partition(|(node, _)| is_reachable(*node));
+    let entered: u64 = reachable.iter().map(|(_, count)| count).sum();
     let answered: u64 = tasks.iter().map(|(.., count)| count).sum();
     let mut answers: Vec<(TaskId, u64)> = tasks.iter().map(|&(id, _, count)| (id, count)).collect();
+
     let mut ways = Vec::new();
-    let mut left = Vec::new();
-    let mut seen = 0;
-    for (door, count) in open {
-        let share = part(seen, count, entered, answered.min(entered));
-        seen += count;
-        distribute_requests(door, share, &mut answers, &mut ways);
-        left.push((door, count - share));
+    let mut unanswered = Vec::new();
+    let mut shares = ProportionalShares::new(answered.min(entered), entered);
+    for (entry_node, count) in reachable {
+        let share = shares.take(count);
+        distribute_requests(entry_node, share, &mut answers, &mut ways);
+        unanswered.push((entry_node, count - share));
     }
-    left.extend(shut);
-    let mut fates = [
-        (
-            Fate::Refused,
-            counts.refused + counts.unresolved + counts.errors,
-        ),
-        (Fate::Reset, counts.reset),
-        (Fate::Open, u64::MAX),
-    ];
-    for (door, mut count) in left {
-        for (fate, rest) in &mut fates {
-            let taken = count.min(*rest);
-            (count, *rest) = (count - taken, *rest - taken);
-            push(&mut ways, door, None, *fate, taken);
-        }
-    }
+
+    unanswered.extend(unreachable);
+    add_unanswered(&unanswered, counts, &mut ways);
     ways
 }
 
-/// Assigns `count` requests that entered at the node `door` to tasks, in proportion to the answers
-/// that each has left. Then rotates the tasks, so that the next node starts with another one.
+/// Assigns `count` requests that entered at a node to tasks, in proportion to the answers that each
+/// has left. Then rotates the tasks, so that the next node starts with another one.
 fn distribute_requests(
-    door: NodeId,
+    entry_node: NodeId,
     count: u64,
     answers: &mut [(TaskId, u64)],
     ways: &mut Vec<WayView>,
 ) {
-    let all: u64 = answers.iter().map(|(_, rest)| rest).sum();
-    let mut seen = 0;
-    for (task, rest) in &mut *answers {
-        let taken = part(seen, *rest, all, count);
-        seen += *rest;
-        *rest -= taken;
-        push(ways, door, Some(task.0), Fate::Ok, taken);
+    let total: u64 = answers.iter().map(|(_, remaining)| remaining).sum();
+    let mut shares = ProportionalShares::new(count, total);
+    for (task, remaining) in &mut *answers {
+        let share = shares.take(*remaining);
+        *remaining -= share;
+        add_way(ways, entry_node, Some(task.0), Fate::Ok, share);
     }
+
     if !answers.is_empty() {
         answers.rotate_left(1);
     }
 }
 
-/// Returns one item's proportional share of `count`. The item has the weight `own`, the items
-/// before it weigh `seen`, and all items together weigh `all`. The shares add up to `count`, and
-/// none is larger than `own` as long as `count` is not larger than `all`.
-fn part(seen: u64, own: u64, all: u64, count: u64) -> u64 {
-    let up_to = |place: u64| {
-        let share = u128::from(place) * u128::from(count) / u128::from(all.max(1));
-        u64::try_from(share).unwrap_or(u64::MAX)
-    };
-    up_to(seen + own) - up_to(seen)
+/// Gives the unanswered requests of each node the failures in `counts`, until those are used up.
+/// The other requests are still open.
+fn add_unanswered(unanswered: &[(NodeId, u64)], counts: &Counts, ways: &mut Vec<WayView>) {
+    let refused = counts.refused + counts.unresolved + counts.errors;
+    let mut fates = [
+        (Fate::Refused, refused),
+        (Fate::Reset, counts.reset),
+        (Fate::Open, u64::MAX),
+    ];
+
+    for &(entry_node, mut count) in unanswered {
+        for (fate, remaining) in &mut fates {
+            let taken = count.min(*remaining);
+            count -= taken;
+            *remaining -= taken;
+            add_way(ways, entry_node, None, *fate, taken);
+        }
+    }
 }
 
-fn push(ways: &mut Vec<WayView>, door: NodeId, task: Option<u32>, fate: Fate, count: u64) {
+/// Divides `count` among items in proportion to their weights. The shares add up to `count`, and
+/// none is larger than its weight as long as `count` is not larger than `total_weight`.
+struct ProportionalShares {
+    count: u64,
+    total_weight: u64,
+    /// The weight of the items that have taken their share.
+    served_weight: u64,
+}
+
+impl ProportionalShares {
+    const fn new(count: u64, total_weight: u64) -> Self {
+        Self {
+            count,
+            total_weight,
+            served_weight: 0,
+        }
+    }
+
+    /// Returns the share of the next item.
+    fn take(&mut self, weight: u64) -> u64 {
+        let before = self.served_count();
+        self.served_weight += weight;
+        self.served_count() - before
+    }
+
+    fn served_count(&self) -> u64 {
+        let share = u128::from(self.served_weight) * u128::from(self.count)
+            / u128::from(self.total_weight.max(1));
+        u64::try_from(share).unwrap_or(u64::MAX)
+    }
+}
+
+fn add_way(ways: &mut Vec<WayView>, entry_node: NodeId, task: Option<u32>, fate: Fate, count: u64) {
     if count > 0 {
-        let door = door.0;
         ways.push(WayView {
-            door,
+            door: entry_node.0,
             task,
             fate,
             count,

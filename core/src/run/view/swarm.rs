@@ -17,7 +17,7 @@ use crate::node::agent::Agent;
 use crate::run::scenario::Scenario;
 use crate::run::simulation::Simulation;
 use crate::state::context::Context;
-use crate::state::model::{Node, PublishMode, Service, ServiceMode, Task, TaskState};
+use crate::state::model::{Node, PortConfig, PublishMode, Service, ServiceMode, Task, TaskState};
 use crate::state::network::HostNetwork;
 use crate::state::store::Store;
 use crate::swarm::Swarm;
@@ -133,10 +133,7 @@ pub struct RaftView {
 
 /// The Raft state of the managers, by node number.
 pub fn raft(context: &Context) -> BTreeMap<u32, RaftView> {
-    let name = |node: NodeId| {
-        let node = context.store.node(node);
-        node.map_or("?", |node| node.hostname()).to_owned()
-    };
+    let name = |node: NodeId| hostname(&context.store, node);
     let standings = context.raft.standings(context.now).map(|standing| {
         let view = RaftView {
             role: standing.role,
@@ -154,11 +151,13 @@ pub fn raft(context: &Context) -> BTreeMap<u32, RaftView> {
 
 /// The Raft state of the managers as a table.
 pub fn raft_table(context: &Context) -> String {
-    let name = |node: NodeId| {
-        let node = context.store.node(node);
-        node.map_or("?", |node| node.hostname()).to_owned()
-    };
+    let name = |node: NodeId| hostname(&context.store, node);
     context.raft.table(name, context.now)
+}
+
+/// Returns the hostname of a node, or `?` if it has been removed.
+pub(super) fn hostname(store: &Store, node: NodeId) -> String {
+    store.node(node).map_or("?", |it| it.hostname()).to_owned()
 }
 
 /// A service as the playground shows it: its main settings, its task counts and its last update.
@@ -210,15 +209,19 @@ pub fn view(simulation: &Simulation, scenario: &Scenario) -> View {
 pub(super) fn view_without_nodes(simulation: &Simulation, scenario: &Scenario) -> View {
     let store = &simulation.swarm().kernel.store;
     let joined: BTreeSet<&str> = store.nodes().map(|node| node.hostname()).collect_tree();
-    let machines = scenario.nodes.iter().map(|setup| &setup.name);
-    let machines = machines.filter(|name| !joined.contains(name.as_str()));
+    let machines = scenario
+        .nodes
+        .iter()
+        .map(|setup| &setup.name)
+        .filter(|name| !joined.contains(name.as_str()));
+
     View {
         title: scenario.title.clone(),
         description: scenario.description.clone(),
         machines: machines.cloned().collect(),
         services: store
             .services()
-            .map(|one| of_service(simulation, one))
+            .map(|service| service_view(simulation, service))
             .collect(),
         nodes: Vec::new(),
         cuts: cuts(&simulation.swarm().kernel.network),
@@ -228,14 +231,19 @@ pub(super) fn view_without_nodes(simulation: &Simulation, scenario: &Scenario) -
 }
 
 pub(super) fn stopped_machines(simulation: &Simulation, scenario: &Scenario) -> Vec<String> {
-    let (swarm, mut found) = (simulation.swarm(), Vec::new());
-    for setup in &scenario.nodes {
-        let node = simulation.node_of(&setup.name);
-        if node.is_some_and(|it| !swarm.is_up(it) && swarm.kernel.store.node(it).is_none()) {
-            found.push(setup.name.clone());
-        }
-    }
-    found
+    let swarm = simulation.swarm();
+    let is_down_and_removed =
+        |node: NodeId| !swarm.is_up(node) && swarm.kernel.store.node(node).is_none();
+    scenario
+        .nodes
+        .iter()
+        .filter(|setup| {
+            simulation
+                .node_of(&setup.name)
+                .is_some_and(is_down_and_removed)
+        })
+        .map(|setup| setup.name.clone())
+        .collect()
 }
 
 pub(super) fn cuts(network: &HostNetwork) -> Vec<CutView> {
@@ -264,23 +272,34 @@ pub(super) struct NodeViewInputs {
     id_text: Option<String>,
     dead_tasks: Vec<u32>,
     /// CPU and memory that are free according to the scheduler.
-    free: Option<(i64, i64)>,
+    free: Option<ShownResources>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+struct ShownResources {
+    cpu_nano: i64,
+    memory_bytes: i64,
 }
 
 /// Returns the data behind each node's [`NodeView`], ordered by node number.
 pub(super) fn node_view_inputs(simulation: &Simulation) -> Vec<NodeViewInputs> {
     let swarm = simulation.swarm();
     let mut raft = raft(&swarm.kernel);
-    let scheduler = swarm.leader.scheduler.as_ref();
-    let known = |id| scheduler.and_then(|scheduler| scheduler.view().node(id));
+
     let has_left =
         |node: &Node| !swarm.is_up(node.id) && simulation.node_of(node.hostname()) != Some(node.id);
-    let left = swarm.kernel.store.nodes().filter(|node| has_left(node));
-    let left: Vec<&str> = left.map(|node| node.hostname()).collect();
+    let left_hostnames: Vec<&str> = swarm
+        .kernel
+        .store
+        .nodes()
+        .filter(|node| has_left(node))
+        .map(|node| node.hostname())
+        .collect();
+
     let nodes = swarm.kernel.store.nodes().map(|node| NodeViewInputs {
         is_booting: swarm.agent(node.id).is_some_and(Agent::is_booting),
         has_left: has_left(node),
-        id_text: left
+        id_text: left_hostnames
             .contains(&node.hostname())
             .then(|| swarm.kernel.ids.text(node.id)),
         dead_tasks: dead_tasks(swarm, node.id),
@@ -291,9 +310,7 @@ pub(super) fn node_view_inputs(simulation: &Simulation) -> Vec<NodeViewInputs> {
         has_power: swarm.has_power(node.id),
         is_frozen: swarm.is_frozen(node.id),
         is_data_blocked: swarm.kernel.network.is_data_blocked(node.id),
-        free: known(node.id)
-            .map(|info| (info.available_cpu_nano, info.available_memory_bytes))
-            .or_else(|| unreserved_resources(&swarm.kernel.store, node)),
+        free: free_resources(swarm, node),
     });
     nodes.collect()
 }
@@ -304,6 +321,7 @@ pub(super) fn node_view_inputs(simulation: &Simulation) -> Vec<NodeViewInputs> {
 /// is not worth the time.
 fn dead_tasks(swarm: &Swarm, node: NodeId) -> Vec<u32> {
     const TASK_COUNT_MAX: usize = 1_000;
+
     let store = &swarm.kernel.store;
     let is_in_touch = swarm.kernel.network.partitions().next().is_none()
         && swarm.is_up(node)
@@ -312,6 +330,7 @@ fn dead_tasks(swarm: &Swarm, node: NodeId) -> Vec<u32> {
     if is_in_touch && store.task_count() > TASK_COUNT_MAX {
         return Vec::new();
     }
+
     let dead = store.tasks_of_node(node).filter(|task| {
         task.status.state == TaskState::Running
             && (task.is_wanted() || !is_in_touch)
@@ -320,29 +339,42 @@ fn dead_tasks(swarm: &Swarm, node: NodeId) -> Vec<u32> {
     dead.map(|task| task.id.0).collect()
 }
 
-/// Computes the unreserved CPU and memory of a node from its tasks. This is the fallback when there
-/// is no leader, and so no scheduler that tracks them.
-fn unreserved_resources(store: &Store, node: &Node) -> Option<(i64, i64)> {
-    let all = node.description.as_ref()?.resources.as_ref()?;
-    let tasks = store.tasks_of_node(node.id);
-    let reserved = tasks
-        .filter(|task| task.status.state <= TaskState::Running)
-        .map(|task| &task.spec.resources.reservations);
-    Some(reserved.fold((all.cpu_nano, all.memory_bytes), |free, it| {
-        (
-            free.0.saturating_sub(it.cpu_nano),
-            free.1.saturating_sub(it.memory_bytes),
-        )
-    }))
+fn total_resources(node: &Node) -> Option<ShownResources> {
+    let resources = node.description.as_ref()?.resources.as_ref()?;
+    Some(ShownResources {
+        cpu_nano: resources.cpu_nano,
+        memory_bytes: resources.memory_bytes,
+    })
+}
+
+/// Returns the CPU and memory of a node that no task has reserved.
+fn free_resources(swarm: &Swarm, node: &Node) -> Option<ShownResources> {
+    if let Some(scheduler) = swarm.leader.scheduler.as_ref()
+        && let Some(info) = scheduler.view().node(node.id)
+    {
+        return Some(ShownResources {
+            cpu_nano: info.available_cpu_nano,
+            memory_bytes: info.available_memory_bytes,
+        });
+    }
+
+    // Without a leader, there is no scheduler that tracks the reservations.
+    let mut free = total_resources(node)?;
+    let tasks = swarm.kernel.store.tasks_of_node(node.id);
+    for task in tasks.filter(|task| task.status.state <= TaskState::Running) {
+        let reserved = &task.spec.resources.reservations;
+        free.cpu_nano = free.cpu_nano.saturating_sub(reserved.cpu_nano);
+        free.memory_bytes = free.memory_bytes.saturating_sub(reserved.memory_bytes);
+    }
+    Some(free)
 }
 
 impl NodeViewInputs {
     pub(super) fn view(&self) -> NodeView {
         let node = &self.node;
-        let description = node.description.as_ref();
-        let resources = description.and_then(|one| one.resources.as_ref());
-        let all = resources.map_or((0, 0), |all| (all.cpu_nano, all.memory_bytes));
-        let free = self.free.unwrap_or(all);
+        let total = total_resources(node).unwrap_or_default();
+        let free = self.free.unwrap_or(total);
+
         NodeView {
             id: node.id.0,
             name: node.hostname().to_owned(),
@@ -360,10 +392,10 @@ impl NodeViewInputs {
             is_frozen: self.is_frozen,
             is_data_blocked: self.is_data_blocked,
             labels: node.spec.annotations.labels.clone(),
-            cpu_nano: all.0,
-            cpu_free_nano: free.0,
-            memory_bytes: all.1,
-            memory_free_bytes: free.1,
+            cpu_nano: total.cpu_nano,
+            cpu_free_nano: free.cpu_nano,
+            memory_bytes: total.memory_bytes,
+            memory_free_bytes: free.memory_bytes,
             is_booting: self.is_booting,
             has_left: self.has_left,
             id_text: self.id_text.clone(),
@@ -372,9 +404,11 @@ impl NodeViewInputs {
     }
 }
 
-fn of_service(simulation: &Simulation, service: &Service) -> ServiceView {
+fn service_view(simulation: &Simulation, service: &Service) -> ServiceView {
     let swarm = simulation.swarm();
-    let (mut wanted, mut running, mut alive) = (0, 0, 0);
+    let mut wanted = 0;
+    let mut running = 0;
+    let mut alive = 0;
     for task in swarm.kernel.store.tasks_of_service(service.id) {
         if task.desired_state > TaskState::Running {
             continue;
@@ -382,18 +416,13 @@ fn of_service(simulation: &Simulation, service: &Service) -> ServiceView {
         wanted += 1;
         if task.status.state == TaskState::Running {
             running += 1;
-            alive += u64::from(swarm.is_alive(task));
+            if swarm.is_alive(task) {
+                alive += 1;
+            }
         }
     }
+
     let ports = service.endpoint.iter().flat_map(|endpoint| &endpoint.ports);
-    let ports = ports.map(|port| {
-        let mode = match port.publish_mode {
-            PublishMode::Host => " (host)",
-            PublishMode::Ingress => "",
-        };
-        let (outside, inside) = (port.published_port, port.target_port);
-        format!("{outside}→{inside}/{}{mode}", port.protocol)
-    });
     let update = service.update_status.as_ref();
     ServiceView {
         id: service.id.0,
@@ -407,34 +436,48 @@ fn of_service(simulation: &Simulation, service: &Service) -> ServiceView {
         wanted,
         running,
         alive,
-        ports: ports.collect(),
+        ports: ports.map(port_text).collect(),
         constraints: service.spec.task.placement.constraints.clone(),
         update: update.map(|status| status.state.to_string()),
         update_message: update.map_or_else(String::new, |status| status.message.to_string()),
     }
 }
 
+/// Writes a published port as in `8081→80/tcp`.
+fn port_text(port: &PortConfig) -> String {
+    let mode = match port.publish_mode {
+        PublishMode::Host => " (host)",
+        PublishMode::Ingress => "",
+    };
+    format!(
+        "{}→{}/{}{mode}",
+        port.published_port, port.target_port, port.protocol
+    )
+}
+
 /// Each task as [`TASK_ROW_LENGTH`] numbers: its number, those of its service and its node plus 1
 /// (0 for none), its slot, its state and its desired state (indexes in [`TaskState::ALL`]), the
 /// time at which its state was observed in milliseconds, and 1 if it has an error.
 pub fn task_rows(store: &Store) -> Vec<u32> {
-    let number = |number: u64| u32::try_from(number).unwrap_or(u32::MAX);
-    let place = |state: TaskState| {
-        let place = TaskState::ALL.iter().position(|&one| one == state);
-        place.map_or(0, |place| number(place as u64))
+    let saturated = |number: u64| u32::try_from(number).unwrap_or(u32::MAX);
+    let state_index = |state: TaskState| {
+        let index = TaskState::ALL.iter().position(|&it| it == state);
+        index.map_or(0, |index| saturated(index as u64))
     };
+
     let row = |task: &Task| {
         [
             task.id.0,
             task.service_id.map_or(0, |id| id.0 + 1),
             task.node_id.map_or(0, |id| id.0 + 1),
-            number(task.slot),
-            place(task.status.state),
-            place(task.desired_state),
-            number(task.status.timestamp.as_nanos() / MILLISECOND),
+            saturated(task.slot),
+            state_index(task.status.state),
+            state_index(task.desired_state),
+            saturated(task.status.timestamp.as_nanos() / MILLISECOND),
             u32::from(!task.status.err.is_empty()),
         ]
     };
+
     let mut rows = Vec::with_capacity(store.task_count() * TASK_ROW_LENGTH as usize);
     for task in store.tasks() {
         rows.extend(row(task));
@@ -496,43 +539,52 @@ pub fn task(simulation: &Simulation, id: TaskId) -> Option<TaskView> {
     let context = &simulation.swarm().kernel;
     let store = &context.store;
     let task = store.task(id)?;
-    let node = |id: Option<NodeId>| {
-        let node = id.and_then(|id| store.node(id));
-        node.map(|node| node.hostname().to_owned())
-    };
     let service = task.service_id.and_then(|id| store.service(id));
-    let name = store.task_name(task);
-    let service = service.map_or("", |service| service.name());
-    let others = task.service_id.into_iter();
-    let others = others.flat_map(|id| store.tasks_of_slot(id, task.slot_key()));
-    let mut before: Vec<PredecessorView> = others
-        .filter(|other| other.id < task.id)
-        .map(|other| PredecessorView {
-            id: other.id.0,
-            node: node(other.node_id),
-            state: other.status.state.to_string(),
-            err: other.status.err.to_string(),
-        })
-        .collect();
-    before.reverse();
-    let has_ended = task.status.state > TaskState::Running;
-    let container = task.status.container.as_ref().filter(|_| has_ended);
+    let exit_code = match &task.status.container {
+        Some(container) if task.status.state > TaskState::Running => Some(container.exit_code),
+        _ => None,
+    };
+
     Some(TaskView {
         id: task.id.0,
         id_text: context.ids.text(task.id),
-        name,
-        service: service.to_owned(),
+        name: store.task_name(task),
+        service: service.map_or("", |it| it.name()).to_owned(),
         image: task.spec.container.image.clone(),
-        node: node(task.node_id),
+        node: hostname_of_task(store, task),
         state: task.status.state.to_string(),
         desired: task.desired_state.to_string(),
         message: task.status.message.to_string(),
         err: task.status.err.to_string(),
-        exit_code: container.map(|container| container.exit_code),
+        exit_code,
         created_at_ns: task.meta.created_at.as_nanos(),
         since_ns: task.status.timestamp.as_nanos(),
-        before,
+        before: predecessors(store, task),
     })
+}
+
+/// Returns the earlier tasks of a task's slot, the newest first.
+fn predecessors(store: &Store, task: &Task) -> Vec<PredecessorView> {
+    let Some(service) = task.service_id else {
+        return Vec::new();
+    };
+
+    let mut predecessors: Vec<_> = store
+        .tasks_of_slot(service, task.slot_key())
+        .filter(|other| other.id < task.id)
+        .map(|other| PredecessorView {
+            id: other.id.0,
+            node: hostname_of_task(store, other),
+            state: other.status.state.to_string(),
+            err: other.status.err.to_string(),
+        })
+        .collect();
+    predecessors.reverse();
+    predecessors
+}
+
+fn hostname_of_task(store: &Store, task: &Task) -> Option<String> {
+    Some(store.node(task.node_id?)?.hostname().to_owned())
 }
 
 pub use crate::compat::in_run_view_swarm::*;

@@ -98,34 +98,57 @@ impl ControlLoop {
     pub fn of(simulation: &Simulation) -> Self {
         let swarm = simulation.swarm();
         let store = &swarm.kernel.store;
-        let wanted_count = store
-            .services()
-            .map(|it| replica_count(it))
-            .fold(0, usize::saturating_add);
-        let has_slots = wanted_count.max(store.task_count()) <= TASK_COUNT_MAX;
-        let services = store
-            .services()
-            .filter(|it| has_slots && !it.spec.mode.is_job());
-        let has_heartbeats = store.nodes().nth(NODE_COUNT_MAX).is_none();
-        let heartbeats = store
-            .nodes()
-            .filter(|_| has_heartbeats)
-            .map(|node| NodeHeartbeat {
-                node: node.id.0,
-                state: match (swarm.routes(node.id).is_empty(), swarm.has_session(node.id)) {
-                    (_, true) => HeartbeatState::Beating,
-                    (false, false) => HeartbeatState::Connecting,
-                    (true, false) => HeartbeatState::Silent,
-                },
-            });
         let period_ns = store.cluster().spec.dispatcher.heartbeat_period_ns;
         Self {
             leader: leader_of(swarm).map(|it| it.0),
-            services: services.map(|it| ServiceSlots::of(swarm, it)).collect(),
+            services: service_slots(swarm),
             heartbeat_period_ns: u64::try_from(period_ns).unwrap_or(0),
-            heartbeats: heartbeats.collect(),
+            heartbeats: heartbeats(swarm),
         }
     }
+}
+
+fn service_slots(swarm: &Swarm) -> Vec<ServiceSlots> {
+    let store = &swarm.kernel.store;
+    let wanted_count = store
+        .services()
+        .map(|service| replica_count(service))
+        .fold(0, usize::saturating_add);
+    if wanted_count.max(store.task_count()) > TASK_COUNT_MAX {
+        return Vec::new();
+    }
+
+    store
+        .services()
+        .filter(|service| !service.spec.mode.is_job())
+        .map(|service| ServiceSlots {
+            service: service.id.0,
+            slots: replica_slots(swarm, service),
+            old_tasks: old_tasks(swarm, service),
+        })
+        .collect()
+}
+
+fn heartbeats(swarm: &Swarm) -> Vec<NodeHeartbeat> {
+    let store = &swarm.kernel.store;
+    let has_too_many_nodes = store.nodes().nth(NODE_COUNT_MAX).is_some();
+    if has_too_many_nodes {
+        return Vec::new();
+    }
+
+    store
+        .nodes()
+        .map(|node| NodeHeartbeat {
+            node: node.id.0,
+            state: if swarm.has_session(node.id) {
+                HeartbeatState::Beating
+            } else if swarm.routes(node.id).is_empty() {
+                HeartbeatState::Silent
+            } else {
+                HeartbeatState::Connecting
+            },
+        })
+        .collect()
 }
 
 /// Returns the number of replicas in the spec of a service; 0 if it has none.
@@ -136,42 +159,48 @@ fn replica_count(service: &Service) -> usize {
     }
 }
 
-impl ServiceSlots {
-    fn of(swarm: &Swarm, service: &Service) -> Self {
-        let (store, ids) = (&swarm.kernel.store, &swarm.kernel.ids);
-        let tasks = || store.tasks_of_service(service.id);
-        let mut newest = FlatMap::<_, &Task>::new();
-        for task in tasks().filter(|it| it.is_wanted() && it.status.state <= TaskState::Running) {
-            let known = newest.entry(task.slot_key()).or_insert(task);
-            if known.id < task.id {
-                *known = task;
-            }
+fn replica_slots(swarm: &Swarm, service: &Service) -> Vec<ReplicaSlot> {
+    let tasks = swarm.kernel.store.tasks_of_service(service.id);
+    let mut newest_by_slot = FlatMap::<_, &Task>::new();
+    for task in tasks.filter(|it| it.is_wanted() && it.status.state <= TaskState::Running) {
+        let newest = newest_by_slot.entry(task.slot_key()).or_insert(task);
+        if newest.id < task.id {
+            *newest = task;
         }
-        let slots = newest.values().map(|task| ReplicaSlot {
+    }
+
+    let mut slots: Vec<_> = newest_by_slot
+        .values()
+        .map(|task| ReplicaSlot {
             task: Some(task.id.0),
             state: match task.status.state {
                 TaskState::New | TaskState::Pending => ReplicaSlotState::Pending,
                 TaskState::Running => ReplicaSlotState::Running,
                 _ => ReplicaSlotState::Starting,
             },
-        });
-        let mut slots: Vec<_> = slots.collect();
-        let empty = ReplicaSlot {
-            task: None,
-            state: ReplicaSlotState::Empty,
-        };
-        slots.resize(slots.len().max(replica_count(service)), empty);
-        let is_updating = service.update_status.as_ref().is_some_and(|it| {
-            !matches!(
-                it.state,
-                UpdateState::Completed | UpdateState::RollbackCompleted
-            )
-        });
-        let old_tasks = tasks().filter(|it| is_task_dirty(store, ids, service, it));
-        Self {
-            service: service.id.0,
-            slots,
-            old_tasks: is_updating.then(|| old_tasks.map(|it| it.id.0).collect()),
-        }
+        })
+        .collect();
+
+    let empty = ReplicaSlot {
+        task: None,
+        state: ReplicaSlotState::Empty,
+    };
+    slots.resize(slots.len().max(replica_count(service)), empty);
+    slots
+}
+
+/// Returns the numbers of the tasks that have an earlier spec, if an update is running or paused.
+fn old_tasks(swarm: &Swarm, service: &Service) -> Option<Vec<u32>> {
+    use UpdateState::{Completed, RollbackCompleted};
+
+    let state = service.update_status.as_ref()?.state;
+    if matches!(state, Completed | RollbackCompleted) {
+        return None;
     }
+
+    let store = &swarm.kernel.store;
+    let old_tasks = store
+        .tasks_of_service(service.id)
+        .filter(|task| is_task_dirty(store, &swarm.kernel.ids, service, task));
+    Some(old_tasks.map(|task| task.id.0).collect())
 }

@@ -63,31 +63,36 @@ pub struct StandaloneSight {
 }
 
 pub(super) fn networks(swarm: &Swarm) -> Vec<NetworkSight> {
-    let store = &swarm.kernel.store;
-    let members = |network: &Network| {
-        let tasks = store
-            .tasks()
-            .filter(|it| it.status.state <= TaskState::Running);
-        let members = tasks.filter_map(|task| {
-            let own = task
+    swarm
+        .kernel
+        .store
+        .networks()
+        .filter(|network| !network.spec.ingress && network.driver() == "overlay")
+        .map(|network| NetworkSight {
+            name: network.name().to_owned(),
+            subnet: network.ipam.first().map(|it| it.subnet.clone()),
+            members: members(swarm, network),
+        })
+        .collect()
+}
+
+fn members(swarm: &Swarm, network: &Network) -> Vec<NetworkMember> {
+    swarm
+        .kernel
+        .store
+        .tasks()
+        .filter(|task| task.status.state <= TaskState::Running)
+        .filter_map(|task| {
+            let attachment = task
                 .networks
                 .iter()
                 .find(|it| it.network.id == network.id)?;
             Some(NetworkMember {
                 task: task.id.0,
-                address: own.address?.address.to_string(),
+                address: attachment.address?.address.to_string(),
             })
-        });
-        members.collect()
-    };
-    let networks = store.networks();
-    let networks = networks.filter(|it| !it.spec.ingress && it.driver() == "overlay");
-    let networks = networks.map(|network| NetworkSight {
-        name: network.name().to_owned(),
-        subnet: network.ipam.first().map(|it| it.subnet.clone()),
-        members: members(network),
-    });
-    networks.collect()
+        })
+        .collect()
 }
 
 pub(super) fn volumes(swarm: &Swarm) -> Vec<VolumeSight> {
@@ -99,13 +104,11 @@ pub(super) fn volumes(swarm: &Swarm) -> Vec<VolumeSight> {
             continue;
         };
         present.extend(volumes.iter().map(|(name, volume)| (node.id, name, volume)));
-        let running = swarm.containers(node.id);
-        let running =
-            running.filter(|it| swarm.has_power(node.id) && it.container.runs_at(context.now));
-        let mounts = running.flat_map(|it| &it.spec.container.mounts);
-        let mounts = mounts.filter(|it| it.kind == MountType::Volume);
-        mounted.extend(mounts.map(|it| (node.id, it.source.as_str())));
+        if swarm.has_power(node.id) {
+            mounted.extend(mounted_volumes(swarm, node.id).map(|name| (node.id, name)));
+        }
     }
+
     let volumes = present.into_iter().map(|(node, name, volume)| {
         let is_used = mounted.contains(&(node, name));
         VolumeSight {
@@ -120,18 +123,29 @@ pub(super) fn volumes(swarm: &Swarm) -> Vec<VolumeSight> {
     volumes.collect()
 }
 
+/// Returns the names of the volumes that the running containers of a node have mounted.
+fn mounted_volumes(swarm: &Swarm, node: NodeId) -> impl Iterator<Item = &str> {
+    let now = swarm.kernel.now;
+    swarm
+        .containers(node)
+        .filter(move |it| it.container.runs_at(now))
+        .flat_map(|it| &it.spec.container.mounts)
+        .filter(|mount| mount.kind == MountType::Volume)
+        .map(|mount| mount.source.as_str())
+}
+
 pub(super) fn standalones(swarm: &Swarm) -> Vec<StandaloneSight> {
     let context = &swarm.kernel;
-    let containers = swarm.standalones().iter().filter_map(|it| {
+    let containers = swarm.standalones().iter().filter_map(|standalone| {
         let node = context
             .store
             .nodes()
-            .find(|node| node.hostname() == it.host)?;
+            .find(|node| node.hostname() == standalone.host)?;
         Some(StandaloneSight {
             node: node.id.0,
-            name: it.name.clone(),
-            image: it.task.spec.container.image.clone(),
-            is_running: swarm.has_power(node.id) && it.container.runs_at(context.now),
+            name: standalone.name.clone(),
+            image: standalone.task.spec.container.image.clone(),
+            is_running: swarm.has_power(node.id) && standalone.container.runs_at(context.now),
         })
     });
     containers.collect()

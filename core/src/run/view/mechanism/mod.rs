@@ -81,16 +81,13 @@ pub fn of(simulation: &Simulation) -> Mechanism {
     let is_small =
         store.task_count() <= TASK_COUNT_MAX && store.nodes().nth(NODE_COUNT_MAX).is_none();
     let lacks_updates = store.task_count() > UPDATE_TASK_COUNT_MAX;
+
     let mut mechanism = Mechanism {
         lacks_details: !is_small,
         lacks_updates,
-        updates: store
-            .services()
-            .filter(|_| !lacks_updates)
-            .filter_map(|service| update::of(swarm, service, is_small))
-            .collect(),
-        quorum: quorum::of(swarm),
-        request: request::of(swarm),
+        updates: Vec::new(),
+        quorum: quorum::sight(swarm),
+        request: request::sight(swarm),
         refusing: Vec::new(),
         networks: Vec::new(),
         volumes: Vec::new(),
@@ -99,10 +96,16 @@ pub fn of(simulation: &Simulation) -> Mechanism {
         situation: Vec::new(),
         timers: Vec::new(),
     };
+
     if !lacks_updates {
+        mechanism.updates = store
+            .services()
+            .filter_map(|service| update::sight(swarm, service, is_small))
+            .collect();
         mechanism.situation = situation::sentences(swarm);
         mechanism.timers = situation::timers(swarm, mechanism.quorum.as_ref());
     }
+
     if is_small {
         for task in store.tasks() {
             mechanism.note_reception(swarm, task);
@@ -121,21 +124,31 @@ impl Mechanism {
         let is_running = task.status.state == TaskState::Running
             && task.desired_state <= TaskState::Running
             && swarm.is_alive(task);
-        let (cluster, now) = (swarm.cluster(), swarm.kernel.now);
-        let Some(container) = cluster.container_of(task).filter(|_| is_running) else {
+        if !is_running {
+            return;
+        }
+
+        let cluster = swarm.cluster();
+        let Some(container) = cluster.container_of(task) else {
             return;
         };
         let image = image_of(&swarm.kernel.settings, &task.spec);
         let Some(reception) = container.reception(image.map(|image| &image.serving)) else {
             return;
         };
-        let is_ahead = |at: &SimTime| now < *at && *at < SimTime::MAX;
-        let changes = [reception.listens_at, reception.closes_at].into_iter();
-        let changes = changes.filter(is_ahead).map(SimTime::as_nanos);
-        self.changes_at_ns = changes.chain(self.changes_at_ns).min();
 
-        let ports = task.endpoint.iter().flat_map(|endpoint| &endpoint.ports);
-        let mut ports = ports
+        let is_ahead = |at: &SimTime| swarm.kernel.now < *at && *at < SimTime::MAX;
+        self.changes_at_ns = [reception.listens_at, reception.closes_at]
+            .into_iter()
+            .filter(is_ahead)
+            .map(SimTime::as_nanos)
+            .chain(self.changes_at_ns)
+            .min();
+
+        let mut ports = task
+            .endpoint
+            .iter()
+            .flat_map(|endpoint| &endpoint.ports)
             .filter(|it| it.protocol == PortProtocol::Tcp)
             .peekable();
         // A task without published ports need not be a server, so it only counts as refusing if it

@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use crate::state::raft::{ProcessState, Role, Seat};
+use crate::state::raft::{Group, ProcessState, Role, Seat};
 use crate::swarm::Swarm;
 
 /// The Raft group as it really is, whatever its members believe.
@@ -85,44 +85,34 @@ pub struct ElectionTimeout {
     pub until_ns: u64,
 }
 
-pub(super) fn of(swarm: &Swarm) -> Option<QuorumSight> {
-    let (raft, network) = (&swarm.kernel.raft, &swarm.kernel.network);
-    let runs = |seat: &Seat| seat.process == ProcessState::Runs;
-    let leader = raft.leader().filter(|&id| raft.has_majority(id));
-    let leader = leader.and_then(|id| raft.seat_of(id)).filter(|it| runs(it));
+pub(super) fn sight(swarm: &Swarm) -> Option<QuorumSight> {
+    let raft = &swarm.kernel.raft;
     if raft.is_empty() {
         return None;
     }
+
     let needed = raft.voters().count() / 2 + 1;
     let seats: Vec<&Seat> = raft.voters().filter_map(|id| raft.seat_of(id)).collect();
-    let running = || seats.iter().copied().filter(|seat| runs(seat));
-    let around = |seat: &Seat| {
-        let is_near = |it: &&Seat| it.host == seat.host || network.connects(it.host, seat.host);
-        running().filter(is_near).count()
+    let leader = raft
+        .leader()
+        .filter(|&id| raft.has_majority(id))
+        .and_then(|id| raft.seat_of(id))
+        .filter(|seat| is_running(seat));
+
+    let in_touch = match leader {
+        Some(leader) => reachable_count(swarm, leader, &seats),
+        None => seats
+            .iter()
+            .filter(|seat| is_running(seat))
+            .map(|seat| reachable_count(swarm, seat, &seats))
+            .max()
+            .unwrap_or(0),
     };
-    let in_touch = leader.map_or_else(|| running().map(around).max().unwrap_or(0), around);
-    let highest_term = seats.iter().map(|seat| seat.member.term).max();
-    let voter = |seat: &&Seat| VoterSight {
-        node: seat.host.0,
-        role: match seat.member.role {
-            _ if !runs(seat) => VoterRole::Absent,
-            Role::Leader => VoterRole::Leader,
-            Role::Follower => VoterRole::Follower,
-            Role::Candidate => VoterRole::Candidate,
-        },
-        term: seat.member.term,
-        vote: seat
-            .member
-            .vote
-            .and_then(|id| Some(raft.seat_of(id)?.host.0)),
-        votes: seat.member.votes.values().filter(|it| **it).count(),
-        timeout: seat
-            .election_timeout()
-            .map(|(from, until)| ElectionTimeout {
-                from_ns: from.as_nanos(),
-                until_ns: until.as_nanos(),
-            }),
+    let term = match leader {
+        Some(leader) => leader.member.term,
+        None => seats.iter().map(|seat| seat.member.term).max().unwrap_or(0),
     };
+
     Some(QuorumSight {
         state: match leader {
             Some(_) => QuorumState::Held,
@@ -132,7 +122,43 @@ pub(super) fn of(swarm: &Swarm) -> Option<QuorumSight> {
         needed,
         in_touch,
         leader: leader.map(|seat| seat.host.0),
-        term: leader.map_or(highest_term.unwrap_or(0), |seat| seat.member.term),
-        voters: seats.iter().map(voter).collect(),
+        term,
+        voters: seats.iter().map(|seat| voter_sight(raft, seat)).collect(),
     })
+}
+
+fn is_running(seat: &Seat) -> bool {
+    seat.process == ProcessState::Runs
+}
+
+/// Counts the running managers that one of them can reach, including itself.
+fn reachable_count(swarm: &Swarm, from: &Seat, seats: &[&Seat]) -> usize {
+    let network = &swarm.kernel.network;
+    seats
+        .iter()
+        .filter(|seat| is_running(seat))
+        .filter(|seat| seat.host == from.host || network.connects(seat.host, from.host))
+        .count()
+}
+
+fn voter_sight(raft: &Group, seat: &Seat) -> VoterSight {
+    let member = &seat.member;
+    VoterSight {
+        node: seat.host.0,
+        role: match member.role {
+            _ if !is_running(seat) => VoterRole::Absent,
+            Role::Leader => VoterRole::Leader,
+            Role::Follower => VoterRole::Follower,
+            Role::Candidate => VoterRole::Candidate,
+        },
+        term: member.term,
+        vote: member.vote.and_then(|id| Some(raft.seat_of(id)?.host.0)),
+        votes: member.votes.values().filter(|&&granted| granted).count(),
+        timeout: seat
+            .election_timeout()
+            .map(|(from, until)| ElectionTimeout {
+                from_ns: from.as_nanos(),
+                until_ns: until.as_nanos(),
+            }),
+    }
 }

@@ -83,27 +83,35 @@ pub enum RequestEnd {
     Unanswered,
 }
 
-pub(super) fn of(swarm: &Swarm) -> Option<RequestSight> {
+pub(super) fn sight(swarm: &Swarm) -> Option<RequestSight> {
     let trail = swarm.mesh.last_request.as_deref()?;
     let hops = &trail.hops;
     let side = hops.balancer.map(|(_, side)| side);
-    let sight = |task, is_open| backend(swarm, task, side, is_open);
-    let listed = hops.backends.iter().enumerate();
-    let listed = listed.filter(|(place, it)| *place < BACKEND_COUNT_MAX || Some(it.0) == hops.task);
+
+    let mut backends = Vec::new();
+    for (index, &(task, is_open)) in hops.backends.iter().enumerate() {
+        if index < BACKEND_COUNT_MAX || Some(task) == hops.task {
+            backends.push(BackendSight {
+                is_open,
+                ..open_backend(swarm, task, side)
+            });
+        }
+    }
+
     let entry = match trail.owner {
         Some(Owner::Node(node)) => Some(node),
         _ => hops.balancer.map(|(node, _)| node),
     };
     Some(RequestSight {
         from: match trail.asker.container {
-            Some(container) => name(swarm, container),
+            Some(container) => container_name(swarm, container),
             None => swarm.kernel.machine(trail.asker.node).hostname.clone(),
         },
         to: trail.target.clone(),
         entry: entry.map(|node| node.0),
-        backends: listed.map(|(_, it)| sight(it.0, it.1)).collect(),
+        backends,
         backend_count: hops.backends.len(),
-        receiver: hops.task.map(|task| sight(task, true)),
+        receiver: hops.task.map(|task| open_backend(swarm, task, side)),
         end: end(trail),
         status: match trail.end {
             Some((_, TrailEnd::Answered(status))) => Some(status),
@@ -131,26 +139,32 @@ fn end(trail: &RequestTrail) -> RequestEnd {
     }
 }
 
-fn name(swarm: &Swarm, container: TaskId) -> String {
+fn container_name(swarm: &Swarm, container: TaskId) -> String {
+    if let Some(standalone) = swarm.standalones().get(container) {
+        return standalone.name.clone();
+    }
+
     let store = &swarm.kernel.store;
-    let standalone = swarm.standalones().get(container).map(|it| it.name.clone());
-    let name = standalone.or_else(|| Some(store.task_name(store.task(container)?)));
-    name.unwrap_or_default()
+    store
+        .task(container)
+        .map_or_else(String::new, |task| store.task_name(task))
 }
 
-fn backend(swarm: &Swarm, id: TaskId, side: Option<Side>, is_open: bool) -> BackendSight {
+/// Describes a container that gets new connections from the load balancer on `side`.
+fn open_backend(swarm: &Swarm, id: TaskId, side: Option<Side>) -> BackendSight {
     let task = swarm.task_of(id);
-    let is_used = |it: &&NetworkAttachment| match side {
-        Some(Side::Ingress) => it.network.spec.ingress,
-        Some(Side::Inside(network)) => it.network.id == network,
+    let is_used = |attachment: &&NetworkAttachment| match side {
+        Some(Side::Ingress) => attachment.network.spec.ingress,
+        Some(Side::Inside(network)) => attachment.network.id == network,
         None => false,
     };
     let attachment = task.and_then(|task| task.networks.iter().find(is_used));
+
     BackendSight {
         task: id.0,
-        name: name(swarm, id),
+        name: container_name(swarm, id),
         node: task.and_then(|task| task.node_id).map(|node| node.0),
         address: attachment.and_then(|it| Some(it.address?.address.to_string())),
-        is_open,
+        is_open: true,
     }
 }

@@ -3,9 +3,10 @@
 
 use serde::Serialize;
 
-use super::{QuorumSight, QuorumState};
+use super::{QuorumSight, QuorumState, VoterSight};
 use crate::base::collections::StableSort as _;
 use crate::base::ids::NodeId;
+use crate::base::time::SimTime;
 use crate::state::context::Event;
 use crate::state::message::{Message, narration as message};
 use crate::state::model::{NodeState, Service, ServiceMode, TaskState};
@@ -32,30 +33,34 @@ pub struct RunningTimer {
 /// containers. If there are none, returns one sentence about all services.
 pub(super) fn sentences(swarm: &Swarm) -> Vec<Message> {
     let store = &swarm.kernel.store;
-    let services = store.services().filter(|it| !it.spec.mode.is_job());
-    let mut all: Vec<_> = services.map(|it| NarratedCounts::of(swarm, it)).collect();
-    let count = all.len();
-    all.retain(|it| count == 1 || it.is_under_replicated() || it.dead > 0);
-    all.order_by_key(|it| (!it.is_under_replicated(), it.running > 0));
-    match (count, all.len()) {
-        (0, _) if swarm.kernel.raft.is_empty() => Vec::new(),
-        (0, _) => vec![message::no_service(store.nodes().count() as u64)],
-        (_, 0) => vec![message::all_running(count as u64)],
-        _ => {
-            let more = all
-                .iter()
-                .skip(SERVICE_COUNT_MAX)
-                .filter(|it| it.is_under_replicated())
-                .count();
-            let named = all
-                .iter()
-                .take(SERVICE_COUNT_MAX)
-                .map(|it| it.sentence(swarm));
-            named
-                .chain((more > 0).then(|| message::more_lacking(more as u64)))
-                .collect()
-        }
+    let mut services: Vec<_> = store
+        .services()
+        .filter(|service| !service.spec.mode.is_job())
+        .map(|service| NarratedCounts::of(swarm, service))
+        .collect();
+    let service_count = services.len();
+    match services.as_slice() {
+        [] if swarm.kernel.raft.is_empty() => return Vec::new(),
+        [] => return vec![message::no_service(store.nodes().count() as u64)],
+        [only] => return vec![only.sentence(swarm)],
+        _ => {}
     }
+
+    services.retain(|it| it.is_under_replicated() || it.dead > 0);
+    if services.is_empty() {
+        return vec![message::all_running(service_count as u64)];
+    }
+
+    // The services without any running task come first, then the other under-replicated ones.
+    services.order_by_key(|it| (!it.is_under_replicated(), it.running > 0));
+    let (named, others) = services.split_at(services.len().min(SERVICE_COUNT_MAX));
+    let mut sentences: Vec<_> = named.iter().map(|it| it.sentence(swarm)).collect();
+
+    let more_lacking = others.iter().filter(|it| it.is_under_replicated()).count();
+    if more_lacking > 0 {
+        sentences.push(message::more_lacking(more_lacking as u64));
+    }
+    sentences
 }
 
 #[derive(Default)]
@@ -76,15 +81,22 @@ impl<'s> NarratedCounts<'s> {
             ..Self::default()
         };
         for task in swarm.kernel.store.tasks_of_service(service.id) {
-            counts.wanted += u64::from(task.is_wanted());
-            if task.status.state == TaskState::Running {
-                match (swarm.is_alive(task), task.is_wanted()) {
-                    (true, true) => counts.running += 1,
-                    (true, false) => counts.stopping += 1,
-                    (false, _) => counts.dead += 1,
-                }
+            if task.is_wanted() {
+                counts.wanted += 1;
+            }
+            if task.status.state != TaskState::Running {
+                continue;
+            }
+
+            if !swarm.is_alive(task) {
+                counts.dead += 1;
+            } else if task.is_wanted() {
+                counts.running += 1;
+            } else {
+                counts.stopping += 1;
             }
         }
+
         if let ServiceMode::Replicated { replicas } = service.spec.mode {
             counts.wanted = replicas;
         }
@@ -112,56 +124,75 @@ impl<'s> NarratedCounts<'s> {
 /// Returns the timers that the swarm waits for, the earliest first, and at most `NODE_COUNT_MAX` of
 /// them.
 pub(super) fn timers(swarm: &Swarm, quorum: Option<&QuorumSight>) -> Vec<RunningTimer> {
-    let store = &swarm.kernel.store;
-    let queued = swarm.kernel.queue.iter().filter_map(|(at, event)| {
-        let (message, node) = match *event {
-            Event::NodeBooted { node } => (
-                message::awaits_boot(store.node(node)?.hostname()),
-                Some(node.0),
-            ),
-            // Without a leader that can write, show only boot timers. The others belong to the
-            // leader and would change nothing.
-            _ if !swarm.can_act() => return None,
-            Event::NodeSilent { node } => {
-                let silent = store.node(node).filter(|it| {
-                    it.status.state != NodeState::Down
-                        && quorum.and_then(|it| it.leader) != Some(node.0)
-                })?;
-                (message::awaits_heartbeat(silent.hostname()), Some(node.0))
-            }
-            Event::RestartDelayOver { task, .. } => {
-                let task = store.task(task).filter(|it| it.is_wanted())?;
-                (message::awaits_restart(&store.task_name(task)), None)
-            }
-            Event::UpdateDelayOver { service, .. } => (
-                message::awaits_next_batch(store.service(service)?.name()),
-                None,
-            ),
-            Event::UpdateMonitorOver { service } => (
-                message::awaits_monitor(store.service(service)?.name()),
-                None,
-            ),
-            _ => return None,
-        };
-        Some(RunningTimer {
-            message,
-            until_ns: at.as_nanos(),
-            node,
-        })
-    });
-    let voters = quorum
+    let leader = quorum.and_then(|it| it.leader).map(NodeId);
+    let mut timers: Vec<_> = swarm
+        .kernel
+        .queue
         .iter()
-        .filter(|it| it.state == QuorumState::Electing)
-        .flat_map(|it| &it.voters);
-    let elections = voters.filter_map(|it| {
-        Some(RunningTimer {
-            message: message::awaits_election(store.node(NodeId(it.node))?.hostname()),
-            until_ns: it.timeout.as_ref()?.until_ns,
-            node: Some(it.node),
-        })
-    });
-    let mut all: Vec<_> = queued.chain(elections).collect();
-    all.order_by_key(|it| it.until_ns);
-    all.truncate(super::NODE_COUNT_MAX);
-    all
+        .filter_map(|(at, event)| queued_timer(swarm, leader, at, event))
+        .collect();
+
+    if let Some(quorum) = quorum
+        && quorum.state == QuorumState::Electing
+    {
+        let voters = quorum.voters.iter();
+        timers.extend(voters.filter_map(|voter| election_timer(swarm, voter)));
+    }
+
+    timers.order_by_key(|it| it.until_ns);
+    timers.truncate(super::NODE_COUNT_MAX);
+    timers
+}
+
+/// Returns the timer that a queued event stands for, if it is worth showing.
+fn queued_timer(
+    swarm: &Swarm,
+    leader: Option<NodeId>,
+    at: SimTime,
+    event: &Event,
+) -> Option<RunningTimer> {
+    let store = &swarm.kernel.store;
+    let timer = |message, node: Option<NodeId>| RunningTimer {
+        message,
+        until_ns: at.as_nanos(),
+        node: node.map(|id| id.0),
+    };
+
+    Some(match *event {
+        Event::NodeBooted { node } => {
+            let hostname = store.node(node)?.hostname();
+            timer(message::awaits_boot(hostname), Some(node))
+        }
+        // Without a leader that can write, show only boot timers. The others belong to the leader
+        // and would change nothing.
+        _ if !swarm.can_act() => return None,
+        Event::NodeSilent { node } if leader != Some(node) => {
+            let silent = store
+                .node(node)
+                .filter(|it| it.status.state != NodeState::Down)?;
+            timer(message::awaits_heartbeat(silent.hostname()), Some(node))
+        }
+        Event::RestartDelayOver { task, .. } => {
+            let task = store.task(task).filter(|it| it.is_wanted())?;
+            timer(message::awaits_restart(&store.task_name(task)), None)
+        }
+        Event::UpdateDelayOver { service, .. } => {
+            let name = store.service(service)?.name();
+            timer(message::awaits_next_batch(name), None)
+        }
+        Event::UpdateMonitorOver { service } => {
+            let name = store.service(service)?.name();
+            timer(message::awaits_monitor(name), None)
+        }
+        _ => return None,
+    })
+}
+
+fn election_timer(swarm: &Swarm, voter: &VoterSight) -> Option<RunningTimer> {
+    let node = swarm.kernel.store.node(NodeId(voter.node))?;
+    Some(RunningTimer {
+        message: message::awaits_election(node.hostname()),
+        until_ns: voter.timeout.as_ref()?.until_ns,
+        node: Some(voter.node),
+    })
 }

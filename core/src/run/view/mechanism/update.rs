@@ -2,7 +2,6 @@
 
 use serde::Serialize;
 
-use crate::base::time::SimTime;
 use crate::manager::orchestrator::dirty::is_task_dirty;
 use crate::manager::orchestrator::update::UpdaterWork;
 use crate::node::agent::HealthState;
@@ -84,63 +83,99 @@ pub enum UpdateWaitKind {
 
 /// Returns the running or paused update of a service, if there is one. With `is_detailed`, it also
 /// says which tasks are old.
-pub(super) fn of(swarm: &Swarm, service: &Service, is_detailed: bool) -> Option<UpdateSight> {
+pub(super) fn sight(swarm: &Swarm, service: &Service, is_detailed: bool) -> Option<UpdateSight> {
     use UpdateState::{Paused, RollbackPaused, RollbackStarted, Updating};
+
     let state = service.update_status.as_ref()?.state;
     if !matches!(state, Updating | Paused | RollbackStarted | RollbackPaused) {
         return None;
     }
     let is_rollback = matches!(state, RollbackStarted | RollbackPaused);
-    let (store, spec) = (&swarm.kernel.store, &service.spec);
-    let work = swarm.updates(service).and_then(|it| it.work(service.id));
-    let config = if is_rollback {
-        spec.rollback
-    } else {
-        spec.update
-    };
-    let config = work
-        .as_ref()
-        .map(|it| it.config)
-        .or(config)
-        .unwrap_or_default();
-    let awaited = work.iter().flat_map(|it| &it.tasks);
-    let awaited: Vec<&Task> = awaited.filter_map(|&id| Some(&**store.task(id)?)).collect();
-    let is_old = |task: &Task| is_task_dirty(store, &swarm.kernel.ids, service, task);
 
-    let (mut done, mut slots, mut tasks) = (0, 0, Vec::new());
-    for task in store.tasks_of_service(service.id) {
-        let is_wanted = |task: &Task| task.desired_state <= TaskState::Running;
-        // Count each slot once, by the newest of its tasks that should run.
-        let mut others = store.tasks_of_slot(service.id, task.slot_key());
-        if is_wanted(task) && !others.any(|other| other.id > task.id && is_wanted(other)) {
-            slots += 1;
-            done += u64::from(task.status.state == TaskState::Running && !is_old(task));
-        }
-        if is_detailed {
-            tasks.push(TaskVersion {
-                task: task.id.0,
-                is_old: is_old(task),
-                is_in_batch: awaited.iter().any(|it| it.slot_key() == task.slot_key()),
-                image: task.spec.container.image.clone(),
-            });
-        }
-    }
-    let for_tasks = awaited.iter().map(|task| UpdateWait {
+    // A running updater has its own copy of the config.
+    let work = swarm.updates(service).and_then(|it| it.work(service.id));
+    let config = match &work {
+        Some(work) => work.config,
+        None if is_rollback => service.spec.rollback.unwrap_or_default(),
+        None => service.spec.update.unwrap_or_default(),
+    };
+
+    let store = &swarm.kernel.store;
+    let awaited: Vec<&Task> = work
+        .iter()
+        .flat_map(|work| &work.tasks)
+        .filter_map(|&id| Some(&**store.task(id)?))
+        .collect();
+    let task_waits = awaited.iter().map(|task| UpdateWait {
         kind: wait_for(swarm, service, task),
         task: Some(store.task_name(task)),
         until_ns: None,
     });
+
+    let progress = SlotProgress::count(swarm, service);
     Some(UpdateSight {
         service: service.id.0,
         is_rollback,
         is_paused: matches!(state, Paused | RollbackPaused),
         starts_first: config.order == UpdateOrder::StartFirst,
         parallelism: config.parallelism,
-        done,
-        slots,
-        tasks,
-        waits: for_tasks.chain(work.iter().flat_map(timers)).collect(),
+        done: progress.done,
+        slots: progress.total,
+        tasks: if is_detailed {
+            task_versions(swarm, service, &awaited)
+        } else {
+            Vec::new()
+        },
+        waits: task_waits.chain(work.iter().flat_map(timers)).collect(),
     })
+}
+
+#[derive(Default)]
+struct SlotProgress {
+    /// The number of slots whose new task runs.
+    done: u64,
+    total: u64,
+}
+
+impl SlotProgress {
+    /// Counts each slot once, by the newest of its tasks that should run.
+    fn count(swarm: &Swarm, service: &Service) -> Self {
+        let store = &swarm.kernel.store;
+        let should_run = |task: &Task| task.desired_state <= TaskState::Running;
+
+        let mut progress = Self::default();
+        for task in store.tasks_of_service(service.id) {
+            let mut others = store.tasks_of_slot(service.id, task.slot_key());
+            if !should_run(task) || others.any(|other| other.id > task.id && should_run(other)) {
+                continue;
+            }
+
+            progress.total += 1;
+            if task.status.state == TaskState::Running && !is_old(swarm, service, task) {
+                progress.done += 1;
+            }
+        }
+        progress
+    }
+}
+
+/// Returns the version of each task of a service. `awaited` has the tasks of the current batch.
+fn task_versions(swarm: &Swarm, service: &Service, awaited: &[&Task]) -> Vec<TaskVersion> {
+    swarm
+        .kernel
+        .store
+        .tasks_of_service(service.id)
+        .map(|task| TaskVersion {
+            task: task.id.0,
+            is_old: is_old(swarm, service, task),
+            is_in_batch: awaited.iter().any(|it| it.slot_key() == task.slot_key()),
+            image: task.spec.container.image.clone(),
+        })
+        .collect()
+}
+
+fn is_old(swarm: &Swarm, service: &Service, task: &Task) -> bool {
+    is_task_dirty(&swarm.kernel.store, &swarm.kernel.ids, service, task)
 }
 
 /// Returns why a new task does not run yet.
@@ -150,6 +185,7 @@ fn wait_for(swarm: &Swarm, service: &Service, task: &Task) -> UpdateWaitKind {
     let is_stopping =
         |it: &Task| it.desired_state > TaskState::Running && it.status.state <= TaskState::Running;
     let container = swarm.cluster().container_of(task);
+
     if task.desired_state < TaskState::Running && slot.any(|it| is_stopping(it)) {
         UpdateWaitKind::Stop
     } else if task.status.state < TaskState::Assigned {
@@ -170,7 +206,7 @@ fn timers(work: &UpdaterWork) -> impl Iterator<Item = UpdateWait> {
         Some(UpdateWait {
             kind,
             task: None,
-            until_ns: Some(until.map(SimTime::as_nanos)?),
+            until_ns: Some(until?.as_nanos()),
         })
     })
 }
