@@ -6,13 +6,14 @@
 //! mask. The exception is a record of another version, which cannot be made again.
 
 use std::borrow::Cow;
+use std::ops::Range;
 
 use super::ValueMask;
 use crate::run::scenario::ParsedScenario;
 
 /// The JSON keys whose values swarmlab generates itself. They are never masked, even if they match
 /// a hidden value.
-const OWN_KEYS: [&str; 5] = ["batch", "code", "fingerprint", "job", "kind"];
+const GENERATED_KEYS: [&str; 5] = ["batch", "code", "fingerprint", "job", "kind"];
 
 type HideValues = for<'t> fn(&ValueMask, &'t str) -> Cow<'t, str>;
 
@@ -32,8 +33,8 @@ impl ValueMask {
     pub fn drawing(&self, svg: &str) -> String {
         let parts = svg.split_inclusive('<').map(|part| match part.find('>') {
             Some(end) if !part.starts_with("style") => {
-                let (tag, said) = part.split_at(end);
-                Cow::Owned(format!("{tag}{}", self.text(said)))
+                let (tag, content) = part.split_at(end);
+                Cow::Owned(format!("{tag}{}", self.text(content)))
             }
             _ => Cow::Borrowed(part),
         });
@@ -50,30 +51,43 @@ impl ValueMask {
         if self.is_empty() {
             return json.into();
         }
-        let (mut shown, mut rest, mut key) = (String::new(), json, "");
-        while let Some((start, end)) = first_string(rest) {
-            let (before, string) = (&rest[..start], &rest[start..end]);
-            let (inner, is_key) = (&string[1..string.len() - 1], rest[end..].starts_with(':'));
-            let is_own = if is_key {
-                key = inner;
+
+        let mut shown = String::new();
+        let mut unread = json;
+        let mut last_key = "";
+        while let Some(range) = first_string(unread) {
+            let before = &unread[..range.start];
+            let after = &unread[range.end..];
+            let string = &unread[range];
+
+            let is_key = after.starts_with(':');
+            let is_generated = if is_key {
+                last_key = &string[1..string.len() - 1];
                 // Mask a key only if it has a dot, which marks it as a user's label key and not one
                 // of swarmlab's own.
-                !inner.contains('.')
+                !last_key.contains('.')
             } else {
-                before.trim() == ":" && OWN_KEYS.contains(&key)
+                before.trim() == ":" && GENERATED_KEYS.contains(&last_key)
             };
-            let masked = (!is_own).then(|| self.json_string(string, hide)).flatten();
-            shown.extend([before, masked.as_deref().unwrap_or(string)]);
-            rest = &rest[end..];
+
+            shown.push_str(before);
+            if !is_generated && let Some(masked) = self.json_string(string, hide) {
+                shown.push_str(&masked);
+            } else {
+                shown.push_str(string);
+            }
+            unread = after;
         }
-        (shown + rest).into()
+
+        shown.push_str(unread);
+        shown.into()
     }
 
-    /// Whether `stored` equals `own`, either as it is or after masking `own`.
-    pub(crate) fn matches(&self, own: &serde_json::Value, stored: &serde_json::Value) -> bool {
-        let is_stored =
-            |hide: HideValues| self.json_with(&own.to_string(), hide) == stored.to_string();
-        own == stored || is_stored(Self::text) || is_stored(Self::text_and_names)
+    /// Whether `stored` equals `fresh`, either as it is or after masking `fresh`.
+    pub(crate) fn matches(&self, fresh: &serde_json::Value, stored: &serde_json::Value) -> bool {
+        let matches_masked =
+            |hide: HideValues| self.json_with(&fresh.to_string(), hide) == stored.to_string();
+        fresh == stored || matches_masked(Self::text) || matches_masked(Self::text_and_names)
     }
 
     /// Masks a JSON string literal, including its quotes. Returns `None` if the string has nothing
@@ -84,6 +98,7 @@ impl ValueMask {
         } else {
             string[1..string.len() - 1].into()
         };
+
         let Cow::Owned(shown) = hide(self, &text) else {
             return None;
         };
@@ -93,13 +108,17 @@ impl ValueMask {
 }
 
 /// Returns where the first string of some JSON begins and ends, with its quotes.
-fn first_string(json: &str) -> Option<(usize, usize)> {
-    let start = json.find('"')?;
+fn first_string(json: &str) -> Option<Range<usize>> {
+    let opening_quote = json.find('"')?;
+    let content_start = opening_quote + 1;
+
     let mut is_escaped = false;
-    let length = json[start + 1..].bytes().position(|byte| {
+    let content_length = json[content_start..].bytes().position(|byte| {
         let is_end = byte == b'"' && !is_escaped;
         is_escaped = byte == b'\\' && !is_escaped;
         is_end
     })?;
-    Some((start, start + length + 2))
+
+    let end = content_start + content_length + 1;
+    Some(opening_quote..end)
 }

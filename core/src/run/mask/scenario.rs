@@ -1,21 +1,21 @@
 //! Collects the values to hide and the names to keep visible from a scenario or a swarm.
 
-use super::values::{KnownValues, ValueSource};
+use super::values::{ExistingServiceTexts, KnownValues, ValueSource};
 use crate::base::collections::StableSort as _;
 use crate::base::credentials;
+use crate::docker::cli::Invocation;
 use crate::docker::cli::values::FlagValue;
-use crate::docker::cli::{self, Invocation};
 use crate::docker::compose::{LABEL_IMAGE, env_file_values, variable_uses};
-use crate::run::scenario::{Action, ParsedScenario, Scenario};
+use crate::run::scenario::{Action, Existing, ParsedScenario, Scenario};
 use crate::run::simulation::follow_calls;
-use crate::shell::{Call, HostShells, Line, Outside, Shell, WORKING_DIRECTORY, absolute};
+use crate::shell::{Call, HostShells, Line, Shell, WORKING_DIRECTORY, absolute};
 use crate::state::api::ServiceSpec;
 use crate::state::context::Context;
 use crate::state::model::Labels;
 
 /// Shell variables for the user, the host and directories. They are not masked, because reports
 /// name these anyway.
-const OF_THE_SHELL: [&str; 8] = [
+const VISIBLE_SHELL_VARIABLES: [&str; 8] = [
     "DOCKER_CONTEXT",
     "DOCKER_HOST",
     "HOME",
@@ -38,6 +38,61 @@ const FREE_OPTIONS: [&str; 7] = [
 /// The docker options whose values are names, which stay visible in reports.
 const NAME_OPTIONS: [&str; 3] = ["constraint", "image", "placement-pref"];
 
+/// Collects the shell variables to hide while the lines of a scenario run dry.
+struct ShellVariableWatch<'s> {
+    scenario: &'s Scenario,
+    /// The variables that the commands and files of the scenario expand. Sorted.
+    mentioned: Vec<&'s str>,
+    /// The shell as it was last seen.
+    last_shell: Shell,
+    /// The names and values to hide.
+    variables: Vec<(String, String)>,
+}
+
+impl<'s> ShellVariableWatch<'s> {
+    fn new(scenario: &'s Scenario) -> Self {
+        let lines = scenario.steps.iter().filter_map(|step| match &step.action {
+            Action::Run { line, .. } => Some(line.as_str()),
+            _ => None,
+        });
+        let texts = lines.chain(scenario.files.values().map(String::as_str));
+        let mut mentioned: Vec<&str> = texts.flat_map(expanded_names).collect();
+        mentioned.order();
+        mentioned.dedup();
+
+        Self {
+            scenario,
+            mentioned,
+            last_shell: Shell::default(),
+            variables: Vec::new(),
+        }
+    }
+
+    /// Looks at the variables that have changed since the last call.
+    fn observe(&mut self, shell: &Shell) {
+        let environment = &self.scenario.environment;
+        let before = std::mem::replace(&mut self.last_shell, shell.clone());
+
+        for (name, value) in shell.variables_beyond(&before) {
+            let is_set_by_command = environment.get(name).is_none_or(|initial| initial != value);
+            let is_used = is_set_by_command || self.mentioned.binary_search(&name).is_ok();
+            // Unexported variables, such as those of loops, are only hidden if they look like
+            // passwords.
+            let is_setting =
+                shell.exported(name).is_some() || credentials::is_password(name, value);
+            if is_used && is_setting && !VISIBLE_SHELL_VARIABLES.contains(&name) {
+                self.variables.push((name.to_owned(), value.to_owned()));
+            }
+        }
+    }
+
+    fn into_variables(mut self) -> Vec<(String, String)> {
+        self.variables.order();
+        self.variables.dedup();
+        self.variables
+    }
+}
+
 impl KnownValues {
     /// Adds the values of a scenario: its variables, and those of its services, steps and stack
     /// files.
@@ -45,20 +100,18 @@ impl KnownValues {
         for (name, value) in &scenario.environment {
             self.add_variable(name, value);
         }
-        let flags = scenario
-            .overrides
-            .specs
-            .iter()
-            .filter_map(|it| it.update_flags.as_ref());
-        let updates =
-            flags.map(|it| Line::from(format!("docker service update {it} SERVICE").as_str()));
-        let lines: Vec<Line> = scenario
-            .operations
-            .commands()
-            .map(Line::from)
-            .chain(updates)
-            .collect();
-        self.add_lines(scenario, &lines);
+
+        // Operations and overrides have values too. An override is read as the command it stands for.
+        let mut extra_lines: Vec<Line> = scenario.operations.commands().map(Line::from).collect();
+        for spec in &scenario.overrides.specs {
+            if let Some(flags) = &spec.update_flags {
+                let update = format!("docker service update {flags} SERVICE");
+                extra_lines.push(Line::from(update.as_str()));
+            }
+        }
+        self.add_cluster(scenario);
+        self.add_lines(scenario, &extra_lines);
+
         for name in scenario.variant_names() {
             self.keep(name);
         }
@@ -70,6 +123,7 @@ impl KnownValues {
     /// Like [`Self::add_scenario`], but skips unused variables. Use it if the scenario has the
     /// caller's whole environment.
     pub fn add_used_by(&mut self, scenario: &Scenario) {
+        self.add_cluster(scenario);
         self.add_lines(scenario, &[]);
     }
 
@@ -82,57 +136,34 @@ impl KnownValues {
         }
     }
 
-    fn add_lines(&mut self, scenario: &Scenario, more: &[Line]) {
-        self.add_cluster(scenario);
-        let lines = scenario.steps.iter().filter_map(|step| match &step.action {
-            Action::Run { line, .. } => Some(line.as_str()),
-            _ => None,
-        });
-        let texts = lines.chain(scenario.files.values().map(String::as_str));
-        let mut mentioned: Vec<&str> = texts.flat_map(expanded_names).collect();
-        mentioned.order();
-        mentioned.dedup();
-        let (mut variables, mut noted) = (Vec::new(), Shell::default());
-        let mut note = |shell: &Shell| {
-            let before = std::mem::replace(&mut noted, shell.clone());
-            for (name, value) in shell.variables_beyond(&before) {
-                let is_new = scenario.environment.get(name).is_none_or(|it| it != value);
-                let is_used = is_new || mentioned.binary_search(&name).is_ok();
-                // Unexported variables, such as those of loops, are only hidden if they look like
-                // passwords.
-                let is_setting =
-                    shell.exported(name).is_some() || credentials::is_password(name, value);
-                if is_used && is_setting && !OF_THE_SHELL.contains(&name) {
-                    variables.push((name.to_owned(), value.to_owned()));
-                }
-            }
-        };
-        let followed = follow_calls(scenario, more, &mut |call, client| {
-            note(&call.shell);
+    /// Runs the commands of a scenario and some further lines dry, and adds the values that they use.
+    fn add_lines(&mut self, scenario: &Scenario, extra_lines: &[Line]) {
+        let mut watch = ShellVariableWatch::new(scenario);
+        let followed = follow_calls(scenario, extra_lines, &mut |call, client| {
+            watch.observe(&call.shell);
             self.add_call(call, client);
         });
-        note(followed.client.shell());
+        watch.observe(followed.client.shell());
+
         // Also add the stack files that the dry run of the steps did not read. They may still be
         // deployed, by `ssh` or depending on a command's output.
         for (name, text) in &scenario.files {
-            if text.contains("services")
-                && !followed.paths.contains(&absolute(WORKING_DIRECTORY, name))
-            {
-                let name = absolute(WORKING_DIRECTORY, name);
-                if variable_uses(&followed.client, std::slice::from_ref(&name)).is_some() {
-                    self.add_stack(&followed.client, &[name], "");
-                }
+            if !text.contains("services") {
+                continue;
+            }
+            let path = absolute(WORKING_DIRECTORY, name);
+            if !followed.paths.contains(&path) && has_services(&followed.client, &path) {
+                self.add_stack(&followed.client, &[path], "");
             }
         }
-        variables.order();
-        variables.dedup();
-        for (name, value) in variables {
+
+        for (name, value) in watch.into_variables() {
             self.add_variable(&name, &value);
         }
     }
 
     fn add_variable(&mut self, name: &str, value: &str) {
-        if !OF_THE_SHELL.contains(&name) {
+        if !VISIBLE_SHELL_VARIABLES.contains(&name) {
             self.add(ValueSource::Variable, name, value);
         }
     }
@@ -144,6 +175,7 @@ impl KnownValues {
         for path in scenario.files.keys() {
             self.show_path(path);
         }
+
         for node in &scenario.nodes {
             self.keep(&node.name);
             self.add_name(&node.name);
@@ -151,17 +183,29 @@ impl KnownValues {
                 self.add_name(format!("{key}={value}"));
             }
         }
-        let existing = &scenario.existing;
-        let objects = existing.configs.iter().chain(&existing.secrets);
-        let names = objects.map(|it| &it.what.name);
-        let names = names.chain(existing.networks.iter().map(|it| &it.what.name));
-        for name in names.chain(scenario.images.keys()) {
-            self.add_name(name);
+
+        for image in scenario.images.keys() {
+            self.add_name(image);
         }
+        self.add_existing(&scenario.existing);
+    }
+
+    /// Adds the objects that exist from the start, and the earlier specs of imported services.
+    fn add_existing(&mut self, existing: &Existing) {
+        for object in existing.configs.iter().chain(&existing.secrets) {
+            self.add_name(&object.what.name);
+        }
+        for network in &existing.networks {
+            self.add_name(&network.what.name);
+        }
+
         for service in &existing.services {
-            let past = existing.snapshot.iter();
-            let past = past.filter_map(|it| it.services.get(&service.what.name));
-            for patch in past.flat_map(|it| &it.specs) {
+            let patches = existing
+                .snapshot
+                .iter()
+                .filter_map(|snapshot| snapshot.services.get(&service.what.name))
+                .flat_map(|imported| &imported.specs);
+            for patch in patches {
                 if let Ok(spec) = patch.applied_to(&service.what) {
                     self.add_service(&spec);
                 }
@@ -171,7 +215,9 @@ impl KnownValues {
     }
 
     fn add_service(&mut self, spec: &ServiceSpec) {
-        let (task, container) = (&spec.task_template, &spec.task_template.container_spec);
+        let task = &spec.task_template;
+        let container = &task.container_spec;
+
         self.add_name(&spec.name);
         self.keep(&spec.name);
         self.add_name(&container.image);
@@ -179,6 +225,7 @@ impl KnownValues {
         for constraint in constraints {
             self.add_name(constraint);
         }
+
         for mount in &container.mounts {
             self.add_mount(&mount.source, &mount.target);
             if let Some(volume) = &mount.volume_options {
@@ -188,27 +235,39 @@ impl KnownValues {
                 }
             }
         }
+
         for variable in &container.env {
             self.add_environment(variable);
         }
+        self.add_commands_and_labels(spec);
+    }
+
+    /// Adds the credentials in the commands, labels and log options of a service, and remembers
+    /// these texts for a stack file that replaces them.
+    fn add_commands_and_labels(&mut self, spec: &ServiceSpec) {
+        let task = &spec.task_template;
+        let container = &task.container_spec;
+
         self.add_command(&container.command, &container.args);
         let mut texts = [&container.command[..], &container.args].concat();
         if let Some(check) = &container.healthcheck {
             self.add_patterns(&check.test);
             texts.extend_from_slice(&check.test);
         }
-        let options = task.log_driver.iter().flat_map(|it| it.options.iter());
-        for (key, value) in spec
-            .labels
-            .iter()
-            .flatten()
-            .chain(&container.labels)
-            .chain(options)
-        {
+
+        let labels = spec.labels.iter().flatten().chain(&container.labels);
+        let log_options = task.log_driver.iter().flat_map(|it| it.options.iter());
+        for (key, value) in labels.chain(log_options) {
             self.add_label(key, value);
-            texts.extend((key != LABEL_IMAGE).then(|| value.clone()));
+            if key != LABEL_IMAGE {
+                texts.push(value.clone());
+            }
         }
-        self.present.push((spec.name.clone(), texts));
+
+        self.existing_services.push(ExistingServiceTexts {
+            service: spec.name.clone(),
+            texts,
+        });
     }
 
     fn add_labels(&mut self, labels: &Labels) {
@@ -226,26 +285,55 @@ impl KnownValues {
         }
     }
 
+    /// Adds the names and values in a call of a program.
     fn add_call(&mut self, call: &Call, client: &HostShells) {
-        let invocation = (call.program == Some(Outside::Docker))
-            .then(|| cli::invocation(call.words.get(1..)?).ok())
-            .flatten();
-        let Some(Invocation { path, matches }) = invocation else {
+        let Some(invocation) = Invocation::of_call(call) else {
             return self.add_other_call(call, client);
         };
-        let (mut names, mut arguments) = (matches.args.as_slice(), &[][..]);
+        self.add_command_specific_values(&invocation, call, client);
+
+        // The operands are names, except for the container's command after the first of them.
+        let operands = invocation.matches.args.as_slice();
+        let name_count = if takes_container_command(&invocation.path) {
+            operands.len().min(1)
+        } else {
+            operands.len()
+        };
+        let (names, mut arguments) = operands.split_at(name_count);
+        for name in names {
+            self.add_name(name);
+        }
+
+        let mut entrypoint: &[String] = &[];
+        for (option, value) in invocation.matches.given() {
+            // `service update` has `--env-add` where `service create` has `--env`.
+            let option = option.trim_end_matches("-add");
+            match (option, value) {
+                ("entrypoint", FlagValue::Texts(words)) => entrypoint = words,
+                ("entrypoint", FlagValue::Text(word)) => entrypoint = std::slice::from_ref(word),
+                ("args", FlagValue::Texts(words)) => arguments = words,
+                _ => {}
+            }
+            self.add_option(option, value, client);
+        }
+        self.add_command(entrypoint, arguments);
+    }
+
+    /// Adds what only certain docker commands have: stack files, a secret, node labels or a password.
+    fn add_command_specific_values(
+        &mut self,
+        invocation: &Invocation,
+        call: &Call,
+        client: &HostShells,
+    ) {
+        let Invocation { path, matches } = invocation;
         match path.as_slice() {
             ["stack", "deploy" | "config"] => {
-                let stack = names.first().map_or("", String::as_str);
+                let stack = matches.args.first().map_or("", String::as_str);
                 self.add_stack(client, &matches.texts("compose-file"), stack);
             }
-            ["service", "create"]
-            | ["container", "run" | "create" | "exec"]
-            | ["run" | "create" | "exec"] => {
-                (names, arguments) = names.split_at(names.len().min(1));
-            }
             ["secret", "create"] => {
-                let content = match names.get(1) {
+                let content = match matches.args.get(1) {
                     Some(file) if file != "-" => client.read(file).ok(),
                     _ => call.input.as_ref(),
                 };
@@ -259,21 +347,6 @@ impl KnownValues {
             ["login"] => self.add(ValueSource::Pattern, "", &matches.text_or_empty("password")),
             _ => {}
         }
-        for name in names {
-            self.add_name(name);
-        }
-        let mut entrypoint = &[][..];
-        for (option, value) in matches.given() {
-            let option = option.trim_end_matches("-add");
-            match (option, value) {
-                ("entrypoint", FlagValue::Texts(words)) => entrypoint = words,
-                ("entrypoint", FlagValue::Text(word)) => entrypoint = std::slice::from_ref(word),
-                ("args", FlagValue::Texts(words)) => arguments = words,
-                _ => {}
-            }
-            self.add_option(option, value, client);
-        }
-        self.add_command(entrypoint, arguments);
     }
 
     /// Searches a call that is not a valid docker command as plain text. It may send a spec to the
@@ -281,7 +354,9 @@ impl KnownValues {
     fn add_other_call(&mut self, call: &Call, client: &HostShells) {
         self.add_unparsed(&call.words.join(" "));
         self.add_patterns(&call.words);
+
         for word in &call.words {
+            // curl reads a body from its input with `-d @-`, and from a file with `-d @PATH`.
             let body = match word.split_once('@') {
                 Some(("" | "-d", "-")) => call.input.as_ref(),
                 Some(("" | "-d", path)) => client.read(path).ok(),
@@ -294,6 +369,7 @@ impl KnownValues {
         }
     }
 
+    /// Adds the names and values in one option of a docker command.
     fn add_option(&mut self, option: &str, value: &FlagValue, client: &HostShells) {
         let texts = match value {
             FlagValue::Text(text) | FlagValue::Preference(text) => std::slice::from_ref(text),
@@ -307,12 +383,14 @@ impl KnownValues {
             }
             _ => return,
         };
+
         if FREE_OPTIONS.contains(&option) {
             self.add_patterns(texts);
         }
         for text in texts {
             match option {
                 "env" if text.contains('=') => self.add_environment(text),
+                // Without a value, docker passes on the variable of the shell.
                 "env" => self.add_variable(text, client.variable(text).unwrap_or_default()),
                 "env-file" => {
                     for (name, value) in env_file_values(client, text) {
@@ -331,9 +409,25 @@ impl KnownValues {
     }
 }
 
+/// Whether the operands of a docker command end with a command for a container.
+fn takes_container_command(path: &[&str]) -> bool {
+    matches!(
+        path,
+        ["service", "create"]
+            | ["container", "run" | "create" | "exec"]
+            | ["run" | "create" | "exec"]
+    )
+}
+
+/// Whether a file is a stack file with services.
+fn has_services(client: &HostShells, path: &str) -> bool {
+    variable_uses(client, &[path.to_owned()]).is_some()
+}
+
 /// Returns the names in `$NAME` and `${NAME}`.
 fn expanded_names(text: &str) -> impl Iterator<Item = &str> {
-    let is_of_name = |it: char| it.is_ascii_alphanumeric() || it == '_';
-    let rests = text.split('$').skip(1).map(|it| it.trim_start_matches('{'));
-    rests.filter_map(move |it| it.split(|it| !is_of_name(it)).next())
+    let ends_name = |letter: char| !letter.is_ascii_alphanumeric() && letter != '_';
+    text.split('$').skip(1).filter_map(move |after_dollar| {
+        after_dollar.trim_start_matches('{').split(ends_name).next()
+    })
 }

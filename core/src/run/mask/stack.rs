@@ -1,7 +1,9 @@
 //! Collects the values to hide and the names to keep visible from stack files.
 
+use std::ops::Range;
+
 use super::ordinary;
-use super::values::{KnownValues, ValueSource, route_parts};
+use super::values::{ExistingServiceTexts, KnownValues, ValueSource, route_parts};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::credentials;
 use crate::docker::compose::{self, StackText};
@@ -9,7 +11,7 @@ use crate::shell::HostShells;
 
 /// The keys of a service whose values stay visible, because they name an image, a number, a port or
 /// an object.
-const OPEN_KEYS: [&str; 5] = ["configs", "deploy", "image", "ports", "secrets"];
+const VISIBLE_KEYS: [&str; 5] = ["configs", "deploy", "image", "ports", "secrets"];
 
 /// The keys whose values are commands.
 const COMMAND_KEYS: [&str; 3] = ["command", "entrypoint", "test"];
@@ -37,8 +39,16 @@ impl StackWords {
     /// Whether the files have a word literally.
     pub(crate) fn has(&self, word: &str) -> bool {
         self.literal
-            .binary_search_by(|it| it.as_str().cmp(word))
+            .binary_search_by(|literal| literal.as_str().cmp(word))
             .is_ok()
+    }
+
+    /// Whether a service uses a hidden variable under `deploy`, where its labels are.
+    fn hides_variable_in_deploy(&self, service: &str) -> bool {
+        self.hidden
+            .iter()
+            .filter_map(|variable| variable.place.as_ref())
+            .any(|(name, key)| name == service && key == "deploy")
     }
 }
 
@@ -66,7 +76,47 @@ impl KnownValues {
         for text in unparsed {
             self.add_unparsed(&text);
         }
-        let (mut words, mut open, mut services) = (StackWords::default(), Vec::new(), Vec::new());
+        let services = self.add_stack_names(stack, files, &texts);
+
+        let mut words = StackWords::default();
+        let mut visible_variables = Vec::new();
+        for text in &texts {
+            self.add_text(text, stack, &mut words, &mut visible_variables);
+        }
+        self.add_commands(&texts);
+
+        words.literal.order();
+        words.literal.dedup();
+
+        // A variable that is visible in one place is not hidden in the others.
+        visible_variables.order();
+        visible_variables.dedup();
+        words
+            .hidden
+            .retain(|variable| visible_variables.binary_search(&variable.name).is_err());
+
+        let routes: FlatSet<&str> = texts
+            .iter()
+            .flat_map(|text| route_parts(&text.expanded))
+            .collect();
+        for existing in std::mem::take(&mut self.existing_services) {
+            if services.binary_search(&existing.service).is_ok() {
+                self.add_replaced_words(&existing, &words, &routes);
+            } else {
+                self.existing_services.push(existing);
+            }
+        }
+        words
+    }
+
+    /// Keeps the names of a stack, its files, its unset variables and its objects visible. Returns
+    /// the names that its services have in the swarm, sorted.
+    fn add_stack_names(
+        &mut self,
+        stack: &str,
+        files: &[String],
+        texts: &[StackText],
+    ) -> Vec<String> {
         self.add_name(stack);
         for path in files {
             self.show_path(path);
@@ -74,78 +124,78 @@ impl KnownValues {
         for name in texts.iter().flat_map(StackText::unset) {
             self.keep(name);
         }
-        for text in &texts {
+
+        let mut services = Vec::new();
+        for text in texts {
             if let [section, name, ..] = text.path.as_slice()
-                && !section.starts_with("x-")
+                && !is_extension(section)
             {
                 self.add_name(compose::scoped(stack, name));
-                services.extend((section == "services").then(|| compose::scoped(stack, name)));
+                if section == "services" {
+                    services.push(compose::scoped(stack, name));
+                }
             }
-            self.add_text(text, stack, &mut words, &mut open);
         }
-        self.add_commands(&texts);
-        for list in [&mut words.literal, &mut open, &mut services] {
-            list.order();
-            list.dedup();
-        }
+
+        services.order();
+        services.dedup();
         for name in &services {
             self.keep(name);
         }
-        words
-            .hidden
-            .retain(|it| open.binary_search(&it.name).is_err());
-        let routes: FlatSet<&str> = texts
-            .iter()
-            .flat_map(|it| route_parts(&it.expanded))
-            .collect();
-        for (service, texts) in std::mem::take(&mut self.present) {
-            if services.binary_search(&service).is_err() {
-                self.present.push((service, texts));
-                continue;
-            }
-            // Reports name the routes that a deployment removes. If the new labels use a variable,
-            // an old route may have come from a variable too, so it is hidden.
-            let mut places = words.hidden.iter().filter_map(|it| it.place.as_ref());
-            if places.any(|(own, key)| *own == service && key == "deploy") {
-                for part in texts
-                    .iter()
-                    .flat_map(|it| route_parts(it))
-                    .filter(|it| !routes.contains(it))
-                {
-                    self.add(ValueSource::Replaced, "", part.trim_matches('/'));
-                }
-            }
-            let old = texts.iter().flat_map(|it| it.split(is_apart));
-            for word in old.filter(|it| !words.has(it)) {
-                self.add(ValueSource::Replaced, "", word);
+        services
+    }
+
+    /// Hides the words in the old commands and labels of a service that the new stack files lack,
+    /// because they may have come from variables.
+    fn add_replaced_words(
+        &mut self,
+        old: &ExistingServiceTexts,
+        new_words: &StackWords,
+        new_routes: &FlatSet<&str>,
+    ) {
+        // Reports name the routes that a deployment removes. If the new labels use a variable, an
+        // old route may have come from a variable too, so it is hidden.
+        if new_words.hides_variable_in_deploy(&old.service) {
+            let old_routes = old.texts.iter().flat_map(|text| route_parts(text));
+            for part in old_routes.filter(|part| !new_routes.contains(part)) {
+                self.add(ValueSource::Replaced, "", part.trim_matches('/'));
             }
         }
-        words
+
+        let old_words = old.texts.iter().flat_map(|text| text.split(is_apart));
+        for word in old_words.filter(|word| !new_words.has(word)) {
+            self.add(ValueSource::Replaced, "", word);
+        }
     }
 
     /// Adds the credentials that only the words of a command together show. `texts` has each word
     /// of a list apart.
     fn add_commands(&mut self, texts: &[StackText]) {
-        let (mut entrypoints, mut commands) = (FlatMap::new(), Vec::new());
+        // Both are stored with the path of the mapping that has them, usually a service.
+        let mut entrypoints = FlatMap::new();
+        let mut commands = Vec::new();
+
         for list in texts.chunk_by(|a, b| a.list.is_some() && a.list == b.list) {
-            let Some((key, owner)) = list[0].path.split_last() else {
+            let path = &list[0].path;
+            let Some((key, owner)) = path.split_last() else {
                 continue;
             };
-            let words = || list.iter().flat_map(StackText::words).collect::<Vec<_>>();
-            match key.as_str() {
-                // As in docker, a later file replaces the entrypoint.
-                "entrypoint" => _ = entrypoints.insert(owner, words()),
-                "command" => commands.push((owner, words())),
-                _ => {}
-            }
             // An extension field may hold a command that no service uses, and `docker stack config`
             // prints it.
-            if COMMAND_KEYS.contains(&key.as_str())
-                || list[0].path.iter().any(|it| it.starts_with("x-"))
-            {
-                self.add_patterns(&words());
+            if !COMMAND_KEYS.contains(&key.as_str()) && !is_in_extension(path) {
+                continue;
+            }
+
+            let words: Vec<String> = list.iter().flat_map(StackText::words).collect();
+            self.add_patterns(&words);
+            if key == "entrypoint" {
+                // As in docker, a later file replaces the entrypoint.
+                entrypoints.insert(owner, words);
+            } else if key == "command" {
+                commands.push((owner, words));
             }
         }
+
         for (owner, words) in commands {
             if let Some(entrypoint) = entrypoints.get(owner) {
                 self.add_command(entrypoint, &words);
@@ -154,78 +204,115 @@ impl KnownValues {
     }
 
     /// Adds the values and names in one string of a stack file. Variables whose values stay visible
-    /// are added to `open`.
+    /// are added to `visible_variables`.
     fn add_text(
         &mut self,
         text: &StackText,
         stack: &str,
         words: &mut StackWords,
-        open: &mut Vec<String>,
+        visible_variables: &mut Vec<String>,
     ) {
-        let StackText {
-            path,
-            written,
-            expanded,
-            variables,
-            is_refused,
-            ..
-        } = text;
-        let key = key_of(path);
-        let mut is_name = is_open(path);
-        for (name, place) in variables {
-            let value = &expanded[place.clone()];
-            // Hide a password even under `ports` or `deploy`, where docker would refuse it and
-            // quote it in the error.
-            let is_misplaced = matches!(key, Some("ports" | "deploy"))
-                && credentials::is_named_password(name, value)
-                && !ordinary::is_number(value);
-            if is_open(path) && !is_misplaced {
-                open.push(name.clone());
+        let path = text.path.as_slice();
+        let key = service_key(path);
+
+        let mut has_hidden_variable = false;
+        for (name, range) in &text.variables {
+            let value = &text.expanded[range.clone()];
+            if is_visible(path) && !is_misplaced_password(key, name, value) {
+                visible_variables.push(name.clone());
                 self.add_name(value);
-                continue;
-            }
-            is_name = false;
-            self.add(ValueSource::Variable, name, value);
-            let texts = [&expanded[..place.start], value, &expanded[place.end..]];
-            self.add_used(ValueSource::Variable, name, texts);
-            // Skip `x-` extension fields here. Their variables are recorded where a service uses
-            // them.
-            if !path.iter().any(|it| it.starts_with("x-")) {
-                words.hidden.push(HiddenUse {
-                    place: key.map(|key| (compose::scoped(stack, &path[1]), key.to_owned())),
-                    name: name.clone(),
-                    value: value.to_owned(),
-                });
+            } else {
+                has_hidden_variable = true;
+                self.hide_variable(name, range.clone(), text, stack, words);
             }
         }
-        let last = path.last().map_or("", String::as_str);
+
         if key == Some("environment") {
-            for value in [expanded].into_iter().chain(is_refused.then_some(written)) {
-                match path.get(3) {
-                    Some(name) => self.add(ValueSource::Environment, name, value),
-                    None => self.add_environment(value),
-                }
+            self.add_environment_entry(path, &text.expanded);
+            if text.is_refused {
+                // Docker's error quotes the text as it is written.
+                self.add_environment_entry(path, &text.written);
             }
             return;
         }
-        if is_name || key == Some("volumes") && variables.is_empty() {
-            self.add_name(expanded);
-        } else if !is_open(path) {
-            self.add_label(last, expanded);
+
+        let last_key = path.last().map_or("", String::as_str);
+        let is_literal_mount = key == Some("volumes") && text.variables.is_empty();
+        if (is_visible(path) && !has_hidden_variable) || is_literal_mount {
+            self.add_name(&text.expanded);
+        } else if !is_visible(path) {
+            self.add_label(last_key, &text.expanded);
         }
-        if variables.is_empty() {
-            self.add_route(expanded);
+        if text.variables.is_empty() {
+            self.add_route(&text.expanded);
         }
-        if !path.first().is_some_and(|it| it.starts_with("x-")) {
-            let unescaped = written.replace("$$", "$");
-            let literal = unescaped.split(is_apart).chain([last]);
+
+        if !path.first().is_some_and(|section| is_extension(section)) {
+            let unescaped = text.written.replace("$$", "$");
+            let literal = unescaped.split(is_apart).chain([last_key]);
             words.literal.extend(literal.map(str::to_owned));
+        }
+    }
+
+    /// Hides the value of a variable, which fills `range` of the expanded text, and records its use.
+    fn hide_variable(
+        &mut self,
+        name: &str,
+        range: Range<usize>,
+        text: &StackText,
+        stack: &str,
+        words: &mut StackWords,
+    ) {
+        let before = &text.expanded[..range.start];
+        let after = &text.expanded[range.end..];
+        let value = &text.expanded[range];
+        self.add(ValueSource::Variable, name, value);
+        self.add_with_context(ValueSource::Variable, name, before, value, after);
+
+        // The variables of extension fields are recorded where a service uses them.
+        if is_in_extension(&text.path) {
+            return;
+        }
+        let place = service_key(&text.path).map(|key| {
+            let service = compose::scoped(stack, &text.path[1]);
+            (service, key.to_owned())
+        });
+        words.hidden.push(HiddenUse {
+            place,
+            name: name.to_owned(),
+            value: value.to_owned(),
+        });
+    }
+
+    /// Adds an entry of a service's `environment`, which is a mapping or a list of `NAME=VALUE`.
+    fn add_environment_entry(&mut self, path: &[String], entry: &str) {
+        match path {
+            [_services, _service, _environment, name, ..] => {
+                self.add(ValueSource::Environment, name, entry);
+            }
+            _ => self.add_environment(entry),
         }
     }
 }
 
+fn is_extension(key: &str) -> bool {
+    key.starts_with("x-")
+}
+
+fn is_in_extension(path: &[String]) -> bool {
+    path.iter().any(|key| is_extension(key))
+}
+
+/// Whether a variable under `ports` or `deploy` holds a password. Docker would refuse it there, and
+/// quote it in the error.
+fn is_misplaced_password(key: Option<&str>, name: &str, value: &str) -> bool {
+    matches!(key, Some("ports" | "deploy"))
+        && credentials::is_named_password(name, value)
+        && !ordinary::is_number(value)
+}
+
 /// Returns `KEY` for a YAML path that begins with `services.NAME.KEY`.
-fn key_of(path: &[String]) -> Option<&str> {
+fn service_key(path: &[String]) -> Option<&str> {
     match path {
         [services, _, key, ..] if services == "services" => Some(key),
         _ => None,
@@ -234,11 +321,18 @@ fn key_of(path: &[String]) -> Option<&str> {
 
 /// Whether the value at a YAML path stays visible, because it is an image, a number, a port or a
 /// name.
-fn is_open(path: &[String]) -> bool {
-    let has = |key: &str| path.iter().skip(2).any(|own| own == key);
-    let is_free = has("labels") || has("driver_opts");
-    match key_of(path) {
-        Some(key) => OPEN_KEYS.contains(&key) && !is_free || key == "networks" && path.len() == 3,
-        None => (has("name") || has("file")) && !is_free && !path[0].starts_with("x-"),
+fn is_visible(path: &[String]) -> bool {
+    // A path begins with a section and the name of an object.
+    let keys_in_object = path.get(2..).unwrap_or_default();
+    let is_under = |key: &str| keys_in_object.iter().any(|it| it == key);
+    if is_under("labels") || is_under("driver_opts") {
+        return false;
+    }
+
+    match service_key(path) {
+        // A plain list has only the names of networks.
+        Some("networks") => keys_in_object.len() == 1,
+        Some(key) => VISIBLE_KEYS.contains(&key),
+        None => (is_under("name") || is_under("file")) && !is_extension(&path[0]),
     }
 }

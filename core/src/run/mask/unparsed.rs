@@ -7,7 +7,7 @@ use super::values::{KnownValues, ValueSource};
 
 /// The keys under which environment variables are listed in scenarios, stack files and the output
 /// of `inspect`.
-const KEYS: [&str; 3] = ["environment:", "Env:", "\"Env\":"];
+const ENVIRONMENT_KEYS: [&str; 3] = ["environment:", "Env:", "\"Env\":"];
 const QUOTES: [char; 2] = ['"', '\''];
 
 impl KnownValues {
@@ -16,41 +16,60 @@ impl KnownValues {
     pub fn add_unparsed(&mut self, text: &str) {
         // The indentation of the enclosing `environment` or `Env` key, if the current line is below
         // one.
-        let mut block: Option<usize> = None;
-        for line in text.lines().filter(|it| !it.trim().is_empty()) {
+        let mut key_indent: Option<usize> = None;
+        for line in text.lines().filter(|line| !line.trim().is_empty()) {
             let content = line.trim_start();
             let indent = line.len() - content.len();
-            block =
-                block.filter(|own| indent > *own || indent == *own && content.starts_with("- "));
-            if block.is_some() {
+
+            // In YAML, the items of a list may be indented as far as their key.
+            let is_below_key = key_indent.is_some_and(|key_indent| {
+                indent > key_indent || (indent == key_indent && content.starts_with("- "))
+            });
+            if is_below_key {
                 self.add_entry(content.trim_start_matches("- "));
+            } else {
+                key_indent = ENVIRONMENT_KEYS.iter().find_map(|key| line.find(key));
             }
-            for key in KEYS {
-                for rest in line.split(key).skip(1) {
-                    block = block.or(Some(line.find(key).unwrap_or(indent)));
-                    flow_entries(rest).for_each(|it| self.add_entry(it));
-                }
-            }
+
+            self.add_inline_entries(line);
             self.add_assignments(content);
             self.add_piped_secrets(content);
             self.add_patterns(&[content.to_owned()]);
         }
+
         self.add_lists(text);
         self.add_json(text);
     }
 
+    /// Adds the entries that are on the line of their key, as in `environment: [A=1, B=2]`.
+    fn add_inline_entries(&mut self, line: &str) {
+        for key in ENVIRONMENT_KEYS {
+            for entry in line.split(key).skip(1).flat_map(flow_entries) {
+                self.add_entry(entry);
+            }
+        }
+    }
+
     /// Adds the credentials in each list of YAML or JSON, since it may hold the words of a command.
     fn add_lists(&mut self, text: &str) {
-        let word = |item: &str| item.trim().trim_matches(['"', '\'', '\\']).to_owned();
-        for rest in text.split('[').skip(1) {
-            let items = rest.split(']').next().unwrap_or_default().split(',');
-            self.add_patterns(&items.map(word).collect::<Vec<_>>());
+        let unquoted = |item: &str| item.trim().trim_matches(['"', '\'', '\\']).to_owned();
+
+        // Lists in brackets.
+        for after_bracket in text.split('[').skip(1) {
+            let list = after_bracket.split(']').next().unwrap_or_default();
+            let words: Vec<String> = list.split(',').map(unquoted).collect();
+            self.add_patterns(&words);
         }
-        let items = text.lines().map(|it| it.trim_start().strip_prefix("- "));
-        for list in items.collect::<Vec<_>>().split(Option::is_none) {
-            let words: Vec<String> = list.iter().flatten().map(|it| word(it)).collect();
+
+        // Lists with an item on each line. Any other line ends such a list.
+        let item_of_each_line: Vec<Option<&str>> = text
+            .lines()
+            .map(|line| line.trim_start().strip_prefix("- "))
+            .collect();
+        for list in item_of_each_line.split(Option::is_none) {
+            let words: Vec<String> = list.iter().flatten().map(|item| unquoted(item)).collect();
             // A list without an option, such as that of the steps, is not one command.
-            if words.iter().any(|it| it.starts_with('-')) {
+            if words.iter().any(|word| word.starts_with('-')) {
                 self.add_patterns(&words);
             }
         }
@@ -58,27 +77,23 @@ impl KnownValues {
 
     /// Adds the credentials in the commands of the JSON that a text ends with, if it does.
     pub(super) fn add_json(&mut self, text: &str) {
-        let json = text.find(['{', '[']).map(|at| &text[at..]);
-        let mut left = Vec::from_iter(json.and_then(|it| serde_json::from_str::<Value>(it).ok()));
-        while let Some(value) = left.pop() {
-            let words = |keys: &[&str]| -> Vec<String> {
-                let fields = value.as_object().into_iter().flatten();
-                // The engine ignores the case of keys.
-                let lists =
-                    fields.filter(|it| keys.iter().any(|key| it.0.eq_ignore_ascii_case(key)));
-                let items = lists.flat_map(|(_, it)| {
-                    it.as_array()
-                        .map_or(std::slice::from_ref(it), Vec::as_slice)
-                });
-                items
-                    .filter_map(|it| Some(it.as_str()?.to_owned()))
-                    .collect()
-            };
-            self.add_command(&words(&["Command", "Entrypoint"]), &words(&["Args", "Cmd"]));
-            self.add_patterns(&words(&["Test"]));
+        let Some(start) = text.find(['{', '[']) else {
+            return;
+        };
+        let Ok(root) = serde_json::from_str::<Value>(&text[start..]) else {
+            return;
+        };
+
+        let mut unvisited = vec![root];
+        while let Some(value) = unvisited.pop() {
+            let entrypoint = words_under(&value, &["Command", "Entrypoint"]);
+            let arguments = words_under(&value, &["Args", "Cmd"]);
+            self.add_command(&entrypoint, &arguments);
+            self.add_patterns(&words_under(&value, &["Test"]));
+
             match value {
-                Value::Array(items) => left.extend(items),
-                Value::Object(fields) => left.extend(fields.into_iter().map(|it| it.1)),
+                Value::Array(items) => unvisited.extend(items),
+                Value::Object(fields) => unvisited.extend(fields.into_values()),
                 _ => {}
             }
         }
@@ -88,89 +103,132 @@ impl KnownValues {
     /// of a value.
     fn add_entry(&mut self, entry: &str) {
         let entry = entry.trim().trim_end_matches(',');
-        let at = entry.find(['=', ':']);
-        let (name, value) = at.map_or(("", entry), |at| (&entry[..at], &entry[at + 1..]));
-        let (name, value) = (name.trim_matches(QUOTES), value.trim());
-        // Take only the text inside the quotes, because a comment or a bracket may follow them.
-        let quoted = value
-            .strip_prefix(QUOTES)
-            .and_then(|it| it.split(QUOTES).next());
-        // Also hide the value without a leading `*`, because YAML reads it as an alias and quotes
-        // the rest in its error.
-        for value in quoted
-            .or(value.strip_prefix('*'))
-            .into_iter()
-            .chain([value.trim_matches(QUOTES)])
-        {
-            self.add(ValueSource::Environment, name, value);
+        let (name, value) = entry.split_once(['=', ':']).unwrap_or(("", entry));
+        let name = name.trim_matches(QUOTES);
+        let value = value.trim();
+
+        if let Some(after_quote) = value.strip_prefix(QUOTES) {
+            // Also hide the text inside the quotes alone, because a comment or a bracket may follow.
+            let quoted = after_quote.split(QUOTES).next().unwrap_or_default();
+            self.add(ValueSource::Environment, name, quoted);
+        } else if let Some(alias) = value.strip_prefix('*') {
+            // YAML reads such a value as an alias, and its error quotes it without the `*`.
+            self.add(ValueSource::Environment, name, alias);
         }
+        self.add(ValueSource::Environment, name, value.trim_matches(QUOTES));
     }
 
     /// Adds what `echo` or `printf` pipes into `docker secret create`.
     fn add_piped_secrets(&mut self, line: &str) {
         for (writer, reader) in line.split('|').zip(line.split('|').skip(1)) {
-            let written = ["echo ", "printf "]
-                .iter()
-                .find_map(|it| writer.rsplit_once(it));
-            if let Some((_, content)) = written.filter(|_| reader.contains("secret create")) {
-                let content = ["-n ", "%s ", "'%s' ", "\"%s\" "]
-                    .iter()
-                    .fold(content, |rest, it| rest.trim_start_matches(it));
-                self.add_secret(content.trim().trim_matches(QUOTES));
+            if !reader.contains("secret create") {
+                continue;
             }
+            let call = writer
+                .rsplit_once("echo ")
+                .or_else(|| writer.rsplit_once("printf "));
+            let Some((_, mut content)) = call else {
+                continue;
+            };
+
+            for option in ["-n ", "%s ", "'%s' ", "\"%s\" "] {
+                content = content.trim_start_matches(option);
+            }
+            self.add_secret(content.trim().trim_matches(QUOTES));
         }
     }
 
     /// Adds each `NAME=VALUE` with a name in capitals, as after `-e` and `export`.
     fn add_assignments(&mut self, line: &str) {
-        let is_of_name = |it: char| it.is_ascii_uppercase() || it.is_ascii_digit() || it == '_';
-        let mut rest = line;
-        while let Some((before, after)) = rest.split_once('=') {
-            let start = before.trim_end_matches(is_of_name);
-            let name = &before[start.len()..];
-            rest = after;
-            if !name.starts_with(char::is_alphabetic) || start.ends_with(char::is_alphanumeric) {
-                continue;
+        let is_name_letter =
+            |letter: char| letter.is_ascii_uppercase() || letter.is_ascii_digit() || letter == '_';
+
+        let mut unread = line;
+        while let Some((before_equals, after_equals)) = unread.split_once('=') {
+            let before_name = before_equals.trim_end_matches(is_name_letter);
+            let name = &before_equals[before_name.len()..];
+            let is_whole_name = name.starts_with(char::is_alphabetic)
+                && !before_name.ends_with(char::is_alphanumeric);
+
+            if is_whole_name {
+                let (value, after_value) = split_off_value(before_name, after_equals);
+                self.add(ValueSource::Environment, name, value);
+                unread = after_value;
+            } else {
+                unread = after_equals;
             }
-            let quote = after
-                .chars()
-                .next()
-                .into_iter()
-                .chain(start.chars().next_back());
-            let quote = quote.into_iter().find(|it| QUOTES.contains(it));
-            let value = after.trim_start_matches(QUOTES);
-            let is_end = |it: char| {
-                quote.map_or(it.is_whitespace() || QUOTES.contains(&it), |own| own == it)
-            };
-            let (value, after) = value.split_at(value.find(is_end).unwrap_or(value.len()));
-            self.add(ValueSource::Environment, name, value);
-            rest = after;
         }
     }
 }
 
-/// Returns the entries of the list or mapping in brackets that a text begins with.
-fn flow_entries(text: &str) -> impl Iterator<Item = &str> {
-    let inner = text
-        .trim_start()
-        .strip_prefix(['[', '{'])
-        .unwrap_or_default();
-    let (mut depth, mut quote) = (1, None);
-    let entries = inner.split_inclusive(move |letter| {
-        match (quote, letter) {
-            _ if depth == 0 => return false,
-            (None, '"' | '\'') => quote = Some(letter),
-            (Some(own), _) if own == letter => quote = None,
-            (None, '[' | '{') => depth += 1,
-            (None, ']' | '}') => depth -= 1,
+/// Splits the text after the `=` of an assignment into the value and what follows it. A quote may
+/// open before the value, as in `A="b c"`, or before the name, as in `"A=b c"`.
+fn split_off_value<'t>(before_name: &str, after_equals: &'t str) -> (&'t str, &'t str) {
+    let is_quote = |letter: &char| QUOTES.contains(letter);
+    let value_quote = after_equals.chars().next().filter(is_quote);
+    let name_quote = before_name.chars().next_back().filter(is_quote);
+
+    let text = after_equals.trim_start_matches(QUOTES);
+    let end = match value_quote.or(name_quote) {
+        Some(quote) => text.find(quote),
+        None => text.find(|letter: char| letter.is_whitespace() || is_quote(&letter)),
+    };
+    text.split_at(end.unwrap_or(text.len()))
+}
+
+/// Returns the strings that a JSON object has under any of some keys, alone or in lists.
+fn words_under(object: &Value, keys: &[&str]) -> Vec<String> {
+    let mut words = Vec::new();
+    for (name, value) in object.as_object().into_iter().flatten() {
+        // The engine ignores the case of keys.
+        if !keys.iter().any(|key| name.eq_ignore_ascii_case(key)) {
+            continue;
+        }
+        match value {
+            Value::String(word) => words.push(word.clone()),
+            Value::Array(items) => {
+                words.extend(items.iter().filter_map(Value::as_str).map(str::to_owned));
+            }
             _ => {}
         }
-        depth == 0 || depth == 1 && quote.is_none() && letter == ','
-    });
-    // The text after the closing bracket is not an entry.
-    let mut is_closed = false;
-    entries.map_while(move |entry| {
-        let was_closed = std::mem::replace(&mut is_closed, !entry.ends_with(','));
-        (!was_closed).then(|| entry.strip_suffix([']', '}']).unwrap_or(entry))
-    })
+    }
+    words
+}
+
+/// Returns the entries of the list or mapping in brackets that a text begins with, each with the
+/// comma after it.
+fn flow_entries(text: &str) -> Vec<&str> {
+    let Some(inner) = text.trim_start().strip_prefix(['[', '{']) else {
+        return Vec::new();
+    };
+
+    let mut entries = Vec::new();
+    let mut entry_start = 0;
+    let mut nesting = 0;
+    let mut open_quote = None;
+    for (at, letter) in inner.char_indices() {
+        match letter {
+            _ if open_quote == Some(letter) => open_quote = None,
+            _ if open_quote.is_some() => {}
+            '"' | '\'' => open_quote = Some(letter),
+            '[' | '{' => nesting += 1,
+            ']' | '}' if nesting > 0 => nesting -= 1,
+            ']' | '}' => {
+                entries.push(&inner[entry_start..at]);
+                return entries;
+            }
+            ',' if nesting == 0 => {
+                entries.push(&inner[entry_start..=at]);
+                entry_start = at + 1;
+            }
+            _ => {}
+        }
+    }
+
+    // The text ends while a bracket or a quote is still open.
+    let last = &inner[entry_start..];
+    if !last.is_empty() {
+        entries.push(last.strip_suffix([']', '}']).unwrap_or(last));
+    }
+    entries
 }

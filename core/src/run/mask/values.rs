@@ -13,6 +13,9 @@ const SEARCHED_BYTES_MIN: usize = 4;
 const DISTINCT_BYTES_MIN: usize = 8;
 /// A password of at least this length is hidden even inside a word.
 const PASSWORD_BYTES_MIN: usize = 6;
+/// Within the field that a variable is substituted into, a part of its value of at least this
+/// length is hidden even inside a word.
+const FIELD_PART_BYTES_MIN: usize = 3;
 
 /// Where a value comes from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -28,13 +31,28 @@ pub(super) enum ValueSource {
     Replaced,
 }
 
+impl ValueSource {
+    const fn is_variable(self) -> bool {
+        matches!(self, Self::Variable | Self::Environment)
+    }
+}
+
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct KnownValue {
     source: ValueSource,
     name: String,
     value: String,
-    /// The text before and after the value where it is used.
-    around: [String; 2],
+    /// The text before the value where it is used.
+    before: String,
+    /// The text after the value where it is used.
+    after: String,
+}
+
+/// The commands and labels of a service that exists.
+#[derive(Clone, Debug)]
+pub(super) struct ExistingServiceTexts {
+    pub(super) service: String,
+    pub(super) texts: Vec<String>,
 }
 
 /// The values that reports must hide, and the names that must stay visible.
@@ -49,15 +67,15 @@ pub struct KnownValues {
     /// The targets of mounts. They stay visible, except for the parts that come from a variable.
     pub(super) targets: Vec<String>,
     /// Variables whose values stay visible.
-    open: Vec<String>,
-    /// The commands and labels of the services that exist, by the name of the service.
-    pub(super) present: Vec<(String, Vec<String>)>,
+    visible_variables: Vec<String>,
+    /// The services that exist, and that no stack file has redeployed so far.
+    pub(super) existing_services: Vec<ExistingServiceTexts>,
 }
 
 impl KnownValues {
     /// Keeps the values of a variable visible, for example because a sweep varies them.
     pub fn show(&mut self, variable: &str, values: &[String]) {
-        self.open.push(variable.to_owned());
+        self.visible_variables.push(variable.to_owned());
         self.names.extend_from_slice(values);
     }
 
@@ -87,40 +105,51 @@ impl KnownValues {
         }
         values.order();
         values.dedup();
-        let (mut open, mut public) = (self.open.clone(), Vec::new());
-        open.order();
+
+        let mut visible_variables = self.visible_variables.clone();
+        visible_variables.order();
+
+        let mut needles = Needles::apart_from(self.public_words(&values));
+        needles.keep(&self.kept);
+        for value in values {
+            let is_visible =
+                value.source.is_variable() && visible_variables.binary_search(&value.name).is_ok();
+            if !is_visible {
+                value.add_to(&mut needles);
+            }
+        }
+        ValueMask::new(needles)
+    }
+
+    /// Returns the words that reports contain anyway, sorted and in lower case.
+    fn public_words(&self, values: &[&KnownValue]) -> Vec<String> {
         let variables = values
             .iter()
-            .filter(|it| it.source == ValueSource::Variable);
-        let filled: FlatSet<String> = variables
+            .filter(|value| value.source == ValueSource::Variable);
+        let variable_values: FlatSet<String> = variables
             .clone()
-            .map(|it| it.value.to_ascii_lowercase())
+            .map(|variable| variable.value.to_ascii_lowercase())
             .collect();
+
+        // The targets of mounts are public, except for the parts that come from a variable.
+        let mut public = Vec::new();
         for target in &self.targets {
             ordinary::add_parts(target, &mut public);
         }
-        public.retain(|it| !filled.contains(it));
+        public.retain(|part| !variable_values.contains(part));
+
         // Variable names stay visible, so that the placeholder `${NAME}` survives if a text is
         // masked twice.
         public.extend(variables.map(|it| it.name.to_ascii_lowercase()));
+
         let names = self.names.iter().map(String::as_str);
         for name in names.chain(ordinary::WORDS.split(' ')) {
             ordinary::add_parts(name, &mut public);
         }
+
         public.order();
         public.dedup();
-        let mut needles = Needles::apart_from(public);
-        needles.keep(&self.kept);
-        for known in values {
-            let is_variable = matches!(
-                known.source,
-                ValueSource::Variable | ValueSource::Environment
-            );
-            if !is_variable || open.binary_search(&known.name).is_err() {
-                known.add_to(&mut needles);
-            }
-        }
-        ValueMask::new(needles)
+        public
     }
 
     /// Adds a text that must stay visible because reports are about it, such as a service name or
@@ -132,28 +161,42 @@ impl KnownValues {
     /// Adds a value to hide, and for a variable also any credentials inside it, such as the
     /// password in a URL.
     pub(super) fn add(&mut self, source: ValueSource, name: &str, value: &str) {
-        self.add_used(source, name, ["", value, ""]);
-        if source <= ValueSource::Environment {
+        self.add_with_context(source, name, "", value, "");
+        if source.is_variable() {
             self.add_patterns(&[value.to_owned()]);
         }
     }
 
-    /// Adds a value with its context. `texts` holds the text before the value, the value, and the
-    /// text after it.
-    pub(super) fn add_used(&mut self, source: ValueSource, name: &str, texts: [&str; 3]) {
+    /// Adds a value with the texts that stand before and after it where it is used.
+    pub(super) fn add_with_context(
+        &mut self,
+        source: ValueSource,
+        name: &str,
+        before: &str,
+        value: &str,
+        after: &str,
+    ) {
         /// How much context is kept on each side of the value. The mask compares less than this.
         const AROUND_BYTES_MAX: usize = 32;
-        let [before, value, after] = texts;
+
+        if value.trim().is_empty() {
+            return;
+        }
+
         let from = before.ceil_char_boundary(before.len().saturating_sub(AROUND_BYTES_MAX));
         let to = after.floor_char_boundary(AROUND_BYTES_MAX);
-        if !value.trim().is_empty() {
-            self.values.push(KnownValue {
-                source,
-                name: name.to_owned(),
-                value: value.to_owned(),
-                around: [before[from..].to_owned(), after[..to].to_owned()],
-            });
-        }
+        self.values.push(KnownValue {
+            source,
+            name: name.to_owned(),
+            value: value.to_owned(),
+            before: before[from..].to_owned(),
+            after: after[..to].to_owned(),
+        });
+    }
+
+    /// Adds a value that looks like a credential, with the text before it.
+    fn add_credential(&mut self, before: &str, value: &str) {
+        self.add_with_context(ValueSource::Pattern, "", before, value, "");
     }
 
     /// Adds a variable of a container, written as `NAME=VALUE`.
@@ -170,13 +213,10 @@ impl KnownValues {
         if content.contains(char::is_whitespace) {
             return self.add(ValueSource::Environment, "", content);
         }
+
         for before in ["echo ", "-n ", "printf ", "%s "] {
             for quote in ["", "'", "\""] {
-                self.add_used(
-                    ValueSource::Pattern,
-                    "",
-                    [&format!("{before}{quote}"), content, ""],
-                );
+                self.add_credential(&format!("{before}{quote}"), content);
             }
         }
     }
@@ -185,8 +225,7 @@ impl KnownValues {
     pub(super) fn add_patterns(&mut self, words: &[String]) {
         let (line, places) = credentials::places_in(words);
         for place in places {
-            let texts = [&line[..place.start], &line[place.clone()], ""];
-            self.add_used(ValueSource::Pattern, "", texts);
+            self.add_credential(&line[..place.start], &line[place]);
         }
     }
 
@@ -199,7 +238,7 @@ impl KnownValues {
     /// Adds the credentials in a label or an option of a driver.
     pub(super) fn add_label(&mut self, key: &str, value: &str) {
         if credentials::is_named_password(key, value) {
-            self.add_used(ValueSource::Pattern, "", [&format!("{key}="), value, ""]);
+            self.add_credential(&format!("{key}="), value);
         }
         self.add_patterns(&[value.to_owned()]);
     }
@@ -222,51 +261,76 @@ impl KnownValue {
             || credentials::is_named_password(&self.name, &self.value)
     }
 
+    /// Adds the searches that hide this value. A distinctive value is searched for everywhere. One
+    /// that is short or ordinary is hidden only where the text around it shows what it is.
     fn add_to(&self, needles: &mut Needles) {
-        let (name, value, is_password) = (&self.name, self.value.trim(), self.is_password());
-        let instead = &match self.source {
-            ValueSource::Variable => format!("${{{name}}}"),
+        let value = self.value.trim();
+        let is_password = self.is_password();
+        let is_ordinary = is_ordinary(needles, value, is_password);
+        let is_sensitive = is_password || !is_ordinary;
+        let placeholder = match self.source {
+            ValueSource::Variable => format!("${{{}}}", self.name),
             _ => MASK.to_owned(),
         };
-        let is_ordinary = is_ordinary(needles, value, is_password);
-        if is_password || !is_ordinary {
-            let [before, after] = &self.around;
-            needles.add_between([before, &self.value, after], instead);
+
+        // Hide the value where it is used.
+        if is_sensitive {
+            needles.add_between([&self.before, &self.value, &self.after], &placeholder);
         }
-        let is_set_apart = match self.source {
-            ValueSource::Variable => is_password || !is_ordinary,
-            ValueSource::Environment => !needles.is_public(&format!("{name}={value}")),
-            ValueSource::Pattern | ValueSource::Replaced => false,
-        };
+
+        // Hide it after its option or its name, if the search everywhere will miss it.
         let is_missed = is_ordinary || value.len() < SEARCHED_BYTES_MIN || needles.is_kept(value);
-        if is_missed && self.source == ValueSource::Pattern {
-            needles.add_after_word(&self.around[0], value, instead);
-        }
-        for between in ["=", "='", "=\"", ": ", ": '", ": \""] {
-            if is_set_apart && is_missed {
-                needles.add_between([&format!("{name}{between}"), value, ""], MASK);
+        if is_missed {
+            match self.source {
+                ValueSource::Pattern => needles.add_after_word(&self.before, value, &placeholder),
+                ValueSource::Variable if is_sensitive => self.hide_in_assignments(needles),
+                ValueSource::Environment
+                    if !needles.is_public(&format!("{}={value}", self.name)) =>
+                {
+                    self.hide_in_assignments(needles);
+                }
+                _ => {}
             }
         }
-        let least = match self.source {
+
+        let bytes_min = match self.source {
             ValueSource::Replaced => DISTINCT_BYTES_MIN,
             _ => SEARCHED_BYTES_MIN,
         };
-        if is_ordinary || value.len() < least {
-            return;
+        if !is_ordinary && value.len() >= bytes_min {
+            self.hide_everywhere(needles, &placeholder, is_password);
         }
+    }
+
+    /// Hides the value in `NAME=VALUE` and `NAME: VALUE`, with or without quotes.
+    fn hide_in_assignments(&self, needles: &mut Needles) {
+        for separator in ["=", "='", "=\"", ": ", ": '", ": \""] {
+            let before = format!("{}{separator}", self.name);
+            needles.add_between([&before, self.value.trim(), ""], MASK);
+        }
+    }
+
+    /// Hides the value, its escaped forms and its distinctive parts wherever they occur.
+    fn hide_everywhere(&self, needles: &mut Needles, placeholder: &str, is_password: bool) {
+        let value = self.value.trim();
         let fit = |text: &str| match text.len() {
             DISTINCT_BYTES_MIN.. => Fit::Anywhere,
             PASSWORD_BYTES_MIN.. if is_password => Fit::Anywhere,
             _ => Fit::Word,
         };
-        for form in forms(value) {
-            needles.add(&form, fit(value), instead);
+
+        for form in escaped_forms(value) {
+            needles.add(&form, fit(value), placeholder);
         }
+
         for part in self.parts(is_password) {
-            if !self::is_ordinary(needles, part, false) {
-                let is_word = part.bytes().all(|it| it.is_ascii_alphabetic());
-                needles.add(part, if is_word { Fit::Word } else { fit(part) }, instead);
+            // A part of a password does not count as a password itself.
+            if is_ordinary(needles, part, false) {
+                continue;
             }
+            let is_word = part.bytes().all(|byte| byte.is_ascii_alphabetic());
+            let part_fit = if is_word { Fit::Word } else { fit(part) };
+            needles.add(part, part_fit, placeholder);
         }
     }
 
@@ -276,15 +340,17 @@ impl KnownValue {
         if self.source == ValueSource::Replaced {
             return Vec::new();
         }
-        let is_split = self.source == ValueSource::Variable || is_password;
-        let least = if is_split {
+
+        let may_be_split = self.source == ValueSource::Variable || is_password;
+        let bytes_min = if may_be_split {
             SEARCHED_BYTES_MIN
         } else {
             DISTINCT_BYTES_MIN
         };
+
         let words = value.split(|it: char| it.is_whitespace() || "\"'\\=<>&,;".contains(it));
         let mut parts: Vec<&str> = words.chain(value.lines().map(str::trim)).collect();
-        parts.retain(|it| it.len() >= least);
+        parts.retain(|it| it.len() >= bytes_min);
         if is_password {
             // Also hide each longer piece of a password, because docker splits ports and mounts at
             // punctuation and may quote one piece in an error.
@@ -299,30 +365,36 @@ impl KnownValue {
 /// Whether reports would contain a value anyway, because it is a name (with or without a port), a
 /// number or a common word.
 fn is_ordinary(needles: &Needles, value: &str, is_password: bool) -> bool {
-    let host = value.rsplit_once(':');
-    let host = host.filter(|(_, port)| !is_password && ordinary::is_number(port));
-    needles.is_public(value)
-        || needles.is_public(value.trim_start_matches('-'))
-        || host.is_some_and(|(host, _)| needles.is_public(host))
-        || !value.contains(char::is_alphanumeric) && !is_password
-        || ordinary::is_number(value) && (!is_password || value.len() < SEARCHED_BYTES_MIN)
+    if needles.is_public(value) || needles.is_public(value.trim_start_matches('-')) {
+        return true;
+    }
+    if is_password {
+        return ordinary::is_number(value) && value.len() < SEARCHED_BYTES_MIN;
+    }
+
+    let is_name_with_port = value
+        .rsplit_once(':')
+        .is_some_and(|(host, port)| ordinary::is_number(port) && needles.is_public(host));
+    is_name_with_port || !value.contains(char::is_alphanumeric) || ordinary::is_number(value)
 }
 
 /// Returns a value as it is, and as it is escaped by Go, in JSON, in a shell and in SVG.
-fn forms(value: &str) -> Vec<String> {
+fn escaped_forms(value: &str) -> Vec<String> {
     if !value.contains(|it: char| it.is_control() || "\"'\\<>&".contains(it)) {
         return vec![value.to_owned()];
     }
-    let json = serde_json::Value::from(value).to_string();
-    let json = &json[1..json.len() - 1];
-    let by_go = [("<", "\\u003c"), (">", "\\u003e"), ("&", "\\u0026")];
-    let by_go = by_go
-        .iter()
-        .fold(json.to_owned(), |it, (sign, code)| it.replace(sign, code));
+
+    let quoted_json = serde_json::Value::from(value).to_string();
+    let json = &quoted_json[1..quoted_json.len() - 1];
+    let go_json = json
+        .replace('<', "\\u003c")
+        .replace('>', "\\u003e")
+        .replace('&', "\\u0026");
+
     vec![
         value.to_owned(),
         json.to_owned(),
-        by_go,
+        go_json,
         value.replace('\'', "'\\''"),
         value.replace('\'', "''"),
         value.replace(['"', '\'', '\\'], ""),
@@ -339,7 +411,7 @@ impl ValueMask {
             let unquoted = value.replace(['"', '\'', '\\'], "");
             let parts = value.split(|it: char| super::is_apart(it) || it == '\\');
             for part in parts.chain(unquoted.split_whitespace()).chain([value]) {
-                let fit = if part.len() < 3 {
+                let fit = if part.len() < FIELD_PART_BYTES_MIN {
                     Fit::Word
                 } else {
                     Fit::Anywhere
