@@ -104,8 +104,8 @@ pub mod values {
     pub use crate::units::{Bandwidth, Bytes, Cpus, Duration};
 }
 
-// Parts of the model and of the program. The listings of the releases guard what those had
-// documented.
+// Undocumented parts of the model and of the program. The API listing of each release guards the
+// items among them which that release documented.
 #[cfg(feature = "schema")]
 #[doc(hidden)]
 pub use tools::playground_schema;

@@ -1,6 +1,6 @@
 //! The batch of a check whose runs tell only the requirements that they violate.
 
-use super::entry_points::whole;
+use super::entry_points::to_parsed;
 use crate::base::diagnostic::Diagnostics;
 use crate::run::scenario::Scenario;
 use crate::run::simulation::Budget;
@@ -38,7 +38,7 @@ impl CheckBatch {
         first_record: &str,
         budget: Budget,
     ) -> Result<Self, Diagnostics> {
-        CaseBatch::prepare(input, &whole(scenario), search, first_record, budget).map(Self)
+        CaseBatch::prepare(input, &to_parsed(scenario), search, first_record, budget).map(Self)
     }
 
     pub const fn check(&self) -> &Check {

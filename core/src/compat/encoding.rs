@@ -45,6 +45,7 @@ impl From<ParsedScenario> for Scenario {
                 .images
                 .insert(WELL_KNOWN_IMAGES.to_owned(), Image::default());
         }
+
         for node in &mut scenario.nodes {
             if let Some(version) = parsed.engine_versions.get(&node.name) {
                 *node = std::mem::take(node).with_engine_version(Some(version));
@@ -71,10 +72,12 @@ impl NodeSetup {
     #[must_use]
     pub fn with_engine_version(mut self, version: Option<&str>) -> Self {
         self.plugins.retain(|it| it.kind != ENGINE);
-        self.plugins.extend(version.map(|version| Plugin {
-            kind: ENGINE.to_owned(),
-            name: version.to_owned(),
-        }));
+        if let Some(version) = version {
+            self.plugins.push(Plugin {
+                kind: ENGINE.to_owned(),
+                name: version.to_owned(),
+            });
+        }
         self
     }
 }

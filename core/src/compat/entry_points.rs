@@ -28,27 +28,28 @@ use crate::tools::plan::{Deployment, DeploymentPlan, PlanOptions};
 use crate::tools::sizing::ResizableCluster;
 use crate::tools::sweep::{Sweep, SweepBatch};
 
-pub(super) fn whole(scenario: &Scenario) -> ParsedScenario {
+pub(super) fn to_parsed(scenario: &Scenario) -> ParsedScenario {
     scenario.clone().into()
 }
 
-fn budgeted(options: Options, budget: Budget) -> RunOptions {
+fn with_budget(options: Options, budget: Budget) -> RunOptions {
     RunOptions {
         budget,
         ..options.into()
     }
 }
 
-fn converted<T: From<ParsedScenario>>(
-    (scenario, warnings): (ParsedScenario, Diagnostics),
+fn convert_keeping_warnings<T: From<ParsedScenario>>(
+    parsed: (ParsedScenario, Diagnostics),
 ) -> (T, Diagnostics) {
+    let (scenario, warnings) = parsed;
     (scenario.into(), warnings)
 }
 
 impl Scenario {
     #[deprecated(note = "use `ParsedScenario::parse`")]
     pub fn parse(text: &str) -> Result<(Self, Diagnostics), Diagnostics> {
-        ParsedScenario::parse(text).map(converted)
+        ParsedScenario::parse(text).map(convert_keeping_warnings)
     }
 
     #[deprecated(note = "use `ParsedScenario::parse` with a `ScenarioText`")]
@@ -56,19 +57,19 @@ impl Scenario {
         text: &str,
         settings: &[Setting],
     ) -> Result<(Self, Diagnostics), Diagnostics> {
-        ParsedScenario::parse(ScenarioText::new(text, settings)).map(converted)
+        ParsedScenario::parse(ScenarioText::new(text, settings)).map(convert_keeping_warnings)
     }
 
     #[deprecated(note = "use `ParsedScenario::to_yaml`")]
     pub fn to_yaml(&self) -> String {
-        whole(self).to_yaml()
+        to_parsed(self).to_yaml()
     }
 }
 
 impl Simulation {
     #[deprecated(note = "use `start`")]
     pub fn new(scenario: &Scenario, options: Options) -> Result<Self, Diagnostics> {
-        Self::start(&whole(scenario), &options.into())
+        Self::start(&to_parsed(scenario), &options.into())
     }
 
     #[deprecated(note = "use `start` with `RunOptions::budget`")]
@@ -77,7 +78,7 @@ impl Simulation {
         options: Options,
         budget: Budget,
     ) -> Result<Self, Diagnostics> {
-        Self::start(&whole(scenario), &budgeted(options, budget))
+        Self::start(&to_parsed(scenario), &with_budget(options, budget))
     }
 
     #[deprecated(note = "use `start` with `RunOptions::choices`")]
@@ -96,21 +97,19 @@ impl Simulation {
         choices: Option<Arc<Choices>>,
         report_delay_ns: Option<u64>,
     ) -> Result<Self, Diagnostics> {
-        Self::start(
-            &whole(scenario),
-            &RunOptions {
-                choices,
-                report_delay_ns,
-                ..options.into()
-            },
-        )
+        let options = RunOptions {
+            choices,
+            report_delay_ns,
+            ..options.into()
+        };
+        Self::start(&to_parsed(scenario), &options)
     }
 }
 
 impl Outcome {
     #[deprecated(note = "use `of_run`")]
     pub fn play(scenario: &Scenario, options: Options) -> Result<Self, Diagnostics> {
-        Self::of_run(&whole(scenario), &options.into())
+        Self::of_run(&to_parsed(scenario), &options.into())
     }
 
     #[deprecated(note = "use `Simulation::take_records` and `Outcome::of`")]
@@ -119,21 +118,17 @@ impl Outcome {
         options: Options,
         see: impl FnMut(&Record),
     ) -> Result<Self, Diagnostics> {
-        let (scenario, watch) = (&whole(scenario), AvailabilityWatch::default());
-        Self::watched(
-            scenario,
-            &Prepared::new(scenario),
-            &options.into(),
-            watch,
-            see,
-        )
-        .map(|(outcome, _)| outcome)
+        let scenario = to_parsed(scenario);
+        let prepared = Prepared::new(&scenario);
+        let watch = AvailabilityWatch::default();
+        let (outcome, _) = Self::watched(&scenario, &prepared, &options.into(), watch, see)?;
+        Ok(outcome)
     }
 }
 
 #[deprecated(note = "use `what_if::try_changes`")]
 pub fn cases(scenario: &Scenario, options: Options) -> Result<Cases, Diagnostics> {
-    what_if::try_changes(&whole(scenario), &options.into())
+    what_if::try_changes(&to_parsed(scenario), &options.into())
 }
 
 impl Console {
@@ -176,7 +171,7 @@ pub fn parse(
     settings: &[Setting],
     bring: impl Fn(&mut Scenario),
 ) -> Result<(Scenario, Diagnostics), Diagnostics> {
-    batch::load(text, settings, bring).map(converted)
+    batch::load(text, settings, bring).map(convert_keeping_warnings)
 }
 
 impl BatchInput {
@@ -202,7 +197,7 @@ impl Check {
         options: Options,
         search: &Search,
     ) -> Result<Self, Diagnostics> {
-        Self::prepare(&whole(scenario), &options.into(), search)
+        Self::prepare(&to_parsed(scenario), &options.into(), search)
     }
 }
 
@@ -221,17 +216,12 @@ impl SequenceBatch {
         search: &SequenceSearch,
         go_on: GoOn<'_>,
     ) -> Result<Self, Diagnostics> {
-        let operations = input.parse(&[])?.operations;
-        Self::prepare(
-            input,
-            &ParsedScenario {
-                operations,
-                ..whole(scenario)
-            },
-            search,
-            "",
-            go_on,
-        )
+        // A `Scenario` has no `operations`, so they are read from the input again.
+        let scenario = ParsedScenario {
+            operations: input.parse(&[])?.operations,
+            ..to_parsed(scenario)
+        };
+        Self::prepare(input, &scenario, search, "", go_on)
     }
 }
 
@@ -269,7 +259,7 @@ impl<'s> Comparing<'s> {
 
     #[deprecated(note = "use `start`")]
     pub fn within(a: &'s Scenario, b: &'s Scenario, budget: Budget) -> Result<Self, Diagnostics> {
-        Self::of([a, b].map(|it| (it, whole(it))), &budget.into())
+        Self::of([(a, to_parsed(a)), (b, to_parsed(b))], &budget.into())
     }
 }
 
@@ -313,7 +303,7 @@ pub fn rehearsal_with(
     directory: &str,
 ) -> Scenario {
     question
-        .rehearsal(&whole(cluster), options, rested_at, directory)
+        .rehearsal(&to_parsed(cluster), options, rested_at, directory)
         .into()
 }
 
@@ -324,7 +314,7 @@ impl Rehearsal {
         options: Options,
         question: &MaintenanceOptions,
     ) -> Result<Self, maintenance::Error> {
-        Self::prepare(&whole(scenario), &options.into(), question)
+        Self::prepare(&to_parsed(scenario), &options.into(), question)
     }
 
     #[deprecated(note = "use `prepare`")]
@@ -334,7 +324,11 @@ impl Rehearsal {
         question: &MaintenanceOptions,
         budget: Budget,
     ) -> Result<Self, maintenance::Error> {
-        Self::prepare(&whole(scenario), &budgeted(options, budget), question)
+        Self::prepare(
+            &to_parsed(scenario),
+            &with_budget(options, budget),
+            question,
+        )
     }
 }
 
@@ -366,7 +360,7 @@ impl From<Scenario> for Exercise {
 impl Exercise {
     #[deprecated(note = "use `ParsedScenario::parse` and `Exercise::from`")]
     pub fn parse(text: &str) -> Result<(Self, Diagnostics), Diagnostics> {
-        ParsedScenario::parse(text).map(converted)
+        ParsedScenario::parse(text).map(convert_keeping_warnings)
     }
 
     #[deprecated(note = "use `source`")]
@@ -397,30 +391,30 @@ pub fn begin_within(scenario: Scenario, budget: Budget) -> Result<Console, cours
 
 #[deprecated(note = "use `Exercise::test`")]
 pub fn prove(scenario: &Scenario, seed_count: u64) -> Result<Vec<String>, course::Error> {
-    proof::prove(&whole(scenario).into(), seed_count)
+    proof::prove(&to_parsed(scenario).into(), seed_count)
 }
 
 #[deprecated(note = "use `Exercise::prediction`")]
 pub fn right_answers(scenario: &Scenario, ask: &Question) -> Result<Vec<usize>, Diagnostics> {
-    proof::right_answers(&whole(scenario), ask)
+    proof::right_answers(&to_parsed(scenario), ask)
 }
 
 #[deprecated(note = "use `Exercise::prediction`")]
 pub fn prediction(scenario: &Scenario, ask: &Question) -> Scenario {
-    proof::prediction(&whole(scenario), ask).into()
+    proof::prediction(&to_parsed(scenario), ask).into()
 }
 
 impl LessonView {
     #[deprecated(note = "use `Exercise::view`")]
     pub fn of(scenario: &Scenario, language: &str) -> Result<Self, course::Error> {
-        Exercise::from(whole(scenario)).view(language)
+        Exercise::from(to_parsed(scenario)).view(language)
     }
 }
 
 impl Prediction {
     #[deprecated(note = "use `Exercise::prediction`")]
     pub fn of(scenario: &Scenario) -> Result<Option<Self>, course::Error> {
-        Exercise::from(whole(scenario)).prediction()
+        Exercise::from(to_parsed(scenario)).prediction()
     }
 }
 
@@ -453,5 +447,5 @@ pub fn mark_within(
 
 #[deprecated(note = "use `import::may_hold_secrets`")]
 pub fn holds_secrets(scenario: &Scenario) -> bool {
-    import::may_hold_secrets(&whole(scenario))
+    import::may_hold_secrets(&to_parsed(scenario))
 }

@@ -23,7 +23,8 @@ pub fn split(line: &str) -> Result<Vec<String>, SyntaxError> {
 
 #[deprecated(note = "use `shell::split` and `docker::cli::parse`")]
 pub fn parse_line(line: &str) -> Result<DockerCommand, CommandOutput> {
-    cli::parse(&shell::split(line).map_err(|error| CommandOutput::refused(error.to_string()))?)
+    let words = shell::split(line).map_err(|error| CommandOutput::refused(error.to_string()))?;
+    cli::parse(&words)
 }
 
 #[deprecated(note = "use `CommandSpec::help`")]
@@ -77,6 +78,7 @@ pub fn reads_input(words: &[String]) -> bool {
     const READERS: [&str; 9] = [
         "cat", "grep", "head", "sed", "sort", "tail", "tee", "wc", "xargs",
     ];
+
     let program = words.first().and_then(|word| word.rsplit('/').next());
     let has_file = || words[1..].iter().any(|word| word.starts_with('/'));
     is_shell(words) || program.is_some_and(|program| READERS.contains(&program) && !has_file())

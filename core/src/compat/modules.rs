@@ -13,7 +13,6 @@ pub mod page {
 
 #[doc(hidden)]
 pub mod stack {
-
     pub use crate::docker::compose::*;
 }
 

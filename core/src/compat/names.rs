@@ -117,7 +117,6 @@ pub(crate) mod in_manager_scheduler_explain {
 }
 
 pub(crate) mod in_manager_scheduler_filters {
-
     #[doc(hidden)]
     pub use crate::manager::scheduler::filters::{
         FilterChange as Change, FilterContext as Context, Mismatch as Finding,
@@ -138,7 +137,6 @@ pub(crate) mod in_manager_scheduler_view {
 // `node`
 
 pub(crate) mod in_node_agent {
-
     pub use crate::node::agent::{ContainerArgv as CommandLine, ContainerEvent as Happening};
     pub use crate::state::engine::{
         ALL_OTHER_IMAGES, Assignments, Behaviour, EngineTiming as Timing, Health, Image,

@@ -21,7 +21,7 @@ pub struct StackError {
 }
 
 impl StackError {
-    fn of(error: ComposeError) -> Self {
+    fn from_compose(error: ComposeError) -> Self {
         Self {
             message: error.message,
             file: error.file,
@@ -52,11 +52,11 @@ pub fn load(
     names: &[String],
     purpose: Purpose,
 ) -> Result<StackConfig, StackError> {
-    compose::load_files(client, names, purpose).map_err(StackError::of)
+    compose::load_files(client, names, purpose).map_err(StackError::from_compose)
 }
 
 pub fn check_images(config: &StackConfig) -> Result<(), StackError> {
-    compose::require_images(config).map_err(StackError::of)
+    compose::require_images(config).map_err(StackError::from_compose)
 }
 
 pub fn service(
@@ -64,13 +64,14 @@ pub fn service(
     service: &ServiceConfig,
     config: &StackConfig,
 ) -> Result<StackService, StackError> {
-    let it = compose::convert_service(stack, service, config).map_err(StackError::of)?;
+    let converted =
+        compose::convert_service(stack, service, config).map_err(StackError::from_compose)?;
     Ok(StackService {
-        key: it.key,
-        spec: it.spec,
-        form: it.form,
-        image: it.image,
-        refusal: it.refusal.map(|it| it.error),
+        key: converted.key,
+        spec: converted.spec,
+        form: converted.form,
+        image: converted.image,
+        refusal: converted.refusal.map(|refusal| refusal.error),
     })
 }
 

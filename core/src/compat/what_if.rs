@@ -23,15 +23,14 @@ impl WhatIfCase {
             let counts = &client.counts;
             format!("{} of {}", counts.failed(), counts.sent)
         });
-        let took = first.updates.iter().map(|update| {
-            let mut updates = self.updates.iter();
-            let own = updates.find(|other| other.service == update.service);
-            match own.and_then(|own| own.took_ns) {
+        let durations = first.updates.iter().map(|update| {
+            let in_this_case = self.updates.iter().find(|it| it.service == update.service);
+            match in_this_case.and_then(|it| it.took_ns) {
                 Some(ns) => format_briefly(ns),
                 None => "has not ended".to_owned(),
             }
         });
-        failed.chain(took).collect()
+        failed.chain(durations).collect()
     }
 }
 
@@ -41,15 +40,19 @@ impl fmt::Display for Cases {
         let Some(first) = self.0.first() else {
             return Ok(());
         };
+
         let clients = first.traffic.iter().map(|client| client.client.clone());
-        let services = first.updates.iter().map(|update| &update.service);
-        let services = services.map(|service| format!("update of {service}"));
+        let services = first
+            .updates
+            .iter()
+            .map(|update| format!("update of {}", update.service));
         let head = std::iter::once("failed requests of".to_owned());
         let mut table = TextTable::new(head.chain(clients).chain(services));
-        let base = first.cells(first);
+
+        let first_cells = first.cells(first);
         for (index, case) in self.0.iter().enumerate() {
             let mut cells = case.cells(first);
-            if index > 0 && cells == base {
+            if index > 0 && cells == first_cells {
                 cells = vec!["no difference".to_owned()];
             }
             table.line(std::iter::once(format!("  {}", case.change)).chain(cells));
