@@ -161,7 +161,8 @@ fn added_object(flag: &str, value: &str) -> Option<(AwaitedKind, String)> {
 }
 
 fn unknown_key(key: &str) -> EditError {
-    let keys = ServiceFlags::all().iter().map(|it| it.name).chain(ALIASES);
+    let flags = ServiceFlags::all();
+    let keys = flags.iter().map(|flag| flag.name).chain(ALIASES);
     let help = match nearest(key, keys) {
         Some(near) => format!("did you mean `{near}`?"),
         None => "expected a flag of `docker service create` or `update` that describes the \
