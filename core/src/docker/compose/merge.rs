@@ -7,7 +7,7 @@ use super::error::ComposeError;
 use super::normal::{Form, order};
 use super::schema::{Map, Others, Schema};
 use super::types::{ServiceConfig, StackConfig, WrittenPort};
-use super::value::{ComposeEntry, ComposeNode, ComposeValue};
+use super::value::{ComposeNode, ComposeValue};
 use super::yaml::order_names;
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::state::model::PortProtocol;

@@ -118,8 +118,7 @@ impl Normalizer<'_> {
             Schema::Any => return sorted(node),
             Schema::As(form, schema) => self.form(*form, node, schema),
             Schema::Unchecked(schema) => return self.value(node, schema),
-            Schema::Either(schemas) => match schemas.iter().find(|choice| choice.takes(&node.data))
-            {
+            Schema::Either(schemas) => match schemas.iter().find(|it| it.takes(&node.data)) {
                 Some(schema) => return self.value(node, schema),
                 None => ComposeValue::Null,
             },
