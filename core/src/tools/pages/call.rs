@@ -4,6 +4,7 @@
 use std::net::Ipv4Addr;
 use std::ops::Range;
 
+use crate::docker::cli::flags::Flag;
 use crate::docker::cli::tree::ROOT;
 
 /// A word without its quotes, and its place in the command.
@@ -11,6 +12,24 @@ use crate::docker::cli::tree::ROOT;
 pub(super) struct WrittenWord {
     pub(super) text: String,
     pub(super) range: Range<usize>,
+}
+
+impl WrittenWord {
+    /// Returns the word at `range` of a command without its quotes, unless nothing else is left.
+    fn unquoted(command: &str, range: Range<usize>) -> Option<Self> {
+        let after_quotes = command[range.clone()].trim_start_matches(['"', '\'']);
+        let start = range.end - after_quotes.len();
+        let text = after_quotes.trim_end_matches(['"', '\'', '\\']);
+        (!text.is_empty()).then(|| Self {
+            text: text.to_owned(),
+            range: start..start + text.len(),
+        })
+    }
+
+    /// Returns whether the word is an operator or a redirection, at which a command's arguments end.
+    fn ends_arguments(&self) -> bool {
+        self.text.starts_with([';', '|', '&', '>']) || self.text.starts_with("2>")
+    }
 }
 
 /// A leniently parsed command of a page.
@@ -30,33 +49,36 @@ pub(super) struct WrittenCall {
 
 /// Returns the byte ranges of placeholders such as `<NODE>` or `<worker node>`.
 pub(super) fn angle_placeholders(text: &str) -> Vec<Range<usize>> {
-    let (mut found, mut opened, mut before) = (Vec::new(), None, ' ');
+    let mut ranges = Vec::new();
+    let mut opened_at = None;
+    let mut previous = ' ';
     for (at, letter) in text.char_indices() {
-        match (letter, opened.take()) {
-            ('>', Some(start)) if !before.is_whitespace() => found.push(start..at + 1),
-            ('<', _) if before != '<' && !text[at + 1..].starts_with([' ', '<', '>']) => {
-                opened = Some(at);
+        match (letter, opened_at.take()) {
+            ('>', Some(start)) if !previous.is_whitespace() => ranges.push(start..at + 1),
+            ('<', _) if previous != '<' && !text[at + 1..].starts_with([' ', '<', '>']) => {
+                opened_at = Some(at);
             }
             // Allow a slash only after a letter: `<name/id>` is a placeholder, but
             // `</etc/hosts>copy` is not.
-            ('/', start) if before.is_alphabetic() => opened = start,
+            ('/', start) if previous.is_alphabetic() => opened_at = start,
+            // No placeholder has these characters, so the open bracket is forgotten.
             ('\n' | '&' | '|' | ';' | '<' | '>' | '(' | '/' | '\'' | '"', _) => {}
-            (_, start) => opened = start,
+            (_, start) => opened_at = start,
         }
-        before = letter;
+        previous = letter;
     }
-    found
+    ranges
 }
 
 /// Returns the byte ranges of placeholders such as `[NODE]` or `{service name}`. Templates,
 /// variables and lists are skipped.
 pub(super) fn bracketed(text: &str) -> impl Iterator<Item = Range<usize>> {
     text.match_indices(['[', '{']).filter_map(|(at, sign)| {
-        let rest = &text[at + 1..];
-        let length = rest.find(|it: char| !it.is_alphanumeric() && !" _-".contains(it))?;
-        let is_closed = rest[length..].starts_with(if sign == "[" { ']' } else { '}' });
+        let inside = &text[at + 1..];
+        let length = inside.find(|it: char| !it.is_alphanumeric() && !" _-".contains(it))?;
+        let is_closed = inside[length..].starts_with(if sign == "[" { ']' } else { '}' });
         let is_apart = text[..at].ends_with([' ', '=', ':', '/', '@']);
-        (is_closed && is_apart && rest.starts_with(char::is_alphabetic))
+        (is_closed && is_apart && inside.starts_with(char::is_alphabetic))
             .then_some(at..at + length + 2)
     })
 }
@@ -82,63 +104,73 @@ pub(super) fn names(text: &str) -> impl DoubleEndedIterator<Item = &str> {
 
 /// The addresses in a text that a machine could have.
 pub(super) fn addresses(text: &str) -> impl Iterator<Item = Ipv4Addr> {
-    let all = names(text).filter_map(|it| it.parse::<Ipv4Addr>().ok());
-    all.filter(|it| !it.is_loopback() && matches!(it.octets(), [1..=223, _, _, 1..=254]))
+    names(text)
+        .filter_map(|word| word.parse::<Ipv4Addr>().ok())
+        .filter(|address| {
+            !address.is_loopback() && matches!(address.octets(), [1..=223, _, _, 1..=254])
+        })
 }
 
 /// Splits a command into words, up to a comment or a here-document. With `opens_quotes`, also
 /// splits quoted text, as the remote shell of `ssh` does.
 fn split(text: &str, opens_quotes: bool) -> Vec<WrittenWord> {
-    let mut words = Vec::new();
-    let mut push = |range: Range<usize>| {
-        let rest = text[range.clone()].trim_start_matches(['"', '\'']);
-        let (start, word) = (
-            range.end - rest.len(),
-            rest.trim_end_matches(['"', '\'', '\\']),
-        );
-        words.extend((!word.is_empty()).then(|| WrittenWord {
-            text: word.to_owned(),
-            range: start..start + word.len(),
-        }));
-    };
     let plain = blanked(text);
     let mut end = plain.find("<<").unwrap_or(plain.len());
-    let (mut start, mut awaited, mut before) = (0, None, ' ');
+
+    let mut words = Vec::new();
+    let mut push = |range: Range<usize>| words.extend(WrittenWord::unquoted(text, range));
+    let mut start = 0;
+    // The character that ends the current quotation or command substitution.
+    let mut closing = None;
+    let mut previous = ' ';
     for (at, letter) in plain[..end].char_indices() {
-        match (letter, awaited) {
-            (_, Some(last)) => awaited = (letter != last).then_some(last),
-            ('"' | '\'', _) if !opens_quotes => awaited = Some(letter),
-            ('(', _) if before == '$' => awaited = Some(')'),
-            ('#', _) if start == at => {
+        match letter {
+            _ if closing == Some(letter) => closing = None,
+            _ if closing.is_some() => {}
+            '"' | '\'' if !opens_quotes => closing = Some(letter),
+            '(' if previous == '$' => closing = Some(')'),
+            '#' if start == at => {
                 end = at;
                 break;
             }
-            (' ' | '\t' | '\n' | ';' | '|', _) => {
+            ' ' | '\t' | '\n' | ';' | '|' => {
                 push(start..at);
                 start = at + 1;
+                // An operator is a word of its own.
                 if !letter.is_whitespace() {
                     push(at..start);
                 }
             }
             _ => {}
         }
-        before = letter;
+        previous = letter;
     }
+
     push(start..end);
     words
 }
 
+/// Returns whether `key` is the long form of a flag, or a group of short flags that has it.
+fn names_flag(key: &str, flag: &Flag) -> bool {
+    match key.strip_prefix("--") {
+        Some(long) => flag.name == long,
+        None => flag.short.is_some_and(|short| key.contains(short)),
+    }
+}
+
 impl WrittenCall {
-    pub(super) fn of(text: &str) -> Self {
+    pub(super) fn parse(text: &str) -> Self {
         let is_remote = text.split_whitespace().take(3).any(|it| it == "ssh");
+
         // Parse `ID=$(docker ...)` as the docker command inside it, because that decides on which
-        // machine it can run.
+        // machine it can run. Two blanks replace `$(`, so that the words keep their offsets.
         let assigned = text
             .strip_suffix(')')
             .and_then(|it| it.split_once("=$(docker "))
             .filter(|(name, _)| !name.contains(' '));
-        let opened = assigned.map(|(name, rest)| format!("{name}=  docker {rest}"));
+        let opened = assigned.map(|(name, arguments)| format!("{name}=  docker {arguments}"));
         let words = split(opened.as_deref().unwrap_or(text), is_remote).into_iter();
+
         let mut call = Self {
             words: words.skip_while(|it| it.text == "sudo").collect(),
             ..Self::default()
@@ -155,9 +187,9 @@ impl WrittenCall {
             | ["docker-machine", "create", .., name] => Some(name),
             ["ssh", ..] => {
                 let takes_value = |it: &str| ["-i", "-l", "-p", "-o", "-F", "-J"].contains(&it);
-                let mut pairs = words.windows(2);
-                let host = pairs.find(|it| !takes_value(it[0]) && !it[1].starts_with('-'))?;
-                host[1].rsplit('@').next()
+                let host_at = (1..words.len())
+                    .find(|&at| !takes_value(words[at - 1]) && !words[at].starts_with('-'))?;
+                words[host_at].rsplit('@').next()
             }
             ["eval", inner] => inner
                 .strip_prefix("$(docker-machine env ")?
@@ -166,34 +198,35 @@ impl WrittenCall {
         }
     }
 
+    /// Sets `path`, `flags` and `operands` from the first docker command among the words.
     fn read_docker(&mut self) {
-        let words = self
+        let mut words = self
             .words
             .iter()
-            .skip_while(|it| it.text != "docker")
-            .skip(1);
-        let mut words = words
-            .take_while(|it| {
-                !it.text.starts_with([';', '|', '&', '>']) && !it.text.starts_with("2>")
-            })
+            .skip_while(|word| word.text != "docker")
+            .skip(1)
+            .take_while(|word| !word.ends_arguments())
             .peekable();
-        let (mut spec, mut name) = (&*ROOT, ROOT.name.to_owned());
-        while let Some(child) = words.peek().and_then(|it| spec.child(&name, &it.text)) {
-            (spec, name) = (child, format!("{name} {}", child.name));
+
+        // Descend to the subcommand.
+        let mut spec = &*ROOT;
+        let mut name = ROOT.name.to_owned();
+        while let Some(child) = words.peek().and_then(|word| spec.child(&name, &word.text)) {
+            spec = child;
+            name = format!("{name} {}", child.name);
             self.path.push(child.name);
             words.next();
         }
+
         while let Some(word) = words.next() {
-            if !word.text.starts_with('-') || (!spec.interspersed && !self.operands.is_empty()) {
+            let flags_have_ended = !spec.interspersed && !self.operands.is_empty();
+            if flags_have_ended || !word.text.starts_with('-') {
                 self.operands.push(word.clone());
                 continue;
             }
+
             let (key, value) = word.text.split_once('=').unwrap_or((&word.text, ""));
-            let is_meant = |flag: &&crate::docker::cli::flags::Flag| match key.strip_prefix("--") {
-                Some(long) => flag.name == long,
-                None => flag.short.is_some_and(|it| key.contains(it)),
-            };
-            for flag in spec.flags().filter(is_meant) {
+            for flag in spec.flags().filter(|flag| names_flag(key, flag)) {
                 let value = match value {
                     "" if flag.stands_alone() => Some(word.clone()),
                     "" => words.next().cloned(),
@@ -202,7 +235,9 @@ impl WrittenCall {
                         range: word.range.end - value.len()..word.range.end,
                     }),
                 };
-                self.flags.extend(value.map(|it| (flag.name, it)));
+                if let Some(value) = value {
+                    self.flags.push((flag.name, value));
+                }
             }
         }
     }
@@ -219,7 +254,7 @@ impl WrittenCall {
     pub(super) fn flag(&self, name: &str) -> Option<&WrittenWord> {
         self.flags
             .iter()
-            .find(|(own, _)| *own == name)
+            .find(|(flag, _)| *flag == name)
             .map(|(_, value)| value)
     }
 
@@ -253,13 +288,19 @@ impl WrittenCall {
             || matches!(self.word(0), "ssh" | "scp" | "systemctl" | "reboot")
     }
 
+    /// Returns whether the operands after the first one may be a command for a container.
+    pub(super) fn may_have_container_command(&self) -> bool {
+        matches!(self.path.last(), Some(&("exec" | "run" | "create")))
+    }
+
     /// Whether the command leaves its reader at the prompt of a container.
     pub(super) fn opens_shell(&self) -> bool {
-        let last = self.operands.last().filter(|_| self.operands.len() > 1);
+        let runs_shell = match &self.operands[..] {
+            [_, .., last] => last.text.ends_with("sh"),
+            _ => true,
+        };
         self.path.last() == Some(&"attach")
-            || (self.flag("interactive").is_some()
-                && self.flag("detach").is_none()
-                && last.is_none_or(|it| it.text.ends_with("sh")))
+            || (self.flag("interactive").is_some() && self.flag("detach").is_none() && runs_shell)
     }
 
     /// For `docker exec NAME docker ...`, returns the container's name and the byte offset of the
@@ -268,10 +309,11 @@ impl WrittenCall {
         let mut words = self
             .words
             .iter()
-            .skip_while(|it| it.text != "exec")
+            .skip_while(|word| word.text != "exec")
             .skip(1)
-            .filter(|it| !it.text.starts_with('-'));
-        let (container, program) = (words.next()?, words.next()?);
+            .filter(|word| !word.text.starts_with('-'));
+        let container = words.next()?;
+        let program = words.next()?;
         (self.word(0).starts_with("docker") && program.text == "docker")
             .then_some((&container.text, program.range.start))
     }
@@ -292,9 +334,10 @@ impl WrittenCall {
         if words.clone().any(|it| it.starts_with([';', '&', '>'])) || !self.path.is_empty() {
             return false;
         }
+
         let words: Vec<&str> = words
-            .take_while(|it| *it != "|")
-            .filter(|it| !it.starts_with('-'))
+            .take_while(|word| *word != "|")
+            .filter(|word| !word.starts_with('-'))
             .collect();
         self.logs_in()
             || matches!(
@@ -316,15 +359,17 @@ impl WrittenCall {
     /// among managers.
     pub(super) fn depends_on_machine(&self) -> bool {
         let is_loopback =
-            |it: &WrittenWord| it.text.contains("localhost") || it.text.contains("127.0.0.1");
-        self.remote.is_none()
-            && !self.needs_manager()
-            && (!self.path.is_empty()
-                || matches!(
-                    self.word(0),
-                    "hostname" | "reboot" | "service" | "systemctl"
-                )
-                || self.words.iter().any(is_loopback))
+            |word: &WrittenWord| word.text.contains("localhost") || word.text.contains("127.0.0.1");
+        if self.remote.is_some() || self.needs_manager() {
+            return false;
+        }
+
+        !self.path.is_empty()
+            || matches!(
+                self.word(0),
+                "hostname" | "reboot" | "service" | "systemctl"
+            )
+            || self.words.iter().any(is_loopback)
     }
 
     /// Returns whether the command switches the terminal to another machine, as `ssh HOST` does.
@@ -332,8 +377,11 @@ impl WrittenCall {
         let last = self
             .words
             .last()
-            .map_or("", |it| it.text.trim_end_matches(')'));
-        self.word(0) == "on"
-            || (self.remote.as_ref().is_some_and(|it| last.ends_with(it)) && self.path.is_empty())
+            .map_or("", |word| word.text.trim_end_matches(')'));
+        let ends_with_host = self
+            .remote
+            .as_ref()
+            .is_some_and(|host| last.ends_with(host));
+        self.word(0) == "on" || (ends_with_host && self.path.is_empty())
     }
 }

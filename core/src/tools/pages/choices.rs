@@ -4,13 +4,17 @@ use serde::{Deserialize, Serialize};
 
 use super::call::WrittenCall;
 use super::placeholders::variable;
-use super::printed::is_id;
+use super::printed::{SHORT_ID_LENGTH, is_id};
 use super::{CommandPiece, PlaceholderTarget, members};
 use crate::base::budget::Expense;
 use crate::base::collections::StableSort as _;
 use crate::run::console::Console;
 use crate::shell::quoted;
 use crate::state::model::NodeRole;
+
+/// The port on which managers accept joins.
+const MANAGER_PORT: &str = "2377";
+const PREDEFINED_NETWORKS: [&str; 5] = ["bridge", "docker_gwbridge", "host", "ingress", "none"];
 
 /// What a placeholder stands for, judging by its name and its command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -84,16 +88,19 @@ impl PlaceholderKind {
         NAMES
             .iter()
             .map(|(kind, _)| *kind)
-            .find(|it| it.is_named_by(name))
+            .find(|kind| kind.is_named_by(name))
     }
 
     pub(super) fn is_named_by(self, name: &str) -> bool {
         let name = name.to_ascii_lowercase();
-        let has = |word: &&str| match word.len() {
-            ..=2 => name
-                .split(|it: char| !it.is_ascii_alphabetic())
-                .any(|it| it == *word),
-            _ => name.contains(word),
+        let has = |word: &&str| {
+            // A word as short as `ip` has to stand alone, because other words contain it.
+            if word.len() <= 2 {
+                name.split(|letter: char| !letter.is_ascii_alphabetic())
+                    .any(|part| part == *word)
+            } else {
+                name.contains(word)
+            }
         };
         NAMES
             .iter()
@@ -115,7 +122,7 @@ impl PlaceholderKind {
     /// Returns the values that a placeholder of this kind can take now in a command on `machine`,
     /// the most likely first. Numbers, ports and images get fixed examples.
     pub fn choices(self, console: &Console, machine: &str) -> Vec<PlaceholderChoice> {
-        ChoiceFinder::new(console).all(self, machine)
+        ChoiceFinder::new(console).list(self, machine)
     }
 }
 
@@ -137,9 +144,15 @@ impl PlaceholderChoice {
 
     /// Returns whether the value is called `name`, or belongs to the task or service of that name.
     fn is_named(&self, name: &str) -> bool {
-        let rest = self.about.strip_prefix(name);
-        self.value == name || rest.is_some_and(|it| it.is_empty() || it.starts_with('.'))
+        let suffix = self.about.strip_prefix(name);
+        self.value == name || suffix.is_some_and(|it| it.is_empty() || it.starts_with('.'))
     }
+}
+
+/// A placeholder that has occurred in the page before, with the value that it has had.
+pub(super) struct EarlierValue<'v> {
+    pub(super) placeholder: &'v str,
+    pub(super) value: &'v str,
 }
 
 /// Looks up values for placeholders. It runs its commands in a copy of the console, so the session
@@ -163,24 +176,29 @@ impl<'c> ChoiceFinder<'c> {
     /// Returns whether an ID, name, address or variable from the author's cluster is also valid in
     /// the simulated one.
     pub(super) fn exists(&mut self, piece: &CommandPiece, machine: &str) -> bool {
-        let (console, text) = (self.console, piece.text.as_str());
+        let console = self.console;
+        let text = piece.text.as_str();
         if let Some(name) = variable(text) {
             return console
                 .shell_at(machine)
                 .value(name)
-                .is_some_and(|it| !it.is_empty());
+                .is_some_and(|value| !value.is_empty());
         }
+
+        // Compare only the beginnings of IDs, because docker's lists shorten them.
+        let is_same = |listed: &str| {
+            listed == text
+                || (is_id(text) && listed.get(..SHORT_ID_LENGTH) == text.get(..SHORT_ID_LENGTH))
+        };
         let kind = piece.placeholder.unwrap_or(PlaceholderKind::Other);
-        // Compare only the first 12 characters of IDs, because docker's lists shorten them to that
-        // length.
-        let is_same = |own: &str| own == text || (is_id(text) && own.get(..12) == text.get(..12));
-        let mut same = self
-            .all(kind, machine)
+        let mut matching = self
+            .list(kind, machine)
             .into_iter()
-            .filter(|it| is_same(&it.value) || is_same(&it.about));
-        same.any(|it| match (kind, &piece.target) {
+            .filter(|choice| is_same(&choice.value) || is_same(&choice.about));
+
+        matching.any(|choice| match (kind, &piece.target) {
             (PlaceholderKind::Address, Some(PlaceholderTarget::Leader)) => {
-                members::role(console, &it.about) == Some(NodeRole::Manager)
+                members::is_manager(console, &choice.about)
             }
             (PlaceholderKind::Address, _) => false,
             _ => true,
@@ -195,13 +213,10 @@ impl<'c> ChoiceFinder<'c> {
         machine: &str,
         may_move: bool,
     ) -> Vec<PlaceholderChoice> {
-        let (console, kind) = (
-            self.console,
-            piece.placeholder.unwrap_or(PlaceholderKind::Other),
-        );
+        let kind = piece.placeholder.unwrap_or(PlaceholderKind::Other);
         match (kind, &piece.target) {
             (PlaceholderKind::Port, Some(PlaceholderTarget::Leader)) => {
-                return vec![PlaceholderChoice::new("2377", "")];
+                return vec![PlaceholderChoice::new(MANAGER_PORT, "")];
             }
             (PlaceholderKind::Other, Some(PlaceholderTarget::Named(name)))
                 if piece.text.starts_with('<') =>
@@ -211,128 +226,108 @@ impl<'c> ChoiceFinder<'c> {
             (PlaceholderKind::Other, _) => return Vec::from_iter(invented_name(&piece.text)),
             _ => {}
         }
-        let repository = |image: &str| {
-            image
-                .rsplit('/')
-                .next()
-                .and_then(|it| it.split([':', '@']).next())
-                .map(str::to_owned)
-        };
-        let is_meant = |it: &PlaceholderChoice| match (&piece.target, kind) {
-            (Some(PlaceholderTarget::Named(name)), _) => it.is_named(name),
-            (Some(PlaceholderTarget::Image(image)), _) => {
-                it.image.as_deref().and_then(repository) == repository(image)
-            }
-            (Some(PlaceholderTarget::Here), _) => it.is_named(machine),
-            (Some(PlaceholderTarget::Leader), _) => {
-                it.is_named(members::manager(console).unwrap_or(machine))
-            }
-            (None, PlaceholderKind::Worker) => {
-                members::role(console, &it.value) != Some(NodeRole::Manager)
-            }
-            (None, PlaceholderKind::Address)
-                if PlaceholderKind::Worker.is_named_by(&piece.text) =>
-            {
-                members::role(console, &it.about) != Some(NodeRole::Manager)
-            }
-            (None, PlaceholderKind::Manager) => {
-                members::role(console, &it.value) == Some(NodeRole::Manager)
-            }
-            (None, PlaceholderKind::Network) => {
-                !["bridge", "docker_gwbridge", "host", "ingress", "none"]
-                    .contains(&it.value.as_str())
-            }
-            (None, _) => true,
-        };
-        let mut found: Vec<_> = self
-            .all(kind, machine)
-            .into_iter()
-            .filter(is_meant)
-            .collect();
-        if found.is_empty()
+
+        let console = self.console;
+        let fits = |choice: &PlaceholderChoice| can_stand_for(piece, choice, console, machine);
+        let mut choices = self.list(kind, machine);
+        choices.retain(fits);
+
+        let looks_elsewhere = choices.is_empty()
             && may_move
             && kind == PlaceholderKind::Container
-            && !names_machine(&piece.text, machine)
-        {
-            for other in console
-                .source()
-                .nodes
-                .iter()
-                .filter(|it| it.name != machine)
-            {
-                found.extend(self.all(kind, &other.name).into_iter().filter(is_meant));
+            && !names_machine(&piece.text, machine);
+        if looks_elsewhere {
+            let machines = &console.source().nodes;
+            for other in machines.iter().filter(|it| it.name != machine) {
+                choices.extend(self.list(kind, &other.name).into_iter().filter(fits));
             }
         }
+
         if matches!(piece.target, Some(PlaceholderTarget::Named(_))) {
             // A name can match several tasks of a slot. Keep the newest, which is listed first.
-            found.truncate(1);
+            choices.truncate(1);
         }
+
         // If the text is as long as a node ID, replace it with an ID, because a `node.id`
         // constraint takes no hostname.
-        for node in found
-            .iter_mut()
-            .filter(|it| kind == PlaceholderKind::Node && piece.text.len() == it.about.len())
-        {
-            std::mem::swap(&mut node.value, &mut node.about);
+        for choice in &mut choices {
+            if kind == PlaceholderKind::Node && piece.text.len() == choice.about.len() {
+                std::mem::swap(&mut choice.value, &mut choice.about);
+            }
         }
-        found
+        choices
     }
 
     /// Narrows `choices` to the value that a placeholder has had before, if it still fits.
-    /// Otherwise puts the values of other placeholders last. `earlier` has the placeholders of the
-    /// page so far, each with its value.
-    pub(super) fn follow(
+    /// Otherwise puts the values of other placeholders last.
+    pub(super) fn narrow(
         &self,
         piece: &CommandPiece,
-        earlier: &[(&String, &String)],
+        earlier: &[EarlierValue<'_>],
         choices: &mut Vec<PlaceholderChoice>,
     ) {
-        use PlaceholderKind::{Manager, Node, Other, Worker};
-        let own = placeholder_stem(&piece.text);
-        let same = earlier.iter().find(|(text, _)| **text == piece.text);
-        let same = same.or_else(|| {
-            earlier
-                .iter()
-                .find(|(text, _)| !own.is_empty() && placeholder_stem(text) == own)
-        });
-        let is_taken = |value: &str| earlier.iter().any(|(_, it)| *it == value);
-        if let Some((_, value)) = same {
-            // A node stays the same when its role changes.
-            let nodes = matches!(piece.placeholder, Some(Manager | Node | Worker))
-                .then(|| self.nodes(Node));
-            let mut present = choices.iter().chain(nodes.iter().flatten());
-            let present =
-                present.find(|it| !it.is_invented && [&it.value, &it.about].contains(value));
-            // `<name>` alone may be the name of anything, so a new object does not take its value.
-            let is_free_text = !own.is_empty() && choices.iter().any(|it| it.is_invented);
-            if let Some(kept) = present
-                .cloned()
-                .or_else(|| is_free_text.then(|| PlaceholderChoice::new(value, "")))
-            {
-                *choices = vec![kept];
-                return;
-            }
+        if let Some(choice) = self.earlier_choice(piece, earlier, choices) {
+            *choices = vec![choice];
+            return;
         }
-        if let (Some(Other), [name]) = (piece.placeholder, &mut choices[..])
+
+        // Make the name of a new object unique.
+        let is_taken = |value: &str| earlier.iter().any(|it| it.value == value);
+        if piece.placeholder == Some(PlaceholderKind::Other)
+            && let [name] = &mut choices[..]
             && is_taken(&name.value)
         {
             name.value = format!("{}-{}", name.value, earlier.len() + 1);
         }
+
         choices.order_by_key(|it| is_taken(&it.value));
     }
 
-    fn all(&mut self, kind: PlaceholderKind, machine: &str) -> Vec<PlaceholderChoice> {
-        use PlaceholderKind as Kind;
-        let (console, machines) = (self.console, &self.console.source().nodes);
-        self.expense.add(Expense::steps(machines.len() as u64));
-        let manager = members::manager(console).unwrap_or(machine);
-        let examples = |values: &[&str]| {
-            values
-                .iter()
-                .map(|it| PlaceholderChoice::invented(it))
-                .collect()
+    /// Returns the value that this placeholder or one with the same stem has had, if it still fits.
+    fn earlier_choice(
+        &self,
+        piece: &CommandPiece,
+        earlier: &[EarlierValue<'_>],
+        choices: &[PlaceholderChoice],
+    ) -> Option<PlaceholderChoice> {
+        use PlaceholderKind::{Manager, Node, Worker};
+
+        let stem = placeholder_stem(&piece.text);
+        let has_stem =
+            |placeholder: &str| !stem.is_empty() && placeholder_stem(placeholder) == stem;
+        let value = earlier
+            .iter()
+            .find(|other| other.placeholder == piece.text)
+            .or_else(|| earlier.iter().find(|other| has_stem(other.placeholder)))?
+            .value;
+
+        // A node stays the same when its role changes.
+        let nodes = match piece.placeholder {
+            Some(Manager | Node | Worker) => self.nodes(Node),
+            _ => Vec::new(),
         };
-        let (at, line) = match kind {
+        let existing = choices
+            .iter()
+            .chain(&nodes)
+            .find(|choice| !choice.is_invented && (choice.value == value || choice.about == value));
+        if let Some(choice) = existing {
+            return Some(choice.clone());
+        }
+
+        // `<name>` alone may be the name of anything, so a new object does not take its value.
+        let is_free_text = !stem.is_empty() && choices.iter().any(|it| it.is_invented);
+        is_free_text.then(|| PlaceholderChoice::new(value, ""))
+    }
+
+    /// Returns all values of a kind for a command on `machine`. Most come from a docker command.
+    fn list(&mut self, kind: PlaceholderKind, machine: &str) -> Vec<PlaceholderChoice> {
+        use PlaceholderKind as Kind;
+
+        let machines = &self.console.source().nodes;
+        self.expense.add(Expense::steps(machines.len() as u64));
+
+        let manager = members::manager(self.console).unwrap_or(machine);
+        let (host, command) = match kind {
             Kind::Other => return Vec::new(),
             Kind::Number => return examples(&["3", "1", "5"]),
             Kind::Port => return examples(&["80", "8080"]),
@@ -340,7 +335,7 @@ impl<'c> ChoiceFinder<'c> {
             Kind::Address => {
                 return machines
                     .iter()
-                    .map(|it| PlaceholderChoice::new(&it.address, &it.name))
+                    .map(|node| PlaceholderChoice::new(&node.address, &node.name))
                     .collect();
             }
             Kind::Node | Kind::Worker | Kind::Manager => return self.nodes(kind),
@@ -355,7 +350,8 @@ impl<'c> ChoiceFinder<'c> {
             ),
             Kind::Token => (
                 manager,
-                "for r in worker manager; do t=$(docker swarm join-token -q $r) && echo $t $r; done",
+                "for r in worker manager; do t=$(docker swarm join-token -q $r) && echo $t $r; \
+                 done",
             ),
             Kind::Task => (
                 manager,
@@ -369,27 +365,38 @@ impl<'c> ChoiceFinder<'c> {
             Kind::Secret => (manager, "docker secret ls --format '{{.Name}} {{.ID}}'"),
             Kind::Config => (manager, "docker config ls --format '{{.Name}} {{.ID}}'"),
         };
+        self.query(kind, host, command)
+    }
+
+    /// Runs `command` on `host` in the copy of the console. Each row of its output has a value,
+    /// which may be followed by a detail and an image.
+    fn query(
+        &mut self,
+        kind: PlaceholderKind,
+        host: &str,
+        command: &str,
+    ) -> Vec<PlaceholderChoice> {
         let copy = self.copy.get_or_insert_with(|| {
-            self.expense
-                .add(Expense::work(console.simulation().record_count() as u64));
-            console.clone()
+            let record_count = self.console.simulation().record_count();
+            self.expense.add(Expense::work(record_count as u64));
+            self.console.clone()
         });
-        let before = copy.simulation().swarm().kernel.meter.spent();
-        let answer = copy.type_line(&format!("@{} sh -c {}", quoted(at), quoted(line)));
-        self.expense.add(Expense::work(
-            copy.simulation()
-                .swarm()
-                .kernel
-                .meter
-                .work_bytes_since(before),
-        ));
-        let rows = answer.text.lines().filter(|_| answer.exit_code == 0);
-        let choices = rows.filter_map(|row| {
+
+        let spent_before = copy.simulation().swarm().kernel.meter.spent();
+        let answer = copy.type_line(&format!("@{} sh -c {}", quoted(host), quoted(command)));
+        let meter = &copy.simulation().swarm().kernel.meter;
+        self.expense
+            .add(Expense::work(meter.work_bytes_since(spent_before)));
+        if answer.exit_code != 0 {
+            return Vec::new();
+        }
+
+        let choices = answer.text.lines().filter_map(|row| {
             let mut words = row.split(' ');
             let choice = PlaceholderChoice::new(words.next()?, words.next().unwrap_or_default());
             Some(PlaceholderChoice {
                 image: words.next().map(str::to_owned),
-                node: (kind == Kind::Container).then(|| at.to_owned()),
+                node: (kind == PlaceholderKind::Container).then(|| host.to_owned()),
                 ..choice
             })
         });
@@ -407,35 +414,80 @@ impl<'c> ChoiceFinder<'c> {
                 .nodes
                 .iter()
                 .rev()
-                .map(|it| PlaceholderChoice::new(&it.name, ""))
+                .map(|machine| PlaceholderChoice::new(&machine.name, ""))
                 .collect();
         }
-        let (first, rest): (Vec<_>, Vec<_>) =
-            kernel.store.nodes().rev().partition(|it| {
-                (it.role == NodeRole::Manager) == (kind == PlaceholderKind::Manager)
-            });
-        first
+
+        let prefers_managers = kind == PlaceholderKind::Manager;
+        let (preferred, others): (Vec<_>, Vec<_>) = kernel
+            .store
+            .nodes()
+            .rev()
+            .partition(|node| (node.role == NodeRole::Manager) == prefers_managers);
+        preferred
             .iter()
-            .chain(&rest)
-            .map(|it| PlaceholderChoice::new(it.hostname(), &kernel.ids.text(it.id)))
+            .chain(&others)
+            .map(|node| PlaceholderChoice::new(node.hostname(), &kernel.ids.text(node.id)))
             .collect()
     }
+}
+
+fn examples(values: &[&str]) -> Vec<PlaceholderChoice> {
+    values
+        .iter()
+        .map(|value| PlaceholderChoice::invented(value))
+        .collect()
+}
+
+/// Returns whether a placeholder in a command on `machine` can stand for a value of its kind.
+fn can_stand_for(
+    piece: &CommandPiece,
+    choice: &PlaceholderChoice,
+    console: &Console,
+    machine: &str,
+) -> bool {
+    use PlaceholderKind::{Address, Manager, Network, Worker};
+
+    match &piece.target {
+        Some(PlaceholderTarget::Named(name)) => choice.is_named(name),
+        Some(PlaceholderTarget::Image(image)) => {
+            choice.image.as_deref().and_then(repository) == repository(image)
+        }
+        Some(PlaceholderTarget::Here) => choice.is_named(machine),
+        Some(PlaceholderTarget::Leader) => {
+            choice.is_named(members::manager(console).unwrap_or(machine))
+        }
+        None => match piece.placeholder {
+            Some(Manager) => members::is_manager(console, &choice.value),
+            Some(Worker) => !members::is_manager(console, &choice.value),
+            Some(Address) if Worker.is_named_by(&piece.text) => {
+                !members::is_manager(console, &choice.about)
+            }
+            Some(Network) => !PREDEFINED_NETWORKS.contains(&choice.value.as_str()),
+            _ => true,
+        },
+    }
+}
+
+/// Returns the last part of an image's repository: `nginx` for `library/nginx:1.27`.
+fn repository(image: &str) -> Option<&str> {
+    image.rsplit('/').next()?.split([':', '@']).next()
 }
 
 /// Returns whether a placeholder names a machine, as `<container of worker2>` names
 /// `swarm-worker2`.
 fn names_machine(placeholder: &str, machine: &str) -> bool {
+    if !placeholder.starts_with(['<', '[', '{']) {
+        return false;
+    }
+
     let placeholder = placeholder.to_ascii_lowercase();
-    let mut words = placeholder.split(|it: char| !it.is_ascii_alphanumeric());
-    let short = machine
-        .rsplit(['-', '_'])
-        .next()
-        .filter(|it| it.starts_with(char::is_alphabetic));
-    placeholder.starts_with(['<', '[', '{'])
-        && short.map_or_else(
-            || placeholder.contains(machine),
-            |short| words.any(|it| it.eq_ignore_ascii_case(short)),
-        )
+    match machine.rsplit(['-', '_']).next() {
+        Some(short_name) if short_name.starts_with(char::is_alphabetic) => placeholder
+            .split(|letter: char| !letter.is_ascii_alphanumeric())
+            .any(|word| word.eq_ignore_ascii_case(short_name)),
+        _ => placeholder.contains(machine),
+    }
 }
 
 /// Returns what tells a placeholder from others. `<SERVICE-ID>` and `<your service name>` both give
@@ -452,7 +504,8 @@ fn placeholder_stem(placeholder: &str) -> String {
 /// Returns whether two placeholders are meant to have different values, as `<node a>` and
 /// `<node b>` are.
 pub(super) fn are_distinct(first: &str, second: &str) -> bool {
-    let [first, second] = [first, second].map(placeholder_stem);
+    let first = placeholder_stem(first);
+    let second = placeholder_stem(second);
     !first.contains(&second) && !second.contains(&first)
 }
 
@@ -463,10 +516,8 @@ fn invented_name(placeholder: &str) -> Option<PlaceholderChoice> {
         .split(|it: char| !it.is_ascii_alphanumeric())
         .filter(|it| !it.is_empty())
         .collect();
-    let name = words.join("-");
-    Some(PlaceholderChoice::invented(if name.is_empty() {
-        "example"
-    } else {
-        &name
-    }))
+    if words.is_empty() {
+        return Some(PlaceholderChoice::invented("example"));
+    }
+    Some(PlaceholderChoice::invented(&words.join("-")))
 }

@@ -12,6 +12,9 @@ use crate::run::console::{COURSE_MACHINES, course_beginning, with_common_images}
 
 /// The maximum number of machines that are inferred, or looked for in the text of a page.
 pub(super) const MACHINE_COUNT_MAX: usize = 64;
+const HOSTNAME_BYTES_MAX: usize = 63;
+/// The index of the machine that creates or leads the swarm.
+const FIRST_MACHINE: usize = 0;
 
 /// A machine of the cluster on which the commands of a Markdown page run.
 #[derive(Clone, Debug, Default)]
@@ -73,15 +76,20 @@ pub(super) enum ClusterRules {
 /// Returns the YAML of the scenario inferred for a page, or `None` if the default cluster fits the
 /// page.
 pub(super) fn infer(blocks: &[DraftBlock], markdown: &str, rules: ClusterRules) -> Option<String> {
-    let commands: Vec<_> = blocks.iter().flat_map(DraftBlock::working).collect();
-    let first = commands
+    let commands: Vec<_> = blocks
+        .iter()
+        .flat_map(DraftBlock::succeeding_commands)
+        .collect();
+    let first_init_or_leave = commands
         .iter()
         .copied()
-        .find(|it| it.call.creates_swarm() || it.call.is_swarm("leave"));
+        .find(|entry| entry.call.creates_swarm() || entry.call.is_swarm("leave"));
     // A page with `docker swarm init || true` allows for an existing swarm, so it does not have to
     // start without one.
-    let founding = first
-        .filter(|it| it.call.creates_swarm() && !it.text.contains("||") && it.call.word(0) != "if");
+    let founding = first_init_or_leave.filter(|entry| {
+        entry.call.creates_swarm() && !entry.text.contains("||") && entry.call.word(0) != "if"
+    });
+
     let mut reader = ClusterReader {
         blocks,
         commands,
@@ -92,13 +100,15 @@ pub(super) fn infer(blocks: &[DraftBlock], markdown: &str, rules: ClusterRules) 
     if founding.is_none() && reader.is_written_for_default() {
         return None;
     }
-    reader.add_named(is_listed, rules != ClusterRules::WithoutConstraints);
+
+    reader.add_named(is_listed, rules);
     reader.choose_first(rules);
     if !is_listed {
         reader.add_unnamed();
     }
     reader.read_joins();
     reader.read_addresses(markdown);
+
     Some(reader.scenario()).filter(|it| *it != course_beginning())
 }
 
@@ -107,17 +117,68 @@ pub(super) fn infer(blocks: &[DraftBlock], markdown: &str, rules: ClusterRules) 
 pub(super) fn read_public_addresses(machines: &mut [PageMachine], markdown: &str) {
     for line in markdown.lines().filter(|it| !it.contains("docker ")) {
         let (private, public): (Vec<_>, Vec<_>) = addresses(line).partition(Ipv4Addr::is_private);
-        if let ([own], [public]) = (&private[..], &public[..])
-            && let Some(machine) = machines.iter_mut().find(|it| it.address == Some(*own))
+        if let ([private], [public]) = (&private[..], &public[..])
+            && let Some(machine) = machines.iter_mut().find(|it| it.address == Some(*private))
         {
             machine.public_address = Some(*public);
         }
     }
 }
 
+fn can_be_hostname(name: &str) -> bool {
+    name.len() <= HOSTNAME_BYTES_MAX
+        && name.starts_with(char::is_alphabetic)
+        && names(name).next() == Some(name)
+        && !["self", "localhost"].contains(&name)
+        && !placeholders::is_descriptive(name)
+}
+
+fn is_default_machine(word: &str) -> bool {
+    COURSE_MACHINES.iter().any(|(name, _)| *name == word)
+}
+
+/// Returns the hostnames that the constraints `node.hostname==NAME` in a text ask for.
+fn constrained_hostnames(text: &str) -> impl Iterator<Item = &str> {
+    text.split("node.hostname")
+        .skip(1)
+        .filter_map(|after_key| after_key.trim_start().strip_prefix("=="))
+        .map(str::trim_start)
+        .filter(|value| value.starts_with(char::is_alphabetic))
+        .filter_map(|value| names(value).next())
+}
+
+/// Returns whether an address is likely that of a machine: it is in the first machine's /24
+/// network, or else private and outside of the ranges that docker gives to containers.
+fn is_likely_machine_address(address: Ipv4Addr, first_address: Option<Ipv4Addr>) -> bool {
+    let is_neighbour = first_address.is_some_and(|it| it.octets()[..3] == address.octets()[..3]);
+    let may_be_container = matches!(address.octets(), [10, 0 | 255, ..] | [172, 17..=20, ..]);
+    is_neighbour || (address.is_private() && !may_be_container)
+}
+
+/// Returns the address in a hostname such as `ip-10-0-0-5`, which is how EC2 names a machine.
+fn address_in_hostname(hostname: &str) -> Option<Ipv4Addr> {
+    let octets = hostname.strip_prefix("ip-")?.split('.').next()?;
+    octets.replace('-', ".").parse().ok()
+}
+
+/// Appends a machine to a list of the scenario's YAML.
+fn write_machine(yaml: &mut String, machine: &PageMachine) {
+    let is_keyword = ["null", "true", "false"].contains(&machine.name.to_lowercase().as_str());
+    let quote = if is_keyword { "'" } else { "" };
+    let _ = write!(yaml, "  - {{name: {quote}{}{quote}", machine.name);
+
+    if let Some(address) = machine.address {
+        let _ = write!(yaml, ", address: {address}");
+    }
+    if machine.is_outside {
+        yaml.push_str(", joined: false");
+    }
+    yaml.push_str("}\n");
+}
+
 impl<'p> ClusterReader<'p> {
     fn find(&self, name: &str) -> Option<usize> {
-        places::named(name, &self.machines)
+        places::find_machine(name, &self.machines)
     }
 
     /// Adds a machine, unless `name` is the short or the long form of another one's.
@@ -128,17 +189,10 @@ impl<'p> ClusterReader<'p> {
     }
 
     fn add_exactly(&mut self, name: &str, is_manager: bool) {
-        let is_name = name.len() < 64
-            && name.starts_with(char::is_alphabetic)
-            && names(name).next() == Some(name);
-        if is_name
-            && !["self", "localhost"].contains(&name)
-            && !placeholders::is_descriptive(name)
+        let has_name = |machine: &PageMachine| machine.name.eq_ignore_ascii_case(name);
+        if can_be_hostname(name)
             && self.machines.len() < MACHINE_COUNT_MAX
-            && self
-                .machines
-                .iter()
-                .all(|it| !it.name.eq_ignore_ascii_case(name))
+            && !self.machines.iter().any(has_name)
         {
             self.machines.push(PageMachine {
                 name: name.to_owned(),
@@ -150,38 +204,42 @@ impl<'p> ClusterReader<'p> {
         }
     }
 
+    /// Returns the words of each row in the lists of one kind that the page prints. A node's row
+    /// begins with its ID and its hostname.
     fn rows(&self, kind: PlaceholderKind) -> impl Iterator<Item = Vec<&'p str>> + use<'p> {
         let rows = self.blocks.iter().flat_map(|it| printed::rows(it.text()));
-        rows.filter_map(move |(own, words)| (own == kind).then_some(words))
+        rows.filter_map(move |(row_kind, words)| (row_kind == kind).then_some(words))
     }
 
     /// Returns whether commands or `<!-- swarmlab ... -->` comments rely on the default cluster's
     /// names or addresses.
     fn is_written_for_default(&self) -> bool {
-        let is_name = |word: &str| COURSE_MACHINES.iter().any(|(name, _)| *name == word);
         let is_address = |word: &str| COURSE_MACHINES.iter().any(|(_, address)| *address == word);
-        let mut words = self.blocks.iter().flat_map(|it| {
-            let block = &it.marks.block;
-            let texts = it.entries.iter().map(|it| &it.text);
+        let mut words = self.blocks.iter().flat_map(|draft| {
+            let block = &draft.marks.block;
+            let texts = draft.entries.iter().map(|entry| &entry.text);
             texts
                 .chain(&block.node)
                 .chain(block.values.values())
-                .flat_map(|it| names(it))
+                .flat_map(|text| names(text))
         });
+
         // True if the page names a machine of the default cluster that no printed `docker node ls`
         // lists, or uses the address of such a machine and lists no nodes.
-        words.any(|it| {
-            (is_name(it) && self.find(it).is_none()) || (is_address(it) && self.machines.is_empty())
+        words.any(|word| {
+            (is_default_machine(word) && self.find(word).is_none())
+                || (is_address(word) && self.machines.is_empty())
         })
     }
 
     /// Returns the nodes that the page promotes. They start as workers, whatever they do later.
     fn promoted(&self) -> Vec<&'p str> {
-        let commands = self.commands.iter().copied();
-        let promotions = commands.filter(|it| it.call.path == ["node", "promote"]);
-        let names = promotions.flat_map(|it| &it.call.operands);
-        names
-            .map(|it| it.text.as_str())
+        self.commands
+            .iter()
+            .copied()
+            .filter(|entry| entry.call.path == ["node", "promote"])
+            .flat_map(|entry| &entry.call.operands)
+            .map(|operand| operand.text.as_str())
             .take(MACHINE_COUNT_MAX)
             .collect()
     }
@@ -192,10 +250,10 @@ impl<'p> ClusterReader<'p> {
         let promoted = self.promoted();
         for row in self.rows(PlaceholderKind::Node) {
             let is_follower = row.contains(&"Reachable") || row.contains(&"Unreachable");
-            self.add_exactly(
-                row[1],
-                row.contains(&"Leader") || (is_follower && !promoted.contains(&row[1])),
-            );
+            let hostname = row[1];
+            let is_manager =
+                row.contains(&"Leader") || (is_follower && !promoted.contains(&hostname));
+            self.add_exactly(hostname, is_manager);
         }
         self.machines.len() > 1
     }
@@ -203,139 +261,199 @@ impl<'p> ClusterReader<'p> {
     /// Adds the machines that prompts and commands name. If the page prints a node list
     /// (`is_listed`), adds only machines that it logs in to or joins, because any other name is the
     /// author's laptop or a mistake.
-    fn add_named(&mut self, is_listed: bool, reads_constraints: bool) {
-        let ids: Vec<&str> = self
+    fn add_named(&mut self, is_listed: bool, rules: ClusterRules) {
+        let node_ids: Vec<&str> = self
             .rows(PlaceholderKind::Node)
-            .map(|it| it[0])
+            .map(|row| row[0])
             .take(MACHINE_COUNT_MAX)
             .collect();
-        let is_id = |word: &str| printed::is_id(word) || ids.iter().any(|it| it.starts_with(word));
-        let is_remote = self.founding.is_some_and(|it| it.call.remote.is_some());
-        let mut found: Vec<String> = Vec::new();
+        let reads_constraints = !is_listed && rules != ClusterRules::WithoutConstraints;
+
+        let mut hostnames: Vec<String> = Vec::new();
         for block in self.blocks {
-            let marked = block.marks.block.node.clone();
-            found.extend(marked.filter(|it| COURSE_MACHINES.iter().any(|(name, _)| name == it)));
-            for entry in block.working() {
-                let call = &entry.call;
-                let is_entering =
-                    call.is_swarm("join") || (call.creates_swarm() && self.machines.is_empty());
-                let is_node = is_entering || (!is_listed && !is_remote && !call.path.is_empty());
-                found.extend(
-                    host(entry)
-                        .filter(|_| is_node || call.remote.is_some() || entry.login.is_some())
-                        .map(str::to_owned),
-                );
-                if is_listed {
-                    continue;
-                }
-                if is_entering && host(entry).is_none() && self.founding.is_some() {
-                    let words = names(&entry.comment)
-                        .chain(names(&block.prose))
-                        .take(places::WORD_COUNT_MAX)
-                        .map(str::to_lowercase);
-                    found.extend(words.filter(|it| is_numbered_machine(it)));
-                }
-                let operands = call
-                    .operands
-                    .iter()
-                    .filter(|_| matches!(call.path[..], ["node", _]));
-                found.extend(operands.map(|it| it.text.clone()).filter(|it| !is_id(it)));
-            }
-            let constraints = block
-                .text()
-                .split("node.hostname")
-                .skip(1)
-                .filter(|_| reads_constraints && !is_listed && !block.marks.block.fails);
-            let values = constraints
-                .filter_map(|it| it.trim_start().strip_prefix("=="))
-                .map(str::trim_start);
-            found.extend(
-                values
-                    .filter(|it| it.starts_with(char::is_alphabetic))
-                    .filter_map(|it| names(it).next())
-                    .map(str::to_owned),
-            );
-        }
-        for row in self.rows(PlaceholderKind::Task).filter(|_| !is_listed) {
-            if let [_, _, _, node, "Running" | "Shutdown", ..] = row[..]
-                && node != "Running"
+            if let Some(name) = &block.marks.block.node
+                && is_default_machine(name)
             {
-                found.push(node.to_owned());
+                hostnames.push(name.clone());
+            }
+            for entry in block.succeeding_commands() {
+                if let Some(name) = host(entry)
+                    && self.is_typed_in_cluster(entry, is_listed)
+                {
+                    hostnames.push(name.to_owned());
+                }
+                if !is_listed {
+                    hostnames.extend(self.machines_concerned(entry, &block.prose, &node_ids));
+                }
+            }
+            if reads_constraints && !block.marks.block.fails {
+                hostnames.extend(constrained_hostnames(block.text()).map(str::to_owned));
             }
         }
-        for name in found {
+        if !is_listed {
+            hostnames.extend(self.nodes_of_listed_tasks().map(str::to_owned));
+        }
+
+        for name in hostnames {
             self.add(&name, is_manager_name(&name));
         }
     }
 
+    /// Returns whether a command joins the swarm, or creates it while no machine is known.
+    fn enters_swarm(&self, entry: &TranscriptEntry) -> bool {
+        entry.call.is_swarm("join") || (entry.call.creates_swarm() && self.machines.is_empty())
+    }
+
+    /// Returns whether the host of a command is a machine of the cluster, and not the author's
+    /// laptop. `is_listed` says whether the page prints a node list.
+    fn is_typed_in_cluster(&self, entry: &TranscriptEntry, is_listed: bool) -> bool {
+        if self.enters_swarm(entry) || entry.call.remote.is_some() || entry.login.is_some() {
+            return true;
+        }
+
+        let is_founded_remotely = self.founding.is_some_and(|it| it.call.remote.is_some());
+        let is_docker_command = !entry.call.path.is_empty();
+        is_docker_command && !is_listed && !is_founded_remotely
+    }
+
+    /// Returns the machines that a command is about: those in the text before it if it enters a new
+    /// swarm without naming its host, or the operands of `docker node` that are no IDs.
+    fn machines_concerned(
+        &self,
+        entry: &TranscriptEntry,
+        prose: &str,
+        node_ids: &[&str],
+    ) -> Vec<String> {
+        if self.enters_swarm(entry) && host(entry).is_none() && self.founding.is_some() {
+            return names(&entry.comment)
+                .chain(names(prose))
+                .take(places::WORD_COUNT_MAX)
+                .map(str::to_lowercase)
+                .filter(|word| is_numbered_machine(word))
+                .collect();
+        }
+        if !matches!(entry.call.path[..], ["node", _]) {
+            return Vec::new();
+        }
+
+        let is_id =
+            |word: &str| printed::is_id(word) || node_ids.iter().any(|id| id.starts_with(word));
+        let operands = entry.call.operands.iter().map(|it| it.text.clone());
+        operands.filter(|operand| !is_id(operand)).collect()
+    }
+
+    fn nodes_of_listed_tasks(&self) -> impl Iterator<Item = &'p str> + use<'p> {
+        self.rows(PlaceholderKind::Task)
+            .filter_map(|row| match row[..] {
+                [_, _, _, node, "Running" | "Shutdown", ..] if node != "Running" => Some(node),
+                _ => None,
+            })
+    }
+
     /// Moves the machine that creates or leads the swarm to the front.
     fn choose_first(&mut self, rules: ClusterRules) {
-        let managing = self.commands.iter().filter(|it| it.call.needs_manager());
-        let managing: Vec<usize> = managing.filter_map(|it| self.find(it.host()?)).collect();
-        let first = (self.founding.and_then(|it| self.find(host(it)?)))
-            .or_else(|| {
-                self.find(
-                    self.rows(PlaceholderKind::Node)
-                        .find(|it| it.contains(&"Leader"))?[1],
-                )
-            })
+        let managing: Vec<usize> = self
+            .commands
+            .iter()
+            .filter(|entry| entry.call.needs_manager())
+            .filter_map(|entry| self.find(entry.host()?))
+            .collect();
+        let first = self
+            .founding
+            .and_then(|entry| self.find(host(entry)?))
+            .or_else(|| self.listed_leader())
             .or_else(|| managing.first().copied())
             .or_else(|| self.machines.iter().position(|it| it.is_manager))
-            .or_else(|| {
-                let is_founding = |it: &&DraftBlock| it.working().any(|it| it.call.creates_swarm());
-                names(&self.blocks.iter().find(is_founding)?.prose).find_map(|it| self.find(it))
-            });
-        let promoted = self.promoted();
-        for &index in managing.iter().filter(|_| self.founding.is_none()) {
-            let machine = &mut self.machines[index];
-            machine.is_manager |= rules == ClusterRules::WithoutPromotions
-                || !promoted.contains(&machine.name.as_str());
+            .or_else(|| self.founder_in_prose());
+
+        // In a swarm that exists from the start, a machine that runs a manager's command is one,
+        // unless the page promotes it.
+        if self.founding.is_none() {
+            let promoted = self.promoted();
+            for index in managing {
+                let machine = &mut self.machines[index];
+                machine.is_manager |= rules == ClusterRules::WithoutPromotions
+                    || !promoted.contains(&machine.name.as_str());
+            }
         }
-        let machine = match first {
+
+        let (default_name, _) = COURSE_MACHINES[0];
+        let mut machine = match first {
             Some(index) => self.machines.remove(index),
             None => PageMachine {
-                name: COURSE_MACHINES[0].0.to_owned(),
+                name: default_name.to_owned(),
                 is_outside: self.founding.is_some(),
                 ..PageMachine::default()
             },
         };
-        self.machines.insert(
-            0,
-            PageMachine {
-                is_manager: true,
-                ..machine
-            },
-        );
+        machine.is_manager = true;
+        self.machines.insert(FIRST_MACHINE, machine);
     }
 
-    /// Adds workers that the page needs and does not name. Without a `docker swarm join`, a new
-    /// swarm has one node.
-    fn add_unnamed(&mut self) {
+    fn listed_leader(&self) -> Option<usize> {
+        let row = self
+            .rows(PlaceholderKind::Node)
+            .find(|row| row.contains(&"Leader"))?;
+        self.find(row[1])
+    }
+
+    /// Returns the first machine that the prose before `docker swarm init` names.
+    fn founder_in_prose(&self) -> Option<usize> {
+        let block = self.blocks.iter().find(|block| {
+            block
+                .succeeding_commands()
+                .any(|entry| entry.call.creates_swarm())
+        })?;
+        names(&block.prose).find_map(|name| self.find(name))
+    }
+
+    /// Returns how many machines the page needs at least. Without a `docker swarm join`, a new swarm
+    /// has one node.
+    fn needed_machine_count(&self) -> usize {
+        const USUAL_WORKER_COUNT: usize = 2;
+
+        if self.founding.is_none() {
+            let manager_count = self.machines.iter().filter(|it| it.is_manager).count();
+            return manager_count + USUAL_WORKER_COUNT;
+        }
+
         let joins = || self.commands.iter().filter(|it| it.call.is_swarm("join"));
+        let unnamed_join_count = joins().filter(|entry| host(entry).is_none()).count();
         let mentions_workers = self.blocks.iter().any(|block| {
             let texts = block.entries.iter().map(|it| &it.text);
             texts
                 .chain(&block.marks.block.node)
-                .any(|it| it.contains("worker"))
+                .any(|text| text.contains("worker"))
         });
-        let has_unnamed = joins().any(|it| host(it).is_none()) || mentions_workers;
-        let wanted = match self.founding {
-            None => 2 + self.machines.iter().filter(|it| it.is_manager).count(),
-            Some(_) if self.machines.len() == 1 && has_unnamed => 3.max(joins().count() + 1),
-            Some(_) => joins().filter(|it| host(it).is_none()).count() + 1,
+
+        let has_unnamed = unnamed_join_count > 0 || mentions_workers;
+        let joiner_count = if self.machines.len() == 1 && has_unnamed {
+            joins().count().max(USUAL_WORKER_COUNT)
+        } else {
+            unnamed_join_count
         };
+        1 + joiner_count
+    }
+
+    /// Adds workers that the page needs and does not name.
+    fn add_unnamed(&mut self) {
+        let needed_count = self.needed_machine_count();
+
         // Continue the page's numbering, so that `worker2` follows `worker1`.
         let sibling = self
             .machines
             .iter()
-            .find(|it| !it.is_manager && is_numbered_machine(&it.name));
-        let stem = sibling
-            .map_or("swarm-worker", |it| {
-                it.name.trim_end_matches(|it: char| it.is_ascii_digit())
-            })
-            .to_owned();
+            .find(|machine| !machine.is_manager && is_numbered_machine(&machine.name));
+        let stem = match sibling {
+            Some(worker) => worker
+                .name
+                .trim_end_matches(|it: char| it.is_ascii_digit())
+                .to_owned(),
+            None => "swarm-worker".to_owned(),
+        };
+
         for number in 1..MACHINE_COUNT_MAX {
-            if self.machines.len() < wanted {
+            if self.machines.len() < needed_count {
                 self.add(&format!("{stem}{number}"), false);
             }
         }
@@ -350,29 +468,34 @@ impl<'p> ClusterReader<'p> {
             has_left |= call.is_swarm("leave");
             let advertised = call
                 .flag("advertise-addr")
-                .or_else(|| call.flag("listen-addr"));
-            let advertised = advertised.and_then(|it| addresses(&it.text).next());
+                .or_else(|| call.flag("listen-addr"))
+                .and_then(|value| addresses(&value.text).next());
+
             if call.creates_swarm() || call.is_swarm("join-token") {
-                self.give(0, advertised.or_else(|| addresses(&entry.output).next()));
+                let address = advertised.or_else(|| addresses(&entry.output).next());
+                self.assign_address(FIRST_MACHINE, address);
             } else if call.is_swarm("join") {
-                self.give(
-                    0,
-                    call.operands
-                        .last()
-                        .and_then(|it| addresses(&it.text).next()),
-                );
-                let named = host(entry).and_then(|it| self.find(it));
-                let index = named.or_else(|| self.machines.iter().rposition(|it| !it.is_outside));
-                if let Some(index) = index.filter(|&it| it > 0) {
+                let manager_address = call
+                    .operands
+                    .last()
+                    .and_then(|operand| addresses(&operand.text).next());
+                self.assign_address(FIRST_MACHINE, manager_address);
+
+                let joiner = host(entry)
+                    .and_then(|name| self.find(name))
+                    .or_else(|| self.machines.iter().rposition(|it| !it.is_outside));
+                if let Some(index) = joiner
+                    && index != FIRST_MACHINE
+                {
                     self.machines[index].is_outside |= !has_left;
-                    self.give(index, advertised);
+                    self.assign_address(index, advertised);
                 }
             }
         }
     }
 
     /// Gives a machine an address, unless it has one or the address is taken.
-    fn give(&mut self, index: usize, address: Option<Ipv4Addr>) {
+    fn assign_address(&mut self, index: usize, address: Option<Ipv4Addr>) {
         if self.machines[index].address.is_none()
             && self.machines.iter().all(|it| it.address != address)
         {
@@ -382,62 +505,62 @@ impl<'p> ClusterReader<'p> {
 
     fn assign_to_next_machine(&mut self, address: Ipv4Addr) {
         if let Some(index) = self.machines.iter().position(|it| it.address.is_none()) {
-            self.give(index, Some(address));
+            self.assign_address(index, Some(address));
         }
     }
 
+    /// Gives an address to each machine that has none yet, if possible one that the page uses.
     fn read_addresses(&mut self, markdown: &str) {
-        let own = self.machines[0].address;
-        let is_likely = |address: &Ipv4Addr| {
-            let may_be_container =
-                matches!(address.octets(), [10, 0 | 255, ..] | [172, 17..=20, ..]);
-            own.is_some_and(|it| it.octets()[..3] == address.octets()[..3])
-                || (address.is_private() && !may_be_container)
-        };
+        let first_address = self.machines[FIRST_MACHINE].address;
+        let is_likely = |address: &Ipv4Addr| is_likely_machine_address(*address, first_address);
+
         // If a line has a machine's name and one likely address, as in a table or `/etc/hosts`,
         // pair the two.
-        for line in markdown
-            .lines()
-            .filter(|it| crate::shell::prompt_length(it).is_none() && !it.contains("docker "))
-        {
-            if let [address] = addresses(line).filter(is_likely).collect::<Vec<_>>()[..]
-                && let Some(index) = names(line).find_map(|it| self.find(it))
+        for line in markdown.lines() {
+            let is_command =
+                crate::shell::prompt_length(line).is_some() || line.contains("docker ");
+            if !is_command
+                && let [address] = addresses(line).filter(is_likely).collect::<Vec<_>>()[..]
+                && let Some(index) = names(line).find_map(|name| self.find(name))
             {
-                self.give(index, Some(address));
+                self.assign_address(index, Some(address));
             }
         }
+
         for index in 0..self.machines.len() {
-            // Read the address from a hostname such as `ip-10-0-0-5`, because EC2 names a machine
-            // after its address.
-            let digits = self.machines[index]
-                .name
-                .strip_prefix("ip-")
-                .unwrap_or_default();
-            self.give(
-                index,
-                digits
-                    .split('.')
-                    .next()
-                    .and_then(|it| it.replace('-', ".").parse().ok()),
-            );
+            let address = address_in_hostname(&self.machines[index].name);
+            self.assign_address(index, address);
         }
+
+        // An address to which the page logs in or sends a request belongs to some machine.
         for entry in self.commands.clone() {
-            let is_login = entry.call.remote.is_some();
-            if is_login
-                || (matches!(entry.call.word(0), "curl" | "wget") && !entry.has_container_prompt())
+            if let Some(remote) = &entry.call.remote {
+                for address in addresses(remote) {
+                    self.assign_to_next_machine(address);
+                }
+            } else if matches!(entry.call.word(0), "curl" | "wget") && !entry.has_container_prompt()
             {
-                let text = entry.call.remote.as_ref().unwrap_or(&entry.text);
-                addresses(text)
-                    .filter(|it| is_login || is_likely(it))
-                    .for_each(|it| self.assign_to_next_machine(it));
+                for address in addresses(&entry.text).filter(is_likely) {
+                    self.assign_to_next_machine(address);
+                }
             }
         }
-        let first = self.machines[0]
+
+        self.assign_remaining_addresses();
+    }
+
+    /// Counts up from the first machine's address within its /24 network, going on at `.2` after
+    /// `.254`.
+    fn assign_remaining_addresses(&mut self) {
+        let (_, default_address) = COURSE_MACHINES[0];
+        let first_address = self.machines[FIRST_MACHINE]
             .address
-            .or_else(|| COURSE_MACHINES[0].1.parse().ok());
-        let mut octets = first.map(|it| it.octets()).unwrap_or_default();
-        for last in (octets[3]..255).chain(2..octets[3]) {
-            octets[3] = last;
+            .or_else(|| default_address.parse().ok());
+
+        let mut octets = first_address.map(|it| it.octets()).unwrap_or_default();
+        let first_host = octets[3];
+        for host_number in (first_host..255).chain(2..first_host) {
+            octets[3] = host_number;
             self.assign_to_next_machine(octets.into());
         }
     }
@@ -448,23 +571,12 @@ impl<'p> ClusterReader<'p> {
             let machines = self
                 .machines
                 .iter()
-                .filter(|it| it.is_manager == is_manager);
+                .filter(|machine| machine.is_manager == is_manager);
             for (index, machine) in machines.enumerate() {
                 if index == 0 {
                     let _ = writeln!(text, "  {key}:");
                 }
-                let is_keyword =
-                    ["null", "true", "false"].contains(&machine.name.to_lowercase().as_str());
-                let quote = if is_keyword { "'" } else { "" };
-                let _ = write!(text, "  - {{name: {quote}{}{quote}", machine.name);
-                if let Some(address) = machine.address {
-                    let _ = write!(text, ", address: {address}");
-                }
-                text += if machine.is_outside {
-                    ", joined: false}\n"
-                } else {
-                    "}\n"
-                };
+                write_machine(&mut text, machine);
             }
         }
         with_common_images(&text)

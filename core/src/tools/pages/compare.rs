@@ -6,7 +6,7 @@
 use super::call::WrittenCall;
 use super::facts::{FactAspect, OutputFact, OutputFacts, OutputKind, is_same_image};
 use super::transcript::has_bare_lines;
-use super::{PageBlock, members, printed};
+use super::{CommandContext, PageBlock, members, printed};
 use crate::run::console::Console;
 use crate::run::console::state::{QUIET_NOTE, follow_note};
 use crate::state::message::{Message, page};
@@ -16,6 +16,25 @@ use crate::swarm::ServiceStatus;
 /// The length up to which a warning quotes a line of output.
 const QUOTE_BYTES_MAX: usize = 100;
 
+/// What the page shows under a command, and what the run shows instead.
+struct OutputMismatch {
+    page: Message,
+    run: Message,
+}
+
+impl OutputMismatch {
+    fn quoting(page: &str, run: &str) -> Self {
+        Self {
+            page: quote(page),
+            run: quote(run),
+        }
+    }
+
+    fn into_warning(self, command: &str) -> Message {
+        page::output_differs(command, self.page, self.run)
+    }
+}
+
 impl PageBlock {
     /// Returns a warning for each way in which the command at `index` has contradicted the page.
     /// `console` has just run it, and printed `output`.
@@ -24,43 +43,65 @@ impl PageBlock {
             return Vec::new();
         };
         let written = self.written(index);
-        let (call, command) = (WrittenCall::of(&written), first_line(&written));
+        let call = WrittenCall::parse(&written);
+        let command = first_line(&written);
+
         if console.has_failed() {
-            let is_meant = self.fails
-                || context.fails
-                || context
-                    .error
-                    .as_ref()
-                    .is_some_and(|it| printed::has_error(output, it));
-            let is_lost = call.logs_in() && !is_meant;
-            return Vec::from_iter(
-                is_lost.then(|| page::not_logged_in(command, console.machine())),
-            );
+            if call.logs_in() && !self.expects_failure(context, output) {
+                return vec![page::not_logged_in(command, console.machine())];
+            }
+            return Vec::new();
         }
-        let output = output.trim_end_matches(QUIET_NOTE);
-        let output = output.strip_suffix(&follow_note()).unwrap_or(output);
-        let (mut sides, mut warnings) = (None, Vec::new());
-        if let Some(error) = context.error.as_ref().filter(|_| !self.ignores_output) {
-            sides = (!printed::has_error(output, error)).then(|| [quote(error), quote(output)]);
+
+        let output = without_console_notes(output);
+        if !self.ignores_output
+            && let Some(error) = &context.error
+            && !printed::has_error(output, error)
+        {
+            return vec![OutputMismatch::quoting(error, output).into_warning(command)];
         }
-        if let (Some(text), Some(kind), None) = (&context.printed, OutputKind::of(&call), &sides) {
-            let comparison = OutputComparison {
-                console,
-                call: &call,
-                page: OutputFacts::read(kind, &call, text),
-                run: OutputFacts::read(kind, &call, output),
-            };
-            warnings.extend(comparison.missing_machines());
-            sides = comparison.facts().or_else(|| {
-                let has_answer = context.error.is_none() && has_bare_lines(text);
-                has_answer.then(|| answers(kind, &call, text, output))?
-            });
+
+        let Some(expected) = &context.printed else {
+            return Vec::new();
+        };
+        let Some(kind) = OutputKind::of(&call) else {
+            return Vec::new();
+        };
+        let comparison = OutputComparison {
+            console,
+            call: &call,
+            page: OutputFacts::read(kind, &call, expected),
+            run: OutputFacts::read(kind, &call, output),
+        };
+
+        let mut mismatch = comparison.mismatch();
+        if mismatch.is_none() && context.error.is_none() && has_bare_lines(expected) {
+            mismatch = missing_answer(kind, &call, expected, output);
         }
-        let differs = sides.map(|[page, run]| page::output_differs(command, page, run));
-        differs.into_iter().chain(warnings).collect()
+        let warning = mismatch.map(|it| it.into_warning(command));
+        warning
+            .into_iter()
+            .chain(comparison.missing_machines())
+            .collect()
+    }
+
+    /// Returns whether a mark says that a command fails, or the page prints the error in `output`.
+    fn expects_failure(&self, context: &CommandContext, output: &str) -> bool {
+        self.fails
+            || context.fails
+            || context
+                .error
+                .as_ref()
+                .is_some_and(|error| printed::has_error(output, error))
     }
 }
 
+fn without_console_notes(output: &str) -> &str {
+    let output = output.trim_end_matches(QUIET_NOTE);
+    output.strip_suffix(&follow_note()).unwrap_or(output)
+}
+
+/// Returns the first line that is neither blank nor a comment, without a continuing backslash.
 pub(super) fn first_line(text: &str) -> &str {
     let mut lines = text.lines().map(str::trim);
     let first = lines.find(|it| !it.is_empty() && !it.starts_with('#'));
@@ -80,47 +121,71 @@ fn quote(output: &str) -> Message {
 
 /// Returns the HTTP status that an output shows, with its line: in a header, in the title of an
 /// error page, or alone.
-fn status(output: &str) -> Option<(u16, &str)> {
+fn http_status(output: &str) -> Option<(u16, &str)> {
     output.lines().find_map(|line| {
-        let rest = match (line.split_once("HTTP/"), line.split_once("<title>")) {
-            (Some((_, rest)), _) => rest.split_once(' ')?.1.split(' ').next()?,
-            (None, Some((_, rest))) => rest.split(' ').next()?,
-            (None, None) => line,
+        let word = if let Some((_, version_and_status)) = line.split_once("HTTP/") {
+            version_and_status.split(' ').nth(1)?
+        } else if let Some((_, title)) = line.split_once("<title>") {
+            title.split(' ').next()?
+        } else {
+            line
         };
-        let code = Some(rest.trim()).filter(|it| it.len() == 3)?;
-        Some((code.parse().ok()?, line))
+
+        let digits = word.trim();
+        let code = digits.parse().ok()?;
+        (digits.len() == 3).then_some((code, line))
     })
 }
 
-/// Returns both sides if the page shows an answer or a result, and the run has got none.
-fn answers(kind: OutputKind, call: &WrittenCall, page: &str, run: &str) -> Option<[Message; 2]> {
-    let is_failure = |code: u16| !(200..400).contains(&code);
-    if kind == OutputKind::Answer {
-        match (status(page), status(run)) {
-            (Some((a, page)), Some((b, run))) if is_failure(a) != is_failure(b) => {
-                return Some([quote(page), quote(run)]);
-            }
-            (None, Some((400..600, run))) => return Some([quote(page), quote(run)]),
-            _ => {}
+/// Returns the mismatch if a request fails on only one side, by its HTTP status.
+fn status_mismatch(page: &str, run: &str) -> Option<OutputMismatch> {
+    let is_success = |code: u16| (200..400).contains(&code);
+    let (run_code, run_line) = http_status(run)?;
+    match http_status(page) {
+        Some((page_code, page_line)) if is_success(page_code) != is_success(run_code) => {
+            Some(OutputMismatch::quoting(page_line, run_line))
         }
+        None if (400..600).contains(&run_code) => Some(OutputMismatch::quoting(page, run_line)),
+        _ => None,
     }
+}
+
+/// Returns the mismatch if the page shows an answer or a result, and the run has got none.
+fn missing_answer(
+    kind: OutputKind,
+    call: &WrittenCall,
+    page: &str,
+    run: &str,
+) -> Option<OutputMismatch> {
+    if kind == OutputKind::Answer
+        && let Some(mismatch) = status_mismatch(page, run)
+    {
+        return Some(mismatch);
+    }
+
+    // A loop or a pipeline hides the exit code of a command that the cluster has refused.
+    let refusal = || run.lines().find(|line| line.starts_with("Error response"));
     let error = match kind {
         OutputKind::Answer => printed::error(run),
-        // A loop or a pipeline hides the exit code of a command that the cluster has refused.
-        OutputKind::Text => run.lines().find(|it| it.starts_with("Error response")),
-        _ => printed::error(first_line(run))
-            .or_else(|| run.lines().find(|it| it.starts_with("Error response"))),
+        OutputKind::Text => refusal(),
+        _ => printed::error(first_line(run)).or_else(refusal),
     };
-    let is_saved = call
-        .words
-        .iter()
-        .any(|it| it.text.starts_with('>') || matches!(it.text.as_str(), "-o" | "-O" | "--output"));
-    let may_be_empty = is_saved
+    if let Some(error) = error {
+        return Some(OutputMismatch::quoting(page, error));
+    }
+
+    let is_silent = run.trim().is_empty() && !may_print_nothing(kind, call);
+    is_silent.then(|| OutputMismatch::quoting(page, ""))
+}
+
+fn may_print_nothing(kind: OutputKind, call: &WrittenCall) -> bool {
+    let saves_output = call.words.iter().any(|word| {
+        word.text.starts_with('>') || matches!(word.text.as_str(), "-o" | "-O" | "--output")
+    });
+    saves_output
         || !kind.is_read_only()
         || kind == OutputKind::Containers
-        || (kind == OutputKind::Tasks && call.has_word("|"));
-    let is_silent = run.trim().is_empty() && !may_be_empty;
-    (error.is_some() || is_silent).then(|| [quote(page), quote(error.unwrap_or_default())])
+        || (kind == OutputKind::Tasks && call.has_word("|"))
 }
 
 struct OutputComparison<'c> {
@@ -140,6 +205,7 @@ impl OutputComparison<'_> {
         for node in store.nodes() {
             missing.remove(node.hostname());
         }
+
         let missing: Vec<String> = missing.into_iter().collect();
         (!missing.is_empty()).then(|| page::not_in_swarm(&missing))
     }
@@ -153,77 +219,110 @@ impl OutputComparison<'_> {
             .filter(|it| *it != "self")
             .or(self.call.remote.as_deref());
         let node = members::node(self.console, machine.unwrap_or(self.console.machine()));
-        let is_eligible = node.map_or(machine.is_some(), |it| {
-            it.spec.availability == Availability::Active
-        });
-        let running = match swarm.kernel.store.service_by_name(service) {
-            Some(service) => ServiceStatus::of(swarm, service).running,
-            // Docker has made up another name here, or the containers of a removed service are
-            // still stopping.
-            None => {
-                u64::from(is_generated(service) && swarm.kernel.store.services().next().is_some())
-            }
+        let is_eligible = match node {
+            Some(node) => node.spec.availability == Availability::Active,
+            None => machine.is_some(),
         };
-        is_eligible && (1..swarm.kernel.store.node_count() as u64).contains(&running)
+
+        let store = &swarm.kernel.store;
+        let running_count = match store.service_by_name(service) {
+            Some(service) => ServiceStatus::of(swarm, service).running,
+            // Docker has generated another name here, or the containers of a removed service are
+            // still stopping.
+            None if is_generated(service) && store.services().next().is_some() => 1,
+            None => 0,
+        };
+        is_eligible && (1..store.node_count() as u64).contains(&running_count)
     }
 
     /// Returns the facts in which the page and the run differ.
-    fn facts(&self) -> Option<[Message; 2]> {
-        if self.page.all.is_empty() && !self.page.has_heading {
+    fn mismatch(&self) -> Option<OutputMismatch> {
+        if self.page.entries.is_empty() && !self.page.has_heading {
             return None;
         }
-        // The author has looked while tasks were starting. How many of them had started was chance.
-        let counts = |it: &&OutputFact| it.aspect != FactAspect::Running || !self.page.is_starting;
-        let [mut page, mut run] =
-            [&self.page, &self.run].map(|it| it.all.iter().filter(counts).collect::<Vec<_>>());
-        let same_names: fn(&str, &str) -> bool = |a, b| a == b;
-        for are_alike in [same_names, are_both_generated] {
-            page.retain(|own| {
-                let same = run
-                    .iter()
-                    .position(|it| are_alike(&own.subject, &it.subject) && agree(own, it));
-                same.map(|at| run.remove(at)).is_none()
-            });
+
+        // If the author has looked while tasks were starting, it was chance how many had started.
+        let counts =
+            |fact: &&OutputFact| fact.aspect != FactAspect::Running || !self.page.is_starting;
+        let mut page: Vec<_> = self.page.entries.iter().filter(counts).collect();
+        let mut run: Vec<_> = self.run.entries.iter().filter(counts).collect();
+        remove_agreeing(&mut page, &mut run, |first, second| first == second);
+        remove_agreeing(&mut page, &mut run, are_both_generated);
+
+        let only_on_page = self.differences(&page, &run, self.run.is_partial);
+        let only_in_run = self.differences(&run, &page, self.page.is_partial);
+        if only_on_page.is_empty() && only_in_run.is_empty() {
+            return None;
         }
-        let differing = |own: &[&OutputFact], other: &[&OutputFact], is_other_partial: bool| {
-            let mut subjects = Vec::new();
-            let facts = own.iter().filter(|fact| {
-                let is_contradicted = other
-                    .iter()
-                    .any(|it| (it.aspect, &it.subject) == (fact.aspect, &fact.subject));
-                is_contradicted
-                    || match fact.aspect {
-                        FactAspect::Listed => !is_other_partial,
-                        FactAspect::Placed => !is_other_partial && !self.may_be_tie(&fact.subject),
-                        _ => false,
-                    }
-            });
+        Some(OutputMismatch {
+            page: describe_side(&only_on_page, &self.page),
+            run: describe_side(&only_in_run, &self.run),
+        })
+    }
+
+    /// Returns the texts of those unmatched `facts` of one side that the other side contradicts, or
+    /// lacks although it should have them.
+    fn differences(
+        &self,
+        facts: &[&OutputFact],
+        other_facts: &[&OutputFact],
+        is_other_partial: bool,
+    ) -> Vec<String> {
+        let mut subjects = Vec::new();
+        let mut texts = Vec::new();
+        for fact in facts {
+            let is_contradicted = other_facts
+                .iter()
+                .any(|other| other.aspect == fact.aspect && other.subject == fact.subject);
+            let differs =
+                is_contradicted || (!is_other_partial && self.must_be_on_both_sides(fact));
+            if !differs {
+                continue;
+            }
+
             // Other numbers follow from the number of tasks, so that one is enough.
-            let facts = facts.filter(|it| {
-                let follows = it.aspect != FactAspect::Listed && subjects.contains(&&it.subject);
-                subjects.push(&it.subject);
-                !follows
-            });
-            facts.map(|it| it.shown.clone()).collect::<Vec<_>>()
-        };
-        let sides = [
-            (differing(&page, &run, self.run.is_partial), &self.page),
-            (differing(&run, &page, self.page.is_partial), &self.run),
-        ];
-        sides
-            .iter()
-            .any(|(facts, _)| !facts.is_empty())
-            .then(|| sides.map(|(facts, all)| side(&facts, all)))
+            if fact.aspect == FactAspect::Listed || !subjects.contains(&&fact.subject) {
+                texts.push(fact.shown.clone());
+            }
+            subjects.push(&fact.subject);
+        }
+        texts
+    }
+
+    fn must_be_on_both_sides(&self, fact: &OutputFact) -> bool {
+        match fact.aspect {
+            FactAspect::Listed => true,
+            FactAspect::Placed => !self.may_be_tie(&fact.subject),
+            _ => false,
+        }
     }
 }
 
-/// Words one side of a difference. A side that only lacks something says what it has.
-fn side(differing: &[String], facts: &OutputFacts) -> Message {
-    let listed = facts
-        .all
+/// Removes each pair of facts that have matching subjects and agree.
+fn remove_agreeing(
+    page: &mut Vec<&OutputFact>,
+    run: &mut Vec<&OutputFact>,
+    subjects_match: fn(&str, &str) -> bool,
+) {
+    page.retain(|expected| {
+        let partner = run.iter().position(|actual| {
+            subjects_match(&expected.subject, &actual.subject) && agree(expected, actual)
+        });
+        if let Some(index) = partner {
+            run.remove(index);
+        }
+        partner.is_none()
+    });
+}
+
+/// Describes one side of a mismatch. A side that only lacks something says what it has.
+fn describe_side(differing: &[String], facts: &OutputFacts) -> Message {
+    let names: Vec<String> = facts
+        .entries
         .iter()
-        .filter(|it| matches!(it.aspect, FactAspect::Listed | FactAspect::Placed));
-    let names: Vec<String> = listed.map(|it| it.subject.clone()).collect();
+        .filter(|fact| matches!(fact.aspect, FactAspect::Listed | FactAspect::Placed))
+        .map(|fact| fact.subject.clone())
+        .collect();
     match (differing, &names[..]) {
         ([], []) => page::nothing(),
         ([], _) => page::only(&names),
@@ -232,24 +331,23 @@ fn side(differing: &[String], facts: &OutputFacts) -> Message {
 }
 
 fn agree(first: &OutputFact, second: &OutputFact) -> bool {
-    let is_covered = |own: &[String], other: &[String]| {
-        other.is_empty()
-            || own
+    let is_covered = |images: &[String], others: &[String]| {
+        others.is_empty()
+            || images
                 .iter()
-                .all(|a| other.iter().any(|b| is_same_image(a, b)))
+                .all(|image| others.iter().any(|other| is_same_image(image, other)))
     };
-    (first.aspect, &first.value) == (second.aspect, &second.value)
+    first.aspect == second.aspect
+        && first.value == second.value
         && is_covered(&first.images, &second.images)
         && is_covered(&second.images, &first.images)
 }
 
 /// Returns whether a name has the shape of those that docker generates, such as `eager_turing`.
 fn is_generated(name: &str) -> bool {
-    name.split_once('_').is_some_and(|(first, last)| {
-        [first, last]
-            .iter()
-            .all(|it| it.len() > 2 && it.bytes().all(|it| it.is_ascii_lowercase()))
-    })
+    let is_word = |part: &str| part.len() > 2 && part.bytes().all(|byte| byte.is_ascii_lowercase());
+    name.split_once('_')
+        .is_some_and(|(adjective, surname)| is_word(adjective) && is_word(surname))
 }
 
 /// Returns whether docker may have generated both names. The services of stacks have that shape

@@ -80,6 +80,15 @@ impl PageNode {
     }
 }
 
+/// A page that is being read.
+pub(super) struct PageDraft {
+    pub(super) page: MarkdownPage,
+    /// All code blocks, including those that are only shown.
+    pub(super) blocks: Vec<DraftBlock>,
+    /// The line of the `<!-- swarmlab cluster` comment, if the page has one.
+    pub(super) cluster_line: Option<u32>,
+}
+
 #[derive(Default)]
 struct PageReader {
     page: MarkdownPage,
@@ -97,8 +106,9 @@ struct PageReader {
     passage: String,
     /// The byte of `passage` at which its last heading begins.
     section_start: usize,
-    /// The byte at which the last code block has begun, and whether it has a fence.
-    code_start: (usize, bool),
+    /// The byte at which the last code block has begun.
+    code_start: usize,
+    is_code_fenced: bool,
     /// The byte at which the last outermost element has begun, or the marks before it.
     outer_start: usize,
     /// The line in which the last element has begun.
@@ -107,54 +117,44 @@ struct PageReader {
     is_in_table_head: bool,
 }
 
-/// Parses Markdown. Returns the page, all its code blocks, and the line of its
-/// `<!-- swarmlab cluster` comment, if any.
-pub(super) fn read(
-    text: &str,
-    is_lenient: bool,
-) -> Result<(MarkdownPage, Vec<DraftBlock>, Option<u32>), PageError> {
-    let options = Options::ENABLE_TABLES | Options::ENABLE_STRIKETHROUGH;
+/// Parses Markdown. With `is_lenient`, a comment that looks like a mistyped mark is no mistake.
+pub(super) fn read(text: &str, is_lenient: bool) -> Result<PageDraft, PageError> {
     let mut reader = PageReader {
         is_lenient,
         ..PageReader::default()
     };
-    let (matter, rest) = text.split_at(front_matter_length(text));
-    let title = matter.lines().find_map(|it| it.strip_prefix("title:"));
-    title
+    let (front_matter, body) = text.split_at(front_matter_length(text));
+    title_in(front_matter).clone_into(&mut reader.page.title);
+
+    let options = Options::ENABLE_TABLES | Options::ENABLE_STRIKETHROUGH;
+    let line_ends: Vec<usize> = text.match_indices('\n').map(|(at, _)| at).collect();
+    let mut last_text_line = 0;
+    for (event, range) in Parser::new_ext(body, options).into_offset_iter() {
+        let start = front_matter.len() + range.start;
+        let line = line_ends.partition_point(|&end| end < start) + 1;
+        reader.note_position(&event, start, line);
+
+        // A line can have several text events. Check it once, from the first of them.
+        if matches!(event, Event::Text(_)) && line != last_text_line {
+            last_text_line = line;
+            let end = line_ends.get(line - 1).copied().unwrap_or(text.len());
+            reader.check_prose(text.get(start..end).unwrap_or_default());
+        }
+
+        reader
+            .read_event(event)
+            .map_err(|why| mistake(reader.line, why))?;
+    }
+    reader.finish()
+}
+
+fn title_in(front_matter: &str) -> &str {
+    front_matter
+        .lines()
+        .find_map(|line| line.strip_prefix("title:"))
         .unwrap_or_default()
         .trim()
         .trim_matches(['"', '\''])
-        .clone_into(&mut reader.page.title);
-    let breaks: Vec<usize> = text.match_indices('\n').map(|it| it.0).collect();
-    let mut text_line = 0;
-    for (event, range) in Parser::new_ext(rest, options).into_offset_iter() {
-        let line = breaks.partition_point(|&at| at < matter.len() + range.start) + 1;
-        reader.line = u32::try_from(line).unwrap_or(u32::MAX);
-        if reader.open.is_empty() && reader.marks.line.is_none() {
-            reader.outer_start = matter.len() + range.start;
-        }
-        if let Event::Start(Tag::CodeBlock(kind)) = &event {
-            reader.code_start = (matter.len() + range.start, kind.is_fenced());
-        }
-        if matches!(event, Event::Text(_)) && std::mem::replace(&mut text_line, line) != line {
-            let end = breaks.get(line - 1).copied().unwrap_or(text.len());
-            reader.check_prose(
-                text.get(matter.len() + range.start..end)
-                    .unwrap_or_default(),
-            );
-        }
-        reader.see(event).map_err(|why| mistake(reader.line, why))?;
-    }
-    for draft in &mut reader.blocks {
-        draft.marks.block.is_exact = reader.page.is_exact || !draft.marks.lines.is_empty();
-    }
-    match reader.marks.line {
-        Some(line) => Err(mistake(
-            line,
-            "no block of code follows this mark; put it before one",
-        )),
-        None => Ok((reader.page, reader.blocks, reader.cluster_line)),
-    }
 }
 
 /// Returns the length of the YAML front matter in bytes. The Markdown parser has an option for
@@ -163,10 +163,11 @@ pub(super) fn front_matter_length(text: &str) -> usize {
     let mut length = 0;
     for (index, line) in text.split_inclusive('\n').enumerate() {
         length += line.len();
-        match (index, line.trim_end() == "---") {
-            (0, false) => break,
-            (1, _) if !line.contains(':') => break,
-            (1.., true) => return length,
+        let is_delimiter = line.trim_end() == "---";
+        match index {
+            0 if !is_delimiter => break,
+            1 if !line.contains(':') => break,
+            1.. if is_delimiter => return length,
             _ => {}
         }
     }
@@ -174,14 +175,45 @@ pub(super) fn front_matter_length(text: &str) -> usize {
 }
 
 impl PageReader {
-    fn see(&mut self, event: Event<'_>) -> Result<(), String> {
-        self.element_count += usize::from(!matches!(event, Event::End(_)));
+    /// Notes that an event begins at the byte `start` of the page, which is in `line`.
+    fn note_position(&mut self, event: &Event<'_>, start: usize, line: usize) {
+        self.line = u32::try_from(line).unwrap_or(u32::MAX);
+        if self.open.is_empty() && self.marks.line.is_none() {
+            self.outer_start = start;
+        }
+        if let Event::Start(Tag::CodeBlock(kind)) = event {
+            self.code_start = start;
+            self.is_code_fenced = kind.is_fenced();
+        }
+    }
+
+    fn finish(mut self) -> Result<PageDraft, PageError> {
+        if let Some(line) = self.marks.line {
+            let why = "no block of code follows this mark; put it before one";
+            return Err(mistake(line, why));
+        }
+
+        for draft in &mut self.blocks {
+            draft.marks.block.is_exact = self.page.is_exact || !draft.marks.lines.is_empty();
+        }
+        Ok(PageDraft {
+            page: self.page,
+            blocks: self.blocks,
+            cluster_line: self.cluster_line,
+        })
+    }
+
+    fn read_event(&mut self, event: Event<'_>) -> Result<(), String> {
+        if !matches!(event, Event::End(_)) {
+            self.element_count += 1;
+        }
+        if self.element_count > ELEMENT_COUNT_MAX {
+            return Err(format!(
+                "the page is over the limit of {ELEMENT_COUNT_MAX} elements; split it"
+            ));
+        }
+
         match event {
-            _ if self.element_count > ELEMENT_COUNT_MAX => {
-                return Err(format!(
-                    "the page is over the limit of {ELEMENT_COUNT_MAX} elements; split it"
-                ));
-            }
             Event::Start(_) if self.open.len() == DEPTH_MAX => {
                 return Err(format!(
                     "lists and quotes are nested too deeply; the limit is {DEPTH_MAX} levels"
@@ -205,12 +237,14 @@ impl PageReader {
         Ok(())
     }
 
+    /// Returns the element that a tag opens, still without children.
     fn begin(&mut self, tag: &Tag<'_>) -> PageNode {
         if matches!(tag, Tag::Paragraph | Tag::Item | Tag::Heading { .. }) {
-            self.passage
-                .extend([&std::mem::take(&mut self.prose), "\n"]);
+            self.passage.push_str(&std::mem::take(&mut self.prose));
+            self.passage.push('\n');
         }
-        let plain = match tag {
+
+        let page_tag = match tag {
             Tag::Heading { level, .. } => {
                 self.section_start = self.passage.len();
                 return PageNode::new(PageTag::Heading, "", *level as usize);
@@ -247,13 +281,14 @@ impl PageReader {
             Tag::Strikethrough => PageTag::Del,
             _ => PageTag::Span,
         };
-        PageNode::new(plain, "", 0)
+        PageNode::new(page_tag, "", 0)
     }
 
     fn end(&mut self, tag: TagEnd) -> Result<(), String> {
         let Some(node) = self.open.pop() else {
             return Ok(());
         };
+
         match tag {
             TagEnd::HtmlBlock => return self.read_html(&node.plain_text()),
             TagEnd::CodeBlock => {
@@ -284,31 +319,41 @@ impl PageReader {
 
     /// Reads the `<!-- swarmlab ... -->` marks in a piece of HTML, and drops the rest.
     fn read_html(&mut self, html: &str) -> Result<(), String> {
-        let (mut rest, mut has_more) = (html, false);
+        let mut rest = html;
+        let mut has_content = false;
         while let Some((before, after)) = rest.split_once("<!--") {
-            has_more |= self.leave_out(before);
+            has_content |= self.leave_out(before);
             let (comment, after) = after
                 .split_once("-->")
                 .ok_or("this comment hides the rest; end it with -->")?;
             rest = after;
-            let Some(body) = marks::body(comment) else {
-                if !self.is_lenient {
-                    marks::check_spelling(comment)?;
-                }
-                continue;
-            };
-            match marks::cluster(body) {
-                Some(_) if self.cluster_line.is_some() => {
-                    return Err("the page has a cluster already; remove one".to_owned());
-                }
-                Some(yaml) => {
-                    (self.page.scenario, self.cluster_line) = (yaml.to_owned(), Some(self.line));
-                }
-                None => self.marks.read(body, self.line, &mut self.page)?,
-            }
+
+            self.read_comment(comment)?;
         }
-        has_more |= self.leave_out(rest);
-        self.page.left_out_count += u32::from(has_more);
+        has_content |= self.leave_out(rest);
+
+        if has_content {
+            self.page.left_out_count += 1;
+        }
+        Ok(())
+    }
+
+    fn read_comment(&mut self, comment: &str) -> Result<(), String> {
+        let Some(body) = marks::body(comment) else {
+            if !self.is_lenient {
+                marks::check_spelling(comment)?;
+            }
+            return Ok(());
+        };
+        let Some(yaml) = marks::cluster(body) else {
+            return self.marks.read(body, self.line, &mut self.page);
+        };
+
+        if self.cluster_line.is_some() {
+            return Err("the page has a cluster already; remove one".to_owned());
+        }
+        yaml.clone_into(&mut self.page.scenario);
+        self.cluster_line = Some(self.line);
         Ok(())
     }
 
@@ -317,7 +362,7 @@ impl PageReader {
         let is_prose = self
             .open
             .last()
-            .is_some_and(|it| matches!(it.tag, PageTag::P | PageTag::Li));
+            .is_some_and(|parent| matches!(parent.tag, PageTag::P | PageTag::Li));
         if is_prose
             && prompt_length(line).is_some()
             && let Some(command) = draft::docker_command(line)
@@ -342,10 +387,11 @@ impl PageReader {
 
     fn add_code(&mut self, info: &str, text: String) {
         let mut marks = std::mem::take(&mut self.marks);
-        (marks.block.line, marks.block.text) = (self.line, text);
+        marks.block.line = self.line;
+        marks.block.text = text;
         marks.block.is_file_guessed = marks.block.file.is_none();
-        let (start, is_fenced) = self.code_start;
         let language = info.split([' ', ',', ':', '{']).next().unwrap_or_default();
+
         self.add(PageNode::new(PageTag::Block, "", self.blocks.len()));
         self.blocks.push(DraftBlock {
             marks,
@@ -353,9 +399,9 @@ impl PageReader {
             passage: std::mem::take(&mut self.passage) + &self.prose,
             prose: std::mem::take(&mut self.prose),
             section_start: std::mem::take(&mut self.section_start),
-            start,
+            start: self.code_start,
             outer_start: self.outer_start,
-            is_fenced,
+            is_fenced: self.is_code_fenced,
             ..DraftBlock::default()
         });
     }
@@ -365,10 +411,11 @@ impl PageReader {
 /// plain text.
 pub(super) fn number_blocks(nodes: &mut [PageNode], drafts: &[DraftBlock], next: &mut usize) {
     for node in nodes {
-        match drafts
-            .get(node.number)
-            .filter(|_| node.tag == PageTag::Block)
-        {
+        let draft = match node.tag {
+            PageTag::Block => drafts.get(node.number),
+            _ => None,
+        };
+        match draft {
             Some(draft) if draft.is_active() => {
                 node.number = *next;
                 *next += 1;

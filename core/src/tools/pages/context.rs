@@ -100,59 +100,86 @@ struct ContextReader<'p> {
     later: &'p [&'p TranscriptEntry],
     printed: PrintedObjects,
     /// The names of the objects and variables that earlier commands have defined.
-    given: BTreeSet<&'p str>,
+    defined_names: BTreeSet<&'p str>,
     tokens: PrintedTokens<'p>,
     /// The indices in `machines` of those that have yet to join the swarm that the page created
     /// last.
     outside: Vec<usize>,
     files: PrintedFiles,
     /// The inferred machines that start outside of the swarm, and whose names are in the page.
-    awaited: &'p [String],
+    expected_to_join: &'p [String],
     /// Whether the prompts of the page name several machines. The only name in all prompts can mean
     /// any machine.
     has_several_hosts: bool,
     has_opened_shell: bool,
+    /// Whether an earlier command has made a node leave the swarm, or removed one.
     has_left: bool,
     /// The addresses that the commands so far have advertised.
     advertised: BTreeSet<Ipv4Addr>,
 }
 
+/// What a page says about where a block is typed, as of one of its commands. Machines are indices
+/// in [`ContextReader::machines`].
+struct BlockPlacement {
+    /// The machine that the mark `on=` names.
+    marked: Option<usize>,
+    /// The machine that the fence or the prose before the block mentions.
+    mentioned: Option<usize>,
+    /// The machines at which the prose, or the latest comment about that, says to type.
+    stated: Vec<usize>,
+    /// The place that the run is checked against.
+    place: Option<PagePlace>,
+    /// Whether each command may run once on each of `stated`.
+    is_repeatable: bool,
+    /// Whether an earlier command has chosen the machine, as `ssh` does.
+    is_logged_in: bool,
+}
+
+/// The machines of one command, as indices in [`ContextReader::machines`].
+struct CommandMachines {
+    /// The machine that the command itself or a mark names.
+    explicit: Option<usize>,
+    /// The machine that its prompt, its comment or the text around it suggests.
+    inferred: Option<usize>,
+    /// The command is typed once for each entry. `None` leaves the machine open.
+    typed_on: Vec<Option<usize>>,
+}
+
 /// Returns the blocks that have commands or a file. If `machines` is empty, no machine is inferred
-/// for them. `awaited` has the machines that the page has to let join before it creates a service.
+/// for them. `expected_to_join` has the machines that the page has to let join before it creates a service.
 pub(super) fn blocks<'p>(
     drafts: &'p [DraftBlock],
     machines: &[PageMachine],
-    awaited: &[String],
+    expected_to_join: &[String],
     tokens: PrintedTokens<'p>,
 ) -> Result<Vec<PageBlock>, PageError> {
     let entries: Vec<_> = drafts.iter().flat_map(|it| &it.entries).collect();
-    let hosts = entries
+    let hosts: BTreeSet<&str> = entries
         .iter()
-        .filter(|it| !it.has_container_prompt())
-        .filter_map(|it| it.host());
-    let hosts: BTreeSet<&str> = hosts.collect_tree();
+        .filter(|entry| !entry.has_container_prompt())
+        .filter_map(|entry| entry.host())
+        .collect_tree();
+
     let mut reader = ContextReader {
         machines,
-        awaited,
+        expected_to_join,
         tokens,
         files: PrintedFiles::new(drafts),
         has_several_hosts: hosts.len() > 1,
         later: &entries,
         outside: (1..machines.len())
-            .filter(|&it| machines[it].is_outside)
+            .filter(|&index| machines[index].is_outside)
             .collect(),
         ..ContextReader::default()
     };
+
     let mut blocks = Vec::new();
     for draft in drafts {
         if draft.is_active() {
-            blocks.push(reader.block(draft)?);
+            blocks.push(reader.read_block(draft)?);
         } else {
-            reader
-                .printed
-                .learn(&WrittenCall::default(), draft.text(), &|it| {
-                    reader.given.contains(it)
-                });
+            // A block that is only shown may still list IDs that later commands use.
+            reader.learn_objects(&WrittenCall::default(), draft.text());
         }
     }
     Ok(blocks)
@@ -161,21 +188,22 @@ pub(super) fn blocks<'p>(
 /// Returns the output that the page prints for a command, if it has facts. The output below a block
 /// of several commands belongs to the last command of each kind.
 fn printed_output(draft: &DraftBlock, index: usize) -> Option<String> {
+    if draft.marks.block.ignores_output {
+        return None;
+    }
     let (entry, later) = draft.entries[index..].split_first()?;
-    let kind = OutputKind::of(&entry.call).filter(|_| !draft.marks.block.ignores_output)?;
-    let shares_output = !has_bare_lines(&entry.output)
-        && later
-            .iter()
-            .all(|it| OutputKind::of(&it.call) != Some(kind))
-        && later
-            .iter()
-            .rev()
-            .skip(1)
-            .all(|it| !has_bare_lines(&it.output));
-    let shared = later
-        .last()
-        .filter(|it| shares_output && kind.has_heading_in(&it.output));
-    let output = &shared.unwrap_or(entry).output;
+    let kind = OutputKind::of(&entry.call)?;
+
+    let mut output = &entry.output;
+    if let [between @ .., last] = later {
+        let has_output = |command: &TranscriptEntry| has_bare_lines(&command.output);
+        let is_output_at_end = !has_output(entry) && !between.iter().any(has_output);
+        let has_same_kind = |command: &TranscriptEntry| OutputKind::of(&command.call) == Some(kind);
+        if is_output_at_end && !later.iter().any(has_same_kind) && kind.has_heading_in(&last.output)
+        {
+            output = &last.output;
+        }
+    }
     (!output.trim().is_empty()).then(|| output.clone())
 }
 
@@ -191,150 +219,242 @@ fn with_guesses(mut block: PageBlock) -> PageBlock {
 
 /// Returns whether it matters that a command is typed in a place. Every manager gives the same
 /// answer, so a manager's command may run on any if the place is not known.
-fn applies(place: &PagePlace, entry: &TranscriptEntry) -> bool {
+fn place_matters(place: &PagePlace, entry: &TranscriptEntry) -> bool {
     let may_be_refused = !place.machines.is_empty() || place.name.contains("worker");
     !entry.has_container_prompt()
         && (entry.call.depends_on_machine() || (entry.call.needs_manager() && may_be_refused))
 }
 
 impl<'p> ContextReader<'p> {
-    fn block(&mut self, draft: &'p DraftBlock) -> Result<PageBlock, PageError> {
-        let (mut block, machines) = (draft.marks.block.clone(), self.machines);
-        let marked = block.node.as_ref();
-        let marked = marked.and_then(|it| places::named(it, machines));
+    /// Returns a block with its commands and their contexts, and learns from it for later blocks.
+    fn read_block(&mut self, draft: &'p DraftBlock) -> Result<PageBlock, PageError> {
+        let mut block = draft.marks.block.clone();
         let marked_texts = MarkedTexts::new(draft.marks.block.values.keys(), draft.text());
-        let around = places::of_block(draft, machines).filter(|_| block.file.is_none());
-        let mut is_logged_in = false;
-        let mut stated = places::stated(&draft.prose, machines);
-        let mut place = self.place_of_block(draft, around);
-        let is_repeatable = block.node.is_none() && places::is_repeatable(draft);
+        let mut placement = self.initial_placement(draft);
+
         for (index, entry) in draft.entries.iter().enumerate() {
             self.later = &self.later[1..];
-            let own = places::of_command(entry, machines);
-            let named = self
-                .leaver(entry, draft)
-                .filter(|_| !is_logged_in)
-                .or(own)
-                .or(around.filter(|_| index == 0));
-            let mut nodes = vec![named.filter(|_| block.node.is_none())];
-            if !entry.comment.is_empty() {
-                let in_comment = places::stated(&entry.comment, machines);
-                if !in_comment.is_empty() || own.is_some() {
-                    stated = in_comment;
-                }
+            let mut machines = self.place_command(draft, index, &mut placement);
+            let mut context = self.context(draft, index);
+            context.is_logged_in = placement.is_logged_in;
+            if block.node.is_none() {
+                self.note_stated_place(entry, &placement, &machines, &mut context);
             }
-            if is_repeatable && stated.len() > 1 {
-                nodes = stated.iter().copied().map(Some).collect();
-            }
-            self.follow_place(entry, own, &mut place);
-            let is_unplaced = block.node.is_none() && entry.host().is_none() && !is_logged_in;
-            let mut context = CommandContext {
-                is_logged_in,
-                stated_node: stated
-                    .first()
-                    .filter(|_| is_unplaced)
-                    .map(|&it| machines[it].name.clone()),
-                place: place
-                    .clone()
-                    .filter(|it| block.node.is_none() && applies(it, entry)),
-                printed: printed_output(draft, index),
-                ..self.context(entry, index == 0 && block.node.is_some())
-            };
-            if is_unplaced
-                && nodes.len() < stated.len()
-                && entry.call.depends_on_machine()
-                && !entry.call.is_swarm("join")
-            {
-                context.place = Some(PagePlace::unknown(&PagePlace::of(&stated, machines).name));
-            }
-            if !block.fails
-                && context.error.is_none()
-                && context.shell != Some(PageShell::Container)
-            {
+
+            let succeeds = !block.fails && context.error.is_none();
+            if succeeds && context.shell != Some(PageShell::Container) {
                 self.files.follow(entry, &mut context);
             }
-            let remote = entry.call.remote.as_ref();
-            let remote = remote.and_then(|it| places::named(it, machines));
-            if entry.call.is_swarm("join") && !block.fails && context.error.is_none() {
-                let chosen = remote.or(marked).or(named).or(around);
-                if chosen.is_none() && !is_logged_in && entry.call.word(0) == "docker" {
-                    nodes = self.joiners(entry, &draft.prose);
-                }
-                self.outside
-                    .retain(|&it| chosen != Some(it) && !nodes.contains(&Some(it)));
+            if succeeds && entry.call.is_swarm("join") {
+                self.follow_join(entry, &draft.prose, &placement, &mut machines);
             }
             self.note_names(entry);
+
+            let has_wrong_token = context
+                .error
+                .as_ref()
+                .is_some_and(|error| error.contains("token"));
             let finder = PlaceholderFinder {
                 entry,
-                machines,
+                machines: self.machines,
                 printed: &self.printed,
-                is_given: &|it| self.given.contains(it),
+                is_defined: &|name| self.defined_names.contains(name),
                 joins_as_manager: self.tokens.has_only_manager_token(entry, draft),
-                is_literal: block.fails
-                    || context
-                        .error
-                        .as_ref()
-                        .is_some_and(|it| it.contains("token")),
+                is_literal: block.fails || has_wrong_token,
                 is_exact: false,
                 marked: &marked_texts,
             };
             if block.is_exact {
                 exact::add(&mut block, &draft.marks, &finder, &context, &self.files)?;
             } else {
-                self.add(&mut block, finder, &context, &nodes, remote.or(marked));
+                self.add(&mut block, finder, &context, &machines);
             }
-            self.printed
-                .learn(&entry.call, &entry.output, &|it| self.given.contains(it));
-            self.tokens.learn(entry);
+
+            self.learn_from(entry);
             if entry.call.creates_swarm() && !block.fails {
-                let founder = marked.or(named).unwrap_or(0);
-                self.outside = (0..machines.len()).filter(|&it| it != founder).collect();
+                let founder = placement.marked.or(machines.inferred).unwrap_or(0);
+                self.outside = (0..self.machines.len())
+                    .filter(|&machine| machine != founder)
+                    .collect();
             }
-            is_logged_in |= entry.call.changes_machine();
+            placement.is_logged_in |= entry.call.changes_machine();
         }
+
         self.files.add_block(&block);
         Ok(with_guesses(block))
     }
 
-    /// Adds a command to `block` once for each of `nodes`. `named` is the machine that the command
-    /// or a mark names.
+    fn find_machine(&self, name: &str) -> Option<usize> {
+        places::find_machine(name, self.machines)
+    }
+
+    /// Returns what the marks, the fence and the prose say about where a block is typed.
+    fn initial_placement(&self, draft: &DraftBlock) -> BlockPlacement {
+        let block = &draft.marks.block;
+        let mentioned = if block.file.is_none() {
+            places::machine_of_block(draft, self.machines)
+        } else {
+            None
+        };
+
+        BlockPlacement {
+            marked: block.node.as_ref().and_then(|name| self.find_machine(name)),
+            mentioned,
+            stated: places::stated_machines(&draft.prose, self.machines),
+            place: self.place_of_block(draft, mentioned),
+            is_repeatable: block.node.is_none() && places::is_repeatable(draft),
+            is_logged_in: false,
+        }
+    }
+
+    /// Updates `placement` from the prompt and the comment of the command at `index`, and returns
+    /// the machines of that command.
+    fn place_command(
+        &self,
+        draft: &DraftBlock,
+        index: usize,
+        placement: &mut BlockPlacement,
+    ) -> CommandMachines {
+        let entry = &draft.entries[index];
+        let in_prompt_or_comment = places::machine_of_command(entry, self.machines);
+        if !entry.comment.is_empty() {
+            let stated = places::stated_machines(&entry.comment, self.machines);
+            if !stated.is_empty() || in_prompt_or_comment.is_some() {
+                placement.stated = stated;
+            }
+        }
+        self.follow_place(entry, in_prompt_or_comment, &mut placement.place);
+
+        let inferred = if !placement.is_logged_in
+            && let Some(leaver) = self.leaver(entry, draft)
+        {
+            Some(leaver)
+        } else if index == 0 {
+            in_prompt_or_comment.or(placement.mentioned)
+        } else {
+            in_prompt_or_comment
+        };
+
+        let typed_on = if placement.is_repeatable && placement.stated.len() > 1 {
+            placement.stated.iter().copied().map(Some).collect()
+        } else if draft.marks.block.node.is_some() {
+            vec![None]
+        } else {
+            vec![inferred]
+        };
+
+        let remote = entry.call.remote.as_ref();
+        let explicit = remote
+            .and_then(|name| self.find_machine(name))
+            .or(placement.marked);
+        CommandMachines {
+            explicit,
+            inferred,
+            typed_on,
+        }
+    }
+
+    /// Notes in `context` where the page says to type a command whose block has no mark `on=`.
+    fn note_stated_place(
+        &self,
+        entry: &TranscriptEntry,
+        placement: &BlockPlacement,
+        machines: &CommandMachines,
+        context: &mut CommandContext,
+    ) {
+        context.place = placement
+            .place
+            .clone()
+            .filter(|place| place_matters(place, entry));
+        if entry.host().is_some() || placement.is_logged_in {
+            return;
+        }
+
+        let stated = &placement.stated;
+        context.stated_node = stated
+            .first()
+            .map(|&machine| self.machines[machine].name.clone());
+
+        // A place without machines makes the run warn, wherever the command is typed.
+        let skips_machines = machines.typed_on.len() < stated.len();
+        if skips_machines && entry.call.depends_on_machine() && !entry.call.is_swarm("join") {
+            let name = PagePlace::from_indices(stated, self.machines).name;
+            context.place = Some(PagePlace::unknown(&name));
+        }
+    }
+
+    /// Chooses the machines of a `docker swarm join` unless the page names one, and notes that they
+    /// have joined.
+    fn follow_join(
+        &mut self,
+        entry: &TranscriptEntry,
+        prose: &str,
+        placement: &BlockPlacement,
+        machines: &mut CommandMachines,
+    ) {
+        let named = machines
+            .explicit
+            .or(machines.inferred)
+            .or(placement.mentioned);
+        if named.is_none() && !placement.is_logged_in && entry.call.word(0) == "docker" {
+            machines.typed_on = self.joiners(entry, prose);
+        }
+        self.outside.retain(|&machine| {
+            named != Some(machine) && !machines.typed_on.contains(&Some(machine))
+        });
+    }
+
+    /// Records what a command and its output mean for the commands after it.
+    fn learn_from(&mut self, entry: &'p TranscriptEntry) {
+        let call = &entry.call;
+        self.learn_objects(call, &entry.output);
+        self.tokens.learn(entry);
+
+        if let Some(value) = call.flag("advertise-addr") {
+            self.advertised.extend(addresses(&value.text).next());
+        }
+        self.has_opened_shell |= call.opens_shell();
+        self.has_left |= call.is_swarm("leave") || call.path == ["node", "rm"];
+    }
+
+    fn learn_objects(&mut self, call: &WrittenCall, output: &str) {
+        self.printed
+            .learn(call, output, &|name| self.defined_names.contains(name));
+    }
+
+    /// Adds a command to `block` once for each machine on which it is typed.
     fn add(
         &self,
         block: &mut PageBlock,
         mut finder: PlaceholderFinder<'_>,
         context: &CommandContext,
-        nodes: &[Option<usize>],
-        named: Option<usize>,
+        machines: &CommandMachines,
     ) {
         let entry = finder.entry;
         let has_only_manager_token = finder.joins_as_manager;
-        let stated_ns = if entry.call.word(0) == "sleep" {
-            0
-        } else {
-            waits::stated_ns(&entry.comment)
-        };
-        for (turn, &node) in nodes.iter().enumerate() {
-            let is_manager = named
+
+        for (turn, &node) in machines.typed_on.iter().enumerate() {
+            let is_manager = machines
+                .explicit
                 .or(node)
-                .is_some_and(|it| self.machines[it].is_manager);
+                .is_some_and(|machine| self.machines[machine].is_manager);
             finder.joins_as_manager = self
                 .tokens
                 .joins_as_manager(entry)
                 .unwrap_or(is_manager || has_only_manager_token);
-            let usual_ns = if block.commands.is_empty() {
-                0
-            } else {
-                waits::TYPING_NS
-            };
+
+            // A wait that the comment states passes once, unless the command is that wait.
+            let is_repeat = turn > 0;
+            let mut delay_ns = waits::usual_delay_ns(block.commands.len());
+            if !is_repeat && entry.call.word(0) != "sleep" {
+                delay_ns = delay_ns.max(waits::stated_ns(&entry.comment));
+            }
+
             block.commands.push(finder.pieces(&MarkedTexts::default()));
             block.contexts.push(CommandContext {
-                node: node.map(|it| self.machines[it].name.clone()),
-                is_repeat: turn > 0,
-                delay_ns: if turn == 0 {
-                    usual_ns.max(stated_ns)
-                } else {
-                    usual_ns
-                },
+                node: node.map(|machine| self.machines[machine].name.clone()),
+                is_repeat,
+                delay_ns,
                 ..context.clone()
             });
         }
@@ -343,24 +463,25 @@ impl<'p> ContextReader<'p> {
     /// Returns where the fence or the text before a block says to type it. `guess` is the machine
     /// taken from them.
     fn place_of_block(&self, draft: &DraftBlock, guess: Option<usize>) -> Option<PagePlace> {
-        let guess = guess.map(|it| PagePlace::of(&[it], self.machines));
         if self.machines.is_empty() {
             return None;
-        } else if let Some(number) = places::terminal(draft) {
-            let is_known = number < self.machines.len();
-            return guess
-                .filter(|_| is_known)
-                .or_else(|| Some(PagePlace::unknown(&draft.language)));
         }
+
+        let guess = guess.map(|machine| PagePlace::from_indices(&[machine], self.machines));
+        if let Some(terminal) = places::terminal(draft) {
+            return match guess {
+                Some(place) if terminal < self.machines.len() => Some(place),
+                _ => Some(PagePlace::unknown(&draft.language)),
+            };
+        }
+
         // A name that the page's commands use is that of a container or a service.
-        let is_other =
-            |name: &str| self.given.contains(name) || names(draft.text()).any(|it| it == name);
-        let said = places::said(
-            &draft.passage[draft.section_start..],
-            &draft.entries,
-            self.machines,
-        );
-        said.filter(|it| !it.machines.is_empty() || !is_other(&it.name))
+        let is_object = |name: &str| {
+            self.defined_names.contains(name) || names(draft.text()).any(|it| it == name)
+        };
+        let section = &draft.passage[draft.section_start..];
+        places::stated_place(section, &draft.entries, self.machines)
+            .filter(|place| !place.machines.is_empty() || !is_object(&place.name))
             .or(guess)
     }
 
@@ -372,23 +493,34 @@ impl<'p> ContextReader<'p> {
         guess: Option<usize>,
         place: &mut Option<PagePlace>,
     ) {
-        let guess = guess.map(|it| PagePlace::of(&[it], self.machines));
         if entry.call.changes_machine() || entry.call.word(0) == "exit" || self.machines.is_empty()
         {
             *place = None;
-        } else if let Some(host) = entry.host().filter(|_| !entry.has_container_prompt()) {
-            *place = guess.or_else(|| self.has_several_hosts.then(|| PagePlace::unknown(host)));
-        } else if let Some(own) =
-            places::said(&entry.comment, std::slice::from_ref(entry), self.machines).or(guess)
+            return;
+        }
+
+        let guess = guess.map(|machine| PagePlace::from_indices(&[machine], self.machines));
+        if let Some(host) = entry.host()
+            && !entry.has_container_prompt()
         {
-            *place = Some(own);
-        } else if !places::mentioned(&entry.comment, self.machines, true).is_empty() {
+            *place = guess.or_else(|| self.has_several_hosts.then(|| PagePlace::unknown(host)));
+            return;
+        }
+
+        let stated =
+            places::stated_place(&entry.comment, std::slice::from_ref(entry), self.machines);
+        if let Some(new_place) = stated.or(guess) {
+            *place = Some(new_place);
+        } else if !places::mentioned_by_name_or_role(&entry.comment, self.machines).is_empty() {
             *place = None;
         }
     }
 
-    fn context(&mut self, entry: &TranscriptEntry, is_marked: bool) -> CommandContext {
+    /// Returns what the page says about the command at `index`, apart from its machine and its files.
+    fn context(&self, draft: &DraftBlock, index: usize) -> CommandContext {
+        let entry = &draft.entries[index];
         let call = &entry.call;
+
         let awaits_join =
             call.is_swarm("join") || self.later.iter().any(|it| it.call.is_swarm("join"));
         let needs_nodes = match call.path[..] {
@@ -396,69 +528,73 @@ impl<'p> ContextReader<'p> {
             ["node", _] => !self.has_left,
             _ => false,
         };
-        let counts_on_all = matches!(call.path[..], ["service", "create"] | ["stack", "deploy"])
-            && !awaits_join
-            && !self.has_left;
-        let is_file = PrintedFiles::printed_under(entry).is_some();
-        let context = CommandContext {
+        let creates_service = matches!(call.path[..], ["service", "create"] | ["stack", "deploy"]);
+        let counts_on = if creates_service && !awaits_join && !self.has_left {
+            self.expected_to_join.to_vec()
+        } else {
+            Vec::new()
+        };
+
+        let prints_file = PrintedFiles::printed_under(entry).is_some();
+        let error = if prints_file {
+            None
+        } else {
+            printed::error(&entry.output)
+        };
+
+        let is_moved_by_mark = index == 0 && draft.marks.block.node.is_some();
+        CommandContext {
             line: entry.line(),
-            counts_on: if counts_on_all {
-                self.awaited.to_vec()
-            } else {
-                Vec::new()
-            },
-            shell: self.shell(entry, is_marked),
-            error: printed::error(&entry.output)
-                .filter(|_| !is_file)
-                .map(str::to_owned),
+            counts_on,
+            shell: self.shell(entry, is_moved_by_mark),
+            error: error.map(str::to_owned),
+            printed: printed_output(draft, index),
             needs_nodes: needs_nodes && !awaits_join,
             stray_address: self.stray_address(call),
             awaits_join,
             ..CommandContext::default()
-        };
-        self.advertised.extend(
-            call.flag("advertise-addr")
-                .and_then(|it| addresses(&it.text).next()),
-        );
-        self.has_opened_shell |= call.opens_shell();
-        self.has_left |= call.is_swarm("leave") || call.path == ["node", "rm"];
-        context
+        }
     }
 
     fn stray_address(&self, call: &WrittenCall) -> Option<String> {
-        let target = call
-            .operands
-            .first()
-            .filter(|_| call.is_swarm("join") && !self.advertised.is_empty())?;
+        if !call.is_swarm("join") || self.advertised.is_empty() {
+            return None;
+        }
+
+        let target = call.operands.first()?;
         let address = addresses(&target.text).next()?;
         let is_known = self.advertised.contains(&address)
             || self
                 .machines
                 .iter()
-                .any(|it| [it.address, it.public_address].contains(&Some(address)));
+                .any(|machine| [machine.address, machine.public_address].contains(&Some(address)));
         (!is_known).then(|| address.to_string())
     }
 
-    fn shell(&self, entry: &TranscriptEntry, is_marked: bool) -> Option<PageShell> {
-        let is_inside =
-            |it: &TranscriptEntry| it.has_container_prompt() && !it.call.needs_machine();
+    /// Returns the shell in which a command is typed, if the page shows that.
+    fn shell(&self, entry: &TranscriptEntry, is_moved_by_mark: bool) -> Option<PageShell> {
+        let is_inside = |command: &TranscriptEntry| {
+            command.has_container_prompt() && !command.call.needs_machine()
+        };
         if is_inside(entry) {
             return self.has_opened_shell.then_some(PageShell::Container);
         }
+
         let has_machine_prompt = entry
             .host()
-            .is_some_and(|it| places::named(it, self.machines).is_some());
-        if entry.call.word(0) == "exit"
-            || !(is_marked || has_machine_prompt || entry.call.needs_machine())
-        {
+            .is_some_and(|host| self.find_machine(host).is_some());
+        let is_on_machine = is_moved_by_mark || has_machine_prompt || entry.call.needs_machine();
+        if entry.call.word(0) == "exit" || !is_on_machine {
             return None;
         }
+
         let next = self
             .later
             .iter()
-            .find(|it| is_inside(it) || it.call.opens_shell());
-        let returns = !entry.call.opens_shell() && next.is_some_and(|it| is_inside(it));
-        Some(if returns {
+            .find(|later| is_inside(later) || later.call.opens_shell());
+        let returns_to_container =
+            !entry.call.opens_shell() && next.is_some_and(|it| is_inside(it));
+        Some(if returns_to_container {
             PageShell::Second
         } else {
             PageShell::Machine
@@ -474,20 +610,20 @@ impl<'p> ContextReader<'p> {
             Some(&("create" | "run" | "deploy" | "rename"))
         );
         if is_creation || matches!(call.word(0), "for" | "read" | "while") {
-            self.given.extend(names(&entry.text));
+            self.defined_names.extend(names(&entry.text));
         } else if call.path != ["service", "scale"] {
             let assigned = entry
                 .text
                 .split_whitespace()
-                .filter_map(|it| it.split_once('='));
-            self.given.extend(assigned.map(|(name, _)| name));
+                .filter_map(|word| word.split_once('='));
+            self.defined_names.extend(assigned.map(|(name, _)| name));
         }
     }
 
     /// For a `docker swarm leave` that names no machine, the node that the page removes right after
     /// it.
     fn leaver(&self, entry: &TranscriptEntry, draft: &DraftBlock) -> Option<usize> {
-        let is_named = |text: &str| !places::mentioned(text, self.machines, false).is_empty();
+        let is_named = |text: &str| !places::mentioned_by_name(text, self.machines).is_empty();
         let is_plain = entry.call.is_swarm("leave")
             && entry.call.word(0) == "docker"
             && !draft.marks.block.fails;
@@ -495,53 +631,58 @@ impl<'p> ContextReader<'p> {
         {
             return None;
         }
+
         let next = self
             .later
             .iter()
-            .find(|it| it.call.path != ["node", "ls"])?;
-        let removed = next
-            .call
-            .operands
-            .first()
-            .filter(|_| next.call.path == ["node", "rm"])?;
-        places::named(&removed.text, self.machines)
+            .find(|later| later.call.path != ["node", "ls"])?;
+        if next.call.path != ["node", "rm"] {
+            return None;
+        }
+        self.find_machine(&next.call.operands.first()?.text)
     }
 
     /// Returns the machines that run a `docker swarm join` that names none. Authors show the
     /// command once, so the last join for a role stands for all machines of that role that are
     /// still outside of the swarm.
     fn joiners(&self, entry: &TranscriptEntry, prose: &str) -> Vec<Option<usize>> {
-        let is_manager = self.tokens.joins_as_manager(entry) == Some(true);
-        let later = self
+        let adds_manager =
+            |join: &TranscriptEntry| self.tokens.joins_as_manager(join) == Some(true);
+        let is_manager = adds_manager(entry);
+
+        let mut joiners = self.outside_and_named_in(&entry.comment);
+        if joiners.is_empty() {
+            joiners = self.outside_and_named_in(prose);
+        }
+        if joiners.is_empty() {
+            let outside = self.outside.iter().copied();
+            joiners.extend(outside.filter(|&it| self.machines[it].is_manager == is_manager));
+        }
+        if joiners.is_empty() {
+            return vec![self.outside.first().copied()];
+        }
+
+        let later_joins: Vec<_> = self
             .later
             .iter()
-            .take_while(|it| !it.call.is_swarm("leave") && !it.call.creates_swarm());
-        let later: Vec<_> = later.filter(|it| it.call.is_swarm("join")).collect();
-        let is_last = later
+            .take_while(|later| !later.call.is_swarm("leave") && !later.call.creates_swarm())
+            .filter(|later| later.call.is_swarm("join"))
+            .collect();
+        let is_last_for_role = later_joins
             .iter()
-            .all(|it| (self.tokens.joins_as_manager(it) == Some(true)) != is_manager);
-        let named = [&entry.comment, prose].map(|it| places::mentioned(it, self.machines, false));
-        let outside = || self.outside.iter().copied();
-        let mut found: Vec<usize> = (named.iter())
-            .map(|named| {
-                outside()
-                    .filter(|it| named.contains(it))
-                    .collect::<Vec<_>>()
-            })
-            .find(|it| !it.is_empty())
-            .unwrap_or_else(|| {
-                outside()
-                    .filter(|&it| self.machines[it].is_manager == is_manager)
-                    .collect()
-            });
-        found.truncate(if is_last {
-            self.outside.len().saturating_sub(later.len()).max(1)
+            .all(|join| adds_manager(join) != is_manager);
+        let count = if is_last_for_role {
+            // Leave a machine for each later join.
+            self.outside.len().saturating_sub(later_joins.len()).max(1)
         } else {
             1
-        });
-        if found.is_empty() {
-            return vec![outside().next()];
-        }
-        found.into_iter().map(Some).collect()
+        };
+        joiners.into_iter().take(count).map(Some).collect()
+    }
+
+    fn outside_and_named_in(&self, text: &str) -> Vec<usize> {
+        let named = places::mentioned_by_name(text, self.machines);
+        let outside = self.outside.iter().copied();
+        outside.filter(|machine| named.contains(machine)).collect()
     }
 }

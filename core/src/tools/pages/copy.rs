@@ -4,12 +4,17 @@
 
 use std::ops::Range;
 
+use super::content::PageDraft;
 use super::draft::{self, DraftBlock};
 use super::marks::{LineMarks, comment, value_word, word};
 use super::placeholders::MarkedTexts;
+use super::result::ReachedCommand;
 use super::transcript::TranscriptEntry;
-use super::{BlockRun, MarkdownPage, PageBlock, PageError, content, mistake};
+use super::{BlockRun, MarkdownPage, PageBlock, PageError, PageOrigin, content, mistake};
 use crate::base::collections::BTreeMap;
+
+/// The width of a tab in Markdown, which is also the indentation that makes a code block.
+const TAB_WIDTH: usize = 4;
 
 impl MarkdownPage {
     /// Returns `text`, from which this page was parsed, with the marks that repeat `runs` exactly.
@@ -18,49 +23,11 @@ impl MarkdownPage {
         if self.is_exact {
             return Ok(text.to_owned());
         }
+
         let body = text.trim_start_matches('\u{feff}');
-        let (_, drafts, has_cluster) =
-            Self::read_with_drafts(body, Some(self.scenario.clone()), false)?;
-        let newline = if body.contains("\r\n") { "\r\n" } else { "\n" };
-        let line_start = |at: usize| body[..at].rfind('\n').map_or(0, |it| it + 1);
-
-        // Front matter has many forms, and counts only at the top of a file. So the marks for the
-        // whole page go before the first block.
-        let first = drafts
-            .iter()
-            .find(|it| it.is_active() || !of_text(it).is_empty());
-        let mut at = first.map_or_else(
-            || content::front_matter_length(body),
-            |it| line_start(it.outer_start),
-        );
-        let mut copy = text[..text.len() - body.len() + at].to_owned();
-        let mut head = "<!-- swarmlab exact -->\n".to_owned();
-        if !has_cluster {
-            head = format!("{head}<!-- swarmlab cluster\n{}-->\n", self.scenario);
-        }
-        copy += &(head + "\n").replace('\n', newline);
-
-        let mut played = self.blocks.iter().zip(runs);
-        for draft in &drafts {
-            let marks = match draft.is_active().then(|| played.next()).flatten() {
-                Some((block, run)) => of_block(draft, block, run),
-                None => of_text(draft),
-            };
-            if marks.is_empty() {
-                continue;
-            }
-            let start = line_start(draft.start).max(at);
-            copy += &body[at..start];
-            let mut prefix = body[start..draft.start].to_owned();
-            for mark in marks {
-                copy.extend([&margin(&prefix, draft.is_fenced), &mark, newline]);
-                // Only the first line of a list item has its bullet.
-                prefix = prefix.replace(|it: char| it != '>' && it != '\t', " ");
-            }
-            copy += &prefix;
-            at = draft.start;
-        }
-        copy += &body[at..];
+        let byte_order_mark = &text[..text.len() - body.len()];
+        let parsed = Self::read(body, PageOrigin::Stored(&self.scenario))?;
+        let copy = byte_order_mark.to_owned() + &self.insert_marks(body, &parsed, runs);
 
         let marked = Self::parse(&copy)
             .map_err(|why| mistake(1, format!("its copy would be invalid: {}", why.message)))?;
@@ -72,6 +39,62 @@ impl MarkdownPage {
         }
         Ok(copy)
     }
+
+    /// Returns `body`, from which `parsed` was read, with the marks for the page and for each block.
+    fn insert_marks(&self, body: &str, parsed: &PageDraft, runs: &[BlockRun]) -> String {
+        let newline = if body.contains("\r\n") { "\r\n" } else { "\n" };
+        let line_start = |at: usize| body[..at].rfind('\n').map_or(0, |it| it + 1);
+
+        // Front matter has many forms, and counts only at the top of a file. So the marks for the
+        // whole page go before the first block.
+        let first = parsed
+            .blocks
+            .iter()
+            .find(|draft| draft.is_active() || mark_for_text(draft).is_some());
+        let mut copied_up_to = match first {
+            Some(draft) => line_start(draft.outer_start),
+            None => content::front_matter_length(body),
+        };
+        let mut copy = body[..copied_up_to].to_owned();
+        copy += &self.marks_for_page(parsed).replace('\n', newline);
+
+        let mut played = self.blocks.iter().zip(runs);
+        for draft in &parsed.blocks {
+            let marks = if draft.is_active()
+                && let Some((block, run)) = played.next()
+            {
+                marks_for_block(draft, block, run)
+            } else {
+                Vec::from_iter(mark_for_text(draft))
+            };
+            if marks.is_empty() {
+                continue;
+            }
+
+            let start = line_start(draft.start).max(copied_up_to);
+            copy += &body[copied_up_to..start];
+            let mut prefix = body[start..draft.start].to_owned();
+            for mark in marks {
+                copy.extend([&margin(&prefix, draft.is_fenced), &mark, newline]);
+                // Only the first line of a list item has its bullet.
+                prefix = prefix.replace(|it: char| it != '>' && it != '\t', " ");
+            }
+            copy += &prefix;
+            copied_up_to = draft.start;
+        }
+
+        copy += &body[copied_up_to..];
+        copy
+    }
+
+    /// Returns the mark `exact`, the cluster unless the page states it, and a blank line.
+    fn marks_for_page(&self, parsed: &PageDraft) -> String {
+        let mut marks = "<!-- swarmlab exact -->\n".to_owned();
+        if parsed.cluster_line.is_none() && parsed.page.example.is_none() {
+            marks = format!("{marks}<!-- swarmlab cluster\n{}-->\n", self.scenario);
+        }
+        marks + "\n"
+    }
 }
 
 /// Returns what has to stand before a comment, so that it is in the same list or quote as the block
@@ -80,12 +103,16 @@ fn margin(prefix: &str, is_fenced: bool) -> String {
     let mut margin = String::new();
     for letter in prefix.chars() {
         match letter {
-            '\t' => margin += &" ".repeat(4 - margin.len() % 4),
+            '\t' => margin += &" ".repeat(TAB_WIDTH - margin.len() % TAB_WIDTH),
             _ => margin.push(letter),
         }
     }
-    let indent = margin.len() - margin.trim_end().len();
-    margin.truncate(margin.len() - if is_fenced { 0 } else { indent.min(4) });
+
+    // With the indentation of a block without fences, the comment would be code too.
+    if !is_fenced {
+        let indent = margin.len() - margin.trim_end().len();
+        margin.truncate(margin.len() - indent.min(TAB_WIDTH));
+    }
     margin
 }
 
@@ -101,28 +128,27 @@ fn is_plain(draft: &DraftBlock) -> bool {
 }
 
 /// Returns the mark for a block that is only shown, if it needs one.
-fn of_text(draft: &DraftBlock) -> Vec<String> {
+fn mark_for_text(draft: &DraftBlock) -> Option<String> {
+    if draft.marks.is_skipped || is_plain(draft) {
+        return None;
+    }
     let word = if draft.is_output { "output" } else { "skip" };
-    Vec::from_iter(
-        (!draft.marks.is_skipped && !is_plain(draft)).then(|| comment(&[word.to_owned()])),
-    )
+    Some(comment(&[word.to_owned()]))
 }
 
-fn of_block(draft: &DraftBlock, block: &PageBlock, run: &BlockRun) -> Vec<String> {
-    let mut words = block.guessed_marks();
-    let mut lines = Vec::new();
+/// Returns the marks that repeat the run of a block: one for the whole block, and one for each line
+/// if that is not enough.
+fn marks_for_block(draft: &DraftBlock, block: &PageBlock, run: &BlockRun) -> Vec<String> {
+    let mut block_words = block.guessed_marks();
+    let mut marks = Vec::new();
+
     if block.file.is_none() && !block.is_exact {
         let ranges = ranges(&draft.entries);
         if !is_plain(draft) {
-            let range = |it: &Range<usize>| match it.len() {
-                1 => it.end.to_string(),
-                _ => format!("{}-{}", it.start + 1, it.end),
-            };
-            words.push(word(
-                "commands",
-                &ranges.iter().map(range).collect::<Vec<_>>().join(","),
-            ));
+            let line_numbers: Vec<String> = ranges.iter().map(format_lines).collect();
+            block_words.push(word("commands", &line_numbers.join(",")));
         }
+
         let written = draft::exact_entries(draft, Some(&ranges));
         let commands = TypedLines {
             block,
@@ -131,12 +157,23 @@ fn of_block(draft: &DraftBlock, block: &PageBlock, run: &BlockRun) -> Vec<String
             run,
         };
         match commands.as_one_mark() {
-            Some(more) => words.extend(more),
-            None => lines = commands.as_line_marks(),
+            Some(words) => block_words.extend(words),
+            None => marks = commands.as_line_marks(),
         }
     }
-    let own = (!words.is_empty()).then(|| comment(&words));
-    own.into_iter().chain(lines).collect()
+
+    if !block_words.is_empty() {
+        marks.insert(0, comment(&block_words));
+    }
+    marks
+}
+
+/// Writes lines that are counted from 0 as `3` or `3-4`, counted from 1.
+fn format_lines(lines: &Range<usize>) -> String {
+    match lines.len() {
+        1 => lines.end.to_string(),
+        _ => format!("{}-{}", lines.start + 1, lines.end),
+    }
 }
 
 /// The commands of a block as they are written, and as a run has typed them.
@@ -155,93 +192,115 @@ impl TypedLines<'_> {
     }
 
     /// Returns whether `values` turn the command in a line into `typed`.
-    fn gives(&self, line: u32, values: &BTreeMap<String, String>, typed: &str) -> bool {
-        let [own, marked] =
-            [values, self.marked].map(|it| MarkedTexts::new(it.keys(), &self.block.text));
-        let (written, mut rest, mut at) = (self.written(line), Some(typed), 0);
-        for (range, key) in MarkedTexts::find(&[&own, &marked], written) {
-            let value = values.get(key).or_else(|| self.marked.get(key));
-            rest = rest.and_then(|it| {
-                it.strip_prefix(&written[at..range.start])?
-                    .strip_prefix(value?.as_str())
-            });
-            at = range.end;
+    fn reproduces(&self, line: u32, values: &BTreeMap<String, String>, typed: &str) -> bool {
+        let new_texts = MarkedTexts::new(values.keys(), &self.block.text);
+        let marked_texts = MarkedTexts::new(self.marked.keys(), &self.block.text);
+        let written = self.written(line);
+
+        // Strip the literal text and the value of each placeholder in turn from the typed line.
+        let mut unmatched = typed;
+        let mut position = 0;
+        for (range, key) in MarkedTexts::find(&[&new_texts, &marked_texts], written) {
+            if let Some(value) = values.get(key).or_else(|| self.marked.get(key))
+                && let Some(after_literal) = unmatched.strip_prefix(&written[position..range.start])
+                && let Some(after_value) = after_literal.strip_prefix(value.as_str())
+            {
+                unmatched = after_value;
+                position = range.end;
+            } else {
+                return false;
+            }
         }
-        rest == Some(&written[at..])
+        unmatched == &written[position..]
+    }
+
+    /// Returns whether a mark for the whole block can say what `marks` say of the command at `index`.
+    fn fits_block_mark(&self, index: usize, marks: &LineMarks) -> bool {
+        marks.added.is_empty()
+            && marks.files.is_empty()
+            && marks.approach.wait_ns.is_none()
+            && (marks.approach.node.is_none() || (index == 0 && !self.block.is_placed()))
+            && (!marks.fails || self.block.commands.len() == 1)
+            && !self.block.contexts[index].is_repeat
     }
 
     /// Returns the words of a mark for the whole block, if one is enough.
     fn as_one_mark(&self) -> Option<Vec<String>> {
-        let (mut words, mut values) = (Vec::new(), BTreeMap::new());
-        for (index, (marks, _)) in self.run.lines.iter().enumerate() {
-            let is_usual = marks.added.is_empty()
-                && marks.files.is_empty()
-                && marks.approach.wait_ns.is_none()
-                && (marks.approach.node.is_none() || (index == 0 && !self.block.is_placed()))
-                && (!marks.fails || self.block.commands.len() == 1)
-                && !self.block.contexts[index].is_repeat;
-            if !is_usual {
+        let mut words = Vec::new();
+        let mut values = BTreeMap::new();
+        for (index, ReachedCommand { marks, .. }) in self.run.reached.iter().enumerate() {
+            if !self.fits_block_mark(index, marks) {
                 return None;
             }
-            words.extend(marks.approach.node.iter().map(|it| word("on", it)));
-            words.extend(marks.fails.then(|| "fails".to_owned()));
+            if let Some(node) = &marks.approach.node {
+                words.push(word("on", node));
+            }
+            if marks.fails {
+                words.push("fails".to_owned());
+            }
             values.extend(marks.values.clone());
         }
-        let mut lines = self.run.lines.iter();
-        let fits = lines.all(|(marks, typed)| {
-            typed
-                .as_ref()
-                .is_some_and(|it| self.gives(marks.line, &values, it))
-        });
+
+        // The one set of values has to give every line that was typed.
+        for command in &self.run.reached {
+            let typed = command.typed_line.as_ref()?;
+            if !self.reproduces(command.marks.line, &values, typed) {
+                return None;
+            }
+        }
+
         words.extend(values.iter().map(|(key, value)| value_word(key, value)));
-        fits.then_some(words)
+        Some(words)
     }
 
+    /// Returns a `line=` mark for each command that is repeated, or not simply typed as written.
     fn as_line_marks(&self) -> Vec<String> {
-        let lines = &self.run.lines;
-        let marks = lines.iter().filter_map(|(marks, typed)| {
-            let mut marks = marks.clone();
-            if let Some(typed) = typed
-                .as_ref()
-                .filter(|it| !self.gives(marks.line, &marks.values, it))
+        let reached = &self.run.reached;
+        let mut comments = Vec::new();
+        for command in reached {
+            let mut marks = command.marks.clone();
+            let line = marks.line;
+            if let Some(typed) = &command.typed_line
+                && !self.reproduces(line, &marks.values, typed)
             {
-                marks.values = self.replacement(marks.line, typed);
+                marks.values = self.replacement(line, typed);
             }
-            let is_repeated = lines.iter().filter(|(it, _)| it.line == marks.line).count() > 1;
-            let is_needed = is_repeated || marks != LineMarks::of_line(marks.line);
-            is_needed.then(|| comment(&marks.words()))
-        });
-        marks.collect()
+
+            let is_repeated = reached.iter().filter(|it| it.marks.line == line).count() > 1;
+            if is_repeated || marks != LineMarks::of_line(line) {
+                comments.push(comment(&marks.words()));
+            }
+        }
+        comments
     }
 
     /// Returns a value that turns the command in a line into `typed`. It replaces the words that
     /// differ, or else all.
     fn replacement(&self, line: u32, typed: &str) -> BTreeMap<String, String> {
-        let written = self.written(line);
-        let [old, new] = [written, typed].map(|it| it.split(' ').collect::<Vec<_>>());
-        let most = old.len().min(new.len()) - 1;
-        let front = old
-            .iter()
-            .zip(&new)
-            .take_while(|(a, b)| a == b)
-            .count()
-            .min(most);
-        let back = old
-            .iter()
-            .rev()
-            .zip(new.iter().rev())
-            .take_while(|(a, b)| a == b)
-            .count()
-            .min(most - front);
-        let value = |front: usize, back: usize| {
-            let [old, new] = [&old, &new].map(|it| it[front..it.len() - back].join(" "));
-            BTreeMap::from([(format!("<{old}>"), new)])
+        let old: Vec<&str> = self.written(line).split(' ').collect();
+        let new: Vec<&str> = typed.split(' ').collect();
+
+        // Keep the equal words at both ends, but leave at least one word to replace.
+        let kept_max = old.len().min(new.len()) - 1;
+        let kept_front = common_prefix_length(old.iter(), new.iter()).min(kept_max);
+        let kept_back =
+            common_prefix_length(old.iter().rev(), new.iter().rev()).min(kept_max - kept_front);
+
+        let replace_between = |front: usize, back: usize| {
+            let old_text = old[front..old.len() - back].join(" ");
+            let new_text = new[front..new.len() - back].join(" ");
+            BTreeMap::from([(format!("<{old_text}>"), new_text)])
         };
-        let mut shorter = [(front, back), (0, back)]
-            .into_iter()
-            .map(|(front, back)| value(front, back));
-        let found =
-            shorter.find(|it| it.values().all(|it| !it.is_empty()) && self.gives(line, it, typed));
-        found.unwrap_or_else(|| value(0, 0))
+        for front in [kept_front, 0] {
+            let values = replace_between(front, kept_back);
+            if values.values().all(|it| !it.is_empty()) && self.reproduces(line, &values, typed) {
+                return values;
+            }
+        }
+        replace_between(0, 0)
     }
+}
+
+fn common_prefix_length<I: Iterator<Item: PartialEq>>(first: I, second: I) -> usize {
+    first.zip(second).take_while(|(a, b)| a == b).count()
 }

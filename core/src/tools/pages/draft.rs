@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use super::call::{WrittenCall, angle_placeholders, bracketed, names};
+use super::call::{WrittenCall, angle_placeholders, bracketed};
 use super::cluster::PageMachine;
 use super::marks::BlockMarks;
 use super::transcript::{self, FenceKind, TranscriptEntry};
@@ -44,7 +44,34 @@ impl DraftBlock {
     }
 
     pub(super) fn fence(&self) -> FenceKind {
-        FenceKind::of(&self.language, self.marks.line.is_some())
+        if self.marks.line.is_some() {
+            FenceKind::Marked
+        } else {
+            FenceKind::from_language(&self.language)
+        }
+    }
+
+    /// Returns the line of the page at which the block begins.
+    fn line(&self) -> u32 {
+        self.marks.block.line
+    }
+
+    /// Returns whether the block's commands are inferred: it is not exact, and no mark lists them.
+    pub(super) fn infers_commands(&self) -> bool {
+        !self.marks.block.is_exact && self.marks.commands.is_none()
+    }
+
+    /// Makes the block a file with this name, unless it has a name already.
+    fn save_as(&mut self, name: &str) {
+        self.marks.block.file.get_or_insert_with(|| name.to_owned());
+    }
+
+    /// Returns how many commands the block counts as, with its file and those that its marks add.
+    fn command_count(&self) -> usize {
+        let added_count: usize = self.marks.lines.iter().map(|it| it.added.len()).sum();
+        let written_count = self.entries.len().max(self.marks.lines.len());
+        let file_count = usize::from(self.is_file());
+        added_count + written_count + file_count
     }
 
     /// Returns whether the block's `file=` setting or its language makes it a file.
@@ -56,8 +83,7 @@ impl DraftBlock {
     /// Returns whether the block is a file. Unless its marks are all that counts, its language or
     /// its text can show that.
     pub(super) fn is_file(&self) -> bool {
-        if self.marks.block.is_exact || self.marks.commands.is_some() || facts::is_list(self.text())
-        {
+        if !self.infers_commands() || facts::is_list(self.text()) {
             return self.marks.block.file.is_some();
         }
         self.is_declared_file() || (self.language.is_empty() && files::is_stack_file(self.text()))
@@ -71,87 +97,103 @@ impl DraftBlock {
     /// Removes and returns each `docker-machine create` of a machine that the cluster has from the
     /// start.
     pub(super) fn leave_out_creation(&mut self, machines: &[PageMachine]) -> Vec<ShownLine> {
-        let is_inferred = !self.marks.block.is_exact && self.marks.commands.is_none();
-        let is_creation = |it: &mut TranscriptEntry| {
-            is_inferred
-                && it.call.word(1) == "create"
-                && machines
-                    .iter()
-                    .any(|own| it.call.remote.as_ref() == Some(&own.name))
+        if !self.infers_commands() {
+            return Vec::new();
+        }
+
+        let line = self.line();
+        let is_creation = |entry: &mut TranscriptEntry| {
+            let name = entry.call.remote.as_ref();
+            entry.call.word(1) == "create" && machines.iter().any(|it| name == Some(&it.name))
         };
-        let removed = self.entries.extract_if(.., is_creation);
-        removed
-            .map(|it| ShownLine::new(self.marks.block.line, ShownReason::Machine, &it.text))
+        self.entries
+            .extract_if(.., is_creation)
+            .map(|entry| ShownLine::new(line, ShownReason::Machine, &entry.text))
             .collect()
     }
 
     /// Returns the commands that are meant to succeed. Only they are evidence of the author's
     /// cluster.
-    pub(super) fn working(&self) -> impl Iterator<Item = &TranscriptEntry> {
+    pub(super) fn succeeding_commands(&self) -> impl Iterator<Item = &TranscriptEntry> {
         self.entries
             .iter()
-            .filter(|it| !self.marks.block.fails && printed::error(&it.output).is_none())
+            .filter(|entry| !self.marks.block.fails && printed::error(&entry.output).is_none())
     }
 }
 
 /// Finds the commands and the files of all blocks. Returns the lines that look like commands and
 /// are only shown.
 pub(super) fn read(blocks: &mut [DraftBlock]) -> Result<Vec<ShownLine>, PageError> {
-    let scripts = blocks.iter().filter(|it| it.fence() == FenceKind::Shell);
-    let (behind, others): (Vec<_>, Vec<_>) =
-        scripts.partition(|it| transcript::is_behind(it.text(), '#'));
-    let has_root_prompts = behind.len() > others.len()
-        || behind
-            .iter()
-            .any(|it| transcript::has_bare_lines(it.text()));
-    let (mut shown, mut count) = (Vec::new(), 0);
+    let has_root_prompts = uses_root_prompts(blocks);
+    let mut shown = Vec::new();
+    let mut command_count = 0;
     for block in blocks.iter_mut().filter(|it| !it.marks.is_skipped) {
-        let line = block.marks.block.line;
         if !block.is_file() {
             shown.extend(read_commands(block, has_root_prompts)?);
         }
-        let added: usize = block.marks.lines.iter().map(|it| it.added.len()).sum();
-        count +=
-            added + block.entries.len().max(block.marks.lines.len()) + usize::from(block.is_file());
-        if count > COMMAND_COUNT_MAX {
+
+        command_count += block.command_count();
+        if command_count > COMMAND_COUNT_MAX {
             let why =
                 format!("the page is over the limit of {COMMAND_COUNT_MAX} commands; split it");
-            return Err(mistake(line, why));
+            return Err(mistake(block.line(), why));
         }
         exact::check_lines(&block.marks, &block.entries)?;
     }
-    for index in 0..blocks.len() {
-        let (earlier, rest) = blocks.split_at_mut(index);
-        let Some((block, later)) = rest.split_first_mut() else {
-            break;
-        };
-        let own = shown
-            .iter()
-            .any(|it: &ShownLine| it.line == block.marks.block.line && it.warning.is_some());
-        let mut is_text = false;
-        if let Some(before) = earlier.last_mut() {
-            is_text = before.entries.last().is_some_and(prints_text);
-            shown.extend(attach(before, block));
-        }
-        if !own && !(is_text && (block.is_output || block.is_file())) {
-            let dropped = dropped_command(block);
-            shown.extend(
-                dropped.map(|it| ShownLine::new(block.marks.block.line, ShownReason::Dropped, it)),
-            );
-        }
-        shown.extend(leave_out_syntax(
-            block,
-            later.iter().find(|it| !it.entries.is_empty()),
-        ));
-    }
+
+    relate_to_neighbours(blocks, &mut shown);
     for block in blocks.iter_mut() {
         open_editors(&mut block.entries);
         shown.extend(stray_list(block));
     }
     follow_logins(blocks);
-    files::name(blocks);
+
+    files::assign_names(blocks);
     shown.extend(files::follow_versions(blocks));
     Ok(shown)
+}
+
+/// Returns whether `#` before a command is a prompt in the scripts of a page. It is if most of them
+/// have it, or if one that has it also has output.
+fn uses_root_prompts(blocks: &[DraftBlock]) -> bool {
+    let (with_sign, without_sign): (Vec<_>, Vec<_>) = blocks
+        .iter()
+        .filter(|block| block.fence() == FenceKind::Shell)
+        .partition(|block| transcript::all_commands_follow(block.text(), '#'));
+    with_sign.len() > without_sign.len()
+        || with_sign
+            .iter()
+            .any(|block| transcript::has_bare_lines(block.text()))
+}
+
+/// Decides what only the neighbours of a block can show: whether it belongs to the command before
+/// it, or is the syntax for an example after it. Adds the lines that are not run to `shown`.
+fn relate_to_neighbours(blocks: &mut [DraftBlock], shown: &mut Vec<ShownLine>) {
+    for index in 0..blocks.len() {
+        let (earlier, [block, later @ ..]) = blocks.split_at_mut(index) else {
+            break;
+        };
+        let has_warning = shown
+            .iter()
+            .any(|shown_line| shown_line.line == block.line() && shown_line.warning.is_some());
+
+        let mut may_be_any_text = false;
+        if let Some(before) = earlier.last_mut() {
+            may_be_any_text = before.entries.last().is_some_and(prints_text);
+            shown.extend(attach(before, block));
+        }
+
+        let is_printed_text = may_be_any_text && (block.is_output || block.is_file());
+        if !has_warning
+            && !is_printed_text
+            && let Some(command) = dropped_command(block)
+        {
+            shown.push(ShownLine::new(block.line(), ShownReason::Dropped, command));
+        }
+
+        let next_with_commands = later.iter().find(|it| !it.entries.is_empty());
+        shown.extend(leave_out_syntax(block, next_with_commands));
+    }
 }
 
 /// Sets the commands of a block that is no file. Returns the lines that look like commands and are
@@ -160,24 +202,29 @@ fn read_commands(
     block: &mut DraftBlock,
     has_root_prompts: bool,
 ) -> Result<Vec<ShownLine>, PageError> {
-    let (line, ranges) = (block.marks.block.line, block.marks.commands.as_deref());
-    if ranges.is_none() && !block.marks.block.is_exact {
-        let read = transcript::read(block.text(), block.fence(), has_root_prompts);
-        block.entries = read.entries;
-        let shown = read
+    let line = block.line();
+    if block.infers_commands() {
+        let transcript = transcript::read(block.text(), block.fence(), has_root_prompts);
+        block.entries = transcript.entries;
+        let shown = transcript
             .shown
             .iter()
             .map(|(reason, text)| ShownLine::new(line, *reason, text));
         return Ok(shown.collect());
     }
+
+    let ranges = block.marks.commands.as_deref();
     let count = block.text().lines().count();
-    if let Some(last) = ranges.and_then(<[_]>::last).filter(|it| it.end > count) {
+    if let Some([.., last]) = ranges
+        && last.end > count
+    {
         let why = format!(
             "commands= names line {}, but the block has only {count}",
             last.end
         );
         return Err(mistake(line, why));
     }
+
     block.entries = exact_entries(block, ranges);
     Ok(Vec::new())
 }
@@ -201,9 +248,11 @@ pub(super) fn exact_entries(
 /// Replaces each editor that has a text below it by a command that writes that text.
 fn open_editors(entries: &mut [TranscriptEntry]) {
     for entry in entries {
-        if let Some(name) = edited_file(entry).filter(|_| transcript::has_bare_lines(&entry.output))
+        if let Some(name) = edited_file(entry)
+            && transcript::has_bare_lines(&entry.output)
         {
-            let (name, content) = (quoted(name), entry.output.trim_matches('\n'));
+            let name = quoted(name);
+            let content = entry.output.trim_matches('\n');
             entry.rewrite(format!(
                 "cat > {name} <<'END_OF_FILE'\n{content}\nEND_OF_FILE"
             ));
@@ -217,34 +266,34 @@ fn open_editors(entries: &mut [TranscriptEntry]) {
 pub(super) fn docker_command(line: &str) -> Option<&str> {
     let command = line[prompt_length(line).unwrap_or(0)..].trim();
     let command = command.strip_prefix("sudo ").unwrap_or(command);
-    let is_row = command
-        .split('#')
-        .next()
-        .is_some_and(|it| it.trim_end().contains("   "));
     let is_command = transcript::resembles_docker(command)
         && !command.ends_with(':')
-        && !is_row
+        && !transcript::is_table_row(command)
         && !transcript::is_framed(line);
-    (is_command && !transcript::is_usage(&WrittenCall::of(command))).then_some(command)
+    (is_command && !transcript::is_usage(&WrittenCall::parse(command))).then_some(command)
 }
 
 /// Returns the heading of a list under a block whose commands only change the swarm. Its author has
 /// left out a command.
 fn stray_list(block: &DraftBlock) -> Option<ShownLine> {
-    let only_changes = |it: &TranscriptEntry| {
-        let verb = it.call.path.last();
+    let only_changes = |entry: &TranscriptEntry| {
+        let verb = entry.call.path.last();
         matches!(
             verb,
             Some(&("create" | "demote" | "deploy" | "promote" | "rm" | "scale" | "update"))
         )
     };
-    let last = block
-        .entries
-        .last()
-        .filter(|_| block.entries.iter().all(only_changes))?;
-    let heading = last.output.lines().find(|it| facts::is_list(it))?;
-    let own = &block.marks.block;
-    (!own.ignores_output).then(|| ShownLine::new(own.line, ShownReason::StrayList, heading))
+    if block.marks.block.ignores_output || !block.entries.iter().all(only_changes) {
+        return None;
+    }
+
+    let output = &block.entries.last()?.output;
+    let heading = output.lines().find(|line| facts::is_list(line))?;
+    Some(ShownLine::new(
+        block.line(),
+        ShownReason::StrayList,
+        heading,
+    ))
 }
 
 /// Returns whether the lines below a command may be any text, such as a script.
@@ -263,22 +312,32 @@ pub(super) fn dropped_command(block: &DraftBlock) -> Option<&str> {
     {
         return None;
     }
-    let (mut is_quoted, is_file) = (false, block.is_file());
+
+    let is_file = block.is_file();
+    let mut is_announced = false;
     block.text().lines().enumerate().find_map(|(index, line)| {
         // `docker swarm init` prints the command for the other machines.
-        is_quoted |= line.trim_end().ends_with("command:");
-        let before = block
-            .entries
-            .partition_point(|it| it.lines.start <= index)
-            .checked_sub(1);
-        let is_read = before
-            .map(|it| &block.entries[it])
-            .is_some_and(|it| it.lines.contains(&index) || prints_text(it));
+        is_announced |= line.trim_end().ends_with("command:");
         let is_indented = line.starts_with([' ', '\t']);
-        let command = docker_command(line).filter(|_| !(is_read || (is_file && is_indented)))?;
-        let is_printed = (is_quoted || is_indented) && WrittenCall::of(command).is_swarm("join");
+        if belongs_to_command(block, index) || (is_file && is_indented) {
+            return None;
+        }
+
+        let command = docker_command(line)?;
+        let is_printed =
+            (is_announced || is_indented) && WrittenCall::parse(command).is_swarm("join");
         (!is_printed).then_some(command)
     })
+}
+
+/// Returns whether a line of a block is a part of a command, or of a text that a command prints.
+fn belongs_to_command(block: &DraftBlock, line_index: usize) -> bool {
+    let begun_count = block
+        .entries
+        .partition_point(|entry| entry.lines.start <= line_index);
+    block.entries[..begun_count]
+        .last()
+        .is_some_and(|entry| entry.lines.contains(&line_index) || prints_text(entry))
 }
 
 /// Removes and returns the commands with placeholders that the text presents as syntax, and not as
@@ -287,47 +346,30 @@ fn leave_out_syntax(block: &mut DraftBlock, next: Option<&DraftBlock>) -> Vec<Sh
     if block.marks.line.is_some() || block.marks.block.is_exact {
         return Vec::new();
     }
-    let is_template = |it: &TranscriptEntry| {
-        !angle_placeholders(&it.text).is_empty() || bracketed(&it.text).next().is_some()
-    };
-    let says = |prose: &str, entry: &TranscriptEntry, words: &[&str]| {
-        let text = format!(
-            "{} {}",
-            places::last_sentence(prose),
-            entry.comment.to_lowercase()
-        );
-        words.iter().any(|word| {
-            names(&text).any(|it| it == *word) || (!word.is_ascii() && text.contains(word))
+
+    let first_of_next = next.and_then(|next| {
+        Some(IntroducedCommand {
+            entry: next.entries.first()?,
+            prose: &next.prose,
         })
-    };
-    let (mut shown, mut kept) = (Vec::new(), Vec::new());
+    });
+
+    let mut shown = Vec::new();
+    let mut kept = Vec::new();
     let mut entries = std::mem::take(&mut block.entries).into_iter().peekable();
     while let Some(entry) = entries.next() {
-        let following = entries.peek().map(|it| (it, ""));
-        let example = following
-            .or_else(|| next.and_then(|it| Some((it.entries.first()?, it.prose.as_str()))));
-        let has_example = example.is_some_and(|(it, prose)| {
-            it.call.path == entry.call.path
-                && !is_template(it)
-                && (says(prose, it, &["example", "e.g", "예시", "예를", "예:"])
-                    || says(&block.prose, &entry, &["usage", "사용법"]))
-        });
-        let is_syntax = match entry.call.path[..] {
-            // A page may show `docker swarm join` once for each machine.
-            [] | ["swarm", "join"] => false,
-            ["swarm", _] => has_example,
-            _ => {
-                has_example
-                    || says(
-                        &block.prose,
-                        &entry,
-                        &["syntax", "synopsis", "문법", "구문"],
-                    )
-            }
+        let command = IntroducedCommand {
+            entry: &entry,
+            prose: &block.prose,
         };
-        if is_syntax && is_template(&entry) {
+        let following = entries
+            .peek()
+            .map(|entry| IntroducedCommand { entry, prose: "" })
+            .or(first_of_next);
+
+        if command.is_presented_as_syntax(following) && command.has_placeholders() {
             shown.push(ShownLine::new(
-                block.marks.block.line,
+                block.line(),
                 ShownReason::Usage,
                 &entry.text,
             ));
@@ -335,40 +377,89 @@ fn leave_out_syntax(block: &mut DraftBlock, next: Option<&DraftBlock>) -> Vec<Sh
             kept.push(entry);
         }
     }
+
     block.entries = kept;
     shown
+}
+
+/// A command with the prose before it.
+#[derive(Clone, Copy)]
+struct IntroducedCommand<'b> {
+    entry: &'b TranscriptEntry,
+    prose: &'b str,
+}
+
+impl IntroducedCommand<'_> {
+    fn has_placeholders(self) -> bool {
+        let text = &self.entry.text;
+        !angle_placeholders(text).is_empty() || bracketed(text).next().is_some()
+    }
+
+    /// Returns whether the last sentence or the comment before the command has one of `words`.
+    fn is_introduced_as(self, words: &[&str]) -> bool {
+        let sentence = places::last_sentence(self.prose);
+        let comment = self.entry.comment.to_lowercase();
+        places::has_word(&format!("{sentence} {comment}"), words)
+    }
+
+    /// Returns whether the text calls the command syntax, or `following` is an example of it.
+    fn is_presented_as_syntax(self, following: Option<Self>) -> bool {
+        let has_example = following.is_some_and(|example| {
+            example.entry.call.path == self.entry.call.path
+                && !example.has_placeholders()
+                && (example.is_introduced_as(&["example", "e.g", "예시", "예를", "예:"])
+                    || self.is_introduced_as(&["usage", "사용법"]))
+        });
+
+        match self.entry.call.path[..] {
+            // A page may show `docker swarm join` once for each machine.
+            [] | ["swarm", "join"] => false,
+            ["swarm", _] => has_example,
+            _ => has_example || self.is_introduced_as(&["syntax", "synopsis", "문법", "구문"]),
+        }
+    }
 }
 
 /// Records which machine the page has logged in to when it creates or joins the swarm. If the page
 /// builds its swarm with Docker in Docker, each container counts as a machine. A login with another
 /// tool becomes `ssh`.
 fn follow_logins(blocks: &mut [DraftBlock]) {
-    let inner = |it: &TranscriptEntry| {
-        it.call
-            .nested_docker()
-            .map(|(name, at)| (name.to_owned(), it.text[at..].to_owned()))
-    };
-    let is_nested = blocks
+    let is_docker_in_docker = blocks
         .iter()
-        .flat_map(DraftBlock::working)
-        .filter_map(inner)
-        .any(|(_, text)| WrittenCall::of(&text).creates_swarm());
+        .flat_map(DraftBlock::succeeding_commands)
+        .filter_map(nested_command)
+        .any(|(_, command)| WrittenCall::parse(&command).creates_swarm());
+
     let mut login = None;
     let inferred = blocks.iter_mut().filter(|it| !it.marks.block.is_exact);
     for entry in inferred.flat_map(|it| &mut it.entries) {
+        // The other tools take the machine as their third word, as in `vagrant ssh NAME`.
         if entry.call.logs_in() && entry.call.remote.is_none() && entry.call.words.len() == 3 {
             entry.rewrite(format!("ssh {}", entry.call.word(2)));
         }
+
         let call = &entry.call;
-        if let Some((name, text)) = inner(entry).filter(|_| is_nested) {
-            entry.login = Some(name);
-            entry.rewrite(text);
+        if is_docker_in_docker && let Some((container, command)) = nested_command(entry) {
+            entry.login = Some(container);
+            entry.rewrite(command);
         } else if call.word(0) == "exit" || (call.has_word("ssh") && call.changes_machine()) {
             login.clone_from(&call.remote);
         } else if call.creates_swarm() || call.is_swarm("join") {
-            entry.login = login.take().filter(|_| entry.host().is_none());
+            // A login counts for one such command, and yields to a hostname in the prompt.
+            let machine = login.take();
+            entry.login = if entry.host().is_none() {
+                machine
+            } else {
+                None
+            };
         }
     }
+}
+
+/// For `docker exec NAME docker ...`, returns the container's name and the inner command.
+fn nested_command(entry: &TranscriptEntry) -> Option<(String, String)> {
+    let (container, start) = entry.call.nested_docker()?;
+    Some((container.to_owned(), entry.text[start..].to_owned()))
 }
 
 fn edited_file(entry: &TranscriptEntry) -> Option<&str> {
@@ -386,30 +477,25 @@ fn attach(before: &mut DraftBlock, block: &mut DraftBlock) -> Option<ShownLine> 
     {
         return None;
     }
+
     let is_inferred = !block.marks.block.is_exact && !before.marks.block.is_exact;
-    if let Some(name) = edited_file(last).filter(|_| is_inferred) {
-        block
-            .marks
-            .block
-            .file
-            .get_or_insert_with(|| name.to_owned());
+    if is_inferred && let Some(name) = edited_file(last) {
+        block.save_as(name);
         let editor = before.entries.pop()?;
         return Some(ShownLine::new(
-            before.marks.block.line,
+            before.line(),
             ShownReason::Editor,
             &editor.text,
         ));
     }
-    if let Some(name) = files::printed_by(&last.call).filter(|_| files::is_stack_file(block.text()))
+
+    if let Some(name) = files::printed_by(&last.call)
+        && files::is_stack_file(block.text())
     {
         last.output.push_str(block.text());
         block.is_output = !block.is_file();
         if is_inferred && block.marks.commands.is_none() {
-            block
-                .marks
-                .block
-                .file
-                .get_or_insert_with(|| name.to_owned());
+            block.save_as(name);
         }
     } else if !block.is_file() {
         last.output.push_str(block.text());

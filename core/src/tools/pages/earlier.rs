@@ -11,7 +11,7 @@ use crate::shell::{self, Paste};
 pub(super) fn number(blocks: &mut [DraftBlock]) {
     let counted = blocks
         .iter_mut()
-        .filter(|it| !it.marks.is_skipped && (was_file(it) || had_commands(it)));
+        .filter(|block| !block.marks.is_skipped && (was_file(block) || had_commands(block)));
     for (index, block) in (0..).zip(counted) {
         block.marks.block.earlier_index = Some(index);
     }
@@ -25,16 +25,18 @@ fn had_commands(block: &DraftBlock) -> bool {
     let Paste { commands, rest } =
         shell::paste_with(&blanked(block.text()), shell::bourne_prompt_length);
     let mut words = commands.first().unwrap_or(&rest).split_whitespace();
-    words
-        .find(|it| *it != "sudo")
-        .is_some_and(|word| match block.fence() {
-            FenceKind::Exact | FenceKind::Marked | FenceKind::Shell => true,
-            FenceKind::Plain => {
-                block.text().trim_start().starts_with("$ ")
-                    || matches!(word, "ssh" | "for" | "while")
-                    || word.starts_with("docker-")
-                    || shell::find(word).is_some()
-            }
-            FenceKind::Foreign => false,
-        })
+    let Some(program) = words.find(|it| *it != "sudo") else {
+        return false;
+    };
+
+    match block.fence() {
+        FenceKind::Exact | FenceKind::Marked | FenceKind::Shell => true,
+        FenceKind::Plain => {
+            block.text().trim_start().starts_with("$ ")
+                || matches!(program, "ssh" | "for" | "while")
+                || program.starts_with("docker-")
+                || shell::find(program).is_some()
+        }
+        FenceKind::Foreign => false,
+    }
 }

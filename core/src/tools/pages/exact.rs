@@ -2,10 +2,10 @@
 
 use super::cluster::MACHINE_COUNT_MAX;
 use super::files::PrintedFiles;
-use super::marks::{BlockMarks, LineApproach, LineMarks};
+use super::marks::{BlockMarks, LineApproach, LineMarks, MarkedFile};
 use super::placeholders::{MarkedTexts, PlaceholderFinder};
 use super::transcript::TranscriptEntry;
-use super::waits::TYPING_NS;
+use super::waits::usual_delay_ns;
 use super::{
     CarriedFile, CommandContext, CommandPiece, PageBlock, PageError, PageFile, PageShell, mistake,
 };
@@ -15,8 +15,8 @@ pub(super) fn check_lines(
     marks: &BlockMarks,
     entries: &[TranscriptEntry],
 ) -> Result<(), PageError> {
-    for own in &marks.lines {
-        let line = own.line;
+    for line_marks in &marks.lines {
+        let line = line_marks.line;
         let why = if !entries.iter().any(|it| it.line() == line) {
             format!(
                 "no command begins in line {line} of this block; line=1 is the one below the fence"
@@ -42,71 +42,88 @@ pub(super) fn add(
     inferred: &CommandContext,
     files: &PrintedFiles,
 ) -> Result<(), PageError> {
-    let (entry, plain) = (finder.entry, LineMarks::default());
-    let mut own: Vec<&LineMarks> = marks
+    let entry = finder.entry;
+    let finder = PlaceholderFinder {
+        is_exact: true,
+        ..*finder
+    };
+
+    let unmarked = LineMarks::default();
+    let mut repetitions: Vec<&LineMarks> = marks
         .lines
         .iter()
-        .filter(|it| it.line == entry.line())
+        .filter(|line_marks| line_marks.line == entry.line())
         .collect();
-    own.extend(own.is_empty().then_some(&plain));
-    let approaches = marks.lines.iter().flat_map(LineMarks::approaches);
-    let is_placed = block.node.is_some() || approaches.into_iter().any(|it| it.node.is_some());
-    for marks in own {
-        let mut usual_ns = if block.commands.is_empty() {
-            0
-        } else {
-            TYPING_NS
-        };
-        let mut context = |approach: &LineApproach| CommandContext {
-            line: entry.line(),
-            delay_ns: approach.wait_ns.unwrap_or(std::mem::take(&mut usual_ns)),
-            node: approach.node.clone(),
-            awaits_join: inferred.awaits_join,
-            ..CommandContext::default()
-        };
-        for (approach, line) in &marks.added {
-            block.commands.push(vec![CommandPiece::literal(line)]);
+    if repetitions.is_empty() {
+        repetitions.push(&unmarked);
+    }
+
+    // If any mark chooses a machine, the place that the text states is not checked.
+    let mut approaches = marks.lines.iter().flat_map(LineMarks::approaches);
+    let is_placed = block.node.is_some() || approaches.any(|it| it.node.is_some());
+    let place = if is_placed {
+        None
+    } else {
+        inferred.place.as_ref()
+    };
+
+    let context = |approach: &LineApproach, usual_ns: u64| CommandContext {
+        line: entry.line(),
+        delay_ns: approach.wait_ns.unwrap_or(usual_ns),
+        node: approach.node.clone(),
+        awaits_join: inferred.awaits_join,
+        ..CommandContext::default()
+    };
+
+    for line_marks in repetitions {
+        // The usual delay passes only before the first line that a mark types.
+        let mut usual_ns = usual_delay_ns(block.commands.len());
+        for added in &line_marks.added {
+            block
+                .commands
+                .push(vec![CommandPiece::literal(&added.text)]);
             block.contexts.push(CommandContext {
                 is_added: true,
-                ..context(approach)
+                ..context(&added.approach, usual_ns)
             });
+            usual_ns = 0;
         }
-        let carried = marks.files.iter().map(|(name, text)| {
-            let text = text
-                .as_deref()
-                .or_else(|| files.text(name, entry))
-                .ok_or_else(|| {
-                    mistake(
-                        block.line,
-                        format!("the page prints no file {name}; give its content with text='...'"),
-                    )
-                })?;
-            let file = PageFile {
-                name: name.clone(),
-                text: text.to_owned(),
-            };
-            Ok(CarriedFile {
-                file,
-                earlier: None,
-            })
-        });
-        let carried = carried.collect::<Result<_, _>>()?;
-        let texts = MarkedTexts::new(marks.values.keys(), &block.text);
-        let finder = PlaceholderFinder {
-            is_exact: true,
-            ..*finder
-        };
+
+        let carried =
+            carried_files(line_marks, entry, files).map_err(|why| mistake(block.line, why))?;
+        let texts = MarkedTexts::new(line_marks.values.keys(), &block.text);
         block.commands.push(finder.pieces(&texts));
         block.contexts.push(CommandContext {
             carried,
-            fails: marks.fails,
-            values: marks.values.clone(),
+            fails: line_marks.fails,
+            values: line_marks.values.clone(),
             shell: inferred.shell.filter(|it| *it == PageShell::Container),
             error: inferred.error.clone(),
             printed: inferred.printed.clone(),
-            place: inferred.place.clone().filter(|_| !is_placed),
-            ..context(&marks.approach)
+            place: place.cloned(),
+            ..context(&line_marks.approach, usual_ns)
         });
     }
     Ok(())
+}
+
+/// Returns the files that a `line=` mark writes before its command.
+fn carried_files(
+    marks: &LineMarks,
+    entry: &TranscriptEntry,
+    files: &PrintedFiles,
+) -> Result<Vec<CarriedFile>, String> {
+    let mut carried = Vec::new();
+    for MarkedFile { name, text } in &marks.files {
+        let Some(text) = text.as_deref().or_else(|| files.text(name, entry)) else {
+            return Err(format!(
+                "the page prints no file {name}; give its content with text='...'"
+            ));
+        };
+        carried.push(CarriedFile {
+            file: PageFile::new(name, text),
+            earlier: None,
+        });
+    }
+    Ok(carried)
 }

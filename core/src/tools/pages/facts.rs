@@ -11,6 +11,8 @@ use crate::base::collections::{BTreeMap, BTreeSet};
 
 /// The maximum number of facts that are taken from one output.
 const FACT_COUNT_MAX: usize = 1_000;
+/// The maximum number of images in the fact about the tasks of a service.
+const IMAGE_COUNT_MAX: usize = 10;
 /// The fields of `docker info` and `inspect` that are facts.
 const FIELDS: [&str; 10] = [
     "Availability",
@@ -64,7 +66,8 @@ impl OutputKind {
     pub(super) fn of(call: &WrittenCall) -> Option<Self> {
         let is_request = ["curl", "wget", "ping", "nslookup"]
             .iter()
-            .any(|it| call.has_word(it));
+            .any(|program| call.has_word(program));
+
         Some(match call.path[..] {
             _ if call.has_word("--help") || call.has_word("install") => return None,
             [] | [.., "exec" | "run"] if is_request && call.flag("detach").is_none() => {
@@ -85,9 +88,7 @@ impl OutputKind {
     }
 
     pub(super) fn has_heading_in(self, output: &str) -> bool {
-        let heading =
-            |line: &str| OutputFacts::heading(&line.split_whitespace().collect::<Vec<_>>());
-        printed::lines(output).any(|it| heading(it) == Some(self))
+        printed::lines(output).any(|line| kind_of_heading(line) == Some(self))
     }
 
     /// Returns whether such a command is read-only, so that its reader would repeat it until it
@@ -127,7 +128,7 @@ pub(super) struct OutputFact {
 /// The facts of one output.
 #[derive(Default)]
 pub(super) struct OutputFacts {
-    pub(super) all: Vec<OutputFact>,
+    pub(super) entries: Vec<OutputFact>,
     /// The nodes on which the output shows running tasks.
     pub(super) nodes: BTreeSet<String>,
     /// Whether the output has the heading of a list, so that it says something even without rows.
@@ -157,14 +158,21 @@ struct ListedTask<'o> {
 }
 
 impl<'o> ListedTask<'o> {
+    /// Reads the columns ID, name, image, node, desired state and current state. A task that is not
+    /// assigned has no node.
     fn read(words: &[&'o str]) -> Option<Self> {
-        let is_desired =
-            |it: &str| matches!(it, "Running" | "Ready" | "Shutdown" | "Complete" | "Remove");
+        let is_desired = |word: &str| {
+            matches!(
+                word,
+                "Running" | "Ready" | "Shutdown" | "Complete" | "Remove"
+            )
+        };
         let (node, desired, state) = match *words.get(3..)? {
             [desired, state, ..] if is_desired(desired) => (None, desired, state),
             [node, desired, state, ..] if is_desired(desired) => (Some(node), desired, state),
             _ => return None,
         };
+
         state.starts_with(char::is_uppercase).then(|| Self {
             service: words[1].split('.').next().unwrap_or_default(),
             image: words[2],
@@ -175,6 +183,7 @@ impl<'o> ListedTask<'o> {
     }
 }
 
+/// Returns whether a word is a number of replicas, such as `2/3`.
 fn is_replicas(word: &str) -> bool {
     word.split_once('/').is_some_and(|(running, wanted)| {
         [running, wanted].iter().all(|it| it.parse::<u64>().is_ok())
@@ -198,45 +207,62 @@ impl OutputFacts {
     }
 
     fn add(&mut self, aspect: FactAspect, subject: &str, value: &str, images: &[&str]) {
-        let without_digest = |it: &&'_ str| it.split('@').next().unwrap_or_default().to_owned();
-        let mut shown = vec![subject.to_owned(), value.to_owned()];
-        shown.extend(images.iter().map(without_digest));
-        shown.retain(|it| !it.is_empty());
-        self.is_partial |= self.all.len() >= FACT_COUNT_MAX;
-        if self.all.len() < FACT_COUNT_MAX {
-            self.all.push(OutputFact {
-                aspect,
-                subject: subject.to_owned(),
-                // An election is a tie, so it does not count which of the managers leads.
-                value: value.to_lowercase().replace("leader", "reachable"),
-                images: images.iter().map(|it| (*it).to_owned()).collect(),
-                shown: shown.join(" "),
-            });
+        if self.entries.len() >= FACT_COUNT_MAX {
+            self.is_partial = true;
+            return;
         }
+
+        let mut shown = vec![subject, value];
+        for image in images {
+            let without_digest = image.split('@').next().unwrap_or_default();
+            shown.push(without_digest);
+        }
+        shown.retain(|part| !part.is_empty());
+
+        self.entries.push(OutputFact {
+            aspect,
+            subject: subject.to_owned(),
+            // An election is a tie, so it does not count which of the managers leads.
+            value: value.to_lowercase().replace("leader", "reachable"),
+            images: images.iter().map(|&image| image.to_owned()).collect(),
+            shown: shown.join(" "),
+        });
+    }
+
+    /// Returns the words of each row of the list that `call` prints, and notes whether that list has
+    /// a heading. The rows under the heading of another list are skipped.
+    fn find_rows<'o>(
+        &mut self,
+        kind: OutputKind,
+        call: &WrittenCall,
+        output: &'o str,
+    ) -> Vec<Vec<&'o str>> {
+        let mut rows = Vec::new();
+        let mut is_wanted_list = true;
+        for line in printed::lines(output) {
+            let words: Vec<&str> = line
+                .split_whitespace()
+                .filter(|word| !matches!(*word, "\\_" | "_"))
+                .collect();
+
+            if let Some(list_kind) = Self::heading(&words) {
+                is_wanted_list = list_kind == kind
+                    || (list_kind == OutputKind::Tasks && call.path == ["node", "ps"]);
+                // Of several lists of one kind, such as the screens of `watch`, the last one counts.
+                if is_wanted_list {
+                    self.has_heading = true;
+                    rows.clear();
+                }
+            } else if is_wanted_list && !words.is_empty() {
+                rows.push(words);
+            }
+        }
+        rows
     }
 
     fn read_list(&mut self, kind: OutputKind, call: &WrittenCall, output: &str) {
-        let mut rows: Vec<Vec<&str>> = Vec::new();
-        let mut is_own_list = true;
-        for line in printed::lines(output) {
-            let words = line
-                .split_whitespace()
-                .filter(|it| !matches!(*it, "\\_" | "_"));
-            let words: Vec<&str> = words.collect();
-            match Self::heading(&words) {
-                // Of several lists of one kind, such as the screens of `watch`, the last one
-                // counts.
-                Some(own) => {
-                    is_own_list =
-                        own == kind || (own == OutputKind::Tasks && call.path == ["node", "ps"]);
-                    if is_own_list {
-                        (self.has_heading, rows) = (true, Vec::new());
-                    }
-                }
-                None if is_own_list && !words.is_empty() => rows.push(words),
-                None => {}
-            }
-        }
+        let rows = self.find_rows(kind, call, output);
+
         let mut tasks: BTreeMap<&str, ListedTasks<'_>> = BTreeMap::new();
         for words in &rows {
             let is_read = match (kind, ListedTask::read(words)) {
@@ -248,6 +274,7 @@ impl OutputFacts {
             };
             self.is_partial |= !is_read && is_id(words[0]);
         }
+
         for (service, tasks) in tasks {
             self.add_tasks(kind, call, service, &tasks);
         }
@@ -274,58 +301,19 @@ impl OutputFacts {
         words: &[&'o str],
         tasks: &mut BTreeMap<&'o str, ListedTasks<'o>>,
     ) -> bool {
-        use FactAspect::{Field, Listed};
+        use FactAspect::Listed;
+
         match (kind, words) {
-            (OutputKind::Nodes, _) => {
-                let line = words.join(" ");
-                let Some((PlaceholderKind::Node, row)) = printed::rows(&line).next() else {
-                    return false;
-                };
-                let states = row[2..].iter().copied().filter(|it| {
-                    it.bytes().all(|it| it.is_ascii_alphabetic()) && *it != "Accepted"
-                });
-                self.add(
-                    Listed,
-                    row[1],
-                    &states.take(3).collect::<Vec<_>>().join(" "),
-                    &[],
-                );
-                if words[..2].iter().any(|it| it.ends_with('*')) {
-                    self.add(Field, "* at", row[1], &[]);
-                }
-            }
-            (OutputKind::Services, [_, name, rest @ ..]) => {
-                let Some(at) = rest.iter().position(|it| is_replicas(it)) else {
-                    return false;
-                };
-                // A remark such as `(max 1 per node)` may stand between the replicas and the image.
-                let remark = rest.iter().rposition(|it| it.ends_with(')'));
-                let has_remark = rest.get(at + 1).is_some_and(|it| it.starts_with('('));
-                let image = rest.get(remark.filter(|_| has_remark).unwrap_or(at) + 1);
-                self.add(Listed, name, rest[at], image.copied().as_slice());
-            }
-            (OutputKind::Containers, [id, image, .., name]) if is_id(id) => {
-                let is_up = words.contains(&"Up");
-                match name.split('.').collect::<Vec<_>>()[..] {
-                    [_, _, _] if !is_up => {}
-                    [service, _, _] => {
-                        tasks.entry(service).or_default().images.insert(image);
-                    }
-                    _ if !is_up && !words.contains(&"Exited") => return false,
-                    _ => self.add(
-                        Listed,
-                        "container",
-                        if is_up { "Up" } else { "Exited" },
-                        &[image],
-                    ),
-                }
-            }
+            (OutputKind::Nodes, _) => return self.read_node_row(words),
+            (OutputKind::Services, _) => return self.read_service_row(words),
+            (OutputKind::Containers, _) => return self.read_container_row(words, tasks),
             (OutputKind::Stacks, [name, count, ..]) if count.parse::<u32>().is_ok() => {
                 self.add(Listed, name, &format!("with {count} services"), &[]);
             }
             (OutputKind::Networks, [_, name, "overlay", ..]) => {
                 self.add(Listed, name, "overlay", &[]);
             }
+            // Only overlay networks are facts.
             (OutputKind::Networks, [_, _, _, _]) => {}
             (
                 OutputKind::Deployment,
@@ -338,6 +326,83 @@ impl OutputFacts {
         true
     }
 
+    /// Reads a row of `docker node ls`. Returns whether the words are one.
+    fn read_node_row(&mut self, words: &[&str]) -> bool {
+        let line = words.join(" ");
+        let Some((PlaceholderKind::Node, row)) = printed::rows(&line).next() else {
+            return false;
+        };
+
+        // The three states are the status, the availability and the manager status.
+        let hostname = row[1];
+        let states: Vec<&str> = row[2..]
+            .iter()
+            .copied()
+            .filter(|word| {
+                word.bytes().all(|byte| byte.is_ascii_alphabetic()) && *word != "Accepted"
+            })
+            .take(3)
+            .collect();
+        self.add(FactAspect::Listed, hostname, &states.join(" "), &[]);
+
+        let is_current_node = words[..2].iter().any(|word| word.ends_with('*'));
+        if is_current_node {
+            self.add(FactAspect::Field, "* at", hostname, &[]);
+        }
+        true
+    }
+
+    /// Reads a row of `docker service ls`. Returns whether the words are one.
+    fn read_service_row(&mut self, words: &[&str]) -> bool {
+        let [_id, name, columns @ ..] = words else {
+            return false;
+        };
+        let Some(replicas_at) = columns.iter().position(|word| is_replicas(word)) else {
+            return false;
+        };
+
+        // A remark such as `(max 1 per node)` may stand between the replicas and the image.
+        let mut image_at = replicas_at + 1;
+        if columns.get(image_at).is_some_and(|it| it.starts_with('('))
+            && let Some(remark_end) = columns.iter().rposition(|it| it.ends_with(')'))
+        {
+            image_at = remark_end + 1;
+        }
+
+        let replicas = columns[replicas_at];
+        let image = columns.get(image_at).copied();
+        self.add(FactAspect::Listed, name, replicas, image.as_slice());
+        true
+    }
+
+    /// Reads a row of `docker ps`. Returns whether the words are one.
+    fn read_container_row<'o>(
+        &mut self,
+        words: &[&'o str],
+        tasks: &mut BTreeMap<&'o str, ListedTasks<'o>>,
+    ) -> bool {
+        let [id, image, .., name] = *words else {
+            return false;
+        };
+        if !is_id(id) {
+            return false;
+        }
+
+        let is_up = words.contains(&"Up");
+        if let [service, _slot, _task_id] = name.split('.').collect::<Vec<_>>()[..] {
+            if is_up {
+                tasks.entry(service).or_default().images.insert(image);
+            }
+        } else if is_up {
+            self.add(FactAspect::Listed, "container", "Up", &[image]);
+        } else if words.contains(&"Exited") {
+            self.add(FactAspect::Listed, "container", "Exited", &[image]);
+        } else {
+            return false;
+        }
+        true
+    }
+
     fn add_task<'o>(
         &mut self,
         row: &ListedTask<'o>,
@@ -346,15 +411,20 @@ impl OutputFacts {
         if !row.is_wanted {
             return;
         }
-        let own = tasks.entry(row.service).or_default();
-        own.count += 1;
-        own.running_count += usize::from(matches!(row.state, "Running" | "Complete"));
-        own.images.insert(row.image);
-        own.nodes.extend(row.node);
+
+        let service_tasks = tasks.entry(row.service).or_default();
+        service_tasks.count += 1;
+        if matches!(row.state, "Running" | "Complete") {
+            service_tasks.running_count += 1;
+        }
+        service_tasks.images.insert(row.image);
+        service_tasks.nodes.extend(row.node);
+
         self.nodes.extend(row.node.map(str::to_owned));
         self.is_starting |= STARTING.contains(&row.state);
     }
 
+    /// Adds the facts about all listed tasks of a service. Numbers count only if the list is whole.
     fn add_tasks(
         &mut self,
         kind: OutputKind,
@@ -362,49 +432,41 @@ impl OutputFacts {
         service: &str,
         tasks: &ListedTasks<'_>,
     ) {
-        let images: Vec<&str> = tasks
-            .images
-            .iter()
-            .copied()
-            .take(FACT_COUNT_MAX / 100)
-            .collect();
-        // A filter may select by node, so that the rows which remain depend on ties.
-        let filters = call.flags.iter().filter(|(name, _)| *name == "filter");
-        let is_filtered = filters
-            .into_iter()
-            .any(|(_, it)| !it.text.starts_with("desired-state"))
-            || (call.has_word("|") && !call.has_word("Running"));
+        let images: Vec<&str> = tasks.images.iter().copied().take(IMAGE_COUNT_MAX).collect();
         if kind == OutputKind::Containers {
             self.add(FactAspect::Placed, service, "", &images);
-        } else if is_filtered || self.is_partial {
-            self.add(FactAspect::Field, service, "", &images);
-        } else {
-            let count = format!(
-                "with {} task{}",
-                tasks.count,
-                if tasks.count == 1 { "" } else { "s" }
-            );
-            self.add(FactAspect::Listed, service, &count, &images);
-            let running = format!("with {} Running", tasks.running_count);
-            self.add(FactAspect::Running, service, &running, &[]);
-            let nodes = format!(
-                "on {} node{}",
-                tasks.nodes.len(),
-                if tasks.nodes.len() == 1 { "" } else { "s" }
-            );
-            self.add(FactAspect::Spread, service, &nodes, &[]);
+            return;
         }
+        // A filter may select by node, so that the rows which remain depend on ties.
+        if may_hide_running_tasks(call) || self.is_partial {
+            self.add(FactAspect::Field, service, "", &images);
+            return;
+        }
+
+        let plural = |count: usize| if count == 1 { "" } else { "s" };
+        let listed = format!("with {} task{}", tasks.count, plural(tasks.count));
+        self.add(FactAspect::Listed, service, &listed, &images);
+
+        let running = format!("with {} Running", tasks.running_count);
+        self.add(FactAspect::Running, service, &running, &[]);
+
+        let spread = format!("on {} node{}", tasks.nodes.len(), plural(tasks.nodes.len()));
+        self.add(FactAspect::Spread, service, &spread, &[]);
     }
 
     /// Reads the first value of each field, from `Replicas: 3` as well as from JSON.
     fn read_fields(&mut self, call: &WrittenCall, output: &str) {
+        const PADDING: [char; 4] = [' ', '\t', '"', ','];
+
         let mut seen = BTreeSet::new();
         for (name, value) in printed::lines(output).filter_map(|it| it.split_once(':')) {
-            let [name, value] = [name, value].map(|it| it.trim_matches([' ', '\t', '"', ',']));
+            let name = name.trim_matches(PADDING);
+            let value = value.trim_matches(PADDING);
             let is_fact = FIELDS.contains(&name) || (name == "State" && call.path[0] == "node");
             if !is_fact || value.is_empty() || value.starts_with(['{', '[']) || !seen.insert(name) {
                 continue;
             }
+
             let subject = format!("{name}:");
             match name {
                 "Image" => self.add(FactAspect::Field, &subject, "", &[value]),
@@ -421,7 +483,8 @@ impl OutputFacts {
                 ["This", "node", "joined", .., role] => ("joined as", role.trim_end_matches('.')),
                 _ => continue,
             };
-            self.all.clear();
+            // Only the last of these lines counts.
+            self.entries.clear();
             self.add(FactAspect::Field, subject, value, &[]);
         }
     }
@@ -429,48 +492,86 @@ impl OutputFacts {
     /// Reads an output whose layout is not known. Its facts are the states of nodes and the
     /// replicas that it has.
     fn read_states(&mut self, output: &str) {
-        let lines = output
+        let is_separator = |letter: char| letter.is_whitespace() || ":,\"=".contains(letter);
+        let words = output
             .lines()
-            .filter(|it| !it.trim_start().starts_with('#'));
-        let words =
-            lines.flat_map(|it| it.split(|it: char| it.is_whitespace() || ":,\"=".contains(it)));
+            .filter(|line| !line.trim_start().starts_with('#'))
+            .flat_map(|line| line.split(is_separator));
+
         let mut counts: BTreeMap<String, usize> = BTreeMap::new();
         for word in words.map(str::to_lowercase) {
             if is_replicas(&word) || STATES.split(' ').any(|it| it == word) {
                 *counts.entry(word).or_default() += 1;
             }
         }
-        let states = counts
+
+        let states: Vec<&str> = counts
             .iter()
-            .flat_map(|(word, count)| std::iter::repeat_n(word.as_str(), *count));
-        let states: Vec<&str> = states.take(FACT_COUNT_MAX).collect();
+            .flat_map(|(word, count)| std::iter::repeat_n(word.as_str(), *count))
+            .take(FACT_COUNT_MAX)
+            .collect();
         if !states.is_empty() && !self.is_partial {
             self.add(FactAspect::Field, "", &states.join(" "), &[]);
         }
     }
 }
 
+/// Returns whether a command filters its list of tasks by something other than their state.
+fn may_hide_running_tasks(call: &WrittenCall) -> bool {
+    let has_filter = call
+        .flags
+        .iter()
+        .any(|(name, value)| *name == "filter" && !value.text.starts_with("desired-state"));
+    has_filter || (call.has_word("|") && !call.has_word("Running"))
+}
+
+fn kind_of_heading(line: &str) -> Option<OutputKind> {
+    OutputFacts::heading(&line.split_whitespace().collect::<Vec<_>>())
+}
+
 /// Returns whether a text begins with the heading of one of docker's lists.
 pub(super) fn is_list(text: &str) -> bool {
     let first = text.trim_start().lines().next().unwrap_or_default();
-    OutputFacts::heading(&first.split_whitespace().collect::<Vec<_>>()).is_some()
+    kind_of_heading(first).is_some()
 }
 
 /// Returns whether two texts can name the same image. An ID, or a digest in place of a tag, leaves
 /// that part open.
 pub(super) fn is_same_image(first: &str, second: &str) -> bool {
-    fn parts(image: &str) -> Option<(&str, Option<&str>)> {
-        let (name, digest) = image.split_once('@').unwrap_or((image, ""));
-        let name = name.rsplit('/').next().unwrap_or(name);
-        let is_known = !is_id(name) && !name.starts_with("sha256:") && !name.ends_with(['…', '.']);
-        is_known.then(|| match name.split_once(':') {
-            Some((name, tag)) => (name, Some(tag)),
-            None => (name, digest.is_empty().then_some("latest")),
+    match (ListedImage::parse(first), ListedImage::parse(second)) {
+        (Some(first), Some(second)) => {
+            let is_tag_open = first.tag.is_none() || second.tag.is_none();
+            first.name == second.name && (is_tag_open || first.tag == second.tag)
+        }
+        _ => true,
+    }
+}
+
+struct ListedImage<'o> {
+    /// The last part of the repository.
+    name: &'o str,
+    /// `None` if only a digest is given.
+    tag: Option<&'o str>,
+}
+
+impl<'o> ListedImage<'o> {
+    /// Returns `None` for an ID or a name that is cut off.
+    fn parse(image: &'o str) -> Option<Self> {
+        let (reference, digest) = image.split_once('@').unwrap_or((image, ""));
+        let name = reference.rsplit('/').next().unwrap_or(reference);
+        if is_id(name) || name.starts_with("sha256:") || name.ends_with(['…', '.']) {
+            return None;
+        }
+
+        Some(match name.split_once(':') {
+            Some((name, tag)) => Self {
+                name,
+                tag: Some(tag),
+            },
+            None => Self {
+                name,
+                tag: digest.is_empty().then_some("latest"),
+            },
         })
     }
-    parts(first)
-        .zip(parts(second))
-        .is_none_or(|((a, a_tag), (b, b_tag))| {
-            a == b && a_tag.zip(b_tag).is_none_or(|(a, b)| a == b)
-        })
 }

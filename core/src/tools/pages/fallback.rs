@@ -114,8 +114,10 @@ impl EarlierMachines {
             return None;
         }
 
-        let (_, mut drafts, _) = content::read(text.trim_start_matches('\u{feff}'), false).ok()?;
+        let body = text.trim_start_matches('\u{feff}');
+        let mut drafts = content::read(body, false).ok()?.blocks;
         draft::read(&mut drafts).ok()?;
+
         let infer = |rules| cluster::infer(&drafts, text, rules).unwrap_or_else(course_beginning);
         let read_on = |scenario: String| {
             if scenario == today.scenario {

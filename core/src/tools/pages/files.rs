@@ -27,6 +27,15 @@ pub struct PageFile {
     pub text: String,
 }
 
+impl PageFile {
+    pub(super) fn new(name: &str, text: &str) -> Self {
+        Self {
+            name: name.to_owned(),
+            text: text.to_owned(),
+        }
+    }
+}
+
 /// A file of the page that a command reads, on whichever machine the command runs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -42,10 +51,11 @@ pub struct CarriedFile {
 impl CarriedFile {
     /// Returns whether the file has to be written on a machine that has `present` under its name.
     pub(super) fn is_needed(&self, present: Option<&str>) -> bool {
-        present.is_none_or(|it| {
-            let earlier = self.earlier.as_ref();
-            it != self.file.text && earlier.is_none_or(|all| all.contains(&checksum(it)))
-        })
+        match (present, &self.earlier) {
+            (Some(text), _) if text == self.file.text => false,
+            (Some(text), Some(checksums)) => checksums.contains(&checksum(text)),
+            _ => true,
+        }
     }
 }
 
@@ -57,7 +67,8 @@ fn checksum(text: &str) -> u32 {
 }
 
 fn top_level_key(line: &str) -> Option<&str> {
-    Some(line.split_once(':')?.0).filter(|it| it.starts_with(char::is_alphabetic))
+    let (key, _) = line.split_once(':')?;
+    key.starts_with(char::is_alphabetic).then_some(key)
 }
 
 fn has_services(text: &str) -> bool {
@@ -88,60 +99,74 @@ pub(super) fn printed_by(call: &WrittenCall) -> Option<&str> {
 /// Names each file block. The name comes from its first comment, from the prose before it, or from
 /// the next command that reads a YAML file. The default is `compose.yml`, or `Dockerfile` for a
 /// block in that language.
-pub(super) fn name(blocks: &mut [DraftBlock]) {
-    let is_yaml = |name: &&str| matches!(name.rsplit_once('.'), Some((stem, "yml" | "yaml")) if !stem.is_empty());
-    let commands = blocks.iter().flat_map(|it| &it.entries);
-    let read: Vec<String> = commands
-        .filter_map(|it| names(&it.text).find(is_yaml))
+pub(super) fn assign_names(blocks: &mut [DraftBlock]) {
+    let names_in_commands: Vec<String> = blocks
+        .iter()
+        .flat_map(|block| &block.entries)
+        .filter_map(|entry| yaml_names(&entry.text).next())
         .map(str::to_owned)
         .collect();
-    let mut next = "compose.yml".to_owned();
+
+    // Go backwards, so that the next command after a block is known.
+    let mut read_next = "compose.yml".to_owned();
     for block in blocks.iter_mut().rev().filter(|it| !it.marks.is_skipped) {
-        let is_inferred = !block.marks.block.is_exact && block.marks.commands.is_none();
-        if is_inferred
-            && (block.is_file() || (block.entries.is_empty() && is_stack_file(block.text())))
-        {
-            let comment = block.text().lines().next().filter(|it| it.starts_with('#'));
-            let own =
-                comment.and_then(|it| names(it).find(|name| read.iter().any(|it| it == name)));
-            let name = match block.language.as_str() {
-                "dockerfile" => "Dockerfile",
-                _ => own
-                    .or_else(|| names(&block.prose).rfind(is_yaml))
-                    .unwrap_or(&next),
-            };
-            let name = name.to_owned();
+        let is_inferred_file = block.infers_commands()
+            && (block.is_file() || (block.entries.is_empty() && is_stack_file(block.text())));
+        if is_inferred_file {
+            let name = stated_name(block, &names_in_commands)
+                .unwrap_or(&read_next)
+                .to_owned();
             block.marks.block.file.get_or_insert(name);
-        } else if let Some(name) = names(block.text())
-            .find(is_yaml)
-            .filter(|_| block.is_active())
+        } else if block.is_active()
+            && let Some(name) = yaml_names(block.text()).next()
         {
-            name.clone_into(&mut next);
+            name.clone_into(&mut read_next);
         }
     }
+}
+
+/// Returns the name that a file has by its language, its first comment or the prose before it. A
+/// name in the comment counts only if a command uses it.
+fn stated_name<'b>(block: &'b DraftBlock, names_in_commands: &[String]) -> Option<&'b str> {
+    if block.language == "dockerfile" {
+        return Some("Dockerfile");
+    }
+
+    let is_used = |name: &&str| names_in_commands.iter().any(|it| it == name);
+    let comment = block.text().lines().next().filter(|it| it.starts_with('#'));
+    comment
+        .and_then(|comment| names(comment).find(is_used))
+        .or_else(|| yaml_names(&block.prose).next_back())
+}
+
+fn yaml_names(text: &str) -> impl DoubleEndedIterator<Item = &str> {
+    names(text).filter(
+        |name| matches!(name.rsplit_once('.'), Some((stem, "yml" | "yaml")) if !stem.is_empty()),
+    )
 }
 
 /// Decides what a second block for a file does: it extends the file, replaces it, or is an excerpt.
 /// Returns the excerpts, which are only shown, because the stack would be lost if they replaced it.
 pub(super) fn follow_versions(drafts: &mut [DraftBlock]) -> Vec<ShownLine> {
-    let (mut files, mut excerpts) = (BTreeMap::<String, String>::new(), Vec::new());
+    let mut files: BTreeMap<String, String> = BTreeMap::new();
+    let mut excerpts = Vec::new();
     for draft in drafts.iter_mut().filter(|it| it.is_active()) {
         let block = &mut draft.marks.block;
         let Some(name) = block.file.clone() else {
             continue;
         };
+
         let says_add = draft.prose.contains("추가")
             || names(&draft.prose.to_lowercase()).any(|it| matches!(it, "add" | "append"));
         let is_added = draft.marks.is_addition || (says_add && block.is_file_guessed);
         let earlier = files.get(&name);
         block.extended_file = earlier
-            .filter(|it| is_added && it.len() <= FILE_BYTES_MAX)
-            .and_then(|it| extended(it, &block.text));
+            .filter(|file| is_added && file.len() <= FILE_BYTES_MAX)
+            .and_then(|file| extended(file, &block.text));
+
         let text = block.extended_file.as_ref().unwrap_or(&block.text);
-        if block.is_file_guessed
-            && !has_services(text)
-            && earlier.is_some_and(|it| has_services(it))
-        {
+        let loses_services = !has_services(text) && earlier.is_some_and(|it| has_services(it));
+        if block.is_file_guessed && loses_services {
             block.file = None;
             excerpts.push(ShownLine::new(block.line, ShownReason::Excerpt, &name));
         } else {
@@ -155,17 +180,22 @@ pub(super) fn follow_versions(drafts: &mut [DraftBlock]) -> Vec<ShownLine> {
 /// top-level key, as a new version of the whole file does.
 fn extended(file: &str, addition: &str) -> Option<String> {
     let keys: Vec<&str> = file.lines().filter_map(top_level_key).collect();
-    if addition
-        .lines()
-        .filter_map(top_level_key)
-        .any(|it| keys.contains(&it))
-    {
+    let mut added_keys = addition.lines().filter_map(top_level_key);
+    if added_keys.any(|key| keys.contains(&key)) {
         return None;
     }
+
     let mut lines = file.split_inclusive('\n');
     lines.find(|it| top_level_key(it) == Some("services"))?;
-    let rest: String = lines.skip_while(|it| top_level_key(it).is_none()).collect();
-    Some([file.strip_suffix(&rest)?, addition, &rest].concat())
+    let after_services: String = lines.skip_while(|it| top_level_key(it).is_none()).collect();
+    Some(
+        [
+            file.strip_suffix(&after_services)?,
+            addition,
+            &after_services,
+        ]
+        .concat(),
+    )
 }
 
 fn base_name(path: &str) -> &str {
@@ -192,11 +222,14 @@ pub(super) struct PrintedFiles {
 
 impl PrintedFiles {
     pub(super) fn new(drafts: &[DraftBlock]) -> Self {
-        let (mut files, mut read) = (Self::default(), BTreeSet::new());
+        let mut files = Self::default();
+        let mut read_later = BTreeSet::new();
         for draft in drafts.iter().rev().filter(|it| it.is_active()) {
-            read.extend(draft.entries.iter().flat_map(|it| names(&it.text)));
-            let (name, text) = (draft.marks.block.file.as_deref(), draft.text());
-            if let Some(name) = name.map(base_name).filter(|it| !read.contains(it))
+            read_later.extend(draft.entries.iter().flat_map(|it| names(&it.text)));
+
+            let text = draft.text();
+            if let Some(name) = draft.marks.block.file.as_deref().map(base_name)
+                && !read_later.contains(&name)
                 && has_services(text)
                 && text.len() <= FILE_BYTES_MAX
             {
@@ -214,72 +247,91 @@ impl PrintedFiles {
 
     fn add(&mut self, name: &str, text: &str) {
         let versions = self.so_far.entry(base_name(name).to_owned()).or_default();
-        let before = std::mem::replace(&mut versions.text, text.to_owned());
-        versions
-            .earlier
-            .extend((!before.is_empty()).then(|| checksum(&before)));
+        let previous = std::mem::replace(&mut versions.text, text.to_owned());
+        if !previous.is_empty() {
+            versions.earlier.push(checksum(&previous));
+        }
         versions.is_handled = false;
     }
 
     /// Returns the text that the page prints for a file that a command reads.
     pub(super) fn text<'f>(&'f self, name: &str, entry: &'f TranscriptEntry) -> Option<&'f str> {
-        let own = Self::printed_under(entry).filter(|(own, _)| *own == name);
-        let earlier = || self.so_far.get(base_name(name)).map(|it| it.text.as_str());
-        own.map(|(_, text)| text)
-            .or_else(|| earlier().filter(|it| it.len() <= FILE_BYTES_MAX))
-            .or_else(|| self.afterwards.get(base_name(name)).map(String::as_str))
+        if let Some((printed_name, text)) = Self::printed_under(entry)
+            && printed_name == name
+        {
+            return Some(text);
+        }
+        if let Some(versions) = self.so_far.get(base_name(name))
+            && versions.text.len() <= FILE_BYTES_MAX
+        {
+            return Some(&versions.text);
+        }
+        self.afterwards.get(base_name(name)).map(String::as_str)
     }
 
     /// Returns the name and the text of the stack file that the page prints under `cat`.
     pub(super) fn printed_under(entry: &TranscriptEntry) -> Option<(&str, &str)> {
+        let name = printed_by(&entry.call)?;
         let text = entry.output.trim_start_matches(['-', '\n']);
-        Some((printed_by(&entry.call)?, text)).filter(|_| is_stack_file(text))
+        is_stack_file(text).then_some((name, text))
     }
 
     /// Follows a command, and notes in its context which files of the page it reads.
     pub(super) fn follow(&mut self, entry: &TranscriptEntry, context: &mut CommandContext) {
-        let call = &entry.call;
-        let file = |name: &str, text: &str| PageFile {
-            name: name.to_owned(),
-            text: text.to_owned(),
-        };
         if let Some((name, text)) = Self::printed_under(entry) {
-            context.file = Some(file(name, text));
+            context.file = Some(PageFile::new(name, text));
             if !text.lines().any(is_ellipsis) {
                 self.add(name, text);
             }
         }
-        let only_reads = (matches!(call.word(0), "cat" | "docker-compose")
-            || matches!(call.path[..], ["stack" | "config" | "secret", _]))
-            && call.remote.is_none()
-            && !entry.text.contains("<<")
-            && !call.words.iter().any(|it| it.text.starts_with('>'));
-        if !only_reads {
-            for name in names(&entry.text).filter(|_| call.word(0) != "ls") {
+
+        let call = &entry.call;
+        if only_reads_files(entry) {
+            let words = call.words.iter().flat_map(|it| it.text.split(['=', ',']));
+            for path in words.filter(|it| !it.contains(['~', '$', '<', '\\'])) {
+                self.provide(path, context);
+            }
+        } else if call.word(0) != "ls" {
+            for name in names(&entry.text) {
                 if let Some(versions) = self.so_far.get_mut(name) {
                     versions.is_handled = true;
                 }
             }
-            return;
-        }
-        let words = call.words.iter().flat_map(|it| it.text.split(['=', ',']));
-        for path in words.filter(|it| !it.contains(['~', '$', '<', '\\'])) {
-            match self.so_far.get(base_name(path)) {
-                Some(it) if it.is_handled || it.text.len() > FILE_BYTES_MAX => {}
-                // A file that only `cat` has printed yields to the one in the page's folder, which
-                // may be more complete.
-                Some(it) if it.earlier.is_empty() && context.file.is_some() => {}
-                Some(it) if context.carried.len() < FILE_COUNT_MAX => {
-                    context.carried.push(CarriedFile {
-                        file: file(path, &it.text),
-                        earlier: Some(it.earlier.clone()),
-                    });
-                }
-                None if let Some(text) = self.afterwards.get(base_name(path)) => {
-                    context.file.get_or_insert_with(|| file(path, text));
-                }
-                _ => {}
-            }
         }
     }
+
+    /// Adds the file at `path` to the context of a command that reads it, if the page prints it.
+    fn provide(&self, path: &str, context: &mut CommandContext) {
+        let Some(versions) = self.so_far.get(base_name(path)) else {
+            if let Some(text) = self.afterwards.get(base_name(path)) {
+                context
+                    .file
+                    .get_or_insert_with(|| PageFile::new(path, text));
+            }
+            return;
+        };
+        if versions.is_handled || versions.text.len() > FILE_BYTES_MAX {
+            return;
+        }
+
+        // A file that only `cat` has printed yields to the one in the page's folder, which may be
+        // more complete.
+        let is_only_under_cat = versions.earlier.is_empty() && context.file.is_some();
+        if !is_only_under_cat && context.carried.len() < FILE_COUNT_MAX {
+            context.carried.push(CarriedFile {
+                file: PageFile::new(path, &versions.text),
+                earlier: Some(versions.earlier.clone()),
+            });
+        }
+    }
+}
+
+/// Returns whether a command reads files on its own machine, and writes none.
+fn only_reads_files(entry: &TranscriptEntry) -> bool {
+    let call = &entry.call;
+    let reads = matches!(call.word(0), "cat" | "docker-compose")
+        || matches!(call.path[..], ["stack" | "config" | "secret", _]);
+    let redirects =
+        entry.text.contains("<<") || call.words.iter().any(|it| it.text.starts_with('>'));
+    reads && call.remote.is_none() && !redirects
 }

@@ -73,16 +73,41 @@ pub(super) struct LineApproach {
     pub(super) node: Option<String>,
 }
 
+impl LineApproach {
+    fn push_words(&self, words: &mut Vec<String>) {
+        if let Some(wait_ns) = self.wait_ns {
+            words.push(word("wait", &format_duration(wait_ns)));
+        }
+        if let Some(node) = &self.node {
+            words.push(word("on", node));
+        }
+    }
+}
+
+/// A line that `before=` types, although the page does not show it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct AddedLine {
+    pub(super) approach: LineApproach,
+    pub(super) text: String,
+}
+
+/// A file that `file=` writes before a command.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct MarkedFile {
+    pub(super) name: String,
+    /// The content, unless the page prints it.
+    pub(super) text: Option<String>,
+}
+
 /// A mark that begins with `line=N`. It says how the command in that line of the block is typed
 /// once.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct LineMarks {
     pub(super) line: u32,
-    /// The lines that are typed first, although the page does not show them.
-    pub(super) added: Vec<(LineApproach, String)>,
+    pub(super) added: Vec<AddedLine>,
+    /// What happens after the added lines, before the command itself.
     pub(super) approach: LineApproach,
-    /// The files to write first, each with its text unless the page prints that.
-    pub(super) files: Vec<(String, Option<String>)>,
+    pub(super) files: Vec<MarkedFile>,
     /// The texts to replace, each in angle brackets, with their values. An empty value is for the
     /// reader to choose.
     pub(super) values: BTreeMap<String, String>,
@@ -98,14 +123,21 @@ impl LineMarks {
     }
 
     pub(super) fn approaches(&self) -> impl Iterator<Item = &LineApproach> {
-        self.added.iter().map(|(it, _)| it).chain([&self.approach])
+        self.added
+            .iter()
+            .map(|added| &added.approach)
+            .chain([&self.approach])
     }
 
+    /// Reads the `words` that follow `line=N`, where `line` is the N.
     fn read(line: &str, words: &[String]) -> Result<Self, String> {
         let line = line
             .parse()
             .map_err(|_| format!("{line:?} is no line of the block; write one such as line=1"))?;
-        let (mut marks, mut replaced) = (Self::of_line(line), None);
+
+        let mut marks = Self::of_line(line);
+        // The key of a `replace=` that still lacks its `with=`.
+        let mut replaced = None;
         for word in words {
             match word.split_once('=').unwrap_or((word, "")) {
                 ("fails", "") => marks.fails = true,
@@ -116,27 +148,34 @@ impl LineMarks {
                 (key, value) if is_placeholder(key) => {
                     marks.values.insert(key.to_owned(), value.to_owned());
                 }
-                ("text", text) if let Some((_, own)) = marks.files.last_mut() => {
-                    *own = Some(unescaped(text));
+                ("text", text) if let Some(file) = marks.files.last_mut() => {
+                    file.text = Some(unescaped(text));
                 }
                 ("on", node) if !node.is_empty() => marks.approach.node = Some(node.to_owned()),
                 ("file", name) if !name.is_empty() && marks.files.len() < LINE_FILE_COUNT_MAX => {
-                    marks.files.push((name.to_owned(), None));
+                    marks.files.push(MarkedFile {
+                        name: name.to_owned(),
+                        text: None,
+                    });
                 }
-                ("before", line) if !line.is_empty() => marks
-                    .added
-                    .push((std::mem::take(&mut marks.approach), unescaped(line))),
+                // The `wait=` and `on=` so far apply to the added line.
+                ("before", line) if !line.is_empty() => marks.added.push(AddedLine {
+                    approach: std::mem::take(&mut marks.approach),
+                    text: unescaped(line),
+                }),
                 ("replace", text) if !text.is_empty() && replaced.is_none() => {
                     replaced = Some(format!("<{}>", unescaped(text)));
                 }
                 (key, _) => {
                     return Err(format!(
-                        "{key:?} is no mark for a line in this form; there are on=NODE, wait=5s, before=COMMAND, fails, \
-                         '<PLACEHOLDER>=VALUE', replace=TEXT with=TEXT, and up to {LINE_FILE_COUNT_MAX} times file=NAME with an optional text=TEXT"
+                        "{key:?} is no mark for a line in this form; there are on=NODE, wait=5s, \
+                         before=COMMAND, fails, '<PLACEHOLDER>=VALUE', replace=TEXT with=TEXT, and \
+                         up to {LINE_FILE_COUNT_MAX} times file=NAME with an optional text=TEXT"
                     ));
                 }
             }
         }
+
         match replaced {
             Some(_) => Err("replace=TEXT lacks its new text; add with=TEXT".to_owned()),
             None => Ok(marks),
@@ -146,29 +185,32 @@ impl LineMarks {
     /// Returns the words from which [`Self::read`] makes these marks again.
     pub(super) fn words(&self) -> Vec<String> {
         let mut words = vec![format!("line={}", self.line)];
-        let added = self.added.iter().map(|(_, line)| Some(line));
-        for (approach, line) in self.approaches().zip(added.chain([None])) {
-            words.extend(
-                approach
-                    .wait_ns
-                    .map(|it| word("wait", &format_duration(it))),
-            );
-            words.extend(approach.node.iter().map(|it| word("on", it)));
-            words.extend(line.map(|it| word("before", &escaped(it))));
+        for added in &self.added {
+            added.approach.push_words(&mut words);
+            words.push(word("before", &escaped(&added.text)));
         }
-        for (name, text) in &self.files {
-            words.push(word("file", name));
-            words.extend(text.iter().map(|it| word("text", &escaped(it))));
+        self.approach.push_words(&mut words);
+
+        for file in &self.files {
+            words.push(word("file", &file.name));
+            if let Some(text) = &file.text {
+                words.push(word("text", &escaped(text)));
+            }
         }
+
         for (key, value) in &self.values {
-            if key[1..].contains(['=', '\n', '<']) || value.contains('\n') {
+            let needs_long_form = key[1..].contains(['=', '\n', '<']) || value.contains('\n');
+            if needs_long_form {
                 words.push(word("replace", &escaped(&key[1..key.len() - 1])));
                 words.push(word("with", &escaped(value)));
             } else {
                 words.push(value_word(key, value));
             }
         }
-        words.extend(self.fails.then(|| "fails".to_owned()));
+
+        if self.fails {
+            words.push("fails".to_owned());
+        }
         words
     }
 }
@@ -221,9 +263,9 @@ fn unescaped(text: &str) -> String {
 /// Returns the text after the word `swarmlab` in an HTML comment, or `None` if the comment begins
 /// otherwise.
 pub(super) fn body(comment: &str) -> Option<&str> {
-    let rest = comment.trim_start().strip_prefix("swarmlab")?;
-    rest.starts_with(char::is_whitespace)
-        .then(|| rest.trim_start())
+    let body = comment.trim_start().strip_prefix("swarmlab")?;
+    body.starts_with(char::is_whitespace)
+        .then(|| body.trim_start())
 }
 
 /// Rejects a mistyped `<!-- swarmlab ... -->` comment, such as `<!-- swarmlab: skip -->`, instead
@@ -242,15 +284,18 @@ pub(super) fn check_spelling(comment: &str) -> Result<(), String> {
         "begins=",
         "'<",
     ];
+
+    // Look for something like `swarmlab` before one of the first separators, and a setting after it.
     let comment = comment.trim_start_matches(['-', ' ', '\n']);
     let is_mark = comment
         .match_indices([' ', ':', '-', '_', ','])
         .take(3)
         .any(|(at, _)| {
-            let rest = comment[at + 1..].trim_start();
+            let settings = comment[at + 1..].trim_start();
             nearest(&comment[..at], ["swarmlab"]).is_some()
-                && (cluster(rest).is_some() || KEYS.iter().any(|it| rest.starts_with(it)))
+                && (cluster(settings).is_some() || KEYS.iter().any(|it| settings.starts_with(it)))
         });
+
     if is_mark {
         return Err(
             "this comment looks like a mistyped mark; begin it with `<!-- swarmlab` and a space"
@@ -262,8 +307,8 @@ pub(super) fn check_spelling(comment: &str) -> Result<(), String> {
 
 /// Returns the scenario's YAML if `body` is the text of a `<!-- swarmlab cluster ... -->` comment.
 pub(super) fn cluster(body: &str) -> Option<&str> {
-    let (first, rest) = body.split_once('\n')?;
-    (first.trim() == "cluster").then_some(rest)
+    let (first, yaml) = body.split_once('\n')?;
+    (first.trim() == "cluster").then_some(yaml)
 }
 
 impl BlockMarks {
@@ -280,8 +325,10 @@ impl BlockMarks {
             split(&format!("swarmlab {}", body.replace(['\r', '\n'], " "))).map_err(|why| {
                 format!("this mark cannot be read: {why}; put values in single quotes")
             })?;
+
         for (index, word) in words.iter().enumerate().skip(1) {
             match word.split_once('=').unwrap_or((word, "")) {
+                // All further words are about that line.
                 ("line", number) => {
                     self.lines
                         .push(LineMarks::read(number, &words[index + 1..])?);
@@ -302,27 +349,37 @@ impl BlockMarks {
 
     fn set(&mut self, key: &str, value: &str) -> Result<(), String> {
         let block = &mut self.block;
-        match (key, value.is_empty()) {
-            ("fails", true) => block.fails = true,
-            ("skip", true) => self.is_skipped = true,
-            ("on", false) => block.node = Some(value.to_owned()),
-            ("file", false) => block.file = Some(value.to_owned()),
-            ("add-to", false) => (block.file, self.is_addition) = (Some(value.to_owned()), true),
-            ("output", true) => self.commands = Some(Vec::new()),
-            ("commands", _) => self.commands = Some(line_ranges(value)?),
-            ("ignore-output", true) => block.ignores_output = true,
-            ("label", false) => block.label = Some(value.to_owned()),
-            ("pause", _) => (block.pause_ns, self.has_pause) = (duration(value)?, true),
-            ("highlight", false) => block.highlight.extend(value.split(',').map(str::to_owned)),
-            ("show", _) => block.show = value.split(',').map(pane).collect::<Result<_, _>>()?,
-            (_, false) if is_placeholder(key) => {
+        let has_value = !value.is_empty();
+        match key {
+            "fails" if !has_value => block.fails = true,
+            "skip" if !has_value => self.is_skipped = true,
+            "output" if !has_value => self.commands = Some(Vec::new()),
+            "ignore-output" if !has_value => block.ignores_output = true,
+
+            "on" if has_value => block.node = Some(value.to_owned()),
+            "file" if has_value => block.file = Some(value.to_owned()),
+            "add-to" if has_value => {
+                block.file = Some(value.to_owned());
+                self.is_addition = true;
+            }
+            "label" if has_value => block.label = Some(value.to_owned()),
+            "highlight" if has_value => block.highlight.extend(value.split(',').map(str::to_owned)),
+            "commands" => self.commands = Some(line_ranges(value)?),
+            "pause" => {
+                block.pause_ns = duration(value)?;
+                self.has_pause = true;
+            }
+            "show" => block.show = value.split(',').map(pane).collect::<Result<_, _>>()?,
+            _ if has_value && is_placeholder(key) => {
                 block.values.insert(key.to_owned(), value.to_owned());
             }
+
             _ => {
                 return Err(format!(
-                    "{key:?} is no mark in this form; there are on=NODE, fails, skip, pause=5s, highlight=NAME, \
-                     file=NAME, add-to=NAME, commands=1,3-4, output, ignore-output, label=TEXT, show=PANE, \
-                     '<PLACEHOLDER>=VALUE', line=N, exact, example=NAME, begins=5s, and cluster with a scenario in the lines below it"
+                    "{key:?} is no mark in this form; there are on=NODE, fails, skip, pause=5s, \
+                     highlight=NAME, file=NAME, add-to=NAME, commands=1,3-4, output, \
+                     ignore-output, label=TEXT, show=PANE, '<PLACEHOLDER>=VALUE', line=N, exact, \
+                     example=NAME, begins=5s, and cluster with a scenario in the lines below it"
                 ));
             }
         }
@@ -331,23 +388,35 @@ impl BlockMarks {
 }
 
 fn duration(text: &str) -> Result<u64, String> {
-    let found = parse_duration(text).ok().filter(|&ns| ns <= HOUR);
-    found.ok_or_else(|| format!("{text:?} is not a duration of up to 1h; write 5s or 1m30s"))
+    parse_duration(text)
+        .ok()
+        .filter(|&ns| ns <= HOUR)
+        .ok_or_else(|| format!("{text:?} is not a duration of up to 1h; write 5s or 1m30s"))
 }
 
 /// Reads a list such as `1,3-4`.
 fn line_ranges(text: &str) -> Result<Vec<Range<usize>>, String> {
-    let mut end = 0;
-    let ranges = text.split(',').map(|part| {
-        let (first, last) = part.split_once('-').unwrap_or((part, part));
-        let range = (first.parse::<u32>().ok()?.checked_sub(1)? as usize)
-            ..(last.parse::<u32>().ok()? as usize);
-        (std::mem::replace(&mut end, range.end) <= range.start && !range.is_empty())
-            .then_some(range)
-    });
-    ranges.collect::<Option<_>>().ok_or_else(|| {
-        format!("{text:?} is no list of lines; give those of each command in their order, as in commands=1,3-4")
-    })
+    let mut ranges = Vec::new();
+    let mut previous_end = 0;
+    for part in text.split(',') {
+        let Some(range) = line_range(part).filter(|range| range.start >= previous_end) else {
+            return Err(format!(
+                "{text:?} is no list of lines; give those of each command in their order, as in \
+                 commands=1,3-4"
+            ));
+        };
+        previous_end = range.end;
+        ranges.push(range);
+    }
+    Ok(ranges)
+}
+
+/// Reads `3` or `3-4`, counted from 1, as a range that is counted from 0.
+fn line_range(text: &str) -> Option<Range<usize>> {
+    let (first, last) = text.split_once('-').unwrap_or((text, text));
+    let start = first.parse::<u32>().ok()?.checked_sub(1)? as usize;
+    let end = last.parse::<u32>().ok()? as usize;
+    (start < end).then_some(start..end)
 }
 
 fn pane(word: &str) -> Result<PagePane, String> {

@@ -7,18 +7,17 @@ use crate::state::model::{Node, NodeRole};
 /// Returns the swarm's node object for a machine, if there is one.
 pub(super) fn node<'c>(console: &'c Console, machine: &str) -> Option<&'c Node> {
     let simulation = console.simulation();
-    Some(
-        simulation
-            .swarm()
-            .kernel
-            .store
-            .node(simulation.node_of(machine)?)?,
-    )
+    let id = simulation.node_of(machine)?;
+    Some(simulation.swarm().kernel.store.node(id)?)
 }
 
 /// Returns the role of a machine, or `None` if it is outside of the swarm.
 pub(super) fn role(console: &Console, machine: &str) -> Option<NodeRole> {
     node(console, machine).map(|it| it.role)
+}
+
+pub(super) fn is_manager(console: &Console, machine: &str) -> bool {
+    role(console, machine) == Some(NodeRole::Manager)
 }
 
 /// Returns the machines whose engine runs and whose role is `wanted`, in the order of the scenario.

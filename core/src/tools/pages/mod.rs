@@ -67,7 +67,7 @@ use crate::run::scenario::ParsedScenario;
 use crate::state::message::{Message, page};
 use crate::state::model::NodeRole;
 use cluster::{ClusterRules, PageMachine};
-use draft::DraftBlock;
+use content::PageDraft;
 use tokens::PrintedTokens;
 
 const BYTES_MAX: usize = 256 << 10;
@@ -126,22 +126,21 @@ pub struct ShownLine {
 
 impl ShownLine {
     fn new(line: u32, reason: ShownReason, text: &str) -> Self {
-        let words = text
-            .split('=')
-            .next()
-            .unwrap_or_default()
-            .split_whitespace();
-        let beginning = words
-            .filter(|it| !["#", "sudo"].contains(it))
+        let before_value = text.split('=').next().unwrap_or_default();
+        let beginning = before_value
+            .split_whitespace()
+            .filter(|word| !["#", "sudo"].contains(word))
             .take(2)
             .collect::<Vec<_>>()
             .join(" ");
+
         let warning = match reason {
             ShownReason::NotSimulated => Some(page::block_dropped(&beginning)),
             ShownReason::Dropped => Some(page::command_dropped(&beginning)),
             ShownReason::Excerpt => Some(page::excerpt_dropped(&beginning)),
             _ => None,
         };
+
         Self {
             line,
             reason,
@@ -188,6 +187,7 @@ impl fmt::Display for ShownLine {
         if let Some(warning) = &self.warning {
             return warning.fmt(f);
         }
+
         let why = match self.reason {
             ShownReason::Usage => "it is a usage line",
             ShownReason::Comment => "it is a comment",
@@ -199,7 +199,8 @@ impl fmt::Display for ShownLine {
             ShownReason::StrayList => {
                 return write!(
                     f,
-                    "the list `{} ...` is not compared with the run, because no command of the block prints it",
+                    "the list `{} ...` is not compared with the run, because no command of the \
+                     block prints it",
                     self.beginning
                 );
             }
@@ -291,28 +292,29 @@ impl PageBlock {
     /// `index`.
     fn value(&self, index: usize, placeholder: &str) -> Option<&String> {
         let keys = [placeholder.to_owned(), format!("<{placeholder}>")];
-        let own = self.contexts.get(index).map(|it| &it.values);
-        let values = own.into_iter().chain([&self.values]);
-        let mut found = values.flat_map(|values| keys.iter().filter_map(|it| values.get(it)));
-        found.find(|it| !it.is_empty())
+        let line_values = self.contexts.get(index).map(|context| &context.values);
+        line_values
+            .into_iter()
+            .chain([&self.values])
+            .flat_map(|values| keys.iter().filter_map(|key| values.get(key)))
+            .find(|value| !value.is_empty())
     }
 
     /// Returns the keys of the marks that give a value to a text which no command of the block has.
     pub fn unused_marks(&self) -> Vec<&str> {
-        let pieces = self
+        let used_keys: BTreeSet<String> = self
             .commands
             .iter()
             .flatten()
-            .filter(|it| it.placeholder.is_some());
-        let used: BTreeSet<String> = pieces
-            .flat_map(|it| [it.text.clone(), format!("<{}>", it.text)])
+            .filter(|piece| piece.placeholder.is_some())
+            .flat_map(|piece| [piece.text.clone(), format!("<{}>", piece.text)])
             .collect_tree();
-        let keys = self
-            .contexts
+
+        self.contexts
             .iter()
-            .flat_map(|it| it.values.keys())
-            .chain(self.values.keys());
-        keys.filter(|it| !used.contains(*it))
+            .flat_map(|context| context.values.keys())
+            .chain(self.values.keys())
+            .filter(|key| !used_keys.contains(*key))
             .map(String::as_str)
             .collect()
     }
@@ -341,22 +343,32 @@ fn mistake(line: u32, message: impl Into<String>) -> PageError {
     PageError { line, message }
 }
 
+/// Whether a page is read for the first time, or again after it was stored.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum PageOrigin<'s> {
+    New,
+    /// The page was stored with this scenario.
+    Stored(&'s str),
+    /// Version 0.3 has stored the page.
+    StoredWithoutScenario,
+}
+
 impl MarkdownPage {
     /// Parses a page. Any Markdown is accepted unless it exceeds a limit or has an invalid
     /// `<!-- swarmlab -->` comment.
     pub fn parse(text: &str) -> Result<Self, PageError> {
-        Self::read(text, None, false)
+        Ok(Self::read(text, PageOrigin::New)?.page)
     }
 
     /// Parses a page with the scenario that was stored with it, so that a reader's saved commands
     /// run on the same cluster again. Version 0.3 stored no scenario, so its pages that declare
     /// none get the default cluster.
     pub fn parse_stored(text: &str, scenario: Option<&str>) -> Result<Self, PageError> {
-        Self::read(
-            text,
-            Some(scenario.map_or_else(course_beginning, str::to_owned)),
-            scenario.is_none(),
-        )
+        let origin = match scenario {
+            Some(scenario) => PageOrigin::Stored(scenario),
+            None => PageOrigin::StoredWithoutScenario,
+        };
+        Ok(Self::read(text, origin)?.page)
     }
 
     /// Keeps the paths and the words of the shell in the page's commands from being masked. A
@@ -365,112 +377,145 @@ impl MarkdownPage {
         const KEYWORDS: [&str; 10] = [
             "case", "do", "done", "elif", "else", "esac", "for", "then", "until", "while",
         ];
-        let texts = self
+
+        let is_separator = |letter: char| !letter.is_alphanumeric() && !"/._-~".contains(letter);
+        let is_shell_word =
+            |word: &str| KEYWORDS.contains(&word) || crate::shell::find(word).is_some();
+        let public_words: BTreeSet<&str> = self
             .blocks
             .iter()
-            .flat_map(|it| it.commands.iter().flatten());
-        let words = texts.flat_map(|it| {
-            it.text
-                .split(|it: char| !it.is_alphanumeric() && !"/._-~".contains(it))
-        });
-        let is_path = |it: &str| {
-            it.trim_start_matches(['.', '~'])
-                .strip_prefix('/')
-                .is_some_and(|it| !it.is_empty() && !it.starts_with('/'))
-        };
-        let kept = words
-            .filter(|it| is_path(it) || KEYWORDS.contains(it) || crate::shell::find(it).is_some());
-        let kept: BTreeSet<&str> = kept.collect_tree();
-        for word in kept {
+            .flat_map(|block| block.commands.iter().flatten())
+            .flat_map(|piece| piece.text.split(is_separator))
+            .filter(|word| is_path(word) || is_shell_word(word))
+            .collect_tree();
+
+        for word in public_words {
             values.keep(word);
         }
     }
 
-    fn read(text: &str, stored: Option<String>, is_earlier: bool) -> Result<Self, PageError> {
-        Self::read_with_drafts(text, stored, is_earlier).map(|(page, ..)| page)
-    }
-
-    /// Returns the page, all its code blocks, and whether a mark gives its cluster.
-    fn read_with_drafts(
-        text: &str,
-        stored: Option<String>,
-        is_earlier: bool,
-    ) -> Result<(Self, Vec<DraftBlock>, bool), PageError> {
-        let is_stored = stored.is_some();
+    fn read(text: &str, origin: PageOrigin<'_>) -> Result<PageDraft, PageError> {
         if text.len() > BYTES_MAX {
-            let limit = BYTES_MAX >> 10;
-            return Err(mistake(
-                1,
-                format!("the page is over the limit of {limit} KiB; split it"),
-            ));
+            let limit_kib = BYTES_MAX >> 10;
+            let why = format!("the page is over the limit of {limit_kib} KiB; split it");
+            return Err(mistake(1, why));
         }
-        let (mut page, mut drafts, cluster_line) =
-            content::read(text.trim_start_matches('\u{feff}'), is_stored)?;
-        if page.example.is_some() && cluster_line.is_some() {
-            return Err(mistake(
-                cluster_line.unwrap_or(1),
-                "a page starts on `cluster` or on `example`; remove one",
-            ));
+
+        let is_stored = origin != PageOrigin::New;
+        let mut draft = content::read(text.trim_start_matches('\u{feff}'), is_stored)?;
+        if draft.page.example.is_some()
+            && let Some(line) = draft.cluster_line
+        {
+            let why = "a page starts on `cluster` or on `example`; remove one";
+            return Err(mistake(line, why));
         }
-        if is_earlier {
-            earlier::number(&mut drafts);
+
+        if origin == PageOrigin::StoredWithoutScenario {
+            earlier::number(&mut draft.blocks);
         }
-        page.shown.extend(draft::read(&mut drafts)?);
-        let mut machines = Vec::new();
-        if page.example.is_none() {
-            if cluster_line.is_none() {
-                page.scenario = match stored {
-                    Some(scenario) => scenario,
-                    None if page.is_exact => course_beginning(),
-                    None => cluster::infer(&drafts, text, ClusterRules::All)
-                        .unwrap_or_else(course_beginning),
-                };
-                page.is_cluster_inferred = page.scenario != course_beginning();
-            }
-            machines = machines_of(&page.scenario, cluster_line.unwrap_or(1))?;
-        }
-        let count = machines.len().min(cluster::MACHINE_COUNT_MAX);
-        cluster::read_public_addresses(&mut machines[..count], text);
-        for draft in &mut drafts {
-            page.shown.extend(draft.leave_out_creation(&machines));
-        }
-        if !page.is_exact {
-            waits::keep_stated(&mut drafts);
-        }
-        content::number_blocks(&mut page.content, &drafts, &mut 0);
-        let awaited = machines[..count]
-            .iter()
-            .filter(|it| page.is_cluster_inferred && it.is_outside && text.contains(&it.name));
-        let awaited: Vec<String> = awaited.map(|it| it.name.clone()).collect();
-        let has_cluster = cluster_line.is_some() || page.example.is_some();
-        let tokens = PrintedTokens::new(&drafts, cluster_line.is_some());
-        page.blocks = context::blocks(&drafts, &machines[..count], &awaited, tokens)?;
-        page.text_block_count = u32::try_from(drafts.len() - page.blocks.len()).unwrap_or(u32::MAX);
-        for block in &page.blocks {
-            if page.example.is_none() {
+        draft.page.shown.extend(draft::read(&mut draft.blocks)?);
+
+        let mut machines = choose_cluster(&mut draft, text, origin)?;
+        finish_blocks(&mut draft, text, &mut machines)?;
+
+        for block in &draft.page.blocks {
+            if draft.page.example.is_none() {
                 check_node(block, &machines)?;
             }
             if !is_stored {
                 check_placeholders(block)?;
             }
         }
-        Ok((page, drafts, has_cluster))
+        Ok(draft)
     }
 }
 
+/// Returns whether a word is a path such as `/etc`, `./app` or `~/app`.
+fn is_path(word: &str) -> bool {
+    word.trim_start_matches(['.', '~'])
+        .strip_prefix('/')
+        .is_some_and(|path| !path.is_empty() && !path.starts_with('/'))
+}
+
+/// Sets the scenario of a page unless a mark gives it, and returns its machines. Returns none for a
+/// page that starts on an example.
+fn choose_cluster(
+    draft: &mut PageDraft,
+    text: &str,
+    origin: PageOrigin<'_>,
+) -> Result<Vec<PageMachine>, PageError> {
+    let page = &mut draft.page;
+    if page.example.is_some() {
+        return Ok(Vec::new());
+    }
+
+    if draft.cluster_line.is_none() {
+        page.scenario = match origin {
+            PageOrigin::Stored(scenario) => scenario.to_owned(),
+            PageOrigin::New if !page.is_exact => {
+                cluster::infer(&draft.blocks, text, ClusterRules::All)
+                    .unwrap_or_else(course_beginning)
+            }
+            PageOrigin::New | PageOrigin::StoredWithoutScenario => course_beginning(),
+        };
+        page.is_cluster_inferred = page.scenario != course_beginning();
+    }
+    machines_of(&page.scenario, draft.cluster_line.unwrap_or(1))
+}
+
+/// Turns the classified code blocks into the blocks of the page, now that its machines are known.
+fn finish_blocks(
+    draft: &mut PageDraft,
+    text: &str,
+    machines: &mut [PageMachine],
+) -> Result<(), PageError> {
+    let PageDraft {
+        page,
+        blocks,
+        cluster_line,
+    } = draft;
+
+    for block in blocks.iter_mut() {
+        page.shown.extend(block.leave_out_creation(machines));
+    }
+    if !page.is_exact {
+        waits::keep_stated(blocks);
+    }
+    content::number_blocks(&mut page.content, blocks, &mut 0);
+
+    // Only a limited number of machines are looked for in the text.
+    let machine_count = machines.len().min(cluster::MACHINE_COUNT_MAX);
+    let machines = &mut machines[..machine_count];
+    cluster::read_public_addresses(machines, text);
+    let expected_to_join: Vec<String> = machines
+        .iter()
+        .filter(|machine| {
+            page.is_cluster_inferred && machine.is_outside && text.contains(&machine.name)
+        })
+        .map(|machine| machine.name.clone())
+        .collect();
+
+    let tokens = PrintedTokens::new(blocks, cluster_line.is_some());
+    page.blocks = context::blocks(blocks, machines, &expected_to_join, tokens)?;
+    page.text_block_count = u32::try_from(blocks.len() - page.blocks.len()).unwrap_or(u32::MAX);
+    Ok(())
+}
+
+/// Returns the machines of a scenario. Its mistakes are reported at `line` of the page.
 fn machines_of(yaml: &str, line: u32) -> Result<Vec<PageMachine>, PageError> {
-    let (scenario, _) = ParsedScenario::parse(yaml).map_err(|why| {
-        let why = why.render(yaml, "cluster", false);
+    let (scenario, _) = ParsedScenario::parse(yaml).map_err(|diagnostics| {
+        let why = diagnostics.render(yaml, "cluster", false);
         mistake(
             line,
             format!("the cluster has mistakes\n{}", why.trim_end()),
         )
     })?;
-    let machines = scenario.nodes.iter().map(|it| PageMachine {
-        name: it.name.clone(),
-        address: it.address.parse().ok(),
-        is_manager: it.role == NodeRole::Manager,
-        is_outside: !it.joined,
+
+    let machines = scenario.nodes.iter().map(|node| PageMachine {
+        name: node.name.clone(),
+        address: node.address.parse().ok(),
+        is_manager: node.role == NodeRole::Manager,
+        is_outside: !node.joined,
         public_address: None,
     });
     Ok(machines.collect())
@@ -480,27 +525,28 @@ fn machines_of(yaml: &str, line: u32) -> Result<Vec<PageMachine>, PageError> {
 /// comment that misspells a placeholder, because the intended placeholder would get a guessed
 /// value.
 fn check_placeholders(block: &PageBlock) -> Result<(), PageError> {
-    let open = |index: usize| {
+    let unfilled = |index: usize| {
         let pieces = block.commands[index].iter();
         pieces.filter(move |it| it.placeholder.is_some() && block.value(index, &it.text).is_none())
     };
-    if (0..block.commands.len()).any(|it| open(it).count() > PLACEHOLDER_COUNT_MAX) {
+    if (0..block.commands.len()).any(|it| unfilled(it).count() > PLACEHOLDER_COUNT_MAX) {
         let why = format!(
             "a command is over the limit of {PLACEHOLDER_COUNT_MAX} placeholders; split it"
         );
         return Err(mistake(block.line, why));
     }
-    let open = (0..block.commands.len())
-        .flat_map(open)
-        .find(|it| it.text.starts_with('<'));
+
+    let first_unfilled = (0..block.commands.len())
+        .flat_map(unfilled)
+        .find(|piece| piece.text.starts_with('<'));
     let is_unused = |key: &&String| !block.text.contains(key.trim_matches(['<', '>']));
-    match open.and_then(|open| Some((&open.text, block.values.keys().find(is_unused)?))) {
-        Some((open, key)) => Err(mistake(
-            block.line,
-            format!("the block has no placeholder {key}; did you mean {open}?"),
-        )),
-        None => Ok(()),
+    if let Some(CommandPiece { text, .. }) = first_unfilled
+        && let Some(key) = block.values.keys().find(is_unused)
+    {
+        let why = format!("the block has no placeholder {key}; did you mean {text}?");
+        return Err(mistake(block.line, why));
     }
+    Ok(())
 }
 
 /// Refuses a mark `on=` with an unknown machine. Only a run knows which node is `leader` or has a

@@ -43,7 +43,16 @@ pub(super) fn is_in_word(letter: char) -> bool {
 /// The texts to which marks give a value. `'<NODE>=a'` means `<NODE>`, or the word `NODE` if its
 /// block has no `<NODE>`.
 #[derive(Default)]
-pub(super) struct MarkedTexts<'m>(Vec<(&'m str, &'m str)>);
+pub(super) struct MarkedTexts<'m> {
+    texts: Vec<MarkedText<'m>>,
+}
+
+struct MarkedText<'m> {
+    /// The text as it stands in a command.
+    text: &'m str,
+    /// The text as it stands in the mark, in angle brackets.
+    key: &'m str,
+}
 
 impl<'m> MarkedTexts<'m> {
     pub(super) fn new(keys: impl Iterator<Item = &'m String>, block: &str) -> Self {
@@ -53,32 +62,39 @@ impl<'m> MarkedTexts<'m> {
             } else {
                 &key[1..key.len() - 1]
             };
-            (text, key.as_str())
+            MarkedText { text, key }
         });
-        Self(texts.filter(|(text, _)| !text.is_empty()).collect())
+        Self {
+            texts: texts.filter(|it| !it.text.is_empty()).collect(),
+        }
     }
 
-    /// Returns the places of these texts in a command, in order and apart, each with the key of its
-    /// mark.
-    pub(super) fn find(all: &[&Self], command: &str) -> Vec<(Range<usize>, &'m str)> {
-        let is_border = |at: usize| {
+    /// Returns where the texts of `sets` occur in a command, in order and without overlaps, each
+    /// with the key of its mark.
+    pub(super) fn find(sets: &[&Self], command: &str) -> Vec<(Range<usize>, &'m str)> {
+        let is_word_boundary = |at: usize| {
             !(command[..at].ends_with(is_in_word) && command[at..].starts_with(is_in_word))
         };
-        let mut found = Vec::new();
-        for (text, key) in all.iter().flat_map(|it| &it.0) {
-            let places = command
-                .match_indices(text)
-                .map(|(at, _)| at..at + text.len());
-            found.extend(
-                places
-                    .filter(|it| is_border(it.start) && is_border(it.end))
-                    .map(|it| (it, *key)),
-            );
+
+        let mut occurrences = Vec::new();
+        for marked in sets.iter().flat_map(|set| &set.texts) {
+            for (start, text) in command.match_indices(marked.text) {
+                let end = start + text.len();
+                if is_word_boundary(start) && is_word_boundary(end) {
+                    occurrences.push((start..end, marked.key));
+                }
+            }
         }
-        found.order_by_key(|(range, _)| (range.start, usize::MAX - range.end));
-        found.dedup_by(|(next, _), (range, _)| next.start < range.end);
-        found
+
+        occurrences.order_by_key(|(range, _)| leftmost_longest(range));
+        occurrences.dedup_by(|(next, _), (range, _)| next.start < range.end);
+        occurrences
     }
+}
+
+/// Returns the key that sorts ranges by their start, and the longest first among those that share it.
+fn leftmost_longest(range: &Range<usize>) -> (usize, usize) {
+    (range.start, usize::MAX - range.end)
 }
 
 /// Which object a placeholder means.
@@ -98,7 +114,65 @@ pub enum PlaceholderTarget {
     Leader,
 }
 
-type PlaceholderMeaning = (PlaceholderKind, Option<PlaceholderTarget>);
+/// What a placeholder stands for, and which object it means if the page shows that.
+struct PlaceholderMeaning {
+    kind: PlaceholderKind,
+    target: Option<PlaceholderTarget>,
+}
+
+impl PlaceholderMeaning {
+    fn new(kind: PlaceholderKind, target: PlaceholderTarget) -> Self {
+        Self {
+            kind,
+            target: Some(target),
+        }
+    }
+
+    fn named(kind: PlaceholderKind, name: &str) -> Self {
+        Self::new(kind, PlaceholderTarget::Named(name.to_owned()))
+    }
+
+    fn any(kind: PlaceholderKind) -> Self {
+        Self { kind, target: None }
+    }
+
+    fn at(self, range: Range<usize>) -> PlaceholderSpan {
+        PlaceholderSpan {
+            range,
+            meaning: self,
+        }
+    }
+}
+
+/// A placeholder with the bytes of the command that it takes up.
+struct PlaceholderSpan {
+    range: Range<usize>,
+    meaning: PlaceholderMeaning,
+}
+
+/// Splits a command at its placeholders. Of those that overlap, the leftmost and longest counts.
+fn split_at_placeholders(text: &str, mut spans: Vec<PlaceholderSpan>) -> Vec<CommandPiece> {
+    spans.order_by_key(|span| leftmost_longest(&span.range));
+
+    let mut pieces = Vec::new();
+    let mut position = 0;
+    for PlaceholderSpan { range, meaning } in spans {
+        if range.start < position {
+            continue;
+        }
+        pieces.push(CommandPiece::literal(&text[position..range.start]));
+        position = range.end;
+        pieces.push(CommandPiece {
+            text: text[range].to_owned(),
+            placeholder: Some(meaning.kind),
+            target: meaning.target,
+        });
+    }
+    pieces.push(CommandPiece::literal(&text[position..]));
+
+    pieces.retain(|piece| !piece.text.is_empty());
+    pieces
+}
 
 /// Whether a word describes a value instead of being one: `MANAGER-IP`, `node_id`,
 /// `yourcontainerid`.
@@ -106,9 +180,8 @@ pub(super) fn is_descriptive(word: &str) -> bool {
     let lower = word.to_lowercase();
     let has_ending = lower
         .rsplit_once(['-', '_'])
-        .is_some_and(|(_, last)| ["id", "ip", "name", "hostname"].contains(&last));
-    let has_ending =
-        has_ending || ["machinename", "nodename", "servicename"].contains(&lower.as_str());
+        .is_some_and(|(_, last)| ["id", "ip", "name", "hostname"].contains(&last))
+        || ["machinename", "nodename", "servicename"].contains(&lower.as_str());
     (has_ending && PlaceholderKind::named(word).is_some())
         || (lower.starts_with("your") && lower.ends_with("id"))
 }
@@ -121,7 +194,7 @@ pub(super) struct PlaceholderFinder<'p> {
     pub(super) printed: &'p PrintedObjects,
     /// Returns whether an earlier command has created an object or set a variable with the given
     /// name.
-    pub(super) is_given: &'p dyn Fn(&str) -> bool,
+    pub(super) is_defined: &'p dyn Fn(&str) -> bool,
     /// Whether the command needs the join token for managers.
     pub(super) joins_as_manager: bool,
     /// Whether the command has wrong values on purpose, so that only explicit placeholders like
@@ -134,98 +207,99 @@ pub(super) struct PlaceholderFinder<'p> {
 }
 
 impl PlaceholderFinder<'_> {
-    /// Splits the command at its placeholders. `of_line` has the texts to which the mark for its
+    /// Splits the command at its placeholders. `line_texts` has the texts to which the mark for its
     /// line gives a value.
-    pub(super) fn pieces(&self, of_line: &MarkedTexts<'_>) -> Vec<CommandPiece> {
-        let (text, call) = (&self.entry.text, &self.entry.call);
-        let mut written = angle_placeholders(text);
-        if !call.path.is_empty() && !self.is_exact {
+    pub(super) fn pieces(&self, line_texts: &MarkedTexts<'_>) -> Vec<CommandPiece> {
+        let text = &self.entry.text;
+        let mut spans = Vec::new();
+        for range in self.explicit_placeholders() {
+            spans.push(self.meaning(&range).at(range));
+        }
+        if !self.is_literal && !self.is_exact {
+            self.add_author_values(&mut spans);
+        }
+        for (range, _) in MarkedTexts::find(&[line_texts, self.marked], text) {
+            spans.push(self.meaning(&range).at(range));
+        }
+        split_at_placeholders(text, spans)
+    }
+
+    /// Returns the placeholders that are written as such: `<NODE>`, `[NODE]` or `{NODE}`.
+    fn explicit_placeholders(&self) -> Vec<Range<usize>> {
+        let text = &self.entry.text;
+        let mut ranges = angle_placeholders(text);
+
+        if !self.entry.call.path.is_empty() && !self.is_exact {
             // Brackets in an `--env` or `--label` value or in a container's command, as in
             // `-e LIST=[a]` or `echo {b}`, are not placeholders.
-            let has_program = matches!(call.path.last(), Some(&("exec" | "run" | "create")));
-            let last = if has_program {
-                call.operands.first()
-            } else {
-                call.operands.last()
-            };
-            let end = last
-                .or(call.flags.last().map(|(_, value)| value))
-                .map_or(0, |it| it.range.end);
+            let end = self.docker_arguments_end();
             let is_free_text = |at: usize| {
                 self.flag_at(at)
-                    .is_some_and(|it| it.starts_with("env") || it.contains("label"))
+                    .is_some_and(|flag| flag.starts_with("env") || flag.contains("label"))
             };
-            written.extend(bracketed(text).filter(|it| it.end <= end && !is_free_text(it.start)));
+            ranges.extend(bracketed(text).filter(|it| it.end <= end && !is_free_text(it.start)));
         }
-        let is_content = self.content();
-        written.retain(|it| !is_content[it.start]);
-        let mut found: Vec<(Range<usize>, PlaceholderMeaning)> = written
-            .into_iter()
-            .map(|it| (it.clone(), self.described(&it)))
-            .collect();
-        if !self.is_literal && !self.is_exact {
-            found.extend(
-                call.flags
-                    .iter()
-                    .filter_map(|(name, value)| self.foreign_flag(name, value)),
-            );
-            found.extend(
-                call.operands
-                    .iter()
-                    .enumerate()
-                    .filter_map(|(index, it)| self.foreign_operand(index, it)),
-            );
-            found.extend(call.words.iter().filter_map(|it| self.foreign_host(it)));
-            let tokens = call
-                .words
-                .iter()
-                .filter_map(|it| Some(it.range.start + it.text.find(TOKEN_PREFIX)?..it.range.end));
-            found.extend(
-                tokens
-                    .filter(|_| call.word(0) == "export" || call.word(0).contains('='))
-                    .map(|it| (it, self.token())),
-            );
-        }
-        for (range, _) in MarkedTexts::find(&[of_line, self.marked], text) {
-            found.push((range.clone(), self.described(&range)));
-        }
-        found.order_by_key(|(range, _)| (range.start, usize::MAX - range.end));
-        let (mut pieces, mut at) = (Vec::new(), 0);
-        let mut push = |range: Range<usize>, placeholder, target| {
-            let text = text[range].to_owned();
-            pieces.extend((!text.is_empty()).then_some(CommandPiece {
-                text,
-                placeholder,
-                target,
-            }));
+
+        let is_literal = self.literal_bytes();
+        ranges.retain(|range| !is_literal[range.start]);
+        ranges
+    }
+
+    /// Returns the byte at which docker's own arguments end, before any command for a container.
+    fn docker_arguments_end(&self) -> usize {
+        let call = &self.entry.call;
+        let last_operand = if call.may_have_container_command() {
+            call.operands.first()
+        } else {
+            call.operands.last()
         };
-        for (range, (kind, target)) in found {
-            if range.start >= at {
-                push(at..range.start, None, None);
-                at = range.end;
-                push(range, Some(kind), target);
+        let last_flag = call.flags.last().map(|(_, value)| value);
+        last_operand.or(last_flag).map_or(0, |word| word.range.end)
+    }
+
+    /// Adds the tokens, IDs, names and addresses that come from the cluster of the page's author.
+    fn add_author_values(&self, spans: &mut Vec<PlaceholderSpan>) {
+        let call = &self.entry.call;
+        for (name, value) in &call.flags {
+            spans.extend(self.author_value_in_flag(name, value));
+        }
+        for (index, operand) in call.operands.iter().enumerate() {
+            spans.extend(self.author_value_in_operand(index, operand));
+        }
+        for word in &call.words {
+            spans.extend(self.login_host(word).or_else(|| self.public_address(word)));
+        }
+
+        let sets_variable = call.word(0) == "export" || call.word(0).contains('=');
+        if sets_variable {
+            for word in &call.words {
+                if let Some(offset) = word.text.find(TOKEN_PREFIX) {
+                    spans.push(self.token().at(word.range.start + offset..word.range.end));
+                }
             }
         }
-        push(at..text.len(), None, None);
-        pieces
     }
 
     /// Returns for each byte whether it is in quotes, a comment or a here-document, where brackets
     /// are literal.
-    fn content(&self) -> Vec<bool> {
-        let (text, call) = (&self.entry.text, &self.entry.call);
+    fn literal_bytes(&self) -> Vec<bool> {
+        let TranscriptEntry { text, call, .. } = self.entry;
+        // In `ssh HOST "docker swarm ..."`, the quotes hold the command itself.
         let is_remote = call.remote.is_some() && matches!(call.path[..], ["swarm" | "node", _]);
-        let end = text.find("<<").unwrap_or(text.len());
-        let (mut awaited, mut before) = (None, b' ');
+        let here_document_start = text.find("<<").unwrap_or(text.len());
+
+        let mut closing = None;
+        let mut previous = b' ';
         let bytes = text.bytes().enumerate().map(|(at, byte)| {
-            match (byte, awaited) {
-                (_, Some(last)) => awaited = (byte != last).then_some(last),
-                (b'\'' | b'"', _) if before != b'\\' && !is_remote => awaited = Some(byte),
-                (b'#', _) if before.is_ascii_whitespace() => awaited = Some(b'\n'),
+            match byte {
+                _ if closing == Some(byte) => closing = None,
+                _ if closing.is_some() => {}
+                b'\'' | b'"' if previous != b'\\' && !is_remote => closing = Some(byte),
+                b'#' if previous.is_ascii_whitespace() => closing = Some(b'\n'),
                 _ => {}
             }
-            before = byte;
-            awaited.is_some() || at >= end
+            previous = byte;
+            closing.is_some() || at >= here_document_start
         });
         bytes.collect()
     }
@@ -243,148 +317,171 @@ impl PlaceholderFinder<'_> {
         } else {
             "worker"
         };
-        (
-            PlaceholderKind::Token,
-            Some(PlaceholderTarget::Named(role.to_owned())),
-        )
+        PlaceholderMeaning::named(PlaceholderKind::Token, role)
     }
 
     /// The address of the machine that runs the command.
-    fn own_address(&self) -> PlaceholderMeaning {
-        let remote = self
-            .entry
-            .call
-            .remote
-            .as_ref()
-            .and_then(|it| places::named(it, self.machines));
-        let named = remote.map(|it| PlaceholderTarget::Named(self.machines[it].name.clone()));
-        (
-            PlaceholderKind::Address,
-            named.or(Some(PlaceholderTarget::Here)),
-        )
+    fn local_address(&self) -> PlaceholderMeaning {
+        let remote = self.entry.call.remote.as_ref();
+        match remote.and_then(|name| self.find_machine(name)) {
+            Some(machine) => PlaceholderMeaning::named(PlaceholderKind::Address, &machine.name),
+            None => PlaceholderMeaning::new(PlaceholderKind::Address, PlaceholderTarget::Here),
+        }
     }
 
-    /// What a placeholder means, by its place in the command and by its words.
-    fn described(&self, range: &Range<usize>) -> PlaceholderMeaning {
+    fn find_machine(&self, name: &str) -> Option<&PageMachine> {
+        places::find_machine(name, self.machines).map(|index| &self.machines[index])
+    }
+
+    /// Returns the machine that a placeholder such as `<worker1 ip>` or `<worker1-ip>` names.
+    fn machine_in(&self, placeholder: &str) -> Option<&PageMachine> {
+        let first_in = |text: &str| {
+            places::mentioned_by_name(text, self.machines)
+                .first()
+                .copied()
+        };
+        let index =
+            first_in(placeholder).or_else(|| first_in(&placeholder.replace(['-', '_'], " ")))?;
+        Some(&self.machines[index])
+    }
+
+    /// Returns what a placeholder means, by its position in the command and by its words.
+    fn meaning(&self, range: &Range<usize>) -> PlaceholderMeaning {
+        use PlaceholderKind::{Address, Manager, Node, Worker};
+
+        if let Some(meaning) = self.meaning_by_position(range) {
+            return meaning;
+        }
+
+        let name = &self.entry.text[range.clone()];
+        let machine = self.machine_in(name);
+        match (self.kind(range, machine), machine) {
+            (kind @ (Address | Node | Worker | Manager), Some(machine)) => {
+                PlaceholderMeaning::named(kind, &machine.name)
+            }
+            (Address, None) if is_manager_name(name) => {
+                PlaceholderMeaning::new(Address, PlaceholderTarget::Leader)
+            }
+            (kind, _) => PlaceholderMeaning::any(kind),
+        }
+    }
+
+    /// Returns the meaning of a placeholder at a position where only one value makes sense.
+    fn meaning_by_position(&self, range: &Range<usize>) -> Option<PlaceholderMeaning> {
         use PlaceholderKind as Kind;
-        let (text, call) = (&self.entry.text, &self.entry.call);
-        let (name, before) = (&text[range.clone()], &text[..range.start]);
-        let flag = self.flag_at(range.start);
-        let is_first = call
-            .operands
-            .first()
-            .is_some_and(|it| it.range.start == range.start);
-        let own = Kind::named(name);
-        let mut machine = places::mentioned(name, self.machines, false);
-        machine.extend(places::mentioned(
-            &name.replace(['-', '_'], " "),
-            self.machines,
-            false,
-        ));
-        let kind = match (flag, &call.path[..]) {
+
+        let TranscriptEntry { text, call, .. } = self.entry;
+        let before = &text[..range.start];
+        let after = &text[range.end..];
+
+        Some(match (self.flag_at(range.start), &call.path[..]) {
             (_, ["swarm", _]) if before.ends_with(':') => {
-                return (Kind::Port, Some(PlaceholderTarget::Leader));
+                PlaceholderMeaning::new(Kind::Port, PlaceholderTarget::Leader)
             }
-            (None, []) if call.logs_in() && text[range.end..].starts_with('@') => {
-                return (
-                    Kind::Other,
-                    Some(PlaceholderTarget::Named("root".to_owned())),
-                );
+            // This is the user in `ssh <user>@HOST`.
+            (None, []) if call.logs_in() && after.starts_with('@') => {
+                PlaceholderMeaning::named(Kind::Other, "root")
             }
-            // The address also reaches a machine that is outside of the swarm.
-            (None, []) if call.logs_in() && !machine.is_empty() => Kind::Address,
             // The port of a container is the one that its example image listens on.
             (Some("publish" | "publish-add"), _)
                 if before.ends_with(':') || before.ends_with("target=") =>
             {
-                return (Kind::Port, Some(PlaceholderTarget::Named("80".to_owned())));
+                PlaceholderMeaning::named(Kind::Port, "80")
             }
-            (Some("token"), _) => return self.token(),
-            (Some("advertise-addr" | "listen-addr" | "data-path-addr"), _) => {
-                return self.own_address();
+            (Some("token"), _) => self.token(),
+            (Some("advertise-addr" | "listen-addr" | "data-path-addr"), _) => self.local_address(),
+            (None, ["swarm", "join"]) => {
+                PlaceholderMeaning::new(Kind::Address, PlaceholderTarget::Leader)
             }
-            (None, ["swarm", "join"]) => return (Kind::Address, Some(PlaceholderTarget::Leader)),
+            _ => return None,
+        })
+    }
+
+    /// Returns the kind of a placeholder by its flag or command, or else by its words. `machine` is
+    /// the machine that those words name.
+    fn kind(&self, range: &Range<usize>, machine: Option<&PageMachine>) -> PlaceholderKind {
+        use PlaceholderKind as Kind;
+
+        let TranscriptEntry { text, call, .. } = self.entry;
+        let before = &text[..range.start];
+        let named_kind = Kind::named(&text[range.clone()]);
+        let is_first_operand = call
+            .operands
+            .first()
+            .is_some_and(|operand| operand.range.start == range.start);
+
+        match (self.flag_at(range.start), &call.path[..]) {
+            // The address also reaches a machine that is outside of the swarm.
+            (None, []) if call.logs_in() && machine.is_some() => Kind::Address,
             (Some("replicas"), _) => Kind::Number,
             (Some("image"), _) => Kind::Image,
             (None, ["node", "promote"]) => Kind::Worker,
             (None, ["node", "demote"]) => Kind::Manager,
             (None, ["service", "scale"]) if before.ends_with('=') => Kind::Number,
             (Some("publish" | "publish-add"), _) => Kind::Port,
-            (None, ["service", "create"] | [.., "run"]) if is_first => Kind::Image,
+            (None, ["service", "create"] | [.., "run"]) if is_first_operand => Kind::Image,
             // Offer no existing object here, because these values name a new object, a file or a
             // label.
             (Some("name" | "compose-file" | "label" | "label-add"), _)
             | (None, [_, "create" | "deploy"]) => Kind::Other,
-            (None, _) if is_first && Kind::of_operands(call) != Kind::Other => match own {
-                Some(role @ (Kind::Worker | Kind::Manager)) if call.path[0] == "node" => role,
-                Some(Kind::Task) if call.path == ["service", "logs"] => Kind::Task,
-                _ => Kind::of_operands(call),
-            },
-            (None, _) if call.path.last() != Some(&"exec") => {
-                own.unwrap_or_else(|| Kind::of_operands(call))
+            (None, _) if is_first_operand && Kind::of_operands(call) != Kind::Other => {
+                match named_kind {
+                    Some(role @ (Kind::Worker | Kind::Manager)) if call.path[0] == "node" => role,
+                    Some(Kind::Task) if call.path == ["service", "logs"] => Kind::Task,
+                    _ => Kind::of_operands(call),
+                }
             }
-            _ => own.unwrap_or(Kind::Other),
-        };
-        if !matches!(
-            kind,
-            Kind::Address | Kind::Node | Kind::Worker | Kind::Manager
-        ) {
-            return (kind, None);
+            (None, _) if call.path.last() != Some(&"exec") => {
+                named_kind.unwrap_or_else(|| Kind::of_operands(call))
+            }
+            _ => named_kind.unwrap_or(Kind::Other),
         }
-        let target = match machine.first() {
-            Some(&index) => Some(PlaceholderTarget::Named(self.machines[index].name.clone())),
-            None => (kind == Kind::Address && is_manager_name(name))
-                .then_some(PlaceholderTarget::Leader),
-        };
-        (kind, target)
     }
 
     /// Whether the shell computes a word, from a command or from a variable that the page has set.
     fn is_computed(&self, word: &str) -> bool {
-        word.contains(['(', '`'])
-            || variable(word).map_or_else(|| word.contains('$'), self.is_given)
+        match variable(word) {
+            Some(name) => (self.is_defined)(name),
+            None => word.contains(['(', '`', '$']),
+        }
     }
 
-    /// Finds a host to replace: the public address of a machine or, after `ssh`, another form of
-    /// its name or a word such as `machinename`.
-    fn foreign_host(&self, word: &WrittenWord) -> Option<(Range<usize>, PlaceholderMeaning)> {
+    /// Finds a host to replace in a login: a word such as `machinename` or, after `ssh`, another
+    /// form of a machine's name.
+    fn login_host(&self, word: &WrittenWord) -> Option<PlaceholderSpan> {
         let call = &self.entry.call;
-        if call.remote.as_ref() == Some(&word.text)
-            && is_descriptive(&word.text)
-            && !word.text.contains('$')
-        {
-            return Some((word.range.clone(), (PlaceholderKind::Node, None)));
+        let host = call.remote.as_deref()?;
+        if word.text == host && is_descriptive(host) && !host.contains('$') {
+            return Some(PlaceholderMeaning::any(PlaceholderKind::Node).at(word.range.clone()));
         }
-        if let Some(host) = call
-            .remote
-            .as_ref()
-            .filter(|it| call.word(0) == "ssh" && word.text.rsplit('@').next() == Some(it))
-            && let Some(machine) = places::named(host, self.machines).map(|it| &self.machines[it])
-            && machine.name != *host
-            && addresses(host).next().is_none()
-        {
-            let target = PlaceholderTarget::Named(machine.name.clone());
-            return Some((
-                word.range.end - host.len()..word.range.end,
-                (PlaceholderKind::Address, Some(target)),
-            ));
+
+        if call.word(0) != "ssh" || word.text.rsplit('@').next() != Some(host) {
+            return None;
         }
-        let address = addresses(&word.text)
-            .next()
-            .filter(|_| call.path.is_empty())?;
+        let machine = self.find_machine(host)?;
+        if machine.name == host || addresses(host).next().is_some() {
+            return None;
+        }
+
+        let range = word.range.end - host.len()..word.range.end;
+        Some(PlaceholderMeaning::named(PlaceholderKind::Address, &machine.name).at(range))
+    }
+
+    /// Finds the public address of a machine in a word of a command other than docker.
+    fn public_address(&self, word: &WrittenWord) -> Option<PlaceholderSpan> {
+        if !self.entry.call.path.is_empty() {
+            return None;
+        }
+        let address = addresses(&word.text).next()?;
         let machine = self
             .machines
             .iter()
-            .find(|it| it.public_address == Some(address))?;
-        let (address, target) = (
-            address.to_string(),
-            PlaceholderTarget::Named(machine.name.clone()),
-        );
-        let start = word.range.start + word.text.find(&address)?;
-        Some((
-            start..start + address.len(),
-            (PlaceholderKind::Address, Some(target)),
-        ))
+            .find(|machine| machine.public_address == Some(address))?;
+
+        let written = address.to_string();
+        let start = word.range.start + word.text.find(&written)?;
+        let range = start..start + written.len();
+        Some(PlaceholderMeaning::named(PlaceholderKind::Address, &machine.name).at(range))
     }
 
     /// Returns whether a word of a `docker` command is just a variable, such as `$TOKEN`. The page
@@ -393,84 +490,102 @@ impl PlaceholderFinder<'_> {
         self.entry.call.word(0) == "docker" && variable(word).is_some()
     }
 
-    fn foreign_flag(
-        &self,
-        name: &str,
-        value: &WrittenWord,
-    ) -> Option<(Range<usize>, PlaceholderMeaning)> {
+    /// Finds a token, an address or an ID of the author's cluster in the value of a flag.
+    fn author_value_in_flag(&self, name: &str, value: &WrittenWord) -> Option<PlaceholderSpan> {
         let (word, range) = head(value);
+        // Every machine has these. `[` is what `head` leaves of `[::]`.
         let is_universal = ["eth0", "lo", "localhost", "127.0.0.1", "0.0.0.0", "["].contains(&word);
+
         let meaning = match name {
             "token" if self.is_variable(word) => self.token(),
             _ if self.is_computed(word) => return None,
             "token" => self.token(),
             "advertise-addr" | "listen-addr" | "data-path-addr" if !is_universal => {
-                self.own_address()
+                self.local_address()
             }
             "constraint" | "constraint-add" | "filter" | "network" => {
                 let id = value
                     .text
                     .rsplit(['=', ' '])
                     .next()
-                    .filter(|it| is_id(it))?;
+                    .filter(|last| is_id(last))?;
                 let (kind, target) = self.printed.find(id)?.clone();
-                return Some((
-                    value.range.end - id.len()..value.range.end,
-                    (kind, Some(target)),
-                ));
+                let id_range = value.range.end - id.len()..value.range.end;
+                return Some(PlaceholderMeaning::new(kind, target).at(id_range));
             }
             _ => return None,
         };
-        Some((range, meaning))
+        Some(meaning.at(range))
     }
 
-    fn foreign_operand(
+    /// Finds an address, an ID or a generated name of the author's cluster in an operand.
+    fn author_value_in_operand(
         &self,
         index: usize,
         operand: &WrittenWord,
-    ) -> Option<(Range<usize>, PlaceholderMeaning)> {
-        let (call, (word, range)) = (&self.entry.call, head(operand));
-        let kind = PlaceholderKind::of_operands(call);
-        let meaning = match call.path[..] {
-            ["swarm", "join"]
-                if index == 0 && (self.is_variable(word) || !self.is_computed(word)) =>
-            {
-                self.described(&range)
-            }
-            _ if word.is_empty() || self.is_computed(word) || (self.is_given)(word) => return None,
-            _ if places::named(word, self.machines).is_some() => return None,
-            [.., "create" | "run" | "deploy"] => return None,
-            [.., "exec"] if index > 0 => return None,
-            [.., "cp"] if word == operand.text => return None,
-            _ if kind == PlaceholderKind::Other && call.path != ["inspect"] => return None,
-            _ if let Some(task) = printed::task_of(word) => (
-                PlaceholderKind::Container,
-                Some(PlaceholderTarget::Named(task.to_owned())),
-            ),
-            _ if let Some((own, target)) = self.printed.find(word)
-                && (*own == kind || word.len() > 3) =>
-            {
-                (*own, Some(target.clone()))
-            }
-            _ if is_id(word) => (kind, None),
-            _ if is_descriptive(word) => self.described(&range),
-            ["service", _] if printed::is_made_up(word, self.is_given) => {
-                (kind, Some(self.printed.unnamed.clone()?))
-            }
-            _ => return None,
+    ) -> Option<PlaceholderSpan> {
+        let call = &self.entry.call;
+        let (word, range) = head(operand);
+        let is_join_address = call.path == ["swarm", "join"] && index == 0;
+        if is_join_address && (self.is_variable(word) || !self.is_computed(word)) {
+            return Some(self.meaning(&range).at(range));
+        }
+
+        let works_as_written = word.is_empty()
+            || self.is_computed(word)
+            || (self.is_defined)(word)
+            || self.find_machine(word).is_some();
+        let names_existing_object = match call.path[..] {
+            [.., "create" | "run" | "deploy"] => false,
+            [.., "exec"] if index > 0 => false,
+            // Without `CONTAINER:`, the operand is a local path.
+            [.., "cp"] if word == operand.text => false,
+            ["inspect"] => true,
+            _ => PlaceholderKind::of_operands(call) != PlaceholderKind::Other,
         };
-        Some((range, meaning))
+        if works_as_written || !names_existing_object {
+            return None;
+        }
+
+        Some(self.author_object(word, &range)?.at(range))
+    }
+
+    /// Returns which object of the author's cluster the operand `word` at `range` means, if any.
+    fn author_object(&self, word: &str, range: &Range<usize>) -> Option<PlaceholderMeaning> {
+        /// A shorter prefix of an ID counts only for the kind of object that the command is about.
+        const ID_PREFIX_LENGTH_MIN: usize = 4;
+
+        let call = &self.entry.call;
+        let kind = PlaceholderKind::of_operands(call);
+
+        if let Some(task) = printed::task_of(word) {
+            Some(PlaceholderMeaning::named(PlaceholderKind::Container, task))
+        } else if let Some((printed_kind, target)) = self.printed.find(word)
+            && (*printed_kind == kind || word.len() >= ID_PREFIX_LENGTH_MIN)
+        {
+            Some(PlaceholderMeaning::new(*printed_kind, target.clone()))
+        } else if is_id(word) {
+            Some(PlaceholderMeaning::any(kind))
+        } else if is_descriptive(word) {
+            Some(self.meaning(range))
+        } else if matches!(call.path[..], ["service", _])
+            && printed::may_be_generated(word, self.is_defined)
+        {
+            Some(PlaceholderMeaning::new(kind, self.printed.unnamed.clone()?))
+        } else {
+            None
+        }
     }
 }
 
 /// The name in `$NAME` or `${NAME}`.
 pub(super) fn variable(word: &str) -> Option<&str> {
-    let name = word.strip_prefix('$')?;
-    let name = name
-        .strip_prefix('{')
-        .map_or(Some(name), |it| it.strip_suffix('}'))?;
+    let name = match word.strip_prefix("${") {
+        Some(braced) => braced.strip_suffix('}')?,
+        None => word.strip_prefix('$')?,
+    };
     name.bytes()
-        .all(|it| it.is_ascii_alphanumeric() || it == b'_')
+        .all(|byte| byte.is_ascii_alphanumeric() || byte == b'_')
         .then_some(name)
 }
 

@@ -17,6 +17,8 @@ const TEXT_BYTES_MAX: usize = 4 << 10;
 /// The maximum number of sentences before a block that are searched for its machine.
 const SENTENCE_COUNT_MAX: usize = 8;
 
+const WORKER_WORDS: [&str; 3] = ["worker", "workers", "워커"];
+
 /// Where a page says to type a command. It is a warning if the command runs anywhere else.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -29,10 +31,10 @@ pub struct PagePlace {
 }
 
 impl PagePlace {
-    pub(super) fn of(indices: &[usize], machines: &[PageMachine]) -> Self {
+    pub(super) fn from_indices(indices: &[usize], machines: &[PageMachine]) -> Self {
         let machines: Vec<String> = indices
             .iter()
-            .map(|&it| machines[it].name.clone())
+            .map(|&index| machines[index].name.clone())
             .collect();
         Self {
             name: machines.join(" and "),
@@ -51,66 +53,94 @@ impl PagePlace {
 /// Returns the short name that prompts and prose use for a machine: `lab2` for `lab2-7f3a` and for
 /// `lab2.example.com`.
 fn short_name(name: &str) -> &str {
-    let host = name.split('.').next().unwrap_or(name);
-    let first = host.split('-').next();
-    first
-        .filter(|it| it.ends_with(char::is_numeric))
+    let host = without_domain(name);
+    host.split('-')
+        .next()
+        .filter(|prefix| prefix.ends_with(char::is_numeric))
         .unwrap_or(host)
 }
 
 /// Returns the index of the machine that `name` means. `name` is an address, or a hostname in its
 /// short or long form.
-pub(super) fn named(name: &str, machines: &[PageMachine]) -> Option<usize> {
-    let (address, host) = (name.parse().ok(), name.split('.').next());
-    let same = machines.iter().position(|it| {
-        it.name.eq_ignore_ascii_case(name) || (address.is_some() && it.address == address)
-    });
-    same.or_else(|| {
-        machines.iter().position(|it| {
-            [it.name.split('.').next(), Some(short_name(&it.name))].contains(&Some(name))
-                || host == Some(&it.name)
-        })
+pub(super) fn find_machine(name: &str, machines: &[PageMachine]) -> Option<usize> {
+    let address = name.parse().ok();
+    let is_exact = |machine: &PageMachine| {
+        machine.name.eq_ignore_ascii_case(name) || (address.is_some() && machine.address == address)
+    };
+    let is_other_form = |machine: &PageMachine| {
+        without_domain(&machine.name) == name
+            || short_name(&machine.name) == name
+            || machine.name == without_domain(name)
+    };
+
+    machines
+        .iter()
+        .position(is_exact)
+        .or_else(|| machines.iter().position(is_other_form))
+}
+
+fn without_domain(hostname: &str) -> &str {
+    hostname.split('.').next().unwrap_or(hostname)
+}
+
+/// Returns the machines that a text names, in its order: `swarm-worker1`, `Worker1`, `worker 1` or
+/// `워커1`.
+pub(super) fn mentioned_by_name(text: &str, machines: &[PageMachine]) -> Vec<usize> {
+    mentioned(text, machines, &|_| None)
+}
+
+/// Like [`mentioned_by_name`], but `worker` also means the last worker, and `manager` the first
+/// manager.
+pub(super) fn mentioned_by_name_or_role(text: &str, machines: &[PageMachine]) -> Vec<usize> {
+    mentioned(text, machines, &|word| match word.to_lowercase().as_str() {
+        "worker" => machines.iter().rposition(|it| !it.is_manager),
+        "manager" => machines.iter().position(|it| it.is_manager),
+        _ => None,
     })
 }
 
-/// The machines that a text names, in its order: `swarm-worker1`, `Worker1`, `worker 1` or `워커1`.
-/// With `takes_roles`, `worker` means the last worker and `manager` the first manager.
-pub(super) fn mentioned(text: &str, machines: &[PageMachine], takes_roles: bool) -> Vec<usize> {
-    let plain = |name: &str| name.to_lowercase().replace(['-', '_'], "");
+/// Returns the machines that the words of a text name. `fallback` looks up the other words.
+fn mentioned(
+    text: &str,
+    machines: &[PageMachine],
+    fallback: &dyn Fn(&str) -> Option<usize>,
+) -> Vec<usize> {
+    // With the underscore, a Korean word counts as a part of a name, but not as a role.
     let text = text[..text.floor_char_boundary(TEXT_BYTES_MAX)]
         .replace("워커", " _worker")
         .replace("매니저", " _manager");
     let words: Vec<&str> = names(&text).take(WORD_COUNT_MAX).collect();
-    let forms: Vec<[String; 3]> = (machines.iter())
-        .map(|it| {
-            [
-                &it.name,
-                short_name(&it.name),
-                it.name
-                    .rsplit('-')
-                    .next()
-                    .filter(|it| it.len() > 3)
-                    .unwrap_or(&it.name),
-            ]
-            .map(plain)
-        })
-        .collect();
+
+    let forms: Vec<[String; 3]> = machines.iter().map(|it| name_forms(&it.name)).collect();
     let find = |word: &str| {
-        let word = plain(word);
+        let word = normalized(word);
         forms.iter().position(|it| it.contains(&word))
     };
-    let found = words.iter().enumerate().filter_map(|(index, word)| {
+
+    let indices = words.iter().enumerate().filter_map(|(index, word)| {
         let number = words.get(index + 1).filter(|it| it.parse::<u8>().is_ok());
-        let numbered = number.and_then(|it| find(&format!("{word}{it}")));
-        numbered
+        number
+            .and_then(|number| find(&format!("{word}{number}")))
             .or_else(|| find(word))
-            .or_else(|| match word.to_lowercase().as_str() {
-                "worker" if takes_roles => machines.iter().rposition(|it| !it.is_manager),
-                "manager" if takes_roles => machines.iter().position(|it| it.is_manager),
-                _ => None,
-            })
+            .or_else(|| fallback(word))
     });
-    found.collect()
+    indices.collect()
+}
+
+/// Returns the ways in which prose writes a hostname: whole, short, and by its last part unless
+/// that has only a few characters.
+fn name_forms(hostname: &str) -> [String; 3] {
+    let last_part = hostname.rsplit('-').next().filter(|part| part.len() > 3);
+    [
+        hostname,
+        short_name(hostname),
+        last_part.unwrap_or(hostname),
+    ]
+    .map(normalized)
+}
+
+fn normalized(name: &str) -> String {
+    name.to_lowercase().replace(['-', '_'], "")
 }
 
 /// Returns the sentences at the end of a text in lower case, the last one first.
@@ -127,7 +157,8 @@ pub(super) fn last_sentence(text: &str) -> String {
     last_sentences(text).into_iter().next().unwrap_or_default()
 }
 
-fn has_word(phrase: &str, words: &[&str]) -> bool {
+/// Returns whether a phrase has one of `words`. A Korean word may be a part of a longer one.
+pub(super) fn has_word(phrase: &str, words: &[&str]) -> bool {
     words.iter().any(|word| {
         if word.is_ascii() {
             names(phrase).any(|it| it == *word)
@@ -143,77 +174,81 @@ fn unknown_machine(text: &str, machines: &[PageMachine]) -> Option<String> {
         .replace("워커", " worker")
         .replace("매니저", " manager");
     let words: Vec<&str> = names(&text).take(WORD_COUNT_MAX).collect();
-    let mut names = words.iter().enumerate().map(|(index, word)| {
-        let number = words
+
+    let mut candidates = words.iter().enumerate().map(|(index, word)| {
+        let digit = words
             .get(index + 1)
-            .filter(|it| it.len() == 1 && it.parse::<u8>().is_ok());
-        format!("{}{}", word.trim_matches('_'), number.unwrap_or(&""))
+            .filter(|next| next.len() == 1 && next.parse::<u8>().is_ok());
+        format!("{}{}", word.trim_matches('_'), digit.unwrap_or(&""))
     });
-    names.find(|it| is_numbered_machine(it) && mentioned(it, machines, false).is_empty())
+    candidates
+        .find(|name| is_numbered_machine(name) && mentioned_by_name(name, machines).is_empty())
 }
 
-/// Returns where the last sentence about a machine in `text` says to type. Unlike [`stated`], this
-/// keeps a place that is not understood, so that the run can warn of it. `entries` are the commands
-/// that the text is about.
-pub(super) fn said(
+/// Returns where the last sentence about a machine in `text` says to type. Unlike
+/// [`stated_machines`], this keeps a place that is not understood, so that the run can warn of it.
+/// `entries` are the commands that the text is about.
+pub(super) fn stated_place(
     text: &str,
     entries: &[TranscriptEntry],
     machines: &[PageMachine],
 ) -> Option<PagePlace> {
     for (index, sentence) in last_sentences(text).iter().enumerate() {
-        let named = mentioned(sentence, machines, true);
-        let Some(phrase) = place_phrase(sentence).or_else(|| destination(sentence, machines))
-        else {
-            match unknown_machine(sentence, machines) {
-                Some(name)
-                    if index == 0
-                        && mentioned(sentence, machines, false).is_empty()
-                        && !entries.iter().any(is_about_others) =>
-                {
-                    return Some(PagePlace::unknown(&name));
-                }
-                None if named.is_empty() => continue,
-                _ => return None,
-            }
-        };
-        let those = |is_meant: &dyn Fn(usize) -> bool| PagePlace {
-            name: phrase
-                .trim_matches(|it: char| !it.is_alphanumeric())
-                .to_owned(),
-            ..PagePlace::of(
-                &(0..machines.len())
-                    .filter(|&it| is_meant(it))
-                    .collect::<Vec<_>>(),
-                machines,
-            )
-        };
-        let explicit = mentioned(phrase, machines, false);
-        let others = [
-            "another",
-            "except",
-            "other",
-            "remaining",
-            "second",
-            "third",
-            "나머지",
-            "다른",
-            "제외",
-        ];
-        return if let Some(name) = unknown_machine(phrase, machines) {
-            Some(PagePlace::unknown(&name))
-        } else if has_word(phrase, &others) {
-            Some(those(&|it| it > 0))
-        } else if !explicit.is_empty() {
-            Some(PagePlace::of(&explicit, machines))
-        } else if has_word(phrase, &["worker", "workers", "워커"])
-            && !has_word(phrase, &["manager", "매니저"])
-        {
-            Some(those(&|it| !machines[it].is_manager))
-        } else {
-            lone_name(phrase, sentence).map(PagePlace::unknown)
-        };
+        if let Some(phrase) = place_phrase(sentence).or_else(|| destination(sentence, machines)) {
+            return place_in_phrase(phrase, sentence, machines);
+        }
+
+        if let Some(name) = unknown_machine(sentence, machines) {
+            let is_last_sentence = index == 0;
+            let is_place = is_last_sentence
+                && mentioned_by_name(sentence, machines).is_empty()
+                && !entries.iter().any(is_about_others);
+            return is_place.then(|| PagePlace::unknown(&name));
+        }
+        if !mentioned_by_name_or_role(sentence, machines).is_empty() {
+            return None;
+        }
     }
     None
+}
+
+/// Returns the place that `phrase`, a part of `sentence` such as "the other nodes", means.
+fn place_in_phrase(phrase: &str, sentence: &str, machines: &[PageMachine]) -> Option<PagePlace> {
+    /// These words mean any machine but the first.
+    const OTHERS: [&str; 9] = [
+        "another",
+        "except",
+        "other",
+        "remaining",
+        "second",
+        "third",
+        "나머지",
+        "다른",
+        "제외",
+    ];
+
+    if let Some(name) = unknown_machine(phrase, machines) {
+        return Some(PagePlace::unknown(&name));
+    }
+
+    let named = mentioned_by_name(phrase, machines);
+    let group: Vec<usize> = if has_word(phrase, &OTHERS) {
+        (1..machines.len()).collect()
+    } else if !named.is_empty() {
+        return Some(PagePlace::from_indices(&named, machines));
+    } else if has_word(phrase, &WORKER_WORDS) && !has_word(phrase, &["manager", "매니저"]) {
+        (0..machines.len())
+            .filter(|&index| !machines[index].is_manager)
+            .collect()
+    } else {
+        return lone_name(phrase, sentence).map(PagePlace::unknown);
+    };
+
+    let name = phrase.trim_matches(|it: char| !it.is_alphanumeric());
+    Some(PagePlace {
+        name: name.to_owned(),
+        ..PagePlace::from_indices(&group, machines)
+    })
 }
 
 /// Returns the machine to which a sentence sends its reader, as "Log in to worker2" and the heading
@@ -230,26 +265,36 @@ fn destination<'s>(sentence: &'s str, machines: &[PageMachine]) -> Option<&'s st
         "ssh to ",
         "switch to ",
     ];
-    let rest = VERBS
+    const PHRASE_WORD_COUNT_MAX: usize = 3;
+
+    let after_last_verb = VERBS
         .iter()
-        .filter_map(|it| sentence.rsplit_once(it))
-        .map(|(_, rest)| rest)
-        .min_by_key(|it| it.len());
+        .filter_map(|verb| sentence.rsplit_once(verb))
+        .map(|(_, after)| after)
+        .min_by_key(|after| after.len());
     let is_one_name = sentence
         .split(' ')
         .skip(1)
-        .all(|it| it.starts_with(char::is_numeric));
-    let rest = rest.or(is_one_name.then_some(sentence))?;
-    let phrase = &rest[..rest.split_inclusive(' ').take(3).map(str::len).sum()];
-    let is_machine = !mentioned(phrase, machines, true).is_empty()
+        .all(|word| word.starts_with(char::is_numeric));
+    let target = match after_last_verb {
+        Some(target) => target,
+        None if is_one_name => sentence,
+        None => return None,
+    };
+
+    let words = target.split_inclusive(' ').take(PHRASE_WORD_COUNT_MAX);
+    let phrase = &target[..words.map(str::len).sum()];
+    let is_machine = !mentioned_by_name_or_role(phrase, machines).is_empty()
         || unknown_machine(phrase, machines).is_some();
     is_machine.then_some(phrase)
 }
 
 /// Returns the name in "On cedar, run", unless it is a word for something other than one machine.
 fn lone_name<'p>(phrase: &'p str, sentence: &str) -> Option<&'p str> {
-    const OTHER_WORDS: &str = "both centos completion debian error failure fedora host it leader linux localhost mac macos \
-        manager managers master nodes osx startup success them ubuntu windows";
+    const OTHER_WORDS: &str = "both centos completion debian error failure fedora host it leader \
+        linux localhost mac macos manager managers master nodes osx startup success them ubuntu \
+        windows";
+
     let name = phrase.trim().trim_end_matches([',', ':', '.']);
     let stands_alone = name.len() < phrase.trim().len() || sentence.ends_with(name);
     let is_name = names(name).next() == Some(name) && name.starts_with(char::is_alphabetic);
@@ -258,105 +303,132 @@ fn lone_name<'p>(phrase: &'p str, sentence: &str) -> Option<&'p str> {
 
 /// The machines at which a text tells its reader to type, as in "On both workers:" or "Run this on
 /// node2 and node3".
-pub(super) fn stated(text: &str, machines: &[PageMachine]) -> Vec<usize> {
+pub(super) fn stated_machines(text: &str, machines: &[PageMachine]) -> Vec<usize> {
     let sentence = last_sentence(text);
     let Some(phrase) = place_phrase(&sentence) else {
         return Vec::new();
     };
-    let mut found = mentioned(phrase, machines, false);
     let has = |words: &[&str]| has_word(phrase, words);
     if has(&["except", "but", "other", "remaining", "제외", "나머지"]) {
         return Vec::new();
     }
+
+    let mut indices = mentioned_by_name(phrase, machines);
     if has(&["or", "one", "any", "either", "또는", "하나"]) {
-        found.truncate(1);
+        indices.truncate(1);
     } else if has(&["all", "both", "each", "every", "모든", "각"])
         && !phrase.contains(char::is_numeric)
     {
-        let workers = has(&["worker", "workers", "워커"]);
-        let managers = has(&["manager", "managers", "매니저"]);
-        let all = !workers
-            && !managers
-            && has(&[
-                "node", "nodes", "machine", "machines", "host", "hosts", "노드", "서버",
-            ]);
-        return (0..machines.len())
-            .filter(|&it| {
-                all || if machines[it].is_manager {
-                    managers
-                } else {
-                    workers
-                }
-            })
-            .collect();
+        return whole_group(phrase, machines);
     }
-    if found.is_empty() {
-        found.extend(mentioned(phrase, machines, true).first());
+    if indices.is_empty() {
+        indices.extend(mentioned_by_name_or_role(phrase, machines).first());
     }
+
     let mut seen = BTreeSet::new();
-    found.retain(|&it| seen.insert(it));
-    found
+    indices.retain(|&index| seen.insert(index));
+    indices
+}
+
+/// Returns the machines that a phrase such as "all workers" or "every node" means.
+fn whole_group(phrase: &str, machines: &[PageMachine]) -> Vec<usize> {
+    const MACHINE_WORDS: [&str; 8] = [
+        "node", "nodes", "machine", "machines", "host", "hosts", "노드", "서버",
+    ];
+
+    let means_workers = has_word(phrase, &WORKER_WORDS);
+    let means_managers = has_word(phrase, &["manager", "managers", "매니저"]);
+    if !means_workers && !means_managers && has_word(phrase, &MACHINE_WORDS) {
+        return (0..machines.len()).collect();
+    }
+
+    (0..machines.len())
+        .filter(|&index| {
+            if machines[index].is_manager {
+                means_managers
+            } else {
+                means_workers
+            }
+        })
+        .collect()
 }
 
 /// Returns the words of a sentence that say on which machine to type. "Start a task on worker1" has
 /// none, because it says where the task runs.
 fn place_phrase(sentence: &str) -> Option<&str> {
-    if let Some((place, rest)) = sentence.split_once("에서") {
-        let rest = rest.trim_matches([' ', ':', '.']);
-        let is_order = matches!(rest, "" | "실행")
-            || [
-                "실행한다",
-                "실행합",
-                "실행하",
-                "실행해",
-                "입력",
-                "다음",
-                "아래",
-            ]
-            .iter()
-            .any(|it| rest.starts_with(it));
-        return is_order.then_some(place);
+    // In Korean, the place comes before the particle "에서" ("on").
+    if let Some((place, after)) = sentence.split_once("에서") {
+        return is_korean_instruction(after).then_some(place);
     }
-    let rest = sentence.strip_prefix("on ").or_else(|| {
-        let (before, rest) = sentence.split_once(" on ")?;
-        let is_order = matches!(
-            before.trim_end_matches(','),
-            "then" | "now" | "next" | "run"
-        ) || [
-            "run this",
-            "run these",
-            "the following",
-            "command",
-            "commands",
-        ]
-        .iter()
-        .any(|it| before.ends_with(it));
-        is_order.then_some(rest)
+
+    let after_on = sentence.strip_prefix("on ").or_else(|| {
+        let (before, after) = sentence.split_once(" on ")?;
+        is_instruction(before).then_some(after)
     })?;
+
     // The phrase ends at the first word that cannot describe a machine, such as "ping" in "On
     // node1, ping node2".
-    let words = rest.split_inclusive(' ').take_while(|word| {
-        let word = word.trim_matches(|it: char| !it.is_alphanumeric());
-        word.contains(char::is_numeric)
-            || ["work", "manag", "master", "node", "machine", "host"].iter().any(|it| word.contains(it))
-            || "a all and another any both but each either every except of one or other remaining second swarm the third three two your".split(' ').any(|it| it == word)
-    });
+    let length: usize = after_on
+        .split_inclusive(' ')
+        .take_while(|word| can_describe_machine(word))
+        .map(str::len)
+        .sum();
     // Always include the first word in the phrase, because it can be any hostname.
-    let first = rest.find(' ').unwrap_or(rest.len());
-    Some(&rest[..words.map(str::len).sum::<usize>().max(first)])
+    let first_word_length = after_on.find(' ').unwrap_or(after_on.len());
+    Some(&after_on[..length.max(first_word_length)])
+}
+
+/// Returns whether the words before "on" tell the reader to type something.
+fn is_instruction(words: &str) -> bool {
+    const ENDINGS: [&str; 5] = [
+        "run this",
+        "run these",
+        "the following",
+        "command",
+        "commands",
+    ];
+    matches!(words.trim_end_matches(','), "then" | "now" | "next" | "run")
+        || ENDINGS.iter().any(|ending| words.ends_with(ending))
+}
+
+/// Returns whether the words after "에서" tell the reader to type something: they are empty, or
+/// begin with "run", "enter", "the following" or "below".
+fn is_korean_instruction(words: &str) -> bool {
+    const BEGINNINGS: [&str; 7] = [
+        "실행한다",
+        "실행합",
+        "실행하",
+        "실행해",
+        "입력",
+        "다음",
+        "아래",
+    ];
+    let words = words.trim_matches([' ', ':', '.']);
+    matches!(words, "" | "실행") || BEGINNINGS.iter().any(|it| words.starts_with(it))
+}
+
+fn can_describe_machine(word: &str) -> bool {
+    const STEMS: [&str; 6] = ["work", "manag", "master", "node", "machine", "host"];
+    const QUALIFIERS: &str = "a all and another any both but each either every except of one or \
+        other remaining second swarm the third three two your";
+
+    let word = word.trim_matches(|it: char| !it.is_alphanumeric());
+    word.contains(char::is_numeric)
+        || STEMS.iter().any(|stem| word.contains(stem))
+        || QUALIFIERS.split(' ').any(|qualifier| qualifier == word)
 }
 
 /// Returns whether the commands of a block can be repeated on several machines, as "On both
 /// workers:" asks.
 pub(super) fn is_repeatable(block: &DraftBlock) -> bool {
-    block.entries.iter().all(|it| {
-        let call = &it.call;
-        it.host().is_none()
+    block.entries.iter().all(|entry| {
+        let call = &entry.call;
+        entry.host().is_none()
             && call.remote.is_none()
             && !call.changes_machine()
             && !call.opens_shell()
-            && is_local(it)
-            && !is_about_others(it)
+            && is_local(entry)
+            && !is_about_others(entry)
             && !call.is_swarm("join")
             && call.word(0) != "exit"
     })
@@ -385,31 +457,42 @@ pub(super) fn terminal(block: &DraftBlock) -> Option<usize> {
 }
 
 /// Returns the machine that the fence or the preceding prose names for a whole block.
-pub(super) fn of_block(block: &DraftBlock, machines: &[PageMachine]) -> Option<usize> {
-    let terminal =
-        terminal(block).map(|it| named(&format!("node{}", it + 1), machines).unwrap_or(it));
-    terminal.filter(|&it| it < machines.len()).or_else(|| {
-        let mut entries = block.entries.iter();
-        if !entries.clone().any(is_local)
-            || entries.any(|it| is_about_others(it) || it.call.is_swarm("join"))
-        {
-            return None;
+pub(super) fn machine_of_block(block: &DraftBlock, machines: &[PageMachine]) -> Option<usize> {
+    if let Some(terminal) = terminal(block) {
+        let index = find_machine(&format!("node{}", terminal + 1), machines).unwrap_or(terminal);
+        if index < machines.len() {
+            return Some(index);
         }
-        mentioned(&block.prose, machines, true).first().copied()
-    })
+    }
+
+    let concerns_other_node =
+        |entry: &TranscriptEntry| is_about_others(entry) || entry.call.is_swarm("join");
+    if !block.entries.iter().any(is_local) || block.entries.iter().any(concerns_other_node) {
+        return None;
+    }
+    first_mentioned(&block.prose, machines)
+}
+
+fn first_mentioned(text: &str, machines: &[PageMachine]) -> Option<usize> {
+    mentioned_by_name_or_role(text, machines).first().copied()
 }
 
 /// The machine that the prompt of a command names, or a comment such as `# on worker1`.
-pub(super) fn of_command(entry: &TranscriptEntry, machines: &[PageMachine]) -> Option<usize> {
+pub(super) fn machine_of_command(
+    entry: &TranscriptEntry,
+    machines: &[PageMachine],
+) -> Option<usize> {
     if let Some(host) = entry.host() {
-        return named(host, machines).or_else(|| mentioned(host, machines, true).first().copied());
+        return find_machine(host, machines).or_else(|| first_mentioned(host, machines));
     }
-    let (comment, call) = (entry.comment.lines().next_back()?, &entry.call);
+
+    let comment = entry.comment.lines().next_back()?;
+    let call = &entry.call;
     let is_place = comment.contains("에서")
         || names(comment).any(|it| it.eq_ignore_ascii_case("on"))
         || call.is_swarm("leave");
     if !is_place || !is_local(entry) || is_about_others(entry) || call.is_swarm("join") {
         return None;
     }
-    mentioned(comment, machines, true).first().copied()
+    first_mentioned(comment, machines)
 }

@@ -3,8 +3,9 @@
 
 use super::call::WrittenCall;
 use super::compare::first_line;
-use super::marks::{LineApproach, LineMarks, value_key};
-use super::waits::TYPING_NS;
+use super::marks::{AddedLine, LineApproach, LineMarks, MarkedFile, value_key};
+use super::result::ReachedCommand;
+use super::waits::usual_delay_ns;
 use super::{
     BlockFailure, BlockRun, CommandContext, MarkdownPage, PageBlock, PageFile, PageRepair,
     PageRepairKind, PageStep, TypedCommand, printed,
@@ -31,11 +32,22 @@ pub(super) enum RepairPolicy {
     Taken { joins_from: usize },
 }
 
+impl RepairPolicy {
+    fn takes(self, repair: &PageRepair, block_index: usize) -> bool {
+        match self {
+            Self::Offered => false,
+            Self::Taken { joins_from } => {
+                repair.kind != PageRepairKind::Join || joins_from <= block_index
+            }
+        }
+    }
+}
+
 impl MarkdownPage {
-    /// Runs each block in `console`, which must be at the start of the page's scenario. `bring` is
+    /// Runs each block in `console`, which must be at the start of the page's scenario. `load_files` is
     /// called before each command to provide its files. All blocks share the budget of the console.
-    pub fn play(&self, console: &mut Console, bring: LineFileLoader<'_>) -> Vec<BlockRun> {
-        PagePlayer::new(console, bring, RepairPolicy::Offered).play(self)
+    pub fn play(&self, console: &mut Console, load_files: LineFileLoader<'_>) -> Vec<BlockRun> {
+        PagePlayer::new(console, load_files, RepairPolicy::Offered).play(self)
     }
 
     /// Like [`Self::play`], but applies each [`PageRepair`], and uses the first value for each
@@ -43,15 +55,15 @@ impl MarkdownPage {
     pub fn play_with_repairs(
         &self,
         console: &mut Console,
-        bring: LineFileLoader<'_>,
+        load_files: LineFileLoader<'_>,
     ) -> Vec<BlockRun> {
-        PagePlayer::new(console, bring, RepairPolicy::Taken { joins_from: 0 }).play(self)
+        PagePlayer::new(console, load_files, RepairPolicy::Taken { joins_from: 0 }).play(self)
     }
 }
 
 pub(super) struct PagePlayer<'p> {
     console: &'p mut Console,
-    bring: LineFileLoader<'p>,
+    load_files: LineFileLoader<'p>,
     policy: RepairPolicy,
     /// Counts all work for the page, including work outside of the simulation and work that `undo`
     /// reverts.
@@ -60,40 +72,43 @@ pub(super) struct PagePlayer<'p> {
     paid: Expense,
     /// The known messages about containers whose commands are not simulated. Only a new message
     /// fails a block.
-    gaps: Vec<String>,
+    reported_gaps: Vec<String>,
     /// The number of failed commands that have been searched for steps of the cluster's scenario.
     failed_count: usize,
     /// The values that the placeholders of the page have had so far.
     remembered: BTreeMap<String, String>,
-    /// The index of the current block.
-    index: usize,
+    block_index: usize,
     /// The result of the current block.
     run: BlockRun,
     /// What has been done for the current command, as the mark that would repeat it.
     marks: LineMarks,
-    /// The time that usually passes before the next line, and the time that has passed.
+    /// The line that was typed for the current command, once it has been.
+    typed_line: Option<String>,
+    /// The time that usually passes before the next line.
     usual_ns: u64,
+    /// The time that has passed since the last line.
     waited_ns: u64,
 }
 
 impl<'p> PagePlayer<'p> {
     pub(super) fn new(
         console: &'p mut Console,
-        bring: LineFileLoader<'p>,
+        load_files: LineFileLoader<'p>,
         policy: RepairPolicy,
     ) -> Self {
         Self {
             meter: Meter::new(console.simulation().budget()),
             console,
-            bring,
+            load_files,
             policy,
             paid: Expense::default(),
-            gaps: Vec::new(),
+            reported_gaps: Vec::new(),
             failed_count: 0,
             remembered: BTreeMap::new(),
-            index: 0,
+            block_index: 0,
             run: BlockRun::default(),
             marks: LineMarks::default(),
+            typed_line: None,
             usual_ns: 0,
             waited_ns: 0,
         }
@@ -102,25 +117,30 @@ impl<'p> PagePlayer<'p> {
     pub(super) fn play(mut self, page: &MarkdownPage) -> Vec<BlockRun> {
         self.console.state_mut().simulation.treat_lines_as_steps();
         self.console.state_mut().skip_to(SimTime(page.begins_ns));
+
         let mut runs = Vec::new();
         for (index, block) in page.blocks.iter().enumerate() {
             let home = self.console.machine().to_owned();
-            self.index = index;
-            let result = self.block(block);
-            self.note(result);
+            self.block_index = index;
+            let result = self.run_block(block);
+            self.note_failure(result);
             if self.run.has_moved {
                 self.console.type_line(&format!("on {}", quoted(&home)));
             }
+
             if !self.is_over_budget() {
-                let result = self.pause(block, index + 1 == page.blocks.len());
-                self.note(result);
+                let is_last = index + 1 == page.blocks.len();
+                let result = self.pause(block, is_last);
+                self.note_failure(result);
             }
+
             let is_over = self.is_over_budget();
             runs.push(std::mem::take(&mut self.run));
             if is_over {
                 break;
             }
         }
+
         self.run.failure = Some(BlockFailure::NotReached);
         runs.resize(page.blocks.len(), self.run);
         runs
@@ -132,7 +152,7 @@ impl<'p> PagePlayer<'p> {
 
     /// Records the first failure of the current block. An exceeded budget replaces an earlier
     /// failure.
-    fn note(&mut self, result: Result<(), BlockFailure>) {
+    fn note_failure(&mut self, result: Result<(), BlockFailure>) {
         if self.run.failure.is_none() || matches!(result, Err(BlockFailure::OverBudget(_))) {
             self.run.failure = result.err();
         }
@@ -141,30 +161,34 @@ impl<'p> PagePlayer<'p> {
     /// Simulates the pause after a block. After the last block, also runs a copy until it is idle,
     /// for at most `OVERTIME_NS`, to find remaining problems.
     fn pause(&mut self, block: &PageBlock, is_last: bool) -> Result<(), BlockFailure> {
-        let next = self.console.simulation().moment().time + block.pause_ns;
-        self.console.state_mut().skip_to(next);
+        let pause_end = self.console.simulation().moment().time + block.pause_ns;
+        self.console.state_mut().skip_to(pause_end);
         self.pay(Expense::default())?;
+
         let mut copy = is_last.then(|| self.console.clone());
         if let Some(copy) = &mut copy {
-            copy.state_mut().skip_until_quiet(next + OVERTIME_NS);
+            copy.state_mut().skip_until_quiet(pause_end + OVERTIME_NS);
         }
         let simulation = copy.as_ref().unwrap_or(self.console).simulation();
         if let Some((_, why)) = simulation.over_budget() {
             return Err(BlockFailure::OverBudget(why));
         }
+
         if is_last {
-            let lacking = problems::of_unconverged(simulation)
-                .into_iter()
-                .filter(|it| matches!(it, Problem::Short(_) | Problem::Loop(_)));
-            self.run
-                .warnings
-                .extend(lacking.map(|it| format!("at the end of the page, {it}")));
+            for problem in problems::of_unconverged(simulation) {
+                if matches!(problem, Problem::Short(_) | Problem::Loop(_)) {
+                    self.run
+                        .warnings
+                        .push(format!("at the end of the page, {problem}"));
+                }
+            }
         }
+
+        // Report the steps of the cluster's scenario that have failed since the last pause.
         let failed = simulation.failed_lines();
-        let new = failed
-            .iter()
-            .skip(std::mem::replace(&mut self.failed_count, failed.len()));
-        for step in new.filter(|it| it.line.is_some()) {
+        let newly_failed = failed.iter().skip(self.failed_count);
+        self.failed_count = failed.len();
+        for step in newly_failed.filter(|it| it.line.is_some()) {
             let problem = Problem::Line(FailedLine::clone(step));
             let why = format!("in the cluster of the page, {problem}");
             if problem.is_mistake() {
@@ -175,21 +199,31 @@ impl<'p> PagePlayer<'p> {
         if is_last && let Some(why) = simulation.swarm().kernel.untried_changes().pop() {
             return Err(BlockFailure::Impossible(why));
         }
+
+        // A container whose command is not simulated fails the block after which it appears.
         let gaps: Vec<String> = problems::of_containers(simulation)
             .iter()
             .map(ToString::to_string)
             .collect();
-        let new = gaps.iter().find(|it| !self.gaps.contains(it)).cloned();
-        self.gaps = gaps;
-        new.map_or(Ok(()), |why| Err(BlockFailure::NotSimulated(why)))
+        let new_gap = gaps
+            .iter()
+            .find(|gap| !self.reported_gaps.contains(gap))
+            .cloned();
+        self.reported_gaps = gaps;
+        match new_gap {
+            Some(why) => Err(BlockFailure::NotSimulated(why)),
+            None => Ok(()),
+        }
     }
 
+    /// Charges `expense`, and the simulation's work since the last call, to the page's budget.
     fn pay(&mut self, mut expense: Expense) -> Result<(), BlockFailure> {
         let simulation = self.console.simulation();
         let meter = &simulation.swarm().kernel.meter;
         expense.add(Expense::work(meter.work_bytes_since(self.paid)));
         self.paid = meter.spent();
         self.meter.spend(expense);
+
         match excess_of(meter).or_else(|| excess_of(&self.meter)) {
             Some(limit) => Err(BlockFailure::OverBudget(format!(
                 "{limit}{}",
@@ -199,67 +233,75 @@ impl<'p> PagePlayer<'p> {
         }
     }
 
-    fn block(&mut self, marked: &PageBlock) -> Result<(), BlockFailure> {
-        if let Some(node) = marked.node.as_ref().filter(|_| marked.is_placed()) {
+    /// Writes the file or runs the commands of a block.
+    fn run_block(&mut self, original: &PageBlock) -> Result<(), BlockFailure> {
+        if original.is_placed()
+            && let Some(node) = &original.node
+        {
             self.move_to(node)?;
         }
-        if let Some(name) = &marked.file {
-            return self.write(name, marked.extended_file.as_ref().unwrap_or(&marked.text));
+        if let Some(name) = &original.file {
+            return self.write(
+                name,
+                original.extended_file.as_ref().unwrap_or(&original.text),
+            );
         }
+
         // This copy collects the values that are chosen on the way.
-        let (mut block, mut has_failed) = (marked.clone(), false);
-        for (index, context) in marked.contexts.iter().enumerate() {
+        let mut block = original.clone();
+        let mut has_failed = false;
+        for (index, context) in original.contexts.iter().enumerate() {
             self.marks = LineMarks::of_line(context.line);
-            self.usual_ns = if index == 0 { 0 } else { TYPING_NS };
-            let mut typed = None;
-            let result = self.command(&mut block, index, &mut typed);
-            self.marks.approach = self.take_approach();
-            let mut marks = std::mem::take(&mut self.marks);
-            marks
-                .values
-                .retain(|key, _| !marked.values.contains_key(key));
+            self.usual_ns = usual_delay_ns(index);
+            let result = self.run_command(&mut block, index);
+            let was_typed = self.typed_line.is_some();
+            self.record_reached_command(original);
+            result?;
+
             // In a block marked `fails`, following a log counts as the failure, because version 0.3
             // required that setting if the log was quiet.
-            let fails = typed.is_some()
-                && (self.console.has_failed() || self.console.ending().was_followed);
-            self.run.lines.push((marks, typed));
-            result?;
+            let fails =
+                was_typed && (self.console.has_failed() || self.console.ending().was_followed);
             has_failed |= fails && !context.is_added;
             if context.fails && !fails {
-                self.note(Err(BlockFailure::Succeeds));
+                self.note_failure(Err(BlockFailure::Succeeds));
             }
         }
+
         if block.fails && !has_failed {
             return Err(BlockFailure::Succeeds);
         }
         Ok(())
     }
 
-    /// Runs the command at `index`, and sets `typed` to its line. An error ends the block.
-    fn command(
-        &mut self,
-        block: &mut PageBlock,
-        index: usize,
-        typed: &mut Option<String>,
-    ) -> Result<(), BlockFailure> {
+    /// Moves what has been done for the current command into the result, without the values that the
+    /// marks of `block` give already.
+    fn record_reached_command(&mut self, block: &PageBlock) {
+        self.marks.approach = self.take_approach();
+        let mut marks = std::mem::take(&mut self.marks);
+        marks
+            .values
+            .retain(|key, _| !block.values.contains_key(key));
+        self.run.reached.push(ReachedCommand {
+            marks,
+            typed_line: self.typed_line.take(),
+        });
+    }
+
+    /// Runs the command at `index`. An error ends the block.
+    fn run_command(&mut self, block: &mut PageBlock, index: usize) -> Result<(), BlockFailure> {
         let context = block.contexts[index].clone();
-        let takes_offers = !block.fails && !block.is_exact && context.error.is_none();
+        let may_repair = !block.fails && !block.is_exact && context.error.is_none();
         self.wait(context.delay_ns)?;
-        if context.needs_nodes && takes_offers {
+        if context.needs_nodes && may_repair {
             self.offer(PageRepair::joins(self.console), &mut String::new())?;
         }
+
         let written = block.written(index);
-        let call = WrittenCall::of(&written);
+        let call = WrittenCall::parse(&written);
         let mut step = match self.prepare(block, index) {
             Err(BlockFailure::Unfilled(_)) if call.is_about_machines() => {
-                if call.logs_in() {
-                    self.warn(&[page::not_logged_in(
-                        first_line(&written),
-                        self.console.machine(),
-                    )]);
-                } else {
-                    self.run.excused.push(written);
-                }
+                self.excuse_unfilled(&call, written);
                 return Ok(());
             }
             step => step?,
@@ -269,29 +311,60 @@ impl<'p> PagePlayer<'p> {
         if context.is_added {
             return self.type_added(step.line);
         }
-        // Look twice, because a swarm that a repair has just created lacks the node that the line
-        // names.
-        for _ in (0..2).filter(|_| takes_offers) {
-            let mut repairs = PageRepair::of_line(self.console, step.machine(), &step.line);
-            repairs.retain(|it| it.file.is_none());
-            self.offer(repairs, &mut step.line)?;
+
+        // A file counts as missing only after those of the page and the caller have been written.
+        if may_repair {
+            self.offer_swarm_repairs(&mut step)?;
         }
-        self.provide_files(&step, block.is_exact)?;
-        if takes_offers {
-            let mut repairs = PageRepair::of_line(self.console, step.machine(), &step.line);
-            repairs.retain(|it| it.file.is_some());
-            self.offer(repairs, &mut step.line)?;
+        self.provide_files(&step, block)?;
+        if may_repair {
+            self.offer_missing_files(&mut step)?;
         }
-        self.type_line(typed.insert(step.line.clone()))?;
-        let output = self.run.commands.last().map_or("", |it| &it.text);
-        self.warn(&block.compare(index, self.console, output));
-        if !(call.is_about_machines() && self.console.has_failed()) {
-            let result = self.judge(step.line, block, &context);
-            self.note(result);
+
+        self.typed_line = Some(step.line.clone());
+        self.type_line(&step.line)?;
+        self.warn(&block.compare(index, self.console, self.last_output()));
+
+        let is_excused = call.is_about_machines() && self.console.has_failed();
+        if !is_excused {
+            let result = self.check_outcome(step.line, block, &context);
+            self.note_failure(result);
         } else if !call.logs_in() && !block.fails {
             self.run.excused.push(step.line);
         }
         Ok(())
+    }
+
+    /// Notes that a command which is only about machines is skipped, because a placeholder has no
+    /// value.
+    fn excuse_unfilled(&mut self, call: &WrittenCall, written: String) {
+        if call.logs_in() {
+            let warning = page::not_logged_in(first_line(&written), self.console.machine());
+            self.warn(&[warning]);
+        } else {
+            self.run.excused.push(written);
+        }
+    }
+
+    fn offer_swarm_repairs(&mut self, step: &mut PageStep) -> Result<(), BlockFailure> {
+        // Look twice, because a swarm that a repair has just created lacks the node that the line
+        // names.
+        for _ in 0..2 {
+            let mut repairs = PageRepair::of_line(self.console, step.machine(), &step.line);
+            repairs.retain(|repair| repair.file.is_none());
+            self.offer(repairs, &mut step.line)?;
+        }
+        Ok(())
+    }
+
+    fn offer_missing_files(&mut self, step: &mut PageStep) -> Result<(), BlockFailure> {
+        let mut repairs = PageRepair::of_line(self.console, step.machine(), &step.line);
+        repairs.retain(|repair| repair.file.is_some());
+        self.offer(repairs, &mut step.line)
+    }
+
+    fn last_output(&self) -> &str {
+        self.run.commands.last().map_or("", |command| &command.text)
     }
 
     fn warn(&mut self, warnings: &[Message]) {
@@ -303,19 +376,25 @@ impl<'p> PagePlayer<'p> {
     }
 
     /// Returns an error if the last command has failed, and the page does not expect that.
-    fn judge(
+    fn check_outcome(
         &mut self,
         line: String,
         block: &PageBlock,
         context: &CommandContext,
     ) -> Result<(), BlockFailure> {
-        let output = self.run.commands.last().map_or("", |it| &it.text);
-        let error = context.error.as_deref().filter(|_| !block.is_exact);
+        let has_printed_error = || {
+            context
+                .error
+                .as_ref()
+                .is_some_and(|error| printed::has_error(self.last_output(), error))
+        };
+
         match self.console.failure() {
             Some((Failure::NotSimulated, why)) => Err(BlockFailure::NotSimulated(why.to_owned())),
             Some(_) if block.fails || context.fails => Ok(()),
-            Some(_) if error.is_some_and(|it| printed::has_error(output, it)) => {
-                (self.run.fails_as_printed, self.marks.fails) = (true, true);
+            Some(_) if !block.is_exact && has_printed_error() => {
+                self.run.fails_as_printed = true;
+                self.marks.fails = true;
                 Ok(())
             }
             Some(_) => Err(BlockFailure::Fails(line)),
@@ -327,45 +406,50 @@ impl<'p> PagePlayer<'p> {
     /// the rest of the block.
     fn prepare(&mut self, block: &mut PageBlock, index: usize) -> Result<PageStep, BlockFailure> {
         loop {
-            let mut expense = Expense::default();
-            block.earlier_values = std::mem::take(&mut self.remembered);
-            let mut step = block.metered_step(index, self.console, &mut expense);
-            self.remembered = std::mem::take(&mut block.earlier_values);
-            self.pay(expense)?;
+            let mut step = self.plan_step(block, index)?;
             self.wait(u64::from(step.wait_seconds) * SECOND)?;
             self.run.waited_seconds += step.wait_seconds;
-            let pieces = block.commands[index]
-                .iter()
-                .filter(|it| it.placeholder.is_some());
-            let given = pieces.filter_map(|it| Some((&it.text, block.value(index, &it.text)?)));
-            let values = given.chain(step.filled.iter().map(|(name, value)| (name, value)));
-            self.marks.values = values
-                .map(|(name, value)| (value_key(name), value.clone()))
-                .collect();
+            self.marks.values = values_for_mark(block, index, &step);
+
             let Some(open) = step.open.take() else {
                 self.run.filled.extend(step.filled.iter().cloned());
                 block.values.extend(std::mem::take(&mut step.kept));
                 self.remembered.extend(std::mem::take(&mut step.remembered));
                 return Ok(step);
             };
+
             // A login to some machine would move all later commands there.
-            let may_choose = !block.is_exact && !WrittenCall::of(&block.written(index)).logs_in();
-            let first = step.choices.into_iter().next().filter(|_| may_choose);
-            self.run
-                .chosen
-                .extend(first.iter().map(|it| (open.text.clone(), it.value.clone())));
-            match (first, self.policy) {
-                (Some(first), RepairPolicy::Taken { .. }) => {
-                    block.values.insert(open.text, first.value)
+            let may_choose =
+                !block.is_exact && !WrittenCall::parse(&block.written(index)).logs_in();
+            if may_choose && let Some(first) = step.choices.into_iter().next() {
+                self.run
+                    .chosen
+                    .push((open.text.clone(), first.value.clone()));
+                if matches!(self.policy, RepairPolicy::Taken { .. }) {
+                    // Plan the command again with this value.
+                    block.values.insert(open.text, first.value);
+                    continue;
                 }
-                _ => {
-                    self.marks
-                        .values
-                        .insert(value_key(&open.text), String::new());
-                    return Err(BlockFailure::Unfilled(open.text));
-                }
-            };
+            }
+
+            // An empty value in a mark leaves the choice to the reader.
+            self.marks
+                .values
+                .insert(value_key(&open.text), String::new());
+            return Err(BlockFailure::Unfilled(open.text));
         }
+    }
+
+    /// Returns how to type the command at `index` now, and pays for finding that out.
+    fn plan_step(&mut self, block: &mut PageBlock, index: usize) -> Result<PageStep, BlockFailure> {
+        // Lend the remembered values to the block instead of copying them.
+        let mut expense = Expense::default();
+        block.earlier_values = std::mem::take(&mut self.remembered);
+        let step = block.metered_step(index, self.console, &mut expense);
+        self.remembered = std::mem::take(&mut block.earlier_values);
+
+        self.pay(expense)?;
+        Ok(step)
     }
 
     fn wait(&mut self, duration_ns: u64) -> Result<(), BlockFailure> {
@@ -380,16 +464,15 @@ impl<'p> PagePlayer<'p> {
 
     /// Returns what has happened since the last line, for the mark of the next one.
     fn take_approach(&mut self) -> LineApproach {
-        let (usual_ns, waited_ns) = (
-            std::mem::take(&mut self.usual_ns),
-            std::mem::take(&mut self.waited_ns),
-        );
+        let usual_ns = std::mem::take(&mut self.usual_ns);
+        let waited_ns = std::mem::take(&mut self.waited_ns);
         LineApproach {
             wait_ns: (waited_ns != usual_ns).then_some(waited_ns),
             node: self.marks.approach.node.take(),
         }
     }
 
+    /// Takes the console to the shell in which a step is typed, or says why it cannot be typed.
     fn go_to(&mut self, step: &PageStep, block: &PageBlock) -> Result<(), BlockFailure> {
         let impossible = |why: &str| Err(BlockFailure::Impossible(why.to_owned()));
         if step.line.len() > COMMAND_BYTES_MAX {
@@ -397,11 +480,14 @@ impl<'p> PagePlayer<'p> {
                 "a command is over the limit of {} MiB",
                 COMMAND_BYTES_MAX >> 20
             ));
-        } else if step.lacks_container {
+        }
+        if step.lacks_container {
             return impossible(
-                "the prompt is that of a container, but no shell is open in one; see the last `docker exec` or `docker run`",
+                "the prompt is that of a container, but no shell is open in one; see the last \
+                 `docker exec` or `docker run`",
             );
         }
+
         if step.leaves_container {
             self.type_added("exit".to_owned())?;
         }
@@ -409,6 +495,7 @@ impl<'p> PagePlayer<'p> {
             self.move_to(node)?;
             self.marks.approach.node = (!block.is_placed()).then(|| node.clone());
         }
+
         if self.run.nodes.last().is_none_or(|it| it != step.machine()) {
             self.run.nodes.push(step.machine().to_owned());
         }
@@ -426,29 +513,35 @@ impl<'p> PagePlayer<'p> {
 
     /// Writes the files that a command reads. A file that the page has printed before comes first,
     /// then one that the caller has, and then one that the page prints under or after the command.
-    fn provide_files(&mut self, step: &PageStep, is_marked: bool) -> Result<(), BlockFailure> {
-        let write = |player: &mut Self, file: &PageFile| {
-            player.marks.files.push((file.name.clone(), None));
-            player
-                .run
-                .shown_files
-                .extend((!is_marked).then(|| file.name.clone()));
-            player.write(&file.name, &file.text)
-        };
+    fn provide_files(&mut self, step: &PageStep, block: &PageBlock) -> Result<(), BlockFailure> {
         for file in &step.carried {
-            write(self, file)?;
+            self.write_printed_file(file, block)?;
         }
-        (self.bring)(self.console, &step.line).map_err(BlockFailure::Impossible)?;
-        if let Some(file) = step
-            .file
-            .as_ref()
-            .filter(|it| self.console.read_file(&it.name).is_none())
+        (self.load_files)(self.console, &step.line).map_err(BlockFailure::Impossible)?;
+
+        if let Some(file) = &step.file
+            && self.console.read_file(&file.name).is_none()
         {
-            write(self, file)?;
+            self.write_printed_file(file, block)?;
             // The file may name others.
-            (self.bring)(self.console, &step.line).map_err(BlockFailure::Impossible)?;
+            (self.load_files)(self.console, &step.line).map_err(BlockFailure::Impossible)?;
         }
         Ok(())
+    }
+
+    fn write_printed_file(
+        &mut self,
+        file: &PageFile,
+        block: &PageBlock,
+    ) -> Result<(), BlockFailure> {
+        self.marks.files.push(MarkedFile {
+            name: file.name.clone(),
+            text: None,
+        });
+        if !block.is_exact {
+            self.run.shown_files.push(file.name.clone());
+        }
+        self.write(&file.name, &file.text)
     }
 
     /// Records the steps that the page leaves out, and runs those that the policy takes. That may
@@ -458,15 +551,15 @@ impl<'p> PagePlayer<'p> {
             if !self.run.repairs.contains(&repair) {
                 self.run.repairs.push(repair.clone());
             }
-            match self.policy {
-                RepairPolicy::Taken { joins_from }
-                    if repair.kind != PageRepairKind::Join || joins_from <= self.index => {}
-                _ => continue,
+            if !self.policy.takes(&repair, self.block_index) {
+                continue;
             }
+
             if let Some(file) = repair.file {
-                self.marks
-                    .files
-                    .push((file.name.clone(), Some(file.text.clone())));
+                self.marks.files.push(MarkedFile {
+                    name: file.name.clone(),
+                    text: Some(file.text.clone()),
+                });
                 self.write(&file.name, &file.text)?;
             }
             for line in repair.lines {
@@ -482,14 +575,18 @@ impl<'p> PagePlayer<'p> {
     /// Types a line that the page does not show. The block ends if that fails.
     fn type_added(&mut self, line: String) -> Result<(), BlockFailure> {
         let approach = self.take_approach();
-        self.marks.added.push((approach, line.clone()));
+        self.marks.added.push(AddedLine {
+            approach,
+            text: line.clone(),
+        });
         self.type_line(&line)?;
+
         // `exit` returns the code of the last command in the container, which has been judged
         // already.
         if line == "exit" {
             return Ok(());
         }
-        self.judge(line, &PageBlock::default(), &CommandContext::default())
+        self.check_outcome(line, &PageBlock::default(), &CommandContext::default())
     }
 
     fn write(&mut self, name: &str, text: &str) -> Result<(), BlockFailure> {
@@ -505,12 +602,15 @@ impl<'p> PagePlayer<'p> {
         // Make all lines share one budget. Repeat that for every line, because `seed` starts a new
         // simulation.
         self.console.state_mut().simulation.treat_lines_as_steps();
-        let (prompt, answer) = (self.console.prompt(), self.console.type_line(line));
+
+        let prompt = self.console.prompt();
+        let answer = self.console.type_line(line);
         if answer.request.is_some_and(|it| it != CallerRequest::Exit) {
             return Err(BlockFailure::Impossible(
                 "a page cannot `save` or `load`; mark the block with `skip`".to_owned(),
             ));
         }
+
         let mut expense = self.console.ending().script_expense;
         expense.add(Expense::memory((line.len() + answer.text.len()) as u64));
         self.run.commands.push(TypedCommand {
@@ -518,9 +618,23 @@ impl<'p> PagePlayer<'p> {
             line: line.to_owned(),
             text: answer.text,
         });
+
         match &self.console.ending().excess {
             Some(why) => Err(BlockFailure::OverBudget(why.clone())),
             None => self.pay(expense),
         }
     }
+}
+
+/// Returns the given and the filled values of the command at `index`, by their keys in a mark.
+fn values_for_mark(block: &PageBlock, index: usize, step: &PageStep) -> BTreeMap<String, String> {
+    let given = block.commands[index]
+        .iter()
+        .filter(|piece| piece.placeholder.is_some())
+        .filter_map(|piece| Some((&piece.text, block.value(index, &piece.text)?)));
+    let filled = step.filled.iter().map(|(name, value)| (name, value));
+    given
+        .chain(filled)
+        .map(|(name, value)| (value_key(name), value.clone()))
+        .collect()
 }

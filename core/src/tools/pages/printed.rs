@@ -8,16 +8,26 @@ use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _};
 
 /// How a join token begins.
 pub(super) const TOKEN_PREFIX: &str = "SWMTKN-";
+/// The length to which docker's lists shorten an ID.
+pub(super) const SHORT_ID_LENGTH: usize = 12;
+const SWARM_ID_LENGTH: usize = 25;
+const CONTAINER_ID_LENGTH: usize = 64;
 
 /// Whether a word looks like an ID of docker, whole or as lists shorten it.
 pub(super) fn is_id(word: &str) -> bool {
+    let has_id_shape = matches!(
+        word.len(),
+        SHORT_ID_LENGTH | SWARM_ID_LENGTH | CONTAINER_ID_LENGTH
+    ) && word
+        .bytes()
+        .all(|byte| byte.is_ascii_digit() || byte.is_ascii_lowercase());
+    if !has_id_shape {
+        return false;
+    }
+
+    // Digits at the end are not enough, because a name such as `swarmworker1` has those too.
     let stem = word.trim_end_matches(|it: char| it.is_ascii_digit());
-    matches!(word.len(), 12 | 25 | 64)
-        && word
-            .bytes()
-            .all(|it| it.is_ascii_digit() || it.is_ascii_lowercase())
-        && (stem.contains(|it: char| it.is_ascii_digit())
-            || word.bytes().all(|it| it.is_ascii_hexdigit()))
+    stem.contains(|it: char| it.is_ascii_digit()) || word.bytes().all(|it| it.is_ascii_hexdigit())
 }
 
 /// Returns the lines of an output without leading `#` and blanks, because some authors put output
@@ -39,28 +49,46 @@ pub(super) fn is_ellipsis(line: &str) -> bool {
 /// The rows of docker's lists in an output, each with the kind of its object and at least two
 /// words.
 pub(super) fn rows(output: &str) -> impl Iterator<Item = (PlaceholderKind, Vec<&str>)> {
-    let mut table = None;
+    let mut list_kind = None;
     lines(output).filter_map(move |line| {
-        let words = line.split_whitespace().map(|it| it.trim_end_matches('*'));
-        let words: Vec<&str> = words.filter(|it| !["", "\\_"].contains(it)).collect();
-        table = match words[..] {
-            ["CONTAINER", "ID", ..] => Some(PlaceholderKind::Container),
-            ["NETWORK", "ID", ..] => Some(PlaceholderKind::Network),
-            ["ID", ..] if words.contains(&"DESIRED") => Some(PlaceholderKind::Task),
-            ["ID", ..] if words.contains(&"REPLICAS") => Some(PlaceholderKind::Service),
-            ["ID", "NAME", "DRIVER", ..] => Some(PlaceholderKind::Secret),
-            ["ID", "NAME", "CREATED", ..] => Some(PlaceholderKind::Config),
+        let words: Vec<&str> = line
+            .split_whitespace()
+            .map(|word| word.trim_end_matches('*'))
+            .filter(|word| !["", "\\_"].contains(word))
+            .collect();
+        if let Some(kind) = kind_of_heading(&words) {
+            list_kind = Some(kind);
+            return None;
+        }
+
+        match words[..] {
+            // The row of a node is recognized by its status, even without a heading.
             [_, _, "Ready" | "Down" | "Unknown" | "Accepted", _, ..]
-                if table != Some(PlaceholderKind::Task) =>
+                if list_kind != Some(PlaceholderKind::Task) =>
             {
-                return Some((PlaceholderKind::Node, words));
+                Some((PlaceholderKind::Node, words))
             }
-            ["ID", ..] | [] => None,
-            [_] => return None,
-            _ => return Some((table?, words)),
-        };
-        None
+            // Another heading or a blank line ends the list.
+            ["ID", ..] | [] => {
+                list_kind = None;
+                None
+            }
+            [_] => None,
+            _ => Some((list_kind?, words)),
+        }
     })
+}
+
+fn kind_of_heading(words: &[&str]) -> Option<PlaceholderKind> {
+    match words {
+        ["CONTAINER", "ID", ..] => Some(PlaceholderKind::Container),
+        ["NETWORK", "ID", ..] => Some(PlaceholderKind::Network),
+        ["ID", ..] if words.contains(&"DESIRED") => Some(PlaceholderKind::Task),
+        ["ID", ..] if words.contains(&"REPLICAS") => Some(PlaceholderKind::Service),
+        ["ID", "NAME", "DRIVER", ..] => Some(PlaceholderKind::Secret),
+        ["ID", "NAME", "CREATED", ..] => Some(PlaceholderKind::Config),
+        _ => None,
+    }
 }
 
 /// The first line of an output that reports an error.
@@ -90,6 +118,7 @@ pub(super) fn error(output: &str) -> Option<&str> {
         "error response",
         "can only be used",
     ];
+
     lines(output).find(|line| {
         let line = line.to_lowercase();
         BEGINNINGS.iter().any(|it| line.starts_with(it)) || PARTS.iter().any(|it| line.contains(it))
@@ -99,55 +128,57 @@ pub(super) fn error(output: &str) -> Option<&str> {
 /// Returns whether `output` contains the error that a page prints. Half of the error's words are
 /// enough, because IDs differ and versions of docker change the wording.
 pub(super) fn has_error(output: &str, error: &str) -> bool {
-    const FRAME: [&str; 8] = [
+    let expected = significant_words(error);
+    let actual = significant_words(output);
+    let shared_count = expected.iter().filter(|it| actual.contains(*it)).count();
+    !expected.is_empty() && shared_count * 2 >= expected.len()
+}
+
+/// Returns the words of a text in lower case, without those that any error of docker may have.
+fn significant_words(text: &str) -> BTreeSet<String> {
+    const BOILERPLATE: [&str; 8] = [
         "error", "response", "from", "daemon", "rpc", "code", "desc", "docker",
     ];
-    let words = |text: &str| -> BTreeSet<String> {
-        let words = names(text).filter(|it| it.bytes().all(|it| it.is_ascii_alphabetic()));
-        words
-            .map(str::to_lowercase)
-            .filter(|it| !FRAME.contains(&it.as_str()))
-            .collect_tree()
-    };
-    let (wanted, seen) = (words(error), words(output));
-    !wanted.is_empty() && wanted.iter().filter(|it| seen.contains(*it)).count() * 2 >= wanted.len()
+    names(text)
+        .filter(|word| word.bytes().all(|byte| byte.is_ascii_alphabetic()))
+        .map(str::to_lowercase)
+        .filter(|word| !BOILERPLATE.contains(&word.as_str()))
+        .collect_tree()
 }
 
 /// The join tokens in the output of a command, each with whether it is for managers.
 pub(super) fn tokens(entry: &TranscriptEntry) -> impl Iterator<Item = (&str, bool)> {
     let mut is_manager = entry.call.operands.iter().any(|it| it.text == "manager");
     lines(&entry.output).filter_map(move |line| {
-        if let Some(rest) = line.strip_prefix("To add a ") {
-            is_manager = rest.starts_with("manager");
+        if let Some(role) = line.strip_prefix("To add a ") {
+            is_manager = role.starts_with("manager");
         }
-        Some((
-            names(line).find(|it| it.starts_with(TOKEN_PREFIX))?,
-            is_manager,
-        ))
+        let token = names(line).find(|it| it.starts_with(TOKEN_PREFIX))?;
+        Some((token, is_manager))
     })
 }
 
 /// Returns the task of a container: `web.1` for `web.1.ID`, and just `web` for a container of a
 /// global service.
 pub(super) fn task_of(container: &str) -> Option<&str> {
-    let (task, _) = container
-        .rsplit_once('.')
-        .filter(|(_, id)| id.len() == 25)?;
-    Some(
-        task.rsplit_once('.')
-            .filter(|(_, node)| node.len() == 25)
-            .map_or(task, |(service, _)| service),
-    )
+    let task = strip_id_suffix(container)?;
+    Some(strip_id_suffix(task).unwrap_or(task))
+}
+
+/// Removes the ID of a task or a node, with its dot, from the end of a name.
+fn strip_id_suffix(name: &str) -> Option<&str> {
+    let (stem, id) = name.rsplit_once('.')?;
+    (id.len() == SWARM_ID_LENGTH).then_some(stem)
 }
 
 /// Returns whether docker may have generated a name, such as `eager_turing`. A name that begins
 /// with a known stack does not count.
-pub(super) fn is_made_up(name: &str, is_given: &dyn Fn(&str) -> bool) -> bool {
+pub(super) fn may_be_generated(name: &str, is_defined: &dyn Fn(&str) -> bool) -> bool {
     let base = name.split('.').next().unwrap_or(name);
-    !is_given(base)
+    !is_defined(base)
         && base
             .split_once('_')
-            .is_some_and(|(stack, _)| !is_given(stack))
+            .is_some_and(|(stack, _)| !is_defined(stack))
 }
 
 /// The objects that a page has printed so far, by their IDs and by the names that docker has
@@ -160,41 +191,57 @@ pub(super) struct PrintedObjects {
 }
 
 impl PrintedObjects {
-    /// Records the objects in a command's output. `is_given` returns whether an earlier command has
+    /// Records the objects in a command's output. `is_defined` returns whether an earlier command has
     /// defined a name.
     pub(super) fn learn(
         &mut self,
         call: &WrittenCall,
         output: &str,
-        is_given: &dyn Fn(&str) -> bool,
+        is_defined: &dyn Fn(&str) -> bool,
     ) {
-        let named = |name: &str| PlaceholderTarget::Named(name.to_owned());
         for (kind, words) in rows(output) {
-            let (name, image) = match kind {
-                PlaceholderKind::Container => (words[words.len() - 1], words.get(1)),
-                PlaceholderKind::Service => (
-                    words[1],
-                    words.iter().skip_while(|it| !it.contains('/')).nth(1),
-                ),
-                _ => (words[1], None),
-            };
-            let name = task_of(name).unwrap_or(name);
-            let target = match image.filter(|_| is_made_up(name, is_given)) {
-                Some(image) => {
-                    let target = PlaceholderTarget::Image((*image).to_owned());
-                    self.by_id.insert(name.to_owned(), (kind, target.clone()));
-                    target
-                }
-                None => named(name),
-            };
-            self.by_id.insert(
-                words[0].trim_end_matches(['.', '…']).to_owned(),
-                (kind, target),
-            );
+            self.learn_row(kind, &words, is_defined);
         }
+        self.learn_created(call, output);
+    }
+
+    fn learn_row(
+        &mut self,
+        kind: PlaceholderKind,
+        words: &[&str],
+        is_defined: &dyn Fn(&str) -> bool,
+    ) {
+        let (name, image) = match kind {
+            PlaceholderKind::Container => (words[words.len() - 1], words.get(1)),
+            PlaceholderKind::Service => {
+                // The image follows the replicas, such as `3/3`.
+                let image = words.iter().skip_while(|it| !it.contains('/')).nth(1);
+                (words[1], image)
+            }
+            _ => (words[1], None),
+        };
+        let name = task_of(name).unwrap_or(name);
+
+        // A generated name will differ in the run, so the image has to identify the object.
+        let target = match image {
+            Some(&image) if may_be_generated(name, is_defined) => {
+                let target = PlaceholderTarget::Image(image.to_owned());
+                self.by_id.insert(name.to_owned(), (kind, target.clone()));
+                target
+            }
+            _ => PlaceholderTarget::Named(name.to_owned()),
+        };
+
+        let id = words[0].trim_end_matches(['.', '…']);
+        self.by_id.insert(id.to_owned(), (kind, target));
+    }
+
+    /// Records the object that a command creates, under the ID that it prints.
+    fn learn_created(&mut self, call: &WrittenCall, output: &str) {
+        let named = |name: &str| PlaceholderTarget::Named(name.to_owned());
         let kind = PlaceholderKind::of_operands(call);
-        let first = call.operands.first().map(|it| it.text.as_str());
-        let (kind, target) = match (&call.path[..], call.flag("name"), first) {
+        let operand = call.operands.first().map(|it| it.text.as_str());
+        let (kind, target) = match (&call.path[..], call.flag("name"), operand) {
             (["swarm", "init"], ..) => (PlaceholderKind::Node, PlaceholderTarget::Leader),
             ([.., "create" | "run"], Some(name), _) => (kind, named(&name.text)),
             (["network" | "secret" | "config", "create"], _, Some(name)) => (kind, named(name)),
@@ -203,6 +250,7 @@ impl PrintedObjects {
             }
             _ => return,
         };
+
         if let (PlaceholderKind::Service, PlaceholderTarget::Image(_)) = (kind, &target) {
             self.unnamed = Some(target.clone());
         }
@@ -214,11 +262,16 @@ impl PrintedObjects {
     /// Returns the object with the generated name `word`, or whose ID begins with `word` or is its
     /// first 12 characters.
     pub(super) fn find(&self, word: &str) -> Option<&(PlaceholderKind, PlaceholderTarget)> {
-        let next = self.by_id.range(word.to_owned()..).next();
-        let found =
-            next.filter(|(id, _)| *id == word || (id.starts_with(word) && !id.contains('_')));
-        found
-            .map(|(_, object)| object)
-            .or_else(|| self.by_id.get(word.get(..12).filter(|_| is_id(word))?))
+        if let Some((id, object)) = self.by_id.range(word.to_owned()..).next() {
+            let is_generated_name = id.contains('_');
+            if id == word || (id.starts_with(word) && !is_generated_name) {
+                return Some(object);
+            }
+        }
+
+        if !is_id(word) {
+            return None;
+        }
+        self.by_id.get(word.get(..SHORT_ID_LENGTH)?)
     }
 }

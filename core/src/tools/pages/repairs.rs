@@ -12,7 +12,15 @@ use crate::shell::quoted;
 use crate::state::model::{Node, NodeRole, NodeState};
 
 /// The stack file that is written if a page deploys a file without showing it.
-const EXAMPLE_STACK: &str = "services:\n  web:\n    image: nginx\n    deploy:\n      replicas: 2\n  cache:\n    image: redis\n";
+const EXAMPLE_STACK: &str = "\
+services:
+  web:
+    image: nginx
+    deploy:
+      replicas: 2
+  cache:
+    image: redis
+";
 
 /// What a repair does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -67,46 +75,47 @@ impl PageRepair {
     /// Returns a repair that joins the swarm for each running machine outside of it, if the swarm
     /// has working managers.
     pub fn joins(console: &Console) -> Vec<Self> {
-        let swarm = console.simulation().swarm();
-        let Some(docker) = members::manager(console)
-            .filter(|_| swarm.can_act())
-            .map(|manager| docker_at(console, manager))
-        else {
+        let Some(manager) = members::manager(console) else {
             return Vec::new();
         };
-        let repairs = members::with_role(console, None).map(|machine| {
-            let mut lines = Vec::new();
-            // Remove the machine's old node first, or two nodes would have its hostname.
-            for old in swarm
-                .kernel
-                .store
-                .nodes()
-                .filter(|it| it.hostname() == machine)
-            {
-                let id = swarm.kernel.ids.text(old.id);
-                if old.role == NodeRole::Manager {
-                    lines.push(format!("{docker} node demote {id} && sleep 1"));
-                }
-                lines.push(format!("{docker} node rm --force {id}"));
+        if !console.simulation().swarm().can_act() {
+            return Vec::new();
+        }
+
+        let docker = docker_at(console, manager);
+        members::with_role(console, None)
+            .map(|machine| Self::join(console, machine, &docker))
+            .collect()
+    }
+
+    /// Returns the repair that lets `machine` join. `docker` begins a command for a manager.
+    fn join(console: &Console, machine: &str, docker: &str) -> Self {
+        let kernel = &console.simulation().swarm().kernel;
+        let mut lines = Vec::new();
+
+        // Remove the machine's old node first, or two nodes would have its hostname.
+        for old in kernel.store.nodes().filter(|it| it.hostname() == machine) {
+            let id = kernel.ids.text(old.id);
+            if old.role == NodeRole::Manager {
+                lines.push(format!("{docker} node demote {id} && sleep 1"));
             }
-            // A machine whose node was removed by force still considers itself a member, so it has
-            // to leave first.
-            lines.extend(
-                console
-                    .simulation()
-                    .node_of(machine)
-                    .map(|_| leaving(console, machine)),
-            );
-            // Discard the output of `join`, which lists events of the simulator.
-            lines.push(format!("join {} >/dev/null", quoted(machine)));
-            Self::new(PageRepairKind::Join, machine, lines)
-        });
-        repairs.collect()
+            lines.push(format!("{docker} node rm --force {id}"));
+        }
+
+        // A machine whose node was removed by force still considers itself a member, so it has to
+        // leave first.
+        if console.simulation().node_of(machine).is_some() {
+            lines.push(leave_command(console, machine));
+        }
+
+        // Discard the output of `join`, which lists events of the simulator.
+        lines.push(format!("join {} >/dev/null", quoted(machine)));
+        Self::new(PageRepairKind::Join, machine, lines)
     }
 
     /// Returns the steps that are missing for the docker command `line` to succeed on `machine`.
     pub fn of_line(console: &Console, machine: &str, line: &str) -> Vec<Self> {
-        let (call, simulation) = (WrittenCall::of(line), console.simulation());
+        let call = WrittenCall::parse(line);
         if call.word(0) != "docker" || line.contains("||") {
             return Vec::new();
         }
@@ -116,24 +125,45 @@ impl PageRepair {
         };
 
         let mut repairs = Vec::new();
-        let machines = console
-            .source()
-            .nodes
+        repairs.extend(Self::dissolve_or_init(console, engine, &call));
+        repairs.extend(Self::write_missing_file(console, machine, &call));
+        match call.path[..] {
+            ["node", "rm"] => repairs.extend(Self::force_removal(console, &call, line)),
+            ["node", _] => repairs.extend(Self::join_named_nodes(console, &call)),
+            ["service", "create"] => repairs.extend(Self::replace_service(console, &call)),
+            _ => {}
+        }
+        repairs
+    }
+
+    /// Repairs a command that creates a swarm although `engine` is in one, or that needs a manager
+    /// although there is none. In both cases, all members leave first.
+    fn dissolve_or_init(console: &Console, engine: &str, call: &WrittenCall) -> Option<Self> {
+        let simulation = console.simulation();
+        let machines = &console.source().nodes;
+        let has_manager = machines
+            .iter()
+            .any(|machine| members::is_manager(console, &machine.name));
+        let mut lines: Vec<String> = machines
             .iter()
             .rev()
-            .map(|it| it.name.as_str());
-        let has_manager = machines
-            .clone()
-            .any(|it| members::role(console, it) == Some(NodeRole::Manager));
-        let inside =
-            machines.filter(|it| simulation.node_of(it).is_some() && simulation.has_engine(it));
-        let mut lines: Vec<String> = inside.map(|it| leaving(console, it)).collect();
+            .map(|machine| machine.name.as_str())
+            .filter(|name| simulation.node_of(name).is_some() && simulation.has_engine(name))
+            .map(|name| leave_command(console, name))
+            .collect();
+
         if call.creates_swarm() && simulation.node_of(engine).is_some() {
-            repairs.push(Self::new(PageRepairKind::Dissolve, engine, lines));
+            Some(Self::new(PageRepairKind::Dissolve, engine, lines))
         } else if call.needs_manager() && !has_manager {
             lines.push("docker swarm init".to_owned());
-            repairs.push(Self::new(PageRepairKind::Init, engine, lines));
+            Some(Self::new(PageRepairKind::Init, engine, lines))
+        } else {
+            None
         }
+    }
+
+    /// Repairs a command whose stack file, secret or config is missing on `machine`.
+    fn write_missing_file(console: &Console, machine: &str, call: &WrittenCall) -> Option<Self> {
         let (kind, file, text) = match call.path[..] {
             ["secret" | "config", "create"] => {
                 (PageRepairKind::Text, call.operands.get(1), "example\n")
@@ -144,65 +174,65 @@ impl PageRepair {
                 EXAMPLE_STACK,
             ),
         };
-        if let Some(name) = file.map(|it| &it.text)
-            && name != "-"
-            && !name.contains(['$', '<', '~', ','])
-            && console.read_file_at(machine, name).is_none()
-        {
-            repairs.push(Self {
-                file: Some(PageFile {
-                    name: name.clone(),
-                    text: text.to_owned(),
-                }),
-                ..Self::new(kind, name, Vec::new())
-            });
+
+        let name = &file?.text;
+        let is_plain_path = name != "-" && !name.contains(['$', '<', '~', ',']);
+        if !is_plain_path || console.read_file_at(machine, name).is_some() {
+            return None;
         }
-        if matches!(call.path[..], ["node", verb] if verb != "rm") {
-            let is_listed = |name: &str| {
-                simulation
-                    .swarm()
-                    .kernel
-                    .store
-                    .nodes()
-                    .any(|it| it.hostname() == name)
-            };
-            repairs.extend(
-                Self::joins(console)
-                    .into_iter()
-                    .filter(|it| call.has_word(&it.subject) && !is_listed(&it.subject)),
-            );
+        Some(Self {
+            file: Some(PageFile::new(name, text)),
+            ..Self::new(kind, name, Vec::new())
+        })
+    }
+
+    /// Repairs a `docker node` command that names machines which the swarm does not list.
+    fn join_named_nodes(console: &Console, call: &WrittenCall) -> Vec<Self> {
+        let store = &console.simulation().swarm().kernel.store;
+        let is_listed = |name: &str| store.nodes().any(|node| node.hostname() == name);
+
+        let mut joins = Self::joins(console);
+        joins.retain(|join| call.has_word(&join.subject) && !is_listed(&join.subject));
+        joins
+    }
+
+    /// Repairs a `docker service create` whose name is taken.
+    fn replace_service(console: &Console, call: &WrittenCall) -> Option<Self> {
+        let name = &call.flag("name")?.text;
+        let store = &console.simulation().swarm().kernel.store;
+        if !store.has_service_named(name) {
+            return None;
         }
-        if let (["service", "create"], Some(name)) = (&call.path[..], call.flag("name"))
-            && simulation
-                .swarm()
-                .kernel
-                .store
-                .has_service_named(&name.text)
-        {
-            let line = format!("docker service rm {}", quoted(&name.text));
-            repairs.push(Self::new(PageRepairKind::Replace, &name.text, vec![line]));
+
+        let line = format!("docker service rm {}", quoted(name));
+        Some(Self::new(PageRepairKind::Replace, name, vec![line]))
+    }
+
+    /// Repairs a `docker node rm` of a worker that is not down.
+    fn force_removal(console: &Console, call: &WrittenCall, line: &str) -> Option<Self> {
+        if call.flag("force").is_some() {
+            return None;
         }
-        if call.path == ["node", "rm"] && call.flag("force").is_none() {
-            let kernel = &simulation.swarm().kernel;
-            let is_named = |node: &Node| {
-                let id = kernel.ids.text(node.id);
-                call.operands
-                    .iter()
-                    .any(|it| it.text == node.hostname() || it.text == id)
-            };
-            let mut up = kernel
-                .store
-                .nodes()
-                .filter(|it| it.role == NodeRole::Worker && it.status.state != NodeState::Down);
-            if let (Some(node), Some(first)) = (up.find(|it| is_named(it)), call.words.get(2)) {
-                let (command, operands) = line.split_at(first.range.end);
-                repairs.push(Self {
-                    replacement: Some(format!("{command} --force{operands}")),
-                    ..Self::new(PageRepairKind::Force, node.hostname(), Vec::new())
-                });
-            }
-        }
-        repairs
+
+        let kernel = &console.simulation().swarm().kernel;
+        let is_named = |node: &Node| {
+            let id = kernel.ids.text(node.id);
+            call.operands
+                .iter()
+                .any(|operand| operand.text == node.hostname() || operand.text == id)
+        };
+        let node = kernel
+            .store
+            .nodes()
+            .filter(|node| node.role == NodeRole::Worker && node.status.state != NodeState::Down)
+            .find(|node| is_named(node))?;
+
+        let verb = call.words.get(2)?;
+        let (command, operands) = line.split_at(verb.range.end);
+        Some(Self {
+            replacement: Some(format!("{command} --force{operands}")),
+            ..Self::new(PageRepairKind::Force, node.hostname(), Vec::new())
+        })
     }
 }
 
@@ -217,7 +247,7 @@ fn docker_at(console: &Console, machine: &str) -> String {
     }
 }
 
-fn leaving(console: &Console, machine: &str) -> String {
+fn leave_command(console: &Console, machine: &str) -> String {
     format!("{} swarm leave --force", docker_at(console, machine))
 }
 

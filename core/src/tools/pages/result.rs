@@ -42,29 +42,38 @@ pub struct BlockRun {
     ///
     /// [`MarkdownPage::suggest_repairs`]: super::MarkdownPage::suggest_repairs
     pub needed_by: Option<u32>,
-    /// The marks that would repeat each command that was reached, with the line that was typed for
-    /// it, if any.
-    pub(super) lines: Vec<(LineMarks, Option<String>)>,
+    /// The commands of the block that the run has reached.
+    pub(super) reached: Vec<ReachedCommand>,
+}
+
+/// What a run has done for one command of a block.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct ReachedCommand {
+    /// The marks that would repeat the command.
+    pub(super) marks: LineMarks,
+    /// The line that was typed for the command, if any.
+    pub(super) typed_line: Option<String>,
 }
 
 impl super::PageBlock {
     /// Returns the words of a mark for the file and the pause that were inferred from the text
     /// around the block.
     pub(super) fn guessed_marks(&self) -> Vec<String> {
-        let key = if self.extended_file.is_some() {
-            "add-to"
-        } else {
-            "file"
-        };
-        let file = self
-            .file
-            .iter()
-            .filter(|_| self.is_file_guessed)
-            .map(|it| word(key, it));
-        let pause = self
-            .is_pause_guessed
-            .then(|| word("pause", &format_duration(self.pause_ns)));
-        file.chain(pause).collect()
+        let mut words = Vec::new();
+        if self.is_file_guessed
+            && let Some(name) = &self.file
+        {
+            let key = if self.extended_file.is_some() {
+                "add-to"
+            } else {
+                "file"
+            };
+            words.push(word(key, name));
+        }
+        if self.is_pause_guessed {
+            words.push(word("pause", &format_duration(self.pause_ns)));
+        }
+        words
     }
 }
 
@@ -76,12 +85,16 @@ impl BlockRun {
         if let [node] = &self.nodes[..]
             && self.has_moved
             && !block.is_exact
-            && (block.node.is_none() || block.is_node_guessed)
+            && !block.is_placed()
         {
             marks.push(format!("on={node}"));
         }
+
         marks.extend(block.guessed_marks());
-        marks.extend(self.fails_as_printed.then(|| "fails".to_owned()));
+        if self.fails_as_printed {
+            marks.push("fails".to_owned());
+        }
+
         for (name, values) in self.values() {
             if let [value] = values[..] {
                 marks.push(value_word(name, value));
@@ -93,21 +106,22 @@ impl BlockRun {
     /// Returns each filled placeholder with the distinct values that it took in the block, in
     /// order. A `<!-- swarmlab ... -->` comment can state only one value.
     pub fn values(&self) -> Vec<(&str, Vec<&str>)> {
-        let mut all: Vec<(&str, Vec<&str>)> = Vec::new();
+        let mut placeholders: Vec<(&str, Vec<&str>)> = Vec::new();
         for (name, value) in &self.filled {
-            match all.iter_mut().find(|(own, _)| own == name) {
+            match placeholders.iter_mut().find(|(listed, _)| listed == name) {
                 Some((_, values)) if values.contains(&value.as_str()) => {}
                 Some((_, values)) => values.push(value),
-                None => all.push((name, vec![value])),
+                None => placeholders.push((name, vec![value])),
             }
         }
-        all
+        placeholders
     }
 
     /// Masks hidden values in the commands, their output and the other texts of the result. A
     /// marked copy has to be made before that.
     pub fn hide_values(&mut self, mask: &ValueMask) {
-        self.lines.clear();
+        self.reached.clear();
+
         for command in &mut self.commands {
             mask.edit(&mut command.line);
             mask.edit(&mut command.text);
@@ -121,11 +135,13 @@ impl BlockRun {
             repair.lines.iter_mut().for_each(|it| mask.edit(it));
             repair.replacement.iter_mut().for_each(|it| mask.edit(it));
         }
+
         self.shown_files
             .iter_mut()
             .chain(&mut self.warnings)
             .chain(&mut self.excused)
-            .for_each(|it| mask.edit(it));
+            .for_each(|text| mask.edit(text));
+
         if let Some(
             BlockFailure::Fails(line)
             | BlockFailure::NotSimulated(line)

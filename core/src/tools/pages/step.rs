@@ -7,7 +7,7 @@
 use serde::Serialize;
 
 use super::call::WrittenCall;
-use super::choices::{ChoiceFinder, are_distinct};
+use super::choices::{ChoiceFinder, EarlierValue, are_distinct};
 use super::facts::OutputKind;
 use super::placeholders::is_in_word;
 use super::{
@@ -69,6 +69,14 @@ pub struct PageStep {
     pub warnings: Vec<Message>,
 }
 
+/// How a step has gone in a copy of the console.
+enum StepTrial {
+    AsPrinted,
+    /// The command succeeds, but its output contradicts the page.
+    OtherOutput,
+    Fails,
+}
+
 impl PageBlock {
     /// Prepares the command at `index`, or finds the machine for a file. If the reader has chosen a
     /// machine or values for placeholders, put them into `node` and `values` first. The `delay_ns`
@@ -84,16 +92,14 @@ impl PageBlock {
         console: &Console,
         expense: &mut Expense,
     ) -> PageStep {
-        let prepare = |console: &Console, expense: &mut Expense| {
-            let mut finder = ChoiceFinder::new(console);
-            let step = self.immediate_step(index, &mut finder);
-            expense.add(finder.expense);
-            step
-        };
-        let (step, simulation) = (prepare(console, expense), console.simulation());
+        let simulation = console.simulation();
+        let step = self.immediate_step(index, console, expense);
         if simulation.is_settled() || !step.choices.is_empty() || !self.may_wait(index, &step) {
             return step;
         }
+
+        // Take the shortest wait that gives the printed output, or else the shortest that works.
+        let spent_before = simulation.swarm().kernel.meter.spent();
         let mut first_working = None;
         for wait_seconds in WAIT_SECONDS {
             let mut copy = console.clone();
@@ -102,22 +108,21 @@ impl PageBlock {
                 copy.state_mut().skip_to(moment);
             }
             let is_settled = copy.simulation().is_settled();
+
             let step = PageStep {
                 wait_seconds,
-                ..prepare(&copy, expense)
+                ..self.immediate_step(index, &copy, expense)
             };
-            let is_as_printed = self.try_step(index, &step, &mut copy);
-            let work = copy
-                .simulation()
-                .swarm()
-                .kernel
-                .meter
-                .work_bytes_since(simulation.swarm().kernel.meter.spent());
+            let trial = self.try_step(index, &step, &mut copy);
+
+            let meter = &copy.simulation().swarm().kernel.meter;
+            let work = meter.work_bytes_since(spent_before);
             expense.add(Expense::work(work + simulation.record_count() as u64));
-            match is_as_printed {
-                Some(true) => return step,
-                Some(false) => first_working = first_working.or(Some(step)),
-                None => {}
+
+            match trial {
+                StepTrial::AsPrinted => return step,
+                StepTrial::OtherOutput => first_working = first_working.or(Some(step)),
+                StepTrial::Fails => {}
             }
             if is_settled {
                 break;
@@ -126,20 +131,30 @@ impl PageBlock {
         first_working.unwrap_or(step)
     }
 
-    /// Tries a step in `copy`. Returns whether its output agrees with the page, or `None` if it
-    /// fails. If the reader has yet to fill a placeholder, it is enough that there are values to
-    /// choose from.
-    fn try_step(&self, index: usize, step: &PageStep, copy: &mut Console) -> Option<bool> {
+    /// Tries a step in `copy`. If the reader has yet to fill a placeholder, it is enough that there
+    /// are values to choose from.
+    fn try_step(&self, index: usize, step: &PageStep, copy: &mut Console) -> StepTrial {
         if step.open.is_some() {
-            return (!step.choices.is_empty()).then_some(true);
+            return if step.choices.is_empty() {
+                StepTrial::Fails
+            } else {
+                StepTrial::AsPrinted
+            };
         }
+
         if step.leaves_container {
             copy.type_line("exit");
         }
         copy.type_line(&format!("on {}", quoted(step.machine())));
         let output = copy.type_line(&step.line).text;
-        (!copy.has_failed())
-            .then(|| self.has_earlier_timing || self.compare(index, copy, &output).is_empty())
+
+        if copy.has_failed() {
+            StepTrial::Fails
+        } else if self.has_earlier_timing || self.compare(index, copy, &output).is_empty() {
+            StepTrial::AsPrinted
+        } else {
+            StepTrial::OtherOutput
+        }
     }
 
     /// Returns whether a command may have to wait for an earlier one to take effect. The first
@@ -147,114 +162,103 @@ impl PageBlock {
     /// where the node has to be down, and for a command whose printed output shows that its author
     /// has waited.
     fn may_wait(&self, index: usize, step: &PageStep) -> bool {
-        let call = WrittenCall::of(&step.line);
-        let depends = match call.path[..] {
+        let Some(context) = self.contexts.get(index) else {
+            return false;
+        };
+        if self.fails || self.is_exact || context.error.is_some() {
+            return false;
+        }
+
+        let call = WrittenCall::parse(&step.line);
+        let depends_on_earlier = match call.path[..] {
             ["node", "rm"] => true,
             ["node", _] | ["swarm", "leave"] | [.., "exec" | "cp" | "rm"] => index > 0,
             _ => index > 0 && matches!(call.word(0), "curl" | "wget"),
         };
-        let looks =
-            !self.has_earlier_timing && OutputKind::of(&call).is_some_and(OutputKind::is_read_only);
-        !self.fails
-            && !self.is_exact
-            && self.contexts.get(index).is_some_and(|it| {
-                it.error.is_none() && (depends || (looks && it.printed.is_some()))
-            })
+        let awaits_printed_output = !self.has_earlier_timing
+            && context.printed.is_some()
+            && OutputKind::of(&call).is_some_and(OutputKind::is_read_only);
+        depends_on_earlier || awaits_printed_output
     }
 
     /// Returns whether a placeholder stands for a node in all commands of the block. Its value is
     /// then kept even if the node's role changes.
     fn means_one_node(&self, name: &str) -> bool {
         use PlaceholderKind::{Manager, Node, Worker};
-        let mut same = self.commands.iter().flatten().filter(|it| it.text == name);
-        same.all(|it| {
-            matches!(it.placeholder, Some(Manager | Node | Worker)) && it.target.is_none()
+        let mut occurrences = self
+            .commands
+            .iter()
+            .flatten()
+            .filter(|piece| piece.text == name);
+        occurrences.all(|piece| {
+            matches!(piece.placeholder, Some(Manager | Node | Worker)) && piece.target.is_none()
         })
     }
 
-    fn immediate_step(&self, index: usize, finder: &mut ChoiceFinder<'_>) -> PageStep {
-        let console = finder.console;
-        let pieces = self.commands.get(index).map_or(&[][..], Vec::as_slice);
+    /// Returns the machine to which a mark or the text sends the command at `index`.
+    fn stated_machine(
+        &self,
+        index: usize,
+        context: &CommandContext,
+        console: &Console,
+    ) -> Option<String> {
+        let is_placed = self.is_placed();
+        let word = match &context.node {
+            Some(node) if self.is_exact || !is_placed => node,
+            _ if is_placed && index == 0 => self.node.as_ref()?,
+            _ => return None,
+        };
+        let machine = machine_named(word.clone(), console);
+
+        // Do not switch to the current machine: switching back after the block would undo an `ssh`
+        // in it.
+        let stays = !is_placed && !self.is_exact && machine == console.machine();
+        (!stays).then_some(machine)
+    }
+
+    /// Prepares the command at `index` without any wait, and adds the work of its lookups to
+    /// `expense`.
+    fn immediate_step(&self, index: usize, console: &Console, expense: &mut Expense) -> PageStep {
         let context = self.contexts.get(index).cloned().unwrap_or_default();
-        let (call, is_marked) = (WrittenCall::of(&self.written(index)), self.is_placed());
-        let is_free = !is_marked
+        let call = WrittenCall::parse(&self.written(index));
+        let is_placed = self.is_placed();
+        let mut step = PageStep {
+            home: console.machine().to_owned(),
+            node: self.stated_machine(index, &context, console),
+            ..PageStep::default()
+        };
+
+        let may_move = !is_placed
             && !self.is_exact
             && !self.fails
             && !context.is_logged_in
             && call.remote.is_none();
-        let mut step = PageStep {
-            home: console.machine().to_owned(),
-            ..PageStep::default()
-        };
-        let marked = self.node.clone().filter(|_| is_marked && index == 0);
-        step.node = context
-            .node
-            .clone()
-            .filter(|_| self.is_exact || !is_marked)
-            .or(marked)
-            .map(|word| machine_named(word, console));
-        // Do not switch to the current machine: switching back after the block would undo an `ssh`
-        // in it.
-        step.node
-            .take_if(|it| !is_marked && !self.is_exact && *it == step.home);
-        if is_free && context.error.is_none() {
-            let machine = suitable(console, &call, &context, step.machine());
-            step.node = machine.map(str::to_owned).or(step.node);
+        if may_move
+            && context.error.is_none()
+            && let Some(machine) = suitable_machine(console, &call, &context, step.machine())
+        {
+            step.node = Some(machine.to_owned());
         }
-        for (position, piece) in pieces.iter().enumerate() {
-            let value = match (piece.placeholder, self.value(index, &piece.text)) {
-                (None, _) => None,
-                (Some(_), Some(value)) if self.is_exact => Some(value.clone()),
-                (Some(_), None) if !self.is_exact && is_inside_word(pieces, position) => step
-                    .fill_as_before(self, piece)
-                    .or_else(|| step.fill(self, piece, None, finder, is_free)),
-                (Some(_), chosen) => step.fill(self, piece, chosen, finder, is_free),
-            };
-            if let Some(value) = value.as_ref().filter(|_| piece.target.is_none()) {
-                step.remembered.insert(piece.text.clone(), value.clone());
-            }
-            step.line += value.as_ref().unwrap_or(&piece.text);
-            if step.line.len() > COMMAND_BYTES_MAX || step.open.is_some() {
-                break;
-            }
+
+        let mut finder = ChoiceFinder::new(console);
+        step.fill_line(self, index, &mut finder, may_move);
+        expense.add(finder.expense);
+
+        if !is_placed {
+            step.warn_of_place(console, &call, &context);
         }
-        step.kept = step
-            .filled
-            .iter()
-            .filter(|(name, _)| self.means_one_node(name))
-            .cloned()
-            .collect();
-        if !is_marked {
-            step.warn(console, &call, &context);
-        }
-        let mut absent = context.counts_on.clone();
-        absent.retain(|it| {
-            members::manager(console).is_some() && members::role(console, it).is_none()
-        });
-        step.warnings
-            .extend((!absent.is_empty()).then(|| page::never_joined(&absent)));
-        let stray = step
-            .filled
-            .iter()
-            .find(|(it, _)| context.stray_address.as_ref() == Some(it));
-        step.warnings
-            .extend(stray.map(|(written, used)| page::stray_address(written, used)));
-        let machine = step.machine().to_owned();
-        let present = |name: &str| console.read_file_at(&machine, name);
-        step.file = context.file.filter(|it| present(&it.name).is_none());
-        let carried = context
-            .carried
-            .into_iter()
-            .filter(|it| it.is_needed(present(&it.file.name).as_deref()));
-        step.carried = carried.map(|it| it.file).collect();
+        step.warn_of_joins(console, &context);
+
         match (context.shell, console.is_inside()) {
             (Some(PageShell::Container), false) => step.lacks_container = true,
-            (Some(PageShell::Machine), true) => step.leaves_container = !self.fails || is_marked,
+            (Some(PageShell::Machine), true) => step.leaves_container = !self.fails || is_placed,
             (Some(PageShell::Second), true) => {
                 step.line = format!("@{} {}", quoted(step.machine()), step.line);
             }
             _ => {}
         }
+
+        step.add_missing_files(console, context);
         step
     }
 }
@@ -285,67 +289,164 @@ fn machine_named(word: String, console: &Console) -> String {
 
 /// Returns the machine to switch to if a command makes no sense on `machine`, such as a manager for
 /// `docker node ls`.
-fn suitable<'c>(
+fn suitable_machine<'c>(
     console: &'c Console,
     call: &WrittenCall,
     context: &CommandContext,
     machine: &str,
 ) -> Option<&'c str> {
-    let role = members::role(console, machine);
     if has_remote_engine(console) {
-        None
-    } else if call.needs_manager() {
-        // "On the manager" does not say which one, so it moves a command only from a manager that
-        // is down.
-        let is_named = context.place.is_some() || !console.simulation().has_engine(machine);
-        let mut managers = members::with_role(console, Some(NodeRole::Manager));
-        let stated = managers.find(|it| is_named && context.stated_node.as_deref() == Some(it));
-        let other = || members::manager(console).filter(|_| role != Some(NodeRole::Manager));
-        stated.or_else(other).filter(|it| *it != machine)
-    } else if context.node.is_some() || call.word(0) != "docker" {
-        None
-    } else if call.is_swarm("join") && role.is_some() {
-        members::with_role(console, None).next()
-    } else if call.is_swarm("leave")
-        && call.flag("force").is_none()
-        && role == Some(NodeRole::Manager)
+        return None;
+    }
+    if call.needs_manager() {
+        return suitable_manager(console, context, machine).filter(|manager| *manager != machine);
+    }
+    if context.node.is_some() || call.word(0) != "docker" {
+        return None;
+    }
+
+    let mut outside = members::with_role(console, None);
+    match members::role(console, machine) {
+        Some(_) if call.is_swarm("join") => outside.next(),
+        Some(NodeRole::Manager) if call.is_swarm("leave") && call.flag("force").is_none() => {
+            // Prefer a machine whose node was removed by force, because it has yet to leave.
+            let removed = outside.find(|it| console.simulation().node_of(it).is_some());
+            removed.or_else(|| members::with_role(console, Some(NodeRole::Worker)).next_back())
+        }
+        _ => None,
+    }
+}
+
+/// Returns the manager that the page states for a command, or else any manager if `machine` is none.
+fn suitable_manager<'c>(
+    console: &'c Console,
+    context: &CommandContext,
+    machine: &str,
+) -> Option<&'c str> {
+    // "On the manager" does not say which one, so it moves a command only from a manager that is
+    // down.
+    let follows_page = context.place.is_some() || !console.simulation().has_engine(machine);
+    let mut managers = members::with_role(console, Some(NodeRole::Manager));
+    if follows_page
+        && let Some(stated) = managers.find(|it| context.stated_node.as_deref() == Some(it))
     {
-        // Prefer a machine whose node was removed by force, because it has yet to leave.
-        let removed =
-            members::with_role(console, None).find(|it| console.simulation().node_of(it).is_some());
-        removed.or_else(|| members::with_role(console, Some(NodeRole::Worker)).next_back())
-    } else {
+        return Some(stated);
+    }
+
+    if members::is_manager(console, machine) {
         None
+    } else {
+        members::manager(console)
     }
 }
 
 impl PageStep {
     /// Adds a warning if the command runs elsewhere than the page says.
-    fn warn(&mut self, console: &Console, call: &WrittenCall, context: &CommandContext) {
-        let machine = self.machine();
-        let is_in_container = console.is_inside() && context.shell.is_none();
-        let Some(place) = context.place.as_ref().filter(|it| {
-            !it.machines.iter().any(|it| it == machine)
-                && !is_in_container
-                && !has_remote_engine(console)
-        }) else {
+    fn warn_of_place(&mut self, console: &Console, call: &WrittenCall, context: &CommandContext) {
+        let Some(place) = &context.place else {
             return;
         };
-        let is_manager = |it: &str| members::role(console, it) == Some(NodeRole::Manager);
+        let machine = self.machine();
+        let is_in_place = place.machines.iter().any(|it| it == machine);
+        let is_in_container = console.is_inside() && context.shell.is_none();
+        if is_in_place || is_in_container || has_remote_engine(console) {
+            return;
+        }
+
+        let is_manager = |name: &str| members::is_manager(console, name);
         let is_refused = call.needs_manager()
             && is_manager(machine)
             && !place.machines.iter().any(|it| is_manager(it));
         let warning = if is_refused {
-            page::not_a_manager
+            page::not_a_manager(&place.name, machine)
         } else {
-            page::runs_elsewhere
+            page::runs_elsewhere(&place.name, machine)
         };
-        self.warnings.push(warning(&place.name, machine));
+        self.warnings.push(warning);
+    }
+
+    /// Adds warnings for machines that should have joined by now, and for a join address that no
+    /// machine has.
+    fn warn_of_joins(&mut self, console: &Console, context: &CommandContext) {
+        let mut absent = context.counts_on.clone();
+        absent.retain(|machine| {
+            members::manager(console).is_some() && members::role(console, machine).is_none()
+        });
+        if !absent.is_empty() {
+            self.warnings.push(page::never_joined(&absent));
+        }
+
+        if let Some(address) = &context.stray_address
+            && let Some((_, used)) = self.filled.iter().find(|(written, _)| written == address)
+        {
+            self.warnings.push(page::stray_address(address, used));
+        }
+    }
+
+    /// Sets `file` and `carried` to those files of the command that its machine needs.
+    fn add_missing_files(&mut self, console: &Console, context: CommandContext) {
+        let machine = self.machine().to_owned();
+        let read = |file: &PageFile| console.read_file_at(&machine, &file.name);
+
+        self.file = context.file.filter(|file| read(file).is_none());
+        self.carried = context
+            .carried
+            .into_iter()
+            .filter(|carried| carried.is_needed(read(&carried.file).as_deref()))
+            .map(|carried| carried.file)
+            .collect();
     }
 
     /// The machine at which the line runs.
     pub(super) fn machine(&self) -> &str {
         self.node.as_ref().unwrap_or(&self.home)
+    }
+
+    /// Sets `line` to the command at `index` with its placeholders filled, up to the first one for
+    /// which the reader has to choose. With `may_move`, a container can be on another machine.
+    fn fill_line(
+        &mut self,
+        block: &PageBlock,
+        index: usize,
+        finder: &mut ChoiceFinder<'_>,
+        may_move: bool,
+    ) {
+        let Some(pieces) = block.commands.get(index) else {
+            return;
+        };
+
+        for (position, piece) in pieces.iter().enumerate() {
+            let value = match block.value(index, &piece.text) {
+                _ if piece.placeholder.is_none() => None,
+                Some(value) => {
+                    if !block.is_exact && piece.placeholder == Some(PlaceholderKind::Container) {
+                        self.move_to_given_container(piece, value, finder, may_move);
+                    }
+                    Some(value.clone())
+                }
+                None if !block.is_exact && is_inside_word(pieces, position) => self
+                    .fill_as_before(block, piece)
+                    .or_else(|| self.fill(block, piece, finder, may_move)),
+                None => self.fill(block, piece, finder, may_move),
+            };
+            if piece.target.is_none()
+                && let Some(value) = &value
+            {
+                self.remembered.insert(piece.text.clone(), value.clone());
+            }
+
+            self.line += value.as_ref().unwrap_or(&piece.text);
+            if self.line.len() > COMMAND_BYTES_MAX || self.open.is_some() {
+                break;
+            }
+        }
+
+        self.kept = self
+            .filled
+            .iter()
+            .filter(|(name, _)| block.means_one_node(name))
+            .cloned()
+            .collect();
     }
 
     /// Returns the value that a placeholder has had last, if it has had one.
@@ -356,72 +457,108 @@ impl PageStep {
         Some(value.clone())
     }
 
-    /// Returns the value of a placeholder. Returns `None` if the text stays as written, or if the
-    /// reader has to choose, in which case `open` and `choices` are set.
+    /// Looks up the value of a placeholder in the cluster. Returns `None` if the text stays as
+    /// written, or if the reader has to choose, in which case `open` and `choices` are set.
     fn fill(
         &mut self,
         block: &PageBlock,
         piece: &CommandPiece,
-        chosen: Option<&String>,
         finder: &mut ChoiceFinder<'_>,
-        is_free: bool,
+        may_move: bool,
     ) -> Option<String> {
-        let is_container = piece.placeholder == Some(PlaceholderKind::Container);
-        if chosen.is_some() && !is_container {
-            return chosen.cloned();
-        }
         let is_bracketed = piece.text.starts_with(['<', '[', '{']);
-        if chosen.is_none()
-            && !is_bracketed
-            && !block.is_exact
-            && finder.exists(piece, self.machine())
-        {
+        if !is_bracketed && !block.is_exact && finder.exists(piece, self.machine()) {
             return None;
         }
-        let mut choices = finder.candidate_values(piece, self.machine(), is_free);
+
+        let mut choices = finder.candidate_values(piece, self.machine(), may_move);
         if block.is_exact {
-            (self.open, self.choices) = (Some(piece.clone()), choices);
+            self.ask_reader(piece, choices);
             return None;
         }
-        if chosen.is_none() && piece.target.is_none() {
-            let earlier = self.remembered.iter().chain(&block.earlier_values);
-            let earlier: Vec<_> = earlier.take(EARLIER_COUNT_MAX).collect();
-            let has_one = choices.len() == 1;
-            finder.follow(piece, &earlier, &mut choices);
-            if let [only] = &choices[..]
-                && has_one
-                && !only.is_invented
-                && !block.earlier_values.contains_key(&piece.text)
-                && let Some((other, value)) = earlier
-                    .iter()
-                    .find(|(text, value)| **value == only.value && are_distinct(text, &piece.text))
-            {
-                self.warnings
-                    .push(page::shared_value(other, &piece.text, value));
-            }
+        if piece.target.is_none() {
+            self.narrow_by_earlier_values(block, piece, finder, &mut choices);
         }
-        let choice = match (chosen, &choices[..]) {
-            (Some(value), _) => choices.iter().find(|it| it.value == *value),
-            (None, [only]) if !only.is_invented => Some(only),
+
+        match &choices[..] {
+            [only] if !only.is_invented => {
+                self.move_to_container(only);
+                if only.value != piece.text {
+                    self.filled.push((piece.text.clone(), only.value.clone()));
+                }
+                Some(only.value.clone())
+            }
             // If no value fits, leave the text as written, so that docker reports the missing
             // object. `<NAME>` cannot stay, because the shell would read it as redirections.
-            (None, []) if !piece.text.starts_with('<') => None,
-            (None, _) => {
-                (self.open, self.choices) = (Some(piece.clone()), choices);
-                return None;
+            [] if !piece.text.starts_with('<') => None,
+            _ => {
+                self.ask_reader(piece, choices);
+                None
             }
+        }
+    }
+
+    fn ask_reader(&mut self, piece: &CommandPiece, choices: Vec<PlaceholderChoice>) {
+        self.open = Some(piece.clone());
+        self.choices = choices;
+    }
+
+    /// Narrows `choices` by the values that placeholders have had so far. Warns if the cluster has
+    /// only one value for a new placeholder, and a different placeholder stands for it already.
+    fn narrow_by_earlier_values(
+        &mut self,
+        block: &PageBlock,
+        piece: &CommandPiece,
+        finder: &ChoiceFinder<'_>,
+        choices: &mut Vec<PlaceholderChoice>,
+    ) {
+        let earlier: Vec<_> = self
+            .remembered
+            .iter()
+            .chain(&block.earlier_values)
+            .take(EARLIER_COUNT_MAX)
+            .map(|(placeholder, value)| EarlierValue { placeholder, value })
+            .collect();
+        let had_one_choice = choices.len() == 1;
+        finder.narrow(piece, &earlier, choices);
+
+        let [only] = &choices[..] else {
+            return;
         };
-        // Switch to the container's machine, which may differ from the one in the author's cluster.
-        if let Some(node) = choice
-            .and_then(|it| it.node.clone())
-            .filter(|it| it != self.machine())
+        if !had_one_choice || only.is_invented || block.earlier_values.contains_key(&piece.text) {
+            return;
+        }
+
+        let sharing = earlier.iter().find(|other| {
+            other.value == only.value && are_distinct(other.placeholder, &piece.text)
+        });
+        if let Some(other) = sharing {
+            let warning = page::shared_value(other.placeholder, &piece.text, other.value);
+            self.warnings.push(warning);
+        }
+    }
+
+    /// Switches to the machine of the container that a mark or the reader has given for `piece`.
+    fn move_to_given_container(
+        &mut self,
+        piece: &CommandPiece,
+        container: &str,
+        finder: &mut ChoiceFinder<'_>,
+        may_move: bool,
+    ) {
+        let choices = finder.candidate_values(piece, self.machine(), may_move);
+        if let Some(choice) = choices.iter().find(|it| it.value == container) {
+            self.move_to_container(choice);
+        }
+    }
+
+    /// If `choice` is a container, switches to its machine, which may differ from the one in the
+    /// author's cluster.
+    fn move_to_container(&mut self, choice: &PlaceholderChoice) {
+        if let Some(node) = &choice.node
+            && node != self.machine()
         {
-            self.node = Some(node);
+            self.node = Some(node.clone());
         }
-        let value = chosen.or(choice.map(|it| &it.value))?;
-        if chosen.is_none() && *value != piece.text {
-            self.filled.push((piece.text.clone(), value.clone()));
-        }
-        Some(value.clone())
     }
 }

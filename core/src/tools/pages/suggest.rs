@@ -13,14 +13,40 @@ fn is_join(repair: &PageRepair) -> bool {
     repair.kind == PageRepairKind::Join
 }
 
-/// Ranks the result of a block. A lower one is closer to what the page says.
-fn rank(run: &BlockRun) -> (bool, usize, usize) {
-    let others = run.repairs.iter().filter(|it| !is_join(it)).count();
-    (
-        run.failure.is_some(),
-        run.warnings.len(),
-        others + run.chosen.len(),
-    )
+fn has_joins(run: &BlockRun) -> bool {
+    run.repairs.iter().any(is_join)
+}
+
+/// The rank of a block's result. A lower one is closer to what the page says.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct BlockRank {
+    fails: bool,
+    warning_count: usize,
+    /// The number of chosen values, and of repairs other than joins.
+    intervention_count: usize,
+}
+
+fn rank(run: &BlockRun) -> BlockRank {
+    let repair_count = run.repairs.iter().filter(|it| !is_join(it)).count();
+    BlockRank {
+        fails: run.failure.is_some(),
+        warning_count: run.warnings.len(),
+        intervention_count: repair_count + run.chosen.len(),
+    }
+}
+
+/// Returns whether a repaired block passes, after it has failed or had more warnings.
+fn is_cured(original: &BlockRun, repaired: &BlockRun) -> bool {
+    repaired.failure.is_none()
+        && (original.failure.is_some() || repaired.warnings.len() < original.warnings.len())
+}
+
+/// Returns whether a run has gone wrong within its budget, and has found something to try.
+fn is_worth_repairing(runs: &[BlockRun]) -> bool {
+    let is_wrong = |run: &BlockRun| run.failure.is_some() || !run.warnings.is_empty();
+    let has_offer = |run: &BlockRun| !run.repairs.is_empty() || !run.chosen.is_empty();
+    let is_over_budget = |run: &BlockRun| matches!(run.failure, Some(BlockFailure::OverBudget(_)));
+    runs.iter().any(is_wrong) && runs.iter().any(has_offer) && !runs.iter().any(is_over_budget)
 }
 
 impl MarkdownPage {
@@ -33,80 +59,104 @@ impl MarkdownPage {
     pub fn suggest_repairs(
         &self,
         start: &Console,
-        bring: LineFileLoader<'_>,
+        load_files: LineFileLoader<'_>,
         runs: &mut [BlockRun],
     ) {
-        let is_wrong = |it: &BlockRun| it.failure.is_some() || !it.warnings.is_empty();
-        let is_offered = runs
-            .iter()
-            .any(|it| !it.repairs.is_empty() || !it.chosen.is_empty());
-        let is_over_budget = runs
-            .iter()
-            .any(|it| matches!(it.failure, Some(BlockFailure::OverBudget(_))));
+        let may_help = is_worth_repairing(runs);
         for run in runs.iter_mut() {
-            (run.chosen, run.repairs) = Default::default();
+            run.chosen.clear();
+            run.repairs.clear();
         }
-        if !is_offered || is_over_budget || !runs.iter().any(is_wrong) {
+        if !may_help {
             return;
         }
+
         let mut play = |joins_from| {
             let policy = RepairPolicy::Taken { joins_from };
-            PagePlayer::new(&mut start.clone(), bring, policy).play(self)
+            PagePlayer::new(&mut start.clone(), load_files, policy).play(self)
         };
-        let has_joins = |it: &BlockRun| it.repairs.iter().any(is_join);
-        let alone = play(usize::MAX);
-        let offers: Vec<usize> = (0..alone.len())
-            .filter(|&it| has_joins(&alone[it]))
-            .collect();
-        let joined = (!offers.is_empty()).then(|| play(0));
-        let mut trials: BTreeMap<usize, Vec<BlockRun>> = BTreeMap::new();
-        let mut suggested = BTreeSet::new();
+        let without_joins = play(usize::MAX);
+        let with_joins = without_joins.iter().any(has_joins).then(|| play(0));
+        let mut search = JoinSearch {
+            play: &mut play,
+            without_joins: &without_joins,
+            with_joins: with_joins.as_deref().unwrap_or(&without_joins),
+            trials: BTreeMap::new(),
+            suggested_machines: BTreeSet::new(),
+        };
+
         for index in 0..runs.len() {
-            let with_joins = joined
-                .as_ref()
-                .filter(|it| rank(&it[index]) < rank(&alone[index]));
-            let best = &with_joins.unwrap_or(&alone)[index];
-            let (fails, warning_count, _) = rank(best);
-            let before = (runs[index].failure.is_some(), runs[index].warnings.len());
-            // The suggestion names `--repair`, which takes all joins.
-            let fails_with_all = joined
-                .as_ref()
-                .is_some_and(|it| it[index].failure.is_some());
-            if fails || fails_with_all || (fails, warning_count) >= before {
+            let unjoined = &without_joins[index];
+            let joined = &search.with_joins[index];
+            let needs_joins = rank(joined) < rank(unjoined);
+            let best = if needs_joins { joined } else { unjoined };
+            // The suggestion names `--repair`, which takes all joins, so the block has to pass with them.
+            if joined.failure.is_some() || !is_cured(&runs[index], best) {
                 continue;
             }
-            let own = best.repairs.iter().filter(|it| !is_join(it));
-            runs[index].repairs.extend(own.cloned());
+
+            let other_repairs = best.repairs.iter().filter(|it| !is_join(it));
+            runs[index].repairs.extend(other_repairs.cloned());
             runs[index].chosen.clone_from(&best.chosen);
-            let Some(joined) = with_joins else {
-                continue;
-            };
-            let latest = offers
-                .iter()
-                .rev()
-                .filter(|&&it| it <= index)
-                .find(|&&from| {
-                    if trials.len() < TRIAL_COUNT_MAX {
-                        trials.entry(from).or_insert_with(|| play(from));
-                    }
-                    trials
-                        .get(&from)
-                        .is_some_and(|it| rank(&it[index]) <= rank(best))
-                });
-            let trial = latest.and_then(|it| trials.get(it)).unwrap_or(joined);
-            let at = (latest.copied().unwrap_or(0)..=index).rfind(|&it| has_joins(&trial[it]));
-            if let Some(at) = at {
-                // A join that is suggested for an earlier block cures this one too.
-                let joins = trial[at]
-                    .repairs
-                    .iter()
-                    .filter(|it| is_join(it) && suggested.insert(it.subject.clone()));
-                let joins: Vec<PageRepair> = joins.cloned().collect();
-                if !joins.is_empty() {
-                    runs[at].repairs.splice(..0, joins);
-                    runs[at].needed_by = Some(self.blocks[index].line);
-                }
+
+            if needs_joins && let Some((join_index, joins)) = search.new_joins_for(index) {
+                runs[join_index].repairs.splice(..0, joins);
+                runs[join_index].needed_by = Some(self.blocks[index].line);
             }
         }
+    }
+}
+
+/// Finds how late machines can join. All its runs take the repairs other than joins.
+struct JoinSearch<'s> {
+    /// Plays the page, and lets machines join from the block with the given index on.
+    play: &'s mut dyn FnMut(usize) -> Vec<BlockRun>,
+    without_joins: &'s [BlockRun],
+    with_joins: &'s [BlockRun],
+    /// The results of `play` so far, by its argument.
+    trials: BTreeMap<usize, Vec<BlockRun>>,
+    suggested_machines: BTreeSet<String>,
+}
+
+impl JoinSearch<'_> {
+    /// Returns the index of the block at which machines have to join to cure the block at `index`,
+    /// and their joins. Returns `None` if all of those have been suggested before.
+    fn new_joins_for(&mut self, index: usize) -> Option<(usize, Vec<PageRepair>)> {
+        let latest = self.latest_start_that_cures(index);
+        let trial = match latest.and_then(|start| self.trials.get(&start)) {
+            Some(trial) => trial.as_slice(),
+            None => self.with_joins,
+        };
+        let join_index = (latest.unwrap_or(0)..=index).rfind(|&block| has_joins(&trial[block]))?;
+
+        // A join that is suggested for an earlier block cures this one too.
+        let mut joins = Vec::new();
+        for repair in &trial[join_index].repairs {
+            if is_join(repair) && self.suggested_machines.insert(repair.subject.clone()) {
+                joins.push(repair.clone());
+            }
+        }
+        (!joins.is_empty()).then_some((join_index, joins))
+    }
+
+    /// Returns the last block from which joins help the block at `index` as much as all joins do.
+    fn latest_start_that_cures(&mut self, index: usize) -> Option<usize> {
+        let best_rank = rank(&self.with_joins[index]);
+        for start in (0..=index).rev() {
+            if !has_joins(&self.without_joins[start]) {
+                continue;
+            }
+            if self.trials.len() < TRIAL_COUNT_MAX {
+                self.trials
+                    .entry(start)
+                    .or_insert_with(|| (self.play)(start));
+            }
+            if let Some(trial) = self.trials.get(&start)
+                && rank(&trial[index]) <= best_rank
+            {
+                return Some(start);
+            }
+        }
+        None
     }
 }

@@ -32,7 +32,7 @@ impl<'p> PrintedTokens<'p> {
                 .any(|it| words.contains(it));
             kind == PlaceholderKind::Node && !is_manager
         });
-        let mut commands = drafts.iter().flat_map(DraftBlock::working);
+        let mut commands = drafts.iter().flat_map(DraftBlock::succeeding_commands);
         let promotes = commands.any(|entry| entry.call.path == ["node", "promote"]);
 
         Self {

@@ -7,9 +7,14 @@ use super::marks::BlockMarks;
 use crate::base::time::{MINUTE, SECOND};
 
 /// The time that a person needs to read an output and type the next command of a block.
-pub(super) const TYPING_NS: u64 = 2 * SECOND;
+const TYPING_NS: u64 = 2 * SECOND;
 /// The longest stated wait that is kept.
 const STATED_NS_MAX: u64 = 30 * MINUTE;
+
+/// Returns the time that usually passes before the command at `index` of a block.
+pub(super) const fn usual_delay_ns(index: usize) -> u64 {
+    if index == 0 { 0 } else { TYPING_NS }
+}
 
 /// Lengthens the pause of each block after which the text says to wait, unless a mark sets that
 /// pause.
@@ -19,7 +24,8 @@ pub(super) fn keep_stated(drafts: &mut [DraftBlock]) {
         if draft.is_active() {
             let block = &mut draft.marks.block;
             if !draft.marks.has_pause && wait_ns > block.pause_ns {
-                (block.pause_ns, block.is_pause_guessed) = (wait_ns, true);
+                block.pause_ns = wait_ns;
+                block.is_pause_guessed = true;
             }
             wait_ns = 0;
         }
@@ -43,30 +49,34 @@ pub(super) fn remove_inferred(block: &mut PageBlock) {
 /// Returns the longest time that a sentence of a text tells its reader to wait, or 0 if none does.
 pub(super) fn stated_ns(text: &str) -> u64 {
     let text = text.to_lowercase();
-    let sentences = text.lines().flat_map(|it| it.split(". "));
-    let waits = sentences.map(words).filter(|it| says_to_wait(it));
-    let longest = waits.map(|it| duration_ns(&it)).max();
-    longest.unwrap_or(0).min(STATED_NS_MAX)
+    text.lines()
+        .flat_map(|line| line.split(". "))
+        .map(words)
+        .filter(|sentence| says_to_wait(sentence))
+        .map(|sentence| duration_ns(&sentence))
+        .max()
+        .unwrap_or(0)
+        .min(STATED_NS_MAX)
 }
 
 /// Splits a sentence into words and numbers, so that `30s` and `30초` each have two parts.
 fn words(sentence: &str) -> Vec<&str> {
     let words = sentence.split(|it: char| !it.is_alphanumeric());
     let parts = words.flat_map(|word| {
-        let digits = word.find(|it: char| !it.is_ascii_digit());
-        <[&str; 2]>::from(word.split_at(digits.unwrap_or(0)))
+        let digits_end = word.find(|it: char| !it.is_ascii_digit());
+        <[&str; 2]>::from(word.split_at(digits_end.unwrap_or(0)))
     });
     parts.filter(|it| !it.is_empty()).collect()
 }
 
 fn says_to_wait(words: &[&str]) -> bool {
     matches!(words, ["after" | "give", ..])
-        || words.iter().any(|it| {
+        || words.iter().any(|word| {
             matches!(
-                *it,
+                *word,
                 "wait" | "waiting" | "later" | "후" | "후에" | "뒤" | "뒤에"
-            ) || it.starts_with("기다")
-                || it.starts_with("대기")
+            ) || word.starts_with("기다")
+                || word.starts_with("대기")
         })
 }
 
@@ -80,6 +90,7 @@ fn duration_ns(words: &[&str]) -> u64 {
             _ if word.starts_with('분') => MINUTE,
             _ => return None,
         };
+
         let count = match words[..index] {
             [.., "half", "a"] => return Some(unit_ns / 2),
             [.., "a" | "one"] => 1,
