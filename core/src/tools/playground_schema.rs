@@ -1,12 +1,13 @@
 //! The JSON Schema of the data for the playground, from which its TypeScript types are generated.
 
 use schemars::generate::SchemaSettings;
-use serde_json::{Value, json};
+use serde_json::{Map, Value, json};
 
 use crate::run::report::{document, timeline};
 use crate::run::scenario::Verb;
 use crate::run::view::{self, incremental, mechanism, narration, reasons, requests};
 use crate::state::message;
+use crate::state::model::TaskState;
 use crate::tools::course::{self, author};
 use crate::tools::experiment;
 use crate::tools::explore::{ClientRemedy, compare, findings, sequences, summary};
@@ -16,6 +17,17 @@ use crate::tools::{pages, project};
 /// The JSON Schema of every type that is sent to a page, by name. Also every message with the types
 /// of its parameters, for translations, the faults of nodes, and the task states.
 pub fn json_schema() -> Value {
+    let states: Vec<&str> = TaskState::ALL.iter().map(|state| state.as_str()).collect();
+    json!({
+        "definitions": definitions(),
+        "messages": messages(),
+        "node_faults": node_faults(),
+        "task_states": states,
+        "task_row_length": view::TASK_ROW_LENGTH,
+    })
+}
+
+fn definitions() -> Map<String, Value> {
     let mut generator = SchemaSettings::draft2020_12().into_generator();
     generator.subschema_for::<incremental::News>();
     generator.subschema_for::<view::TaskView>();
@@ -51,12 +63,15 @@ pub fn json_schema() -> Value {
     generator.subschema_for::<mechanism::ControlLoop>();
     generator.subschema_for::<project::ReportView>();
     generator.subschema_for::<project::StackMistake>();
-    let definitions = generator.take_definitions(true);
-    let states = crate::state::model::TaskState::ALL.iter();
-    let states: Vec<&str> = states.map(|state| state.as_str()).collect();
+    generator.take_definitions(true)
+}
+
+fn messages() -> Value {
     let messages = message::catalog().map(|entry| {
-        let parameters = entry.parameters.iter();
-        let parameters = parameters.map(|(name, kind)| json!({"name": name, "type": kind}));
+        let parameters = entry
+            .parameters
+            .iter()
+            .map(|(name, kind)| json!({"name": name, "type": kind}));
         json!({
             "code": entry.code,
             "about": entry.about.trim(),
@@ -64,14 +79,12 @@ pub fn json_schema() -> Value {
             "parameters": parameters.collect::<Value>(),
         })
     });
+    messages.collect()
+}
+
+fn node_faults() -> Value {
     let faults = Verb::node_faults().map(|(verb, inverse)| {
         json!({"word": verb.word(), "help": verb.help, "undone_by": inverse.word()})
     });
-    json!({
-        "definitions": definitions,
-        "messages": messages.collect::<Value>(),
-        "node_faults": faults.collect::<Value>(),
-        "task_states": states,
-        "task_row_length": view::TASK_ROW_LENGTH,
-    })
+    faults.collect()
 }

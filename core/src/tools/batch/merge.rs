@@ -36,6 +36,7 @@ impl<P: Clone + fmt::Display> Merge<P> {
             .first
             .get_or_insert_with(|| (header.clone(), place.clone()));
         let RunOrigin { run, run_count, .. } = header;
+
         if header.job() != first.job() {
             return Err(format!(
                 "this run is from another batch than {first_place}: {WHAT_DIFFERS}"
@@ -43,21 +44,24 @@ impl<P: Clone + fmt::Display> Merge<P> {
         }
         if run_count != first.run_count {
             return Err(format!(
-                "this batch has {run_count} runs, but that of {first_place} has {}: write all shards with the same version of swarmlab",
+                "this batch has {run_count} runs, but that of {first_place} has {}: write all \
+                 shards with the same version of swarmlab",
                 first.run_count
             ));
         }
         if run >= run_count {
             return Err(format!("a batch of {run_count} runs has no run {run}"));
         }
+
         if header.batch != first.batch {
             self.foreign.get_or_insert_with(|| place.clone());
         }
+
         let hash = blake3::hash(record.as_bytes());
-        let (known, known_place) = self.runs.entry(run).or_insert((hash, place));
-        if *known != hash {
+        let (earlier_hash, earlier_place) = self.runs.entry(run).or_insert((hash, place));
+        if *earlier_hash != hash {
             return Err(format!(
-                "run {run} differs from the same run at {known_place}: a file was changed, or \
+                "run {run} differs from the same run at {earlier_place}: a file was changed, or \
                  different builds of swarmlab wrote them"
             ));
         }
@@ -66,9 +70,11 @@ impl<P: Clone + fmt::Display> Merge<P> {
 
     /// Returns a warning if the runs come from several versions of swarmlab.
     pub fn warning(&self) -> Option<String> {
-        let ((_, first), other) = self.first.as_ref().zip(self.foreign.as_ref())?;
+        let (_, first) = self.first.as_ref()?;
+        let other = self.foreign.as_ref()?;
         Some(format!(
-            "different versions of swarmlab simulated {first} and {other}: the result mixes two models"
+            "different versions of swarmlab simulated {first} and {other}: the result mixes two \
+             models"
         ))
     }
 
@@ -77,19 +83,23 @@ impl<P: Clone + fmt::Display> Merge<P> {
         let (RunOrigin { run_count, .. }, _) = self.first.ok_or("there are no runs to merge")?;
         let missing_count = run_count - self.runs.len();
         if missing_count > 0 {
-            let missing = (0..run_count).filter(|run| !self.runs.contains_key(run));
-            let named = missing.take(NAMED_COUNT_MAX).map(|run| run.to_string());
-            let named = named.collect::<Vec<_>>().join(", ");
+            let named = (0..run_count)
+                .filter(|run| !self.runs.contains_key(run))
+                .take(NAMED_COUNT_MAX)
+                .map(|run| run.to_string())
+                .collect::<Vec<_>>()
+                .join(", ");
             let more = if missing_count > NAMED_COUNT_MAX {
                 ", ..."
             } else {
                 ""
             };
             return Err(format!(
-                "missing {missing_count} of {run_count} runs ({named}{more}): name the file of every \
-                 shard, and finish interrupted ones with --resume"
+                "missing {missing_count} of {run_count} runs ({named}{more}): name the file of \
+                 every shard, and finish interrupted ones with --resume"
             ));
         }
+
         Ok(self.runs.into_values().map(|(_, place)| place))
     }
 }

@@ -26,6 +26,9 @@ pub const RUN_COUNT_MAX: usize = 100_000_000;
 /// is defined as the batch ID that this version would compute.
 const FIRST_VERSION: &str = "0.1.0";
 
+/// The number of hexadecimal digits in the ID of a batch or a job.
+const ID_LENGTH: usize = 16;
+
 /// The values of [`Batch::id`] and [`Batch::job_id`].
 #[derive(Clone, Debug, Default)]
 pub(crate) struct BatchIds {
@@ -81,50 +84,58 @@ pub struct Invalid {
     pub diagnostics: Diagnostics,
 }
 
-/// Parses a scenario with settings, and returns it with its warnings. `bring` adds the files that
+/// Parses a scenario with settings, and returns it with its warnings. `add_files` adds the files that
 /// the scenario's commands read. The settings may name variables of these files.
 pub fn load(
     text: &str,
     settings: &[Setting],
-    bring: impl Fn(&mut Scenario),
+    add_files: impl Fn(&mut Scenario),
 ) -> Result<(ParsedScenario, Diagnostics), Diagnostics> {
     let overridden = ScenarioText::new(text, settings);
     let (mut parsed, warnings) = ParsedScenario::parse(overridden).or_else(|errors| {
         let (mut plain, _) = ParsedScenario::parse(text).map_err(|_| errors)?;
-        bring(&mut plain);
+        add_files(&mut plain);
         ParsedScenario::parse(overridden.beside(&plain.files))
     })?;
+
     if !settings.is_empty() {
         // A change may name a service of a stack file that only the disk has, so it is made again
         // with the files.
         let file_count = parsed.files.len();
-        bring(&mut parsed);
+        add_files(&mut parsed);
         if parsed.files.len() > file_count {
             let files = std::mem::take(&mut parsed.files);
-            parsed = ParsedScenario::parse(overridden.beside(&files))?.0;
+            (parsed, _) = ParsedScenario::parse(overridden.beside(&files))?;
         }
     }
+
+    add_command_files(&mut parsed, &add_files);
+    parsed.load_variant_files(&add_files);
+    Ok((parsed, warnings))
+}
+
+/// Adds the files that the scenario's steps and `operations` read. `add_files` looks only at steps,
+/// so the commands of the operations become temporary steps.
+fn add_command_files(parsed: &mut ParsedScenario, add_files: &impl Fn(&mut Scenario)) {
     let ParsedScenario {
         scenario,
         operations,
         ..
-    } = &mut parsed;
-    // Add the commands of the scenario's `operations` as temporary steps, so that `bring` loads
-    // their files too.
-    let (count, on) = (scenario.steps.len(), scenario.first_manager().to_owned());
+    } = parsed;
+    let step_count = scenario.steps.len();
+    let manager = scenario.first_manager().to_owned();
+
     scenario.steps.extend(operations.commands().map(|line| {
         Step::new(
             SimTime::MAX,
             Action::Run {
-                on: on.clone(),
+                on: manager.clone(),
                 line: line.to_owned(),
             },
         )
     }));
-    bring(scenario);
-    scenario.steps.truncate(count);
-    parsed.load_variant_files(&bring);
-    Ok((parsed, warnings))
+    add_files(scenario);
+    scenario.steps.truncate(step_count);
 }
 
 /// What all runs of a batch start from.
@@ -157,10 +168,12 @@ impl BatchInput {
         let (variants, others): (Vec<_>, Vec<_>) =
             further.iter().cloned().partition(Setting::selects_variant);
         let settings = [self.settings.clone(), variants, others].concat();
+
         let text = ScenarioText::new(&self.text, &settings)
             .beside(&self.files)
             .among(alternatives);
-        Ok(ParsedScenario::parse(text)?.0)
+        let (parsed, _warnings) = ParsedScenario::parse(text)?;
+        Ok(parsed)
     }
 
     /// Returns the options for each run. The budget is not part of the input, so that a batch can
@@ -180,7 +193,7 @@ impl BatchInput {
             seed, ties, until, ..
         } = self.options;
         let hash = |version: &str, text: &str| {
-            let all = (
+            let inputs = (
                 version,
                 text,
                 &settings,
@@ -190,8 +203,9 @@ impl BatchInput {
                 until,
                 parameters,
             );
-            blake3::hash(to_line(&all).as_bytes()).to_hex()[..16].to_owned()
+            blake3::hash(to_line(&inputs).as_bytes()).to_hex()[..ID_LENGTH].to_owned()
         };
+
         BatchIds {
             batch: hash(env!("CARGO_PKG_VERSION"), &self.text),
             // Hash the text without the `join_order` line. Generated clusters lacked it before

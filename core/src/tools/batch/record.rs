@@ -40,9 +40,9 @@ impl Header {
         let written = line.iter().take_while(|&&byte| byte != 0);
         let starts_record = written
             .zip(br#"{"batch":""#)
-            .all(|(own, wanted)| own == wanted);
-        let mut rest = line.iter().skip_while(|&&byte| byte != 0);
-        starts_record && rest.all(|&byte| byte == 0) && !line.ends_with(b"\n")
+            .all(|(actual, expected)| actual == expected);
+        let mut padding = line.iter().skip_while(|&&byte| byte != 0);
+        starts_record && padding.all(|&byte| byte == 0) && !line.ends_with(b"\n")
     }
 }
 
@@ -65,11 +65,15 @@ impl RunOrigin {
 /// Returns whether a record has the job ID of `batch`, but comes from a version that listed the
 /// runs differently: its run count differs, or its batch ID differs and it cannot be read.
 pub(crate) fn is_of_other_list(batch: &impl Batch, record: &str) -> bool {
-    from_line::<RunOrigin>(record).is_ok_and(|it| {
-        it.job() == batch.job_id()
-            && (it.run_count != batch.run_count()
-                || it.batch != batch.id() && batch.read(record).is_err())
-    })
+    let Ok(origin) = from_line::<RunOrigin>(record) else {
+        return false;
+    };
+    if origin.job() != batch.job_id() {
+        return false;
+    }
+
+    origin.run_count != batch.run_count()
+        || (origin.batch != batch.id() && batch.read(record).is_err())
 }
 
 /// A value as a line of JSON. It is safe for terminals, so files and standard output get the same
@@ -94,14 +98,22 @@ pub(crate) fn from_line<T: DeserializeOwned>(record: &str) -> Result<T, String> 
     })
 }
 
+/// The versions of swarmlab whose records a [`Cursor`] accepts.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum AcceptedVersions {
+    Current,
+    Any,
+}
+
 /// Reads the records of a shard, in order and without gaps.
 #[derive(Clone, Copy, Debug)]
 pub struct Cursor {
     shard: Shard,
     position: usize,
-    /// The number of records from other versions of swarmlab, and how many of them are from
-    /// `FIRST_VERSION`.
-    foreign_counts: (usize, usize),
+    /// The number of records from other versions of swarmlab.
+    foreign_count: usize,
+    /// How many of the foreign records are from `FIRST_VERSION`.
+    first_version_count: usize,
 }
 
 impl Cursor {
@@ -110,7 +122,8 @@ impl Cursor {
         Self {
             shard,
             position: 0,
-            foreign_counts: (0, 0),
+            foreign_count: 0,
+            first_version_count: 0,
         }
     }
 
@@ -121,26 +134,33 @@ impl Cursor {
 
     /// Returns a warning if [`Self::resume`] has read runs of another version of swarmlab.
     pub fn warning(self) -> Option<String> {
-        let (count, by_first) = self.foreign_counts;
-        let version = if count == by_first {
+        if self.foreign_count == 0 {
+            return None;
+        }
+
+        let version = if self.foreign_count == self.first_version_count {
             format!("version {FIRST_VERSION}")
         } else {
             "another version".to_owned()
         };
-        let (all, own) = (self.position, env!("CARGO_PKG_VERSION"));
-        (count > 0).then(|| format!("{count} of {all} stored runs were simulated by {version} of swarmlab, and this is {own}: the \
-                 result mixes two models. Use a new file to simulate all runs again"))
+        Some(format!(
+            "{} of {} stored runs were simulated by {version} of swarmlab, and this is {}: the \
+             result mixes two models. Use a new file to simulate all runs again",
+            self.foreign_count,
+            self.position,
+            env!("CARGO_PKG_VERSION")
+        ))
     }
 
     /// Reads a record. It is an error if that is not the next run of this batch.
     pub fn read<B: Batch>(&mut self, batch: &B, record: &str) -> Result<B::Summary, String> {
-        self.read_from(batch, record, false)
+        self.read_from(batch, record, AcceptedVersions::Current)
     }
 
     /// Like [`Self::read`], but also takes a run that another version has simulated. Show
     /// [`Self::warning`] afterwards.
     pub fn resume<B: Batch>(&mut self, batch: &B, record: &str) -> Result<B::Summary, String> {
-        self.read_from(batch, record, true)
+        self.read_from(batch, record, AcceptedVersions::Any)
     }
 
     /// Like [`Self::resume`], but hides the sensitive values in `mask`. Also returns the record as
@@ -155,32 +175,38 @@ impl Cursor {
         record: &'r str,
         mask: &ValueMask,
     ) -> Result<(B::Summary, Cow<'r, str>), String> {
-        let searched = mask.json(record);
-        if searched != record && from_line::<RunOrigin>(record)?.batch == batch.id() {
-            let number = self.admit(batch, record, false)?.run;
-            let mut again = String::new();
-            let summary = batch.play(&mut B::Player::default(), number, Some(&mut again));
-            self.position += 1;
-            return Ok((
-                summary.map_err(|it| it.diagnostics.to_string())?,
-                again.into(),
-            ));
+        let masked = mask.json(record);
+        let needs_new_run = masked != record && from_line::<RunOrigin>(record)?.batch == batch.id();
+        if !needs_new_run {
+            return Ok((self.resume(batch, &masked)?, masked));
         }
-        Ok((self.resume(batch, &searched)?, searched))
+
+        let number = self.admit(batch, record, AcceptedVersions::Current)?.run;
+        let mut new_record = String::new();
+        let result = batch.play(&mut B::Player::default(), number, Some(&mut new_record));
+        self.position += 1;
+
+        let summary = result.map_err(|invalid| invalid.diagnostics.to_string())?;
+        Ok((summary, new_record.into()))
     }
 
     fn read_from<B: Batch>(
         &mut self,
         batch: &B,
         record: &str,
-        any_version: bool,
+        versions: AcceptedVersions,
     ) -> Result<B::Summary, String> {
-        let origin = self.admit(batch, record, any_version)?;
+        let origin = self.admit(batch, record, versions)?;
         let is_foreign = origin.batch != batch.id();
         let summary = batch.read(record)?;
+
         self.position += 1;
-        self.foreign_counts.0 += usize::from(is_foreign);
-        self.foreign_counts.1 += usize::from(is_foreign && origin.job.is_none());
+        if is_foreign {
+            self.foreign_count += 1;
+            if origin.job.is_none() {
+                self.first_version_count += 1;
+            }
+        }
         Ok(summary)
     }
 
@@ -190,18 +216,23 @@ impl Cursor {
         self,
         batch: &impl Batch,
         record: &str,
-        any_version: bool,
+        versions: AcceptedVersions,
     ) -> Result<RunOrigin, String> {
         let origin: RunOrigin = from_line(record)?;
-        let (run, is_foreign) = (origin.run, origin.batch != batch.id());
+
+        let is_foreign = origin.batch != batch.id();
         if is_foreign && origin.job() != batch.job_id() {
             return Err(format!("this run is from another batch: {WHAT_DIFFERS}"));
         }
-        if is_foreign && (!any_version || origin.run_count != batch.run_count()) {
+        if is_foreign
+            && (versions == AcceptedVersions::Current || origin.run_count != batch.run_count())
+        {
             return Err(
                 "this run is from another batch: the version of swarmlab differs".to_owned(),
             );
         }
+
+        let run = origin.run;
         let next = self.shard.number(self.position);
         if next >= batch.run_count() {
             return Err(format!(
@@ -211,8 +242,8 @@ impl Cursor {
         }
         if run != next {
             return Err(format!(
-                "expected run {next}, found run {run}: resume with the shard that wrote the file, or \
-                 put all shards together with `swarmlab merge`"
+                "expected run {next}, found run {run}: resume with the shard that wrote the file, \
+                 or put all shards together with `swarmlab merge`"
             ));
         }
         Ok(origin)

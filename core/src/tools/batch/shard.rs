@@ -31,16 +31,17 @@ impl FromStr for Shard {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        match text
-            .split_once('/')
-            .map(|(part, count)| (part.parse::<usize>(), count.parse()))
+        if let Some((part, part_count)) = text.split_once('/')
+            && let Ok(part) = part.parse::<usize>()
+            && let Ok(part_count) = part_count.parse::<usize>()
+            && (1..=part_count).contains(&part)
         {
-            Some((Ok(part), Ok(step))) if (1..=step).contains(&part) => Ok(Self {
+            return Ok(Self {
                 first: part - 1,
-                step,
-            }),
-            _ => Err("expected shard K of N with K from 1 to N, such as 2/8".to_owned()),
+                step: part_count,
+            });
         }
+        Err("expected shard K of N with K from 1 to N, such as 2/8".to_owned())
     }
 }
 
