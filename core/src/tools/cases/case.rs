@@ -22,7 +22,7 @@ pub struct PlacementCase {
     pub operations: Vec<Operation>,
     /// The seed for ties and races. Without one, the lab decides them, by default by name.
     pub seed: Option<u64>,
-    pub(super) own_lab: Option<Arc<Lab>>,
+    pub(super) user_lab: Option<Arc<Lab>>,
 }
 
 impl PlacementCase {
@@ -54,8 +54,9 @@ impl PlacementCase {
         self.bare_lab().joined_machines()
     }
 
+    /// Returns the lab without the drawn services and the seed.
     fn bare_lab(&self) -> Lab {
-        match &self.own_lab {
+        match &self.user_lab {
             Some(lab) => Lab::clone(lab),
             None => Lab::new(self.cluster.clone()),
         }
@@ -67,6 +68,6 @@ impl fmt::Debug for PlacementCase {
         let transcript = self.lab().transcript(&self.operations);
         transcript
             .lines()
-            .try_for_each(|it| write!(f, "\n    {it}"))
+            .try_for_each(|line| write!(f, "\n    {line}"))
     }
 }

@@ -46,33 +46,43 @@ impl<'n> CaseDice<'n> {
 
     /// Returns a random index with these odds, which is no number of the case. It may only decide
     /// the odds of later numbers, because it is 0 in a replay.
-    pub(super) fn bias(&mut self, weights: &[u64]) -> usize {
+    fn bias(&mut self, weights: &[u64]) -> usize {
         let Some(stream) = &mut self.stream else {
             return 0;
         };
-        let mut rest = stream.below(weights.iter().sum());
+
+        let mut remaining = stream.below(weights.iter().sum());
         for (index, &weight) in weights.iter().enumerate() {
-            if rest < weight {
+            if remaining < weight {
                 return index;
             }
-            rest -= weight;
+            remaining -= weight;
         }
         0
+    }
+
+    /// Returns one of the values, each of which comes with its weight. As with [`Self::bias`], the
+    /// choice is no number of the case, and a replay gets the first value.
+    pub(super) fn bias_among<T: Copy, const N: usize>(&mut self, values: [(T, u64); N]) -> T {
+        let index = self.bias(&values.map(|(_, weight)| weight));
+        let (value, _) = values[index];
+        value
     }
 
     /// Returns the next number of the row, which is below `limit`. `random` only runs if the case
     /// is not replayed.
     fn next(&mut self, limit: usize, random: impl FnOnce(&mut Self) -> usize) -> usize {
-        let (at, limit) = (self.rows.len() - 1, limit.max(1));
-        let number = match self.given.get(at) {
-            Some(row) => row
-                .get(self.rows[at].len())
-                .map_or(0, |&it| it.min(limit - 1)),
+        let row = self.rows.len() - 1;
+        let column = self.rows[row].len();
+        let limit = limit.max(1);
+        let number = match self.given.get(row) {
+            Some(numbers) => numbers.get(column).map_or(0, |&it| it.min(limit - 1)),
             None if self.is_blank => 0,
             None => random(self),
         };
-        self.rows[at].push(number);
-        self.limits[at].push(limit);
+
+        self.rows[row].push(number);
+        self.limits[row].push(limit);
         number
     }
 
@@ -89,20 +99,18 @@ impl<'n> CaseDice<'n> {
     /// Returns one of the values, each of which comes with its weight. The first is the simplest.
     pub(super) fn one_of<T: Copy>(&mut self, values: &[(T, u64)]) -> T {
         let index = self.next(values.len(), |dice| {
-            dice.bias(&values.iter().map(|it| it.1).collect::<Vec<u64>>())
+            let weights: Vec<u64> = values.iter().map(|&(_, weight)| weight).collect();
+            dice.bias(&weights)
         });
-        values[index].0
+        let (value, _) = values[index];
+        value
     }
 
-    /// Returns the index of one of the slots, for [`occupant`]. A random one is not empty.
-    pub(super) fn slot<T>(&mut self, slots: &[Option<T>]) -> usize {
-        self.next(slots.len(), |dice| {
-            dice.bias(
-                &slots
-                    .iter()
-                    .map(|it| it.is_some().into())
-                    .collect::<Vec<u64>>(),
-            )
+    /// Returns the index of a slot, for [`occupant`]. A random index is that of a filled slot.
+    pub(super) fn slot(&mut self, filled: &[bool]) -> usize {
+        self.next(filled.len(), |dice| {
+            let weights: Vec<u64> = filled.iter().copied().map(u64::from).collect();
+            dice.bias(&weights)
         })
     }
 
@@ -118,17 +126,25 @@ impl<'n> CaseDice<'n> {
         let mut rolled = Vec::new();
         for slot in 0..*counts.end() {
             self.begin_row();
-            let is_filled = self.weighted(if slot < count { &[0, 1] } else { &[1, 0] }) == 1;
+            let weights = if slot < count { [0, 1] } else { [1, 0] };
+            let is_filled = self.weighted(&weights) == 1;
             self.is_blank = !is_filled;
             rolled.push((is_filled, item(self)));
         }
         self.is_blank = false;
+
+        // If shrinking has emptied too many slots, the first empty ones are filled again.
         let filled_count = rolled.iter().filter(|(is_filled, _)| *is_filled).count();
         let mut missing = counts.start().saturating_sub(filled_count);
         let slots = rolled.into_iter().map(|(is_filled, item)| {
-            let is_needed = !is_filled && missing > 0;
-            missing -= usize::from(is_needed);
-            (is_filled || is_needed).then_some(item)
+            if is_filled {
+                Some(item)
+            } else if missing > 0 {
+                missing -= 1;
+                Some(item)
+            } else {
+                None
+            }
         });
         slots.collect()
     }

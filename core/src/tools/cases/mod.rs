@@ -31,8 +31,8 @@ use crate::base::collections::StableSort as _;
 use crate::run::scenario::{NodeSetup, is_zone_name};
 use crate::tools::lab::{DeployMode, Lab, ServiceBuilder};
 
-/// The most workers, services or operations of a case. Each that it could have costs a row, even if
-/// it is absent.
+/// The most workers, services or operations of a case. Each possible one costs a row, even if it is
+/// absent.
 const COUNT_MAX: usize = 100;
 /// The number of seeds for ties and races that a case chooses from, including none.
 const SEED_COUNT: usize = 256;
@@ -41,11 +41,12 @@ const SEED_COUNT: usize = 256;
 #[derive(Clone, Debug)]
 #[must_use]
 pub struct PlacementCases {
-    own_lab: Option<Arc<Lab>>,
-    /// The machines of `own_lab`, each in a slot of its own.
-    own_machines: Vec<Option<NodeSetup>>,
-    /// The services that the steps of `own_lab` create. They take the slots before the drawn ones.
-    own_services: Vec<Option<ServiceBuilder>>,
+    /// The lab that the caller passed to [`placements_on`].
+    user_lab: Option<Arc<Lab>>,
+    /// The machines of `user_lab`, each in a slot of its own.
+    user_machines: Vec<Option<NodeSetup>>,
+    /// The services that the steps of `user_lab` create. They take the slots before the drawn ones.
+    user_services: Vec<Option<ServiceBuilder>>,
     /// The keys of the node labels, with those that name zones first.
     label_keys: Vec<String>,
     workers: RangeInclusive<usize>,
@@ -69,9 +70,9 @@ struct CaseSlots<'k> {
 /// The cluster, the services and the operations of a failing case shrink together.
 pub fn placements() -> PlacementCases {
     PlacementCases {
-        own_lab: None,
-        own_machines: Vec::new(),
-        own_services: Vec::new(),
+        user_lab: None,
+        user_machines: Vec::new(),
+        user_services: Vec::new(),
         label_keys: cluster::LABEL_KEYS.map(str::to_owned).into(),
         workers: 1..=6,
         services: 1..=3,
@@ -94,15 +95,17 @@ pub fn placements_on(lab: &Lab) -> PlacementCases {
     let mut label_keys: Vec<String> = keys.cloned().collect();
     label_keys.order_by(|a, b| (!is_zone_name(a), a).cmp(&(!is_zone_name(b), b)));
     label_keys.dedup();
+
     // The error of a lab that cannot be played comes again when a case is played.
     let services = lab.play(&[]).into_iter().flat_map(|it| it.placement());
-    let own_services = services
+    let user_services = services
         .filter(|it| matches!(it.spec.mode, DeployMode::Replicated | DeployMode::Global))
         .map(|it| Some(it.spec));
+
     PlacementCases {
-        own_lab: Some(Arc::new(lab.clone())),
-        own_machines: machines.into_iter().map(Some).collect(),
-        own_services: own_services.collect(),
+        user_lab: Some(Arc::new(lab.clone())),
+        user_machines: machines.into_iter().map(Some).collect(),
+        user_services: user_services.collect(),
         label_keys,
         ..placements()
     }
@@ -138,7 +141,8 @@ impl PlacementCases {
     /// Gives each case up to `most` operations of these kinds, such as [`DrawnOperation::ALL`]. The
     /// limit is 100.
     pub fn operations(mut self, most: usize, kinds: &[DrawnOperation]) -> Self {
-        (self.operation_count_max, self.operation_kinds) = (most, kinds.into());
+        self.operation_count_max = most;
+        self.operation_kinds = kinds.into();
         self
     }
 
@@ -162,34 +166,43 @@ impl PlacementCases {
     #[doc(hidden)]
     pub fn case(&self, numbers: &[Vec<usize>]) -> Result<PlacementCase, String> {
         let slots = self.roll(&mut CaseDice::replaying(numbers))?;
-        let has_own_chance = self
-            .own_lab
+        let lab_fixes_chance = self
+            .user_lab
             .as_ref()
-            .is_some_and(|it| it.fixes_seed_or_ties());
+            .is_some_and(|lab| lab.fixes_seed_or_ties());
         let mut case = PlacementCase {
             cluster: cluster::cluster(&slots.machines),
             services: Vec::new(),
             operations: Vec::new(),
-            seed: (slots.seed > 0 && !has_own_chance).then_some(slots.seed as u64),
-            own_lab: self.own_lab.clone(),
+            seed: (slots.seed > 0 && !lab_fixes_chance).then_some(slots.seed as u64),
+            user_lab: self.user_lab.clone(),
         };
-        let machines = if self.own_lab.is_some() {
-            self.own_machines.clone()
+
+        // Services and operations refer to slots, so the empty slots stay in both lists.
+        let machines = if self.user_lab.is_some() {
+            self.user_machines.clone()
         } else {
             let mut named = case.machines().into_iter();
-            let drawn = slots.machines.iter();
-            drawn
-                .map(|it| it.as_ref().and_then(|_| named.next()))
+            slots
+                .machines
+                .iter()
+                .map(|slot| if slot.is_some() { named.next() } else { None })
                 .collect()
         };
         let mut names = (1..=COUNT_MAX).map(|number| format!("svc{number}"));
-        let services: Vec<_> = (slots.services.iter())
-            .map(|it| Some(it.as_ref()?.fitted(names.next()?, &machines)))
+        let services: Vec<_> = slots
+            .services
+            .iter()
+            .map(|slot| {
+                let service = slot.as_ref()?;
+                Some(service.fitted(names.next()?, &machines))
+            })
             .collect();
         case.services = services.iter().flatten().cloned().collect();
+
         let mut targets = OperationTargets {
             machines,
-            services: [self.own_services.clone(), services].concat(),
+            services: [self.user_services.clone(), services].concat(),
             zone_key: self.label_keys.first().map(String::as_str),
         };
         let operations = slots.operations.iter().flatten();
@@ -197,6 +210,7 @@ impl PlacementCases {
         Ok(case)
     }
 
+    /// Rolls the rows of a case: the seed, the machines, the services and the operations.
     fn roll(&self, dice: &mut CaseDice<'_>) -> Result<CaseSlots<'_>, String> {
         let operation_counts = 0..=self.operation_count_max;
         check_counts("workers", &self.workers)?;
@@ -204,6 +218,7 @@ impl PlacementCases {
         check_counts("operations", &operation_counts)?;
         self.features
             .check(self.label_keys.len(), *self.services.end())?;
+
         let fewest_services = self
             .features
             .service_count_min()
@@ -212,26 +227,36 @@ impl PlacementCases {
 
         dice.begin_row();
         let seed = dice.below(SEED_COUNT);
-        let (machines, filled): (_, Vec<Option<()>>) = if self.own_lab.is_some() {
-            (Vec::new(), vec![Some(()); self.own_machines.len()])
+
+        let (machines, filled_machines) = if self.user_lab.is_some() {
+            (Vec::new(), filled_slots(&self.user_machines).collect())
         } else {
             let machines = cluster::roll(dice, &self.workers);
-            let filled = machines.iter().map(|it| it.as_ref().map(drop)).collect();
+            let filled: Vec<bool> = filled_slots(&machines).collect();
             (machines, filled)
         };
-        let count = dice.count(&service_counts);
-        let services = dice.slots(&service_counts, count, |dice| {
-            service::roll(dice, &self.features, &self.label_keys, &filled)
+
+        let service_count = dice.count(&service_counts);
+        let services = dice.slots(&service_counts, service_count, |dice| {
+            service::roll(dice, &self.features, &self.label_keys, &filled_machines)
         });
-        let own = self.own_services.iter().map(|_| Some(()));
-        let drawn = services.iter().map(|it| it.as_ref().map(drop));
-        let targets: Vec<_> = own.chain(drawn).collect();
+        let filled_services: Vec<bool> = filled_slots(&self.user_services)
+            .chain(filled_slots(&services))
+            .collect();
+
         // Long sequences are likelier, because most of what they can break needs an earlier
         // operation.
-        let count = (dice.count(&operation_counts)).max(dice.count(&operation_counts));
-        let operations = dice.slots(&operation_counts, count, |dice| {
-            operation::roll(dice, &self.operation_kinds, &filled, &targets)
+        let operation_count =
+            usize::max(dice.count(&operation_counts), dice.count(&operation_counts));
+        let operations = dice.slots(&operation_counts, operation_count, |dice| {
+            operation::roll(
+                dice,
+                &self.operation_kinds,
+                &filled_machines,
+                &filled_services,
+            )
         });
+
         Ok(CaseSlots {
             seed,
             machines,
@@ -241,11 +266,18 @@ impl PlacementCases {
     }
 }
 
+/// Returns for each slot whether it is filled.
+fn filled_slots<T>(slots: &[Option<T>]) -> impl Iterator<Item = bool> {
+    slots.iter().map(Option::is_some)
+}
+
 fn check_counts(what: &str, counts: &RangeInclusive<usize>) -> Result<(), String> {
-    let (fewest, most) = (*counts.start(), *counts.end());
+    let fewest = *counts.start();
+    let most = *counts.end();
     if fewest > most || most > COUNT_MAX {
         return Err(format!(
-            "cannot draw {fewest} to {most} {what}: expected the smaller number first, and at most {COUNT_MAX}"
+            "cannot draw {fewest} to {most} {what}: expected the smaller number first, and at most \
+             {COUNT_MAX}"
         ));
     }
     Ok(())

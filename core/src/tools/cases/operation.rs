@@ -51,16 +51,16 @@ pub(super) struct SlotOperation {
     amount: usize,
 }
 
-pub(super) fn roll<M, S>(
+pub(super) fn roll(
     dice: &mut CaseDice<'_>,
     kinds: &[DrawnOperation],
-    machines: &[Option<M>],
-    services: &[Option<S>],
+    filled_machines: &[bool],
+    filled_services: &[bool],
 ) -> SlotOperation {
     SlotOperation {
         kind: kinds.get(dice.below(kinds.len())).copied(),
-        machine_slot: dice.slot(machines),
-        service_slot: dice.slot(services),
+        machine_slot: dice.slot(filled_machines),
+        service_slot: dice.slot(filled_services),
         amount: dice.below(4),
     }
 }
@@ -100,6 +100,7 @@ impl OperationTargets<'_> {
         let changes = |it: &ServiceBuilder| it.replicas.is_some_and(|count| scaled(count) != count);
         let slot = occupant(&self.services, drawn.service_slot, changes)?;
         let service = self.services[slot].as_mut()?;
+
         let count = scaled(service.replicas?);
         service.replicas = Some(count);
         let line = format!("docker service scale --detach {}={count}", service.name);
@@ -115,9 +116,12 @@ impl OperationTargets<'_> {
             .collect();
         zones.order();
         zones.dedup();
+
         let machine = self.machine(drawn)?;
         zones.retain(|it| it.as_ref() != machine.labels.get(key));
-        let flag = match zones.swap_remove(drawn.amount.checked_rem(zones.len())?) {
+        let index = drawn.amount.checked_rem(zones.len())?;
+
+        let flag = match zones.swap_remove(index) {
             Some(zone) => {
                 let flag = format!("--label-add {}", literal(&format!("{key}={zone}")));
                 machine.labels.insert(key.to_owned(), zone);

@@ -52,7 +52,8 @@ impl FeatureDice<'_, '_> {
         if self.features.allows(feature) {
             self.dice.one_of(values)
         } else {
-            values[0].0
+            let (first, _) = values[0];
+            first
         }
     }
 
@@ -69,46 +70,26 @@ impl FeatureDice<'_, '_> {
 
 /// Rolls a service for a cluster with these slots. `keys` has its label keys, the most important
 /// first.
-pub(super) fn roll<'k, T>(
+pub(super) fn roll<'k>(
     dice: &mut CaseDice<'_>,
     features: &FeatureSelection,
     keys: &'k [String],
-    machines: &[Option<T>],
+    filled_machines: &[bool],
 ) -> GeneratedService<'k> {
-    use AnchorRelation::{NotOther, Same, Unmatched};
     use ServiceFeature::{Constraints, Reservations};
 
     let replicas = 1 + dice.weighted(&[2, 4, 4, 4, 3, 3, 2, 2]) as u64;
-    let anchor_slot = dice.slot(machines);
+    let anchor_slot = dice.slot(filled_machines);
     let mut dice = FeatureDice { dice, features };
-    let labels = keys.iter().map(|key| (NodeAttribute::Label(key), 3));
-    let attributes: Vec<_> = labels
-        .chain([(NodeAttribute::Role, 2), (NodeAttribute::Hostname, 1)])
-        .collect();
-
-    let relations = |absent_weight| {
-        [
-            (None, absent_weight),
-            (Some(Same), 7),
-            (Some(NotOther), 4),
-            (Some(Unmatched), 1),
-        ]
-    };
-    let first_relation = dice.presence(Constraints, &relations(8));
-    let first_attribute = dice.one_of(Constraints, &attributes);
-    let second_relation = dice.one_of(Constraints, &relations(40));
-    let second_attribute = dice.one_of(Constraints, &attributes);
-    let constraints = [
-        first_relation.zip(Some(first_attribute)),
-        second_relation.zip(Some(second_attribute)),
-    ];
+    let constraints = roll_constraints(&mut dice, keys);
 
     let quarters = |absent_weight| [(0, absent_weight), (2, 9), (1, 9), (3, 6), (4, 3), (8, 1)];
     let cpu_quarters = dice.one_of(Reservations, &quarters(60));
     let memory_quarters = dice.presence(Reservations, &quarters(20));
 
+    let service = roll_placement(&mut dice, keys, replicas);
     GeneratedService {
-        fixed: with_policies(&placed(&mut dice, keys, replicas), &mut dice),
+        fixed: with_policies(&service, &mut dice),
         anchor_slot,
         constraints,
         needs_constraint: features.requires(Constraints),
@@ -117,13 +98,49 @@ pub(super) fn roll<'k, T>(
     }
 }
 
+/// Rolls up to two constraints. The second is less likely than the first.
+fn roll_constraints<'k>(
+    dice: &mut FeatureDice<'_, '_>,
+    keys: &'k [String],
+) -> [Option<(AnchorRelation, NodeAttribute<'k>)>; 2] {
+    use AnchorRelation::{NotOther, Same, Unmatched};
+    use ServiceFeature::Constraints;
+
+    let attributes: Vec<_> = keys
+        .iter()
+        .map(|key| (NodeAttribute::Label(key), 3))
+        .chain([(NodeAttribute::Role, 2), (NodeAttribute::Hostname, 1)])
+        .collect();
+    let relations = |absent_weight| {
+        [
+            (None, absent_weight),
+            (Some(Same), 7),
+            (Some(NotOther), 4),
+            (Some(Unmatched), 1),
+        ]
+    };
+
+    let first_relation = dice.presence(Constraints, &relations(8));
+    let first_attribute = dice.one_of(Constraints, &attributes);
+    let second_relation = dice.one_of(Constraints, &relations(40));
+    let second_attribute = dice.one_of(Constraints, &attributes);
+    [
+        first_relation.map(|relation| (relation, first_attribute)),
+        second_relation.map(|relation| (relation, second_attribute)),
+    ]
+}
+
 /// Rolls the mode and the rules of placement that need no anchor.
-fn placed(dice: &mut FeatureDice<'_, '_>, keys: &[String], replicas: u64) -> ServiceBuilder {
+fn roll_placement(
+    dice: &mut FeatureDice<'_, '_>,
+    keys: &[String],
+    replicas: u64,
+) -> ServiceBuilder {
     use ServiceFeature::{Global, HostPorts, MaxPerNode, SharedHostPort};
 
     let mut service = ServiceBuilder::new("");
     let is_global = dice.presence(Global, &[(false, 5), (true, 1)]);
-    service.spread = spread(dice, keys);
+    service.spread = roll_spread(dice, keys);
 
     let limits = [(None, 8), (Some(1), 2), (Some(2), 1), (Some(3), 1)];
     service.max_per_node = dice.presence(MaxPerNode, &limits);
@@ -147,7 +164,7 @@ fn placed(dice: &mut FeatureDice<'_, '_>, keys: &[String], replicas: u64) -> Ser
 
 /// Rolls the spread preferences. The top level is usually the first key, and a second level is
 /// rare.
-fn spread(dice: &mut FeatureDice<'_, '_>, keys: &[String]) -> Vec<String> {
+fn roll_spread(dice: &mut FeatureDice<'_, '_>, keys: &[String]) -> Vec<String> {
     use ServiceFeature::{NestedSpread, Spread};
 
     let levels = |absent_weight, first_key_weight| {
@@ -222,18 +239,21 @@ impl GeneratedService<'_> {
             name,
             ..self.fixed.clone()
         };
+
         let is_active = |it: &NodeSetup| it.availability == Availability::Active;
         let slot = occupant(machines, self.anchor_slot, is_active)
             .or_else(|| occupant(machines, self.anchor_slot, |_| true));
         let Some(anchor) = slot.and_then(|it| machines[it].as_ref()) else {
             return service;
         };
+
         service.cpu_reserved_nano = (anchor.cpu_nano / 4).saturating_mul(self.cpu_quarters);
         service.memory_reserved_bytes =
             (anchor.memory_bytes / 4).saturating_mul(self.memory_quarters);
+
         let constraints = self.constraints.iter().flatten();
         service.constraints = constraints
-            .filter_map(|&(relation, it)| it.constraint(relation, anchor, machines))
+            .filter_map(|&(relation, attribute)| attribute.constraint(relation, anchor, machines))
             // A label of the caller's own cluster can have characters that a constraint must not.
             .filter(|it| Constraint::parse(it).is_ok())
             .collect();
@@ -263,10 +283,10 @@ impl NodeAttribute<'_> {
         };
         match (relation, self.value(anchor)) {
             (AnchorRelation::Unmatched, _) => Some(format!("{key}==none")),
-            (AnchorRelation::Same, Some(own)) => Some(format!("{key}=={own}")),
-            (_, own) => {
+            (AnchorRelation::Same, Some(anchor_value)) => Some(format!("{key}=={anchor_value}")),
+            (_, anchor_value) => {
                 let mut values = machines.iter().flatten().filter_map(|it| self.value(it));
-                let other = values.find(|&it| Some(it) != own)?;
+                let other = values.find(|&it| Some(it) != anchor_value)?;
                 Some(format!("{key}!={other}"))
             }
         }
