@@ -5,6 +5,8 @@
 //! in one run is compared with the next one in the other. Equal events are dropped, so only those
 //! are kept that the other run has not reached, or never reaches.
 
+use std::cmp::Ordering;
+
 use super::reason::DivergedTask;
 use super::{Both, Parting, WhichRun};
 use crate::base::collections::{
@@ -16,7 +18,7 @@ use crate::docker::cli::print::natural;
 use crate::run::report::timeline::{EntryKind, Piece, TimelineEntry, together};
 use crate::run::scenario::ParsedScenario;
 use crate::state::context::{Record, RecordKind};
-use crate::state::model::{TaskName, TaskState, Version};
+use crate::state::model::{Task, TaskName, TaskState, Version};
 use crate::state::store::{Change, Delta};
 
 /// The maximum number of tasks, nodes and other objects with unmatched events. Once it is reached,
@@ -27,14 +29,14 @@ const OPEN_COUNT_MAX: usize = 500_000;
 const AHEAD_COUNT_MAX: usize = 4096;
 /// The maximum number of differing commands and faults that are shown as the cause of a difference.
 /// The latest are kept.
-const DONE_COUNT_MAX: usize = 4;
+const ACTION_COUNT_MAX: usize = 4;
 
 /// What an event is about, such as a task or a node, identified by names that mean the same in both
 /// runs.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum EventSubject {
     /// A command that is typed at a moment, or a fault that is injected then.
-    Done(u64, String),
+    Action(u64, String),
     /// A command that fails.
     Failure(String),
     /// The managers: elections and the leader.
@@ -45,7 +47,7 @@ enum EventSubject {
     /// The states of a task.
     Task(TaskIdentity),
     /// The scheduler's decision about a task.
-    Place(TaskIdentity),
+    Placement(TaskIdentity),
 }
 
 /// A task. Several tasks of one slot differ in `generation`, which counts the versions of the
@@ -64,26 +66,31 @@ struct AlignedEvent {
     /// The text that is compared.
     text: String,
     /// The task, if the event is a decision of the scheduler.
-    decided: Option<TaskId>,
+    decided_task: Option<TaskId>,
     /// The position of the event in its run.
     number: u64,
 }
 
 impl AlignedEvent {
+    /// Returns the time in milliseconds, as the timeline shows it.
+    fn at_ms(&self) -> u64 {
+        self.piece.at().0 / MILLISECOND
+    }
+
     /// Returns a "still waits for a node" event, to pair with this placement if the other run has
     /// not placed the task.
-    fn still_waits(&self, member: &TaskIdentity, task: TaskId) -> Self {
+    fn still_waits(&self, identity: &TaskIdentity, task: TaskId) -> Self {
         let piece = Piece::Line(TimelineEntry {
             at: self.piece.at(),
             kind: EntryKind::Trouble,
-            text: format!("{}  still waits for a node", member.name),
+            text: format!("{}  still waits for a node", identity.name),
             terminal: None,
             message: None,
         });
         Self {
             text: piece.text(),
             piece,
-            decided: Some(task),
+            decided_task: Some(task),
             number: self.number,
         }
     }
@@ -97,19 +104,21 @@ struct Sequence {
     ahead: VecDeque<AlignedEvent>,
     /// Whether the runs have already differed for this object. Its later events are consequences,
     /// and are ignored.
-    has_parted: bool,
+    has_diverged: bool,
 }
 
 /// The first differing events of one task, node or other object: at most one from each run.
 #[derive(Debug)]
 struct ObjectDivergence {
     subject: EventSubject,
-    facts: Both<Option<AlignedEvent>>,
+    events: Both<Option<AlignedEvent>>,
 }
 
 /// The differences at the earliest moment that has any.
 #[derive(Debug, Default)]
-struct FirstDivergences(Vec<ObjectDivergence>);
+struct FirstDivergences {
+    divergences: Vec<ObjectDivergence>,
+}
 
 /// Compares the events of two runs as they arrive.
 #[derive(Debug, Default)]
@@ -118,16 +127,19 @@ pub(super) struct Alignment {
     /// Whether `open` has reached its limit. Events of objects that it lacks are then ignored in
     /// both runs.
     is_full: bool,
-    seen: Both<Seen>,
+    seen: Both<SeenObjects>,
     /// The earliest events that both runs have, but at different times.
     shifted: FirstDivergences,
-    parted: FirstDivergences,
-    decided: FirstDivergences,
+    /// The earliest events that differ, other than decisions of the scheduler.
+    differing: FirstDivergences,
+    /// The earliest decisions of the scheduler that differ.
+    placements: FirstDivergences,
 }
 
-/// The differences that were found.
+/// The result of an [`Alignment`].
 pub(super) struct FoundDifferences {
-    pub(super) done: Parting,
+    /// The commands and faults that only one run has, or that come at another moment.
+    pub(super) actions: Parting,
     pub(super) shifted: Option<Parting>,
     pub(super) parting: Option<Parting>,
     pub(super) placement: Option<DivergedTask>,
@@ -140,63 +152,68 @@ impl Alignment {
             WhichRun::A => &mut self.seen.a,
             WhichRun::B => &mut self.seen.b,
         };
-        for (subject, fact) in seen.facts(record, pieces) {
-            self.add(side, subject, fact);
+        for (subject, event) in seen.events(record, pieces) {
+            self.add(side, subject, event);
         }
     }
 
-    fn add(&mut self, side: WhichRun, subject: EventSubject, fact: AlignedEvent) {
+    /// Compares an event with its counterpart in the other run, or keeps it until that arrives.
+    fn add(&mut self, side: WhichRun, subject: EventSubject, event: AlignedEvent) {
         let Some(sequence) = self.open.get_mut(&subject) else {
-            self.is_full |= self.open.len() >= OPEN_COUNT_MAX;
-            if !self.is_full {
-                let sequence = Sequence {
-                    side,
-                    ahead: VecDeque::from([fact]),
-                    has_parted: false,
-                };
-                self.open.insert(subject, sequence);
-            }
+            self.open_sequence(side, subject, event);
             return;
         };
-        if sequence.has_parted {
+        if sequence.has_diverged {
             return;
         }
+
         if sequence.side == side {
-            sequence.ahead.push_back(fact);
+            sequence.ahead.push_back(event);
             if sequence.ahead.len() > AHEAD_COUNT_MAX {
+                // Only the first unmatched event is ever reported.
                 sequence.ahead.truncate(1);
-                sequence.has_parted = true;
+                sequence.has_diverged = true;
             }
             return;
         }
-        let Some(other) = sequence.ahead.pop_front() else {
+
+        let Some(counterpart) = sequence.ahead.pop_front() else {
             return;
         };
-        let is_same = other.text == fact.text;
-        if !is_same {
+        let has_same_text = counterpart.text == event.text;
+        if !has_same_text {
             sequence.ahead.clear();
-            sequence.has_parted = true;
+            sequence.has_diverged = true;
         } else if sequence.ahead.is_empty() {
             self.open.remove(&subject);
         }
-        let is_shifted = moment(&other) != moment(&fact);
-        let (a, b) = match side {
-            WhichRun::A => (fact, other),
-            WhichRun::B => (other, fact),
-        };
-        let apart = |subject| ObjectDivergence {
-            subject,
-            facts: Both {
-                a: Some(a),
-                b: Some(b),
-            },
-        };
-        match (is_same, &subject) {
-            (true, _) if !is_shifted => {}
-            (true, _) => self.shifted.add(apart(subject)),
-            (false, EventSubject::Place(_)) => self.decided.add(apart(subject)),
-            (false, _) => self.parted.add(apart(subject)),
+        if has_same_text && counterpart.at_ms() == event.at_ms() {
+            return;
         }
+
+        let events = side.pair(Some(event), Some(counterpart));
+        let divergence = ObjectDivergence { subject, events };
+        if has_same_text {
+            self.shifted.add(divergence);
+        } else if matches!(divergence.subject, EventSubject::Placement(_)) {
+            self.placements.add(divergence);
+        } else {
+            self.differing.add(divergence);
+        }
+    }
+
+    /// Keeps the first unmatched event of an object, unless there are too many such objects.
+    fn open_sequence(&mut self, side: WhichRun, subject: EventSubject, event: AlignedEvent) {
+        self.is_full |= self.open.len() >= OPEN_COUNT_MAX;
+        if self.is_full {
+            return;
+        }
+        let sequence = Sequence {
+            side,
+            ahead: VecDeque::from([event]),
+            has_diverged: false,
+        };
+        self.open.insert(subject, sequence);
     }
 
     /// Returns the differences. `until` is the time up to which the events of each run are known.
@@ -205,88 +222,74 @@ impl Alignment {
         until: &Both<SimTime>,
         scenarios: &Both<&ParsedScenario>,
     ) -> FoundDifferences {
-        let lone = std::mem::take(&mut self.open);
-        let own_lines: BTreeSet<String> = lone.keys().filter_map(EventSubject::line).collect_tree();
-        let waiting = self.seen.as_ref().map(Seen::waiting);
-        let mut done = Vec::new();
-        for (subject, mut sequence) in lone {
-            let until = match sequence.side {
-                WhichRun::A => until.b,
-                WhichRun::B => until.a,
-            };
-            let fact = sequence.ahead.pop_front();
-            let Some(fact) = fact.filter(|fact| fact.piece.at() <= until) else {
+        let unmatched = std::mem::take(&mut self.open);
+        let unmatched_lines: BTreeSet<String> = unmatched
+            .keys()
+            .filter_map(EventSubject::line)
+            .collect_tree();
+        let waiting = self.seen.as_ref().map(SeenObjects::waiting);
+
+        let mut actions = Vec::new();
+        for (subject, mut sequence) in unmatched {
+            let side = sequence.side;
+            let Some(event) = sequence.ahead.pop_front() else {
                 continue;
             };
+            if event.piece.at() > *side.other_of(until) {
+                // The other run ended before it could have this event.
+                continue;
+            }
+
             let is_shared = match &subject {
-                EventSubject::Failure(line) => !own_lines.contains(line),
+                EventSubject::Failure(line) => !unmatched_lines.contains(line),
                 subject => self.is_shared(subject, scenarios),
             };
-            let others = match sequence.side {
-                WhichRun::A => &waiting.b,
-                WhichRun::B => &waiting.a,
-            };
             let still_waits = match &subject {
-                EventSubject::Place(member) => others
-                    .get(member)
-                    .map(|&task| fact.still_waits(member, task)),
+                EventSubject::Placement(identity) => side
+                    .other_of(&waiting)
+                    .get(identity)
+                    .map(|&task| event.still_waits(identity, task)),
                 _ => None,
             };
             let is_decision = still_waits.is_some();
-            let (a, b) = match sequence.side {
-                WhichRun::A => (Some(fact), still_waits),
-                WhichRun::B => (still_waits, Some(fact)),
-            };
-            let is_done = matches!(subject, EventSubject::Done(..));
-            let facts = Both { a, b };
-            let apart = ObjectDivergence { subject, facts };
-            if is_done {
-                done.push(apart);
+
+            let events = side.pair(Some(event), still_waits);
+            let divergence = ObjectDivergence { subject, events };
+            if matches!(divergence.subject, EventSubject::Action(..)) {
+                actions.push(divergence);
             } else if is_decision {
-                self.decided.add(apart);
+                self.placements.add(divergence);
             } else if is_shared {
-                self.parted.add(apart);
+                self.differing.add(divergence);
             }
         }
-        self.found(done)
+        self.into_differences(actions)
     }
 
-    fn found(mut self, mut done: Vec<ObjectDivergence>) -> FoundDifferences {
-        let placement = self.decided.placed();
-        let first = self.parted.at().min(self.decided.at());
+    /// Selects the differences to report. `actions` are the unmatched commands and faults.
+    fn into_differences(mut self, mut actions: Vec<ObjectDivergence>) -> FoundDifferences {
+        let placement = self.placements.first_diverged_task();
         // If the runs first differ in a placement, list it among the differing events as well as
         // explaining it.
-        if first == self.decided.at() {
-            for apart in self.decided.0 {
-                self.parted.add(apart);
+        if self.placements.at_ms() <= self.differing.at_ms() {
+            for divergence in self.placements.divergences {
+                self.differing.add(divergence);
             }
         }
-        let first = first.min(self.shifted.at());
-        // Keep the commands and failures that only one run has up to the first difference, and
-        // their counterparts in the other run, even if the counterparts come later.
-        let mut by_then: BTreeMap<String, Both<bool>> = BTreeMap::new();
-        for apart in done.iter().filter(|apart| apart.at() <= first) {
-            by_then.extend(apart.subject.line().map(|line| (line, Both::default())));
-        }
-        done.retain(|apart| {
-            let line = apart.subject.line();
-            let Some(of) = line.and_then(|line| by_then.get_mut(&line)) else {
-                return false;
-            };
-            of.a |= apart.facts.a.is_some();
-            of.b |= apart.facts.b.is_some();
-            true
-        });
-        done.order_by_key(ObjectDivergence::at);
+
+        let first_difference_ms = self.differing.at_ms().min(self.shifted.at_ms());
+        let has_moved_action = retain_actions_until(&mut actions, first_difference_ms);
+        actions.order_by_key(ObjectDivergence::at_ms);
+        let latest_actions = actions.split_off(actions.len().saturating_sub(ACTION_COUNT_MAX));
+
         // If both runs have a command or fault but at different times, its effects shift too, so
         // report no shifted events.
-        let is_delayed = by_then.values().any(|of| of.a && of.b);
-        let reports_shift = self.shifted.at() < self.parted.at() && !is_delayed;
-        let done = done.split_off(done.len().saturating_sub(DONE_COUNT_MAX));
+        let reports_shift = self.shifted.at_ms() < self.differing.at_ms() && !has_moved_action;
+        let has_differing = !self.differing.divergences.is_empty();
         FoundDifferences {
-            done: lines(done),
-            shifted: reports_shift.then(|| lines(self.shifted.0)),
-            parting: (!self.parted.0.is_empty()).then(|| lines(self.parted.at_once())),
+            actions: timeline_lines(latest_actions),
+            shifted: reports_shift.then(|| timeline_lines(self.shifted.divergences)),
+            parting: has_differing.then(|| timeline_lines(self.differing.without_later_events())),
             placement,
         }
     }
@@ -294,31 +297,57 @@ impl Alignment {
     /// Whether both runs have the object that an event is about.
     fn is_shared(&self, subject: &EventSubject, scenarios: &Both<&ParsedScenario>) -> bool {
         let Both { a, b } = &self.seen;
-        let have_made =
-            |subject: &EventSubject| a.made.contains(subject) && b.made.contains(subject);
-        let have_node = |name: &str| {
-            let has =
-                |scenario: &ParsedScenario| scenario.nodes.iter().any(|node| node.name == name);
-            has(scenarios.a) && has(scenarios.b)
+        let both_created =
+            |subject: &EventSubject| a.created.contains(subject) && b.created.contains(subject);
+        let both_have_node = |name: &str| {
+            [scenarios.a, scenarios.b]
+                .iter()
+                .all(|scenario| scenario.nodes.iter().any(|node| node.name == name))
         };
+
         match subject {
-            EventSubject::Service(_) | EventSubject::Volume(_) => have_made(subject),
-            EventSubject::Node(name) => have_node(name),
-            EventSubject::Task(task) | EventSubject::Place(task) => {
+            EventSubject::Service(_) | EventSubject::Volume(_) => both_created(subject),
+            EventSubject::Node(name) => both_have_node(name),
+            EventSubject::Task(task) | EventSubject::Placement(task) => {
                 let name = TaskName::parse(&task.name);
                 let service = EventSubject::Service(name.service.to_owned());
-                have_made(&service) && (name.slot().is_some() || have_node(name.slot_or_node))
+                both_created(&service)
+                    && (name.slot().is_some() || both_have_node(name.slot_or_node))
             }
-            EventSubject::Done(..) | EventSubject::Failure(_) | EventSubject::Managers => true,
+            EventSubject::Action(..) | EventSubject::Failure(_) | EventSubject::Managers => true,
         }
     }
+}
+
+/// Keeps the unmatched commands and faults up to `until_ms`, and their counterparts in the other
+/// run, even if the counterparts come later. Returns whether there is such a counterpart.
+fn retain_actions_until(actions: &mut Vec<ObjectDivergence>, until_ms: u64) -> bool {
+    let mut runs_by_line: BTreeMap<String, Both<bool>> = BTreeMap::new();
+    for action in actions.iter().filter(|action| action.at_ms() <= until_ms) {
+        if let Some(line) = action.subject.line() {
+            runs_by_line.insert(line, Both::default());
+        }
+    }
+
+    actions.retain(|action| {
+        let line = action.subject.line();
+        let Some(occurs_in) = line.and_then(|line| runs_by_line.get_mut(&line)) else {
+            return false;
+        };
+        occurs_in.a |= action.events.a.is_some();
+        occurs_in.b |= action.events.b.is_some();
+        true
+    });
+    runs_by_line
+        .values()
+        .any(|occurs_in| occurs_in.a && occurs_in.b)
 }
 
 impl EventSubject {
     /// The text of a command or a fault.
     fn line(&self) -> Option<String> {
         match self {
-            Self::Done(_, line) => Some(line.clone()),
+            Self::Action(_, line) => Some(line.clone()),
             _ => None,
         }
     }
@@ -326,68 +355,62 @@ impl EventSubject {
     /// The name of the task, if the event is about one.
     fn task(&self) -> Option<&str> {
         match self {
-            Self::Task(task) | Self::Place(task) => Some(&task.name),
+            Self::Task(task) | Self::Placement(task) => Some(&task.name),
             _ => None,
         }
     }
 }
 
 impl ObjectDivergence {
-    fn at(&self) -> Option<u64> {
-        let Both { a, b } = self.facts.as_ref().map(|fact| fact.as_ref().map(moment));
-        a.into_iter().chain(b).min()
+    /// Returns the time of the earlier event.
+    fn at_ms(&self) -> u64 {
+        let events = self.events.a.iter().chain(&self.events.b);
+        events.map(AlignedEvent::at_ms).min().unwrap_or(u64::MAX)
     }
 }
 
 impl FirstDivergences {
     /// Adds a difference, unless an earlier one is known. Later ones are dropped.
-    fn add(&mut self, apart: ObjectDivergence) {
-        if self.0.is_empty() || apart.at() < self.at_any() {
-            self.0 = vec![apart];
-        } else if apart.at() == self.at_any() {
-            self.0.push(apart);
+    fn add(&mut self, divergence: ObjectDivergence) {
+        match divergence.at_ms().cmp(&self.at_ms()) {
+            Ordering::Less => self.divergences = vec![divergence],
+            Ordering::Equal => self.divergences.push(divergence),
+            Ordering::Greater => {}
         }
     }
 
-    fn at_any(&self) -> Option<u64> {
-        self.0.first().and_then(ObjectDivergence::at)
-    }
-
-    /// Returns the time of the differences in milliseconds, or `u64::MAX` if there are none.
-    fn at(&self) -> Option<u64> {
-        self.at_any().or(Some(u64::MAX))
+    /// Returns the time of the differences, or `u64::MAX` if there are none.
+    fn at_ms(&self) -> u64 {
+        self.divergences
+            .first()
+            .map_or(u64::MAX, ObjectDivergence::at_ms)
     }
 
     /// Returns the differences without the events that come after the earliest moment. Later
     /// elections and placements are kept, because they are the other run's result of the same
     /// decision.
-    fn at_once(self) -> Vec<ObjectDivergence> {
-        let first = self.at_any();
-        let mut aparts = self.0;
-        for apart in &mut aparts {
-            if !matches!(
-                apart.subject,
-                EventSubject::Managers | EventSubject::Place(_)
-            ) {
-                let Both { a, b } = &mut apart.facts;
-                for fact in [a, b] {
-                    fact.take_if(|fact| Some(moment(fact)) > first);
-                }
+    fn without_later_events(mut self) -> Vec<ObjectDivergence> {
+        let first_ms = self.at_ms();
+        for ObjectDivergence { subject, events } in &mut self.divergences {
+            if !matches!(subject, EventSubject::Managers | EventSubject::Placement(_)) {
+                events.a.take_if(|event| event.at_ms() > first_ms);
+                events.b.take_if(|event| event.at_ms() > first_ms);
             }
         }
-        aparts
+        self.divergences
     }
 
     /// Returns the first task that was placed differently. Later differences in placement may be
     /// mere consequences.
-    fn placed(&self) -> Option<DivergedTask> {
-        let number = |apart: &&ObjectDivergence| apart.facts.a.as_ref().map(|fact| fact.number);
-        let first = self.0.iter().min_by_key(number)?;
-        let decision = |fact: &Option<AlignedEvent>| {
-            let fact = fact.as_ref()?;
-            Some((fact.piece.at(), fact.decided?))
-        };
-        let Both { a, b } = first.facts.as_ref().map(decision);
+    fn first_diverged_task(&self) -> Option<DivergedTask> {
+        let first = self
+            .divergences
+            .iter()
+            .min_by_key(|divergence| divergence.events.a.as_ref().map(|event| event.number))?;
+        let Both { a, b } = first.events.as_ref().map(|event| {
+            let event = event.as_ref()?;
+            Some((event.piece.at(), event.decided_task?))
+        });
         Some(DivergedTask {
             name: first.subject.task()?.to_owned(),
             decisions: Both { a: a?, b: b? },
@@ -395,21 +418,17 @@ impl FirstDivergences {
     }
 }
 
-/// The time in milliseconds, as the timeline shows it.
-fn moment(fact: &AlignedEvent) -> u64 {
-    fact.piece.at().0 / MILLISECOND
-}
-
 /// Converts differing events into timeline lines for each run, ordered by time.
-fn lines(mut aparts: Vec<ObjectDivergence>) -> Parting {
-    aparts.order_by(|a, b| match (a.subject.task(), b.subject.task()) {
+fn timeline_lines(mut divergences: Vec<ObjectDivergence>) -> Parting {
+    divergences.order_by(|a, b| match (a.subject.task(), b.subject.task()) {
         (Some(a), Some(b)) => natural(a, b),
         _ => a.subject.cmp(&b.subject),
     });
+
     let mut pieces = Both::<Vec<Piece>>::default();
-    for apart in aparts {
-        pieces.a.extend(apart.facts.a.map(|fact| fact.piece));
-        pieces.b.extend(apart.facts.b.map(|fact| fact.piece));
+    for ObjectDivergence { events, .. } in divergences {
+        pieces.a.extend(events.a.map(|event| event.piece));
+        pieces.b.extend(events.b.map(|event| event.piece));
     }
     pieces.map(|mut pieces| {
         pieces.order_by_key(Piece::at);
@@ -419,21 +438,28 @@ fn lines(mut aparts: Vec<ObjectDivergence>) -> Parting {
 
 /// What the records of a run have shown so far.
 #[derive(Debug, Default)]
-struct Seen {
+struct SeenObjects {
     /// The services and volumes that exist or have existed.
-    made: BTreeSet<EventSubject>,
+    created: BTreeSet<EventSubject>,
     tasks: BTreeMap<TaskId, TaskHistory>,
     slots: BTreeMap<String, NewestTask>,
-    /// Running commands by process, each with its last error output.
-    lines: FlatMap<u32, (String, String)>,
-    /// The number of events so far.
-    count: u64,
+    /// The running commands by process.
+    commands: FlatMap<u32, UnfinishedCommand>,
+    event_count: u64,
+}
+
+/// A command that has not exited yet.
+#[derive(Debug)]
+struct UnfinishedCommand {
+    line: String,
+    /// What the command last wrote to standard error.
+    last_error: String,
 }
 
 /// What the records have shown of a task.
 #[derive(Debug)]
 struct TaskHistory {
-    member: TaskIdentity,
+    identity: TaskIdentity,
     /// Whether the scheduler has reported that no node can take it.
     waits: bool,
 }
@@ -446,165 +472,191 @@ struct NewestTask {
     copy: u32,
 }
 
-impl Seen {
+impl SeenObjects {
     /// The tasks for which the scheduler has reported that no node can take them.
     fn waiting(&self) -> BTreeMap<TaskIdentity, TaskId> {
-        let tasks = self.tasks.iter().filter(|(_, known)| known.waits);
-        tasks
-            .map(|(&id, known)| (known.member.clone(), id))
+        self.tasks
+            .iter()
+            .filter(|(_, history)| history.waits)
+            .map(|(&id, history)| (history.identity.clone(), id))
             .collect_tree()
     }
 
     /// Returns the events of a trace record that are compared with the other run, each with what it
     /// is about.
-    fn facts(&mut self, record: &Record, pieces: Vec<Piece>) -> Vec<(EventSubject, AlignedEvent)> {
+    fn events(&mut self, record: &Record, pieces: Vec<Piece>) -> Vec<(EventSubject, AlignedEvent)> {
         match &record.what {
             RecordKind::Output {
                 process,
                 is_error: true,
                 text,
             } => {
-                if let Some((_, complaint)) = self.lines.get_mut(process) {
-                    text.clone_into(complaint);
+                if let Some(command) = self.commands.get_mut(process) {
+                    text.clone_into(&mut command.last_error);
                 }
             }
             RecordKind::Exit { process, code } => {
-                let line = self.lines.remove(process).filter(|_| *code != 0);
-                return line
-                    .map(|(line, complaint)| failure(record.at, line, &complaint, *code))
-                    .into_iter()
-                    .collect();
+                return match self.commands.remove(process) {
+                    Some(command) if *code != 0 => vec![failure(record.at, command, *code)],
+                    _ => Vec::new(),
+                };
             }
             _ => {}
         }
-        let mut facts = Vec::new();
+
+        let mut events = Vec::new();
         for piece in pieces {
             if matches!(&piece, Piece::Line(line) if line.kind == EntryKind::Note) {
                 continue;
             }
             let text = without_ids(piece.text());
-            self.count += 1;
-            let mut fact = AlignedEvent {
+            self.event_count += 1;
+            let mut event = AlignedEvent {
                 piece,
                 text,
-                decided: None,
-                number: self.count,
+                decided_task: None,
+                number: self.event_count,
             };
-            if let Some(subject) = self.subject(record, &mut fact) {
-                facts.push((subject, fact));
+            if let Some(subject) = self.subject(record, &mut event) {
+                events.push((subject, event));
             }
         }
+
         if let RecordKind::Change(Change::Task(Delta::Deleted(task))) = &record.what {
             self.tasks.remove(&task.id);
         }
-        facts
+        events
     }
 
     /// Returns the task, node or other object that an event is about, or `None` if the event is not
     /// compared.
-    fn subject(&mut self, record: &Record, fact: &mut AlignedEvent) -> Option<EventSubject> {
+    fn subject(&mut self, record: &Record, event: &mut AlignedEvent) -> Option<EventSubject> {
         Some(match &record.what {
             RecordKind::Command { process, .. } => {
-                let line = fact.text.clone();
-                self.lines.insert(*process, (line.clone(), String::new()));
-                EventSubject::Done(moment(fact), line)
+                let line = event.text.clone();
+                let command = UnfinishedCommand {
+                    line: line.clone(),
+                    last_error: String::new(),
+                };
+                self.commands.insert(*process, command);
+                EventSubject::Action(event.at_ms(), line)
             }
-            RecordKind::Fault { .. } => EventSubject::Done(moment(fact), fact.text.clone()),
+            RecordKind::Fault { .. } => EventSubject::Action(event.at_ms(), event.text.clone()),
             RecordKind::Raft { .. } => EventSubject::Managers,
             RecordKind::Change(Change::Node(delta)) => {
                 EventSubject::Node(delta.object().hostname().to_owned())
             }
             RecordKind::Change(Change::Volume(delta)) => {
                 let volume = EventSubject::Volume(delta.object().annotations.name.clone());
-                self.made.insert(volume.clone());
+                self.created.insert(volume.clone());
                 volume
             }
             RecordKind::Change(Change::Service(delta)) => {
                 let service = EventSubject::Service(delta.object().name().to_owned());
-                self.made.insert(service.clone());
+                self.created.insert(service.clone());
                 service
             }
-            RecordKind::Change(Change::Task(delta)) => {
-                let task = delta.object();
-                if let Delta::Created(_) = delta {
-                    let name = fact.piece.name()?.to_owned();
-                    let slot = self.slots.entry(name.clone()).or_default();
-                    slot.next(task.spec_version);
-                    let member = TaskIdentity {
-                        name,
-                        generation: slot.generation,
-                        copy: slot.copy,
-                    };
-                    let waits = false;
-                    self.tasks.insert(task.id, TaskHistory { member, waits });
-                }
-                let known = self.tasks.get_mut(&task.id)?;
-                if let Delta::Updated { old, new } = delta {
-                    let (before, state) = (old.status.state, new.status.state);
-                    if state == TaskState::Pending && !new.status.err.is_empty() {
-                        // Compare only the first report that a task is pending, and not its reason,
-                        // which changes with every node that comes or goes.
-                        if std::mem::replace(&mut known.waits, true) {
-                            return None;
-                        }
-                        "waits".clone_into(&mut fact.text);
-                        fact.decided = Some(task.id);
-                    } else if before < TaskState::Assigned && state == TaskState::Assigned {
-                        fact.decided = Some(task.id);
-                    }
-                }
-                let member = known.member.clone();
-                match fact.decided {
-                    Some(_) => EventSubject::Place(member),
-                    None => EventSubject::Task(member),
-                }
-            }
+            RecordKind::Change(Change::Task(delta)) => self.task_subject(delta, event)?,
             _ => return None,
         })
+    }
+
+    /// Returns the subject of a task's change, and marks `event` if it is a decision of the
+    /// scheduler. Returns `None` if the event is not compared.
+    fn task_subject(
+        &mut self,
+        delta: &Delta<Task>,
+        event: &mut AlignedEvent,
+    ) -> Option<EventSubject> {
+        let task = delta.object();
+        if let Delta::Created(_) = delta {
+            self.add_task(task, event.piece.name()?.to_owned());
+        }
+        let history = self.tasks.get_mut(&task.id)?;
+
+        if let Delta::Updated { old, new } = delta {
+            let state = new.status.state;
+            if state == TaskState::Pending && !new.status.err.is_empty() {
+                // Compare only the first report that a task is pending, and not its reason, which
+                // changes with every node that comes or goes.
+                if history.waits {
+                    return None;
+                }
+                history.waits = true;
+                "waits".clone_into(&mut event.text);
+                event.decided_task = Some(task.id);
+            } else if old.status.state < TaskState::Assigned && state == TaskState::Assigned {
+                event.decided_task = Some(task.id);
+            }
+        }
+
+        let identity = history.identity.clone();
+        Some(match event.decided_task {
+            Some(_) => EventSubject::Placement(identity),
+            None => EventSubject::Task(identity),
+        })
+    }
+
+    /// Gives a new task the next identity of its slot.
+    fn add_task(&mut self, task: &Task, name: String) {
+        let newest = self.slots.entry(name.clone()).or_default();
+        newest.advance(task.spec_version);
+        let identity = TaskIdentity {
+            name,
+            generation: newest.generation,
+            copy: newest.copy,
+        };
+        let history = TaskHistory {
+            identity,
+            waits: false,
+        };
+        self.tasks.insert(task.id, history);
     }
 }
 
 impl NewestTask {
-    fn next(&mut self, version: Option<Version>) {
+    fn advance(&mut self, version: Option<Version>) {
         if self.version == version {
             self.copy += 1;
         } else {
-            (self.version, self.copy) = (version, 0);
+            self.version = version;
+            self.copy = 0;
             self.generation += 1;
         }
     }
 }
 
 /// The event of a failed command.
-fn failure(at: SimTime, line: String, complaint: &str, code: i32) -> (EventSubject, AlignedEvent) {
-    let told = format!("{}\nexit code {code}", complaint.trim());
+fn failure(at: SimTime, command: UnfinishedCommand, code: i32) -> (EventSubject, AlignedEvent) {
+    let shown_text = format!("{}\nexit code {code}", command.last_error.trim());
     let piece = Piece::Line(TimelineEntry {
         at,
         kind: EntryKind::Error,
-        text: told.trim().to_owned(),
+        text: shown_text.trim().to_owned(),
         terminal: None,
         message: None,
     });
-    let fact = AlignedEvent {
+    let event = AlignedEvent {
         piece,
         text: format!("exit code {code}"),
-        decided: None,
+        decided_task: None,
         number: 0,
     };
-    (EventSubject::Failure(line), fact)
+    (EventSubject::Failure(command.line), event)
 }
 
 /// A text without object IDs, which differ in every run.
 fn without_ids(text: String) -> String {
     let is_id = |word: &str| {
-        let is_digit = |c: u8| c.is_ascii_digit() || c.is_ascii_lowercase();
-        word.len() == ID_LENGTH && word.bytes().all(is_digit)
+        let is_base36 = |c: u8| c.is_ascii_digit() || c.is_ascii_lowercase();
+        word.len() == ID_LENGTH && word.bytes().all(is_base36)
     };
-    let is_between = |c: char| !c.is_ascii_alphanumeric();
-    if text.len() < ID_LENGTH || !text.split(is_between).any(is_id) {
+    let is_separator = |c: char| !c.is_ascii_alphanumeric();
+    if text.len() < ID_LENGTH || !text.split(is_separator).any(is_id) {
         return text;
     }
-    let words = text.split_inclusive(is_between);
-    let words = words.filter(|word| !is_id(word.trim_end_matches(is_between)));
-    words.collect()
+
+    text.split_inclusive(is_separator)
+        .filter(|word| !is_id(word.trim_end_matches(is_separator)))
+        .collect()
 }

@@ -5,8 +5,8 @@ use std::fmt::{self, Write as _};
 use serde::Serialize;
 use serde_json::{Map, Value};
 
-use crate::base::collections::{CollectTree as _, FlatSet};
-use crate::base::collections::{FlatMap, StableSort as _, VecDeque};
+use super::Both;
+use crate::base::collections::{CollectTree as _, FlatMap, FlatSet, StableSort as _, VecDeque};
 use crate::base::mask::ValueMask;
 use crate::base::time::{SimTime, format_duration};
 use crate::base::units::Cpus;
@@ -84,28 +84,33 @@ const NODES: &str = "nodes";
 /// Returns the differences between two scenarios. Each key whose saved values differ has at least
 /// one.
 pub(super) fn between(a: &ParsedScenario, b: &ParsedScenario) -> Vec<ScenarioChange> {
-    let mut found = Changes {
-        all: Vec::new(),
-        masks: [&a.mask, &b.mask],
-    };
-    let files = [a, b].map(saved_keys);
-    let keys: FlatSet<&str> = files
-        .iter()
-        .flat_map(Map::keys)
+    let scenarios = Both { a, b };
+    let saved = scenarios.map(saved_keys);
+    let keys: FlatSet<&str> = saved
+        .a
+        .keys()
+        .chain(saved.b.keys())
         .map(String::as_str)
         .collect();
-    let others = keys.into_iter().filter(|it| !FIRST_KEYS.contains(it));
-    for key in FIRST_KEYS.into_iter().chain(others) {
-        let (values, count) = (files.each_ref().map(|it| it.get(key)), found.all.len());
-        if values[0] == values[1] {
+    let other_keys = keys.into_iter().filter(|key| !FIRST_KEYS.contains(key));
+
+    let mut changes = Changes {
+        list: Vec::new(),
+        masks: scenarios.map(|scenario| &scenario.mask),
+    };
+    for key in FIRST_KEYS.into_iter().chain(other_keys) {
+        let values = saved.as_ref().map(|it| it.get(key));
+        if values.a == values.b {
             continue;
         }
-        found.describe(key, values, [a, b]);
-        if found.all.len() == count {
-            found.add(Sign::Changed, key.replace('_', " "));
+
+        let count_before = changes.list.len();
+        changes.compare_key(key, values, scenarios);
+        if changes.list.len() == count_before {
+            changes.add(Sign::Changed, key.replace('_', " "));
         }
     }
-    found.all
+    changes.list
 }
 
 /// Returns the keys of a scenario as it is saved, with those of `cluster` among them.
@@ -124,50 +129,88 @@ fn saved_keys(scenario: &ParsedScenario) -> Map<String, Value> {
     keys
 }
 
-struct Changes<'s> {
-    all: Vec<ScenarioChange>,
-    masks: [&'s ValueMask; 2],
+/// Returns the text for a key that one of the scenarios lacks.
+fn default_text(key: &str, values: Both<Option<&Value>>) -> &'static str {
+    match key {
+        "seed" => "1",
+        "ties" => "by-name",
+        "until" => "nothing is left to do",
+        "overrides" | "choices" => "none",
+        _ if values.a.into_iter().chain(values.b).any(Value::is_boolean) => "false",
+        _ => "nothing",
+    }
 }
 
-/// The time and the text of a step.
-type StepText = (SimTime, String);
+/// Returns the entries of a map, or the items of a list by their `name`.
+fn entries_by_name(value: Option<&Value>) -> Map<String, Value> {
+    match value {
+        Some(Value::Object(entries)) => entries.clone(),
+        Some(Value::Array(items)) => items
+            .iter()
+            .filter_map(|item| Some((item.get("name")?.as_str()?.to_owned(), item.clone())))
+            .collect_tree(),
+        _ => Map::new(),
+    }
+}
 
-/// The steps of a scenario: commands as they are typed, the others with their keys.
-fn steps(scenario: &ParsedScenario, written: Option<&Value>) -> Vec<StepText> {
-    let written = written.and_then(Value::as_array);
-    let steps = scenario.steps.iter().zip(written.into_iter().flatten());
-    let steps = steps.map(|(step, written)| {
-        let mut words = String::new();
-        for (key, value) in written.as_object().into_iter().flatten() {
-            let value = value.as_str().unwrap_or_default().split_whitespace();
-            let value = value.collect::<Vec<_>>().join(" ");
-            match key.as_str() {
-                "at" | "note" => {}
-                "run" => words.push_str(&value),
-                "on" => words = format!("{value}$ {words}"),
-                key => {
-                    let _ = write!(words, "{} {value}", key.replace('_', " "));
-                }
+/// A step of a scenario in words.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct StepText {
+    at: SimTime,
+    words: String,
+}
+
+/// Returns the steps of a scenario. `saved` is the saved value of its key `steps`.
+fn step_texts(scenario: &ParsedScenario, saved: Option<&Value>) -> Vec<StepText> {
+    let saved_steps = saved.and_then(Value::as_array).into_iter().flatten();
+    scenario
+        .steps
+        .iter()
+        .zip(saved_steps)
+        .map(|(step, saved_step)| StepText {
+            at: step.at,
+            words: step_words(saved_step),
+        })
+        .collect()
+}
+
+/// Formats a command as it is typed, and any other step with its keys.
+fn step_words(saved_step: &Value) -> String {
+    let mut words = String::new();
+    for (key, value) in saved_step.as_object().into_iter().flatten() {
+        let text = value.as_str().unwrap_or_default();
+        let value = text.split_whitespace().collect::<Vec<_>>().join(" ");
+        match key.as_str() {
+            "at" | "note" => {}
+            "run" => words.push_str(&value),
+            "on" => words = format!("{value}$ {words}"),
+            key => {
+                let _ = write!(words, "{} {value}", key.replace('_', " "));
             }
         }
-        (step.at, words)
-    });
-    steps.collect()
+    }
+    words
+}
+
+/// Collects the differences between two scenarios.
+struct Changes<'s> {
+    list: Vec<ScenarioChange>,
+    masks: Both<&'s ValueMask>,
 }
 
 impl Changes<'_> {
     /// Returns `text` with the sensitive values of both scenarios masked.
     fn quote(&self, text: &str) -> String {
-        self.masks[1].text(&self.masks[0].text(text)).into_owned()
+        self.masks.b.text(&self.masks.a.text(text)).into_owned()
     }
 
     fn add(&mut self, sign: Sign, text: String) {
-        self.all.push(ScenarioChange { sign, text });
+        self.list.push(ScenarioChange { sign, text });
     }
 
     /// Records a change of the setting `name` if `a` and `b` differ. Long values are left out of
     /// its text.
-    fn value(&mut self, name: &str, a: &str, b: &str) {
+    fn compare_value(&mut self, name: &str, a: &str, b: &str) {
         if a == b {
             return;
         }
@@ -181,214 +224,258 @@ impl Changes<'_> {
     }
 
     /// Records how the two values of a key differ.
-    fn describe(&mut self, key: &str, values: [Option<&Value>; 2], [a, b]: [&ParsedScenario; 2]) {
-        let noun = match key {
-            "timing" => "timing of",
-            "images" => "image",
-            "files" => "file",
-            "environment" => "variable",
-            "traffic" => "client",
-            NODES => return self.machines(a, b),
-            "steps" => return self.steps(&steps(a, values[0]), &steps(b, values[1])),
-            _ => {
-                let usual = match key {
-                    "seed" => "1",
-                    "ties" => "by-name",
-                    "until" => "nothing is left to do",
-                    "overrides" | "choices" => "none",
-                    _ if values.iter().flatten().any(|it| it.is_boolean()) => "false",
-                    _ => "nothing",
-                };
-                let [old, new] = values.map(|it| shown(it, usual));
-                return self.value(&key.replace('_', " "), &old, &new);
+    fn compare_key(
+        &mut self,
+        key: &str,
+        values: Both<Option<&Value>>,
+        scenarios: Both<&ParsedScenario>,
+    ) {
+        let Both { a, b } = scenarios;
+        match key {
+            "timing" => self.compare_entries("timing of", values),
+            "images" => self.compare_entries("image", values),
+            "files" => self.compare_entries("file", values),
+            "environment" => self.compare_entries("variable", values),
+            "traffic" => self.compare_entries("client", values),
+            NODES => {
+                self.compare_nodes(&a.nodes, &b.nodes);
+                self.compare_engine_versions(a, b);
             }
-        };
-        let [old, new] = values.map(|value| match value {
-            Some(Value::Object(entries)) => entries.clone(),
-            Some(Value::Array(items)) => (items.iter())
-                .filter_map(|it| Some((it.get("name")?.as_str()?.to_owned(), it.clone())))
-                .collect_tree(),
-            _ => Map::new(),
-        });
-        self.entries(noun, &old, &new);
+            "steps" => self.compare_steps(&step_texts(a, values.a), &step_texts(b, values.b)),
+            _ => {
+                let default = default_text(key, values);
+                let texts = values.map(|value| format_value_or(value, default));
+                self.compare_value(&key.replace('_', " "), &texts.a, &texts.b);
+            }
+        }
     }
 
-    fn machines(&mut self, a: &ParsedScenario, b: &ParsedScenario) {
-        self.nodes(&a.nodes, &b.nodes);
-        let named = a.engine_versions.keys().chain(b.engine_versions.keys());
-        for name in named.collect::<FlatSet<_>>() {
-            if [a, b]
-                .iter()
-                .all(|it| it.nodes.iter().any(|node| node.name == *name))
-            {
-                let [old, new] = [a, b].map(|it| {
-                    it.engine_versions
-                        .get(name)
-                        .map_or(ENGINE_VERSION, String::as_str)
-                });
-                self.value(&format!("engine version of {name}"), old, new);
+    /// Records the changed engine versions of the nodes that both scenarios have.
+    fn compare_engine_versions(&mut self, a: &ParsedScenario, b: &ParsedScenario) {
+        let names = a.engine_versions.keys().chain(b.engine_versions.keys());
+        for name in names.collect::<FlatSet<_>>() {
+            let has_node = |nodes: &[NodeSetup]| nodes.iter().any(|node| node.name == *name);
+            if !has_node(&a.nodes) || !has_node(&b.nodes) {
+                continue;
             }
+
+            let [old, new] = [a, b].map(|scenario| {
+                let version = scenario.engine_versions.get(name);
+                version.map_or(ENGINE_VERSION, String::as_str)
+            });
+            self.compare_value(&format!("engine version of {name}"), old, new);
         }
     }
 
     /// Records the entries that were removed, changed or added between two maps. `noun` says what
     /// they are, as in `image`.
-    fn entries(&mut self, noun: &str, a: &Map<String, Value>, b: &Map<String, Value>) {
-        for (name, old) in a {
-            match (old, b.get(name)) {
-                (old, None) => self.add(
-                    Sign::Removed,
-                    format!("{noun} {name}{}", self.quote(&set(old))),
-                ),
-                (Value::Object(old), Some(Value::Object(new))) => {
-                    let mut keys: Vec<&String> = old.keys().collect();
-                    keys.extend(new.keys().filter(|key| !old.contains_key(*key)));
-                    for key in keys {
-                        let [old, new] = [old, new].map(|of| shown(of.get(key), "nothing"));
-                        self.value(&format!("{noun} {name}, {key}"), &old, &new);
-                    }
-                }
-                (old, new) => {
-                    let [old, new] = [Some(old), new].map(|value| shown(value, "nothing"));
-                    self.value(&format!("{noun} {name}"), &old, &new);
-                }
+    fn compare_entries(&mut self, noun: &str, values: Both<Option<&Value>>) {
+        let Both { a, b } = values.map(entries_by_name);
+        for (name, old) in &a {
+            if let Some(new) = b.get(name) {
+                self.compare_entry(&format!("{noun} {name}"), old, new);
+            } else {
+                let details = self.quote(&entry_details(old));
+                self.add(Sign::Removed, format!("{noun} {name}{details}"));
             }
         }
+
         for (name, new) in b.iter().filter(|(name, _)| !a.contains_key(*name)) {
-            self.add(
-                Sign::Added,
-                format!("{noun} {name}{}", self.quote(&set(new))),
-            );
+            let details = self.quote(&entry_details(new));
+            self.add(Sign::Added, format!("{noun} {name}{details}"));
         }
     }
 
-    fn nodes(&mut self, a: &[NodeSetup], b: &[NodeSetup]) {
-        let by_name = |nodes| -> FlatMap<&str, &NodeSetup> {
-            let nodes: &[NodeSetup] = nodes;
-            nodes
-                .iter()
-                .map(|node| (node.name.as_str(), node))
-                .collect()
+    /// Records how an entry has changed, field by field if it has fields.
+    fn compare_entry(&mut self, name: &str, old: &Value, new: &Value) {
+        let (Value::Object(old_fields), Value::Object(new_fields)) = (old, new) else {
+            self.compare_value(name, &format_value(old), &format_value(new));
+            return;
         };
-        let (old, new) = (by_name(a), by_name(b));
-        let without = |all: &[NodeSetup], others: &FlatMap<&str, &NodeSetup>| -> Vec<String> {
-            let own = all.iter().map(|node| &node.name);
-            own.filter(|name| !others.contains_key(name.as_str()))
-                .cloned()
-                .collect()
-        };
-        for (sign, names) in [
-            (Sign::Removed, without(a, &new)),
-            (Sign::Added, without(b, &old)),
-        ] {
+
+        let added_keys = new_fields
+            .keys()
+            .filter(|key| !old_fields.contains_key(*key));
+        for key in old_fields.keys().chain(added_keys) {
+            let old = format_value_or(old_fields.get(key), "nothing");
+            let new = format_value_or(new_fields.get(key), "nothing");
+            self.compare_value(&format!("{name}, {key}"), &old, &new);
+        }
+    }
+
+    fn compare_nodes(&mut self, a: &[NodeSetup], b: &[NodeSetup]) {
+        let old_nodes = nodes_by_name(a);
+        let new_nodes = nodes_by_name(b);
+        self.add_unmatched_nodes(Sign::Removed, a, &new_nodes);
+        self.add_unmatched_nodes(Sign::Added, b, &old_nodes);
+
+        for old_node in a {
+            let name = old_node.name.as_str();
+            let Some(new_node) = new_nodes.get(name) else {
+                continue;
+            };
+
+            let fields = node_fields(old_node).into_iter().zip(node_fields(new_node));
+            for ((field, old), (_, new)) in fields {
+                if old != new {
+                    self.compare_value(&format!("{field} of {name}"), &old, &new);
+                }
+            }
+            // A default address follows from the position of its machine, and moves whenever one is
+            // added.
+            if a.len() == b.len() {
+                self.compare_value(
+                    &format!("address of {name}"),
+                    &old_node.address,
+                    &new_node.address,
+                );
+            }
+        }
+    }
+
+    /// Records the `nodes` that `others` lacks, as one change.
+    fn add_unmatched_nodes(
+        &mut self,
+        sign: Sign,
+        nodes: &[NodeSetup],
+        others: &FlatMap<&str, &NodeSetup>,
+    ) {
+        let names: Vec<String> = nodes
+            .iter()
+            .filter(|node| !others.contains_key(node.name.as_str()))
+            .map(|node| node.name.clone())
+            .collect();
+        if !names.is_empty() {
             let noun = if names.len() == 1 { "node" } else { "nodes" };
-            if !names.is_empty() {
-                self.add(sign, format!("{noun} {}", listed(&names)));
-            }
-        }
-        for node in a {
-            if let Some(other) = new.get(node.name.as_str()) {
-                for (what, old, new) in fields(node, other) {
-                    self.value(&format!("{what} of {}", node.name), &old, &new);
-                }
-                // A default address follows from the position of its machine, and moves whenever
-                // one is added.
-                if a.len() == b.len() {
-                    self.value(
-                        &format!("address of {}", node.name),
-                        &node.address,
-                        &other.address,
-                    );
-                }
-            }
+            self.add(sign, format!("{noun} {}", listed(&names)));
         }
     }
 
-    fn steps(&mut self, a: &[StepText], b: &[StepText]) {
-        let removed = beyond(a, b);
-        let mut by_words: FlatMap<&str, VecDeque<&StepText>> = FlatMap::new();
-        for step in beyond(b, a) {
-            by_words.entry(&step.1).or_default().push_back(step);
-        }
-        // Match the steps that only moved to another time.
-        let mut moved: FlatMap<i128, Vec<(&StepText, &StepText)>> = FlatMap::new();
-        let mut gone = Vec::new();
-        for step in removed {
-            let same = by_words.get_mut(step.1.as_str());
-            match same.and_then(VecDeque::pop_front) {
-                Some(same) => {
-                    let later_ns = i128::from(same.0.0) - i128::from(step.0.0);
-                    moved.entry(later_ns).or_default().push((step, same));
-                }
-                None => gone.push(step),
-            }
-        }
-        let mut new: Vec<&StepText> = by_words.into_values().flatten().collect();
-        new.order_by_key(|step| step.0);
+    fn compare_steps(&mut self, a: &[StepText], b: &[StepText]) {
+        let StepDifferences {
+            removed,
+            mut added,
+            moved,
+        } = StepDifferences::between(a, b);
+
         // Report a step that only the first scenario has as changed if the second has a similar
         // command at the same time. Otherwise report it as removed.
-        for step in gone {
-            let near = new.iter().position(|other| other.0 == step.0);
-            let edit = near.and_then(|near| Some((near, edit(&step.1, &new[near].1)?)));
-            let at = step.0;
-            match edit {
-                Some((near, edit)) => {
-                    new.remove(near);
-                    self.add(Sign::Changed, format!("at {at}  {}", self.quote(&edit)));
-                }
-                None => self.add(Sign::Removed, format!("at {at}  {}", self.quote(&step.1))),
+        for step in removed {
+            if let Some(index) = added.iter().position(|other| other.at == step.at)
+                && let Some(edit) = describe_edit(&step.words, &added[index].words)
+            {
+                added.remove(index);
+                self.add_step(Sign::Changed, step.at, &edit);
+            } else {
+                self.add_step(Sign::Removed, step.at, &step.words);
             }
         }
-        for (at, words) in new {
-            self.add(Sign::Added, format!("at {at}  {}", self.quote(words)));
+
+        for step in added {
+            self.add_step(Sign::Added, step.at, &step.words);
         }
         for (later_ns, steps) in moved {
-            let text = match steps.as_slice() {
-                [(old, new)] => format!("{}: at {} → at {}", self.quote(&old.1), old.0, new.0),
-                steps => {
-                    let by = u64::try_from(later_ns.unsigned_abs()).unwrap_or(u64::MAX);
-                    let word = if later_ns > 0 { "later" } else { "earlier" };
-                    format!("{} steps {} {word}", steps.len(), format_duration(by))
+            self.add_moved_steps(later_ns, &steps);
+        }
+    }
+
+    fn add_step(&mut self, sign: Sign, at: SimTime, words: &str) {
+        self.add(sign, format!("at {at}  {}", self.quote(words)));
+    }
+
+    /// Records the steps that have moved by the same time, as one change.
+    fn add_moved_steps(&mut self, later_ns: i128, steps: &[Both<&StepText>]) {
+        let text = if let [Both { a, b }] = steps {
+            format!("{}: at {} → at {}", self.quote(&a.words), a.at, b.at)
+        } else {
+            let shift = format_duration(u64::try_from(later_ns.unsigned_abs()).unwrap_or(u64::MAX));
+            let direction = if later_ns > 0 { "later" } else { "earlier" };
+            format!("{} steps {shift} {direction}", steps.len())
+        };
+        self.add(Sign::Changed, text);
+    }
+}
+
+/// The steps in which two scenarios differ.
+struct StepDifferences<'s> {
+    removed: Vec<&'s StepText>,
+    added: Vec<&'s StepText>,
+    /// The steps that only moved to another time, by how many nanoseconds later they come.
+    moved: FlatMap<i128, Vec<Both<&'s StepText>>>,
+}
+
+impl<'s> StepDifferences<'s> {
+    fn between(a: &'s [StepText], b: &'s [StepText]) -> Self {
+        let mut new_by_words: FlatMap<&str, VecDeque<&StepText>> = FlatMap::new();
+        for step in unmatched_steps(b, a) {
+            new_by_words.entry(&step.words).or_default().push_back(step);
+        }
+
+        let mut moved: FlatMap<i128, Vec<Both<&StepText>>> = FlatMap::new();
+        let mut removed = Vec::new();
+        for old in unmatched_steps(a, b) {
+            let with_same_words = new_by_words.get_mut(old.words.as_str());
+            match with_same_words.and_then(VecDeque::pop_front) {
+                Some(new) => {
+                    let later_ns = i128::from(new.at.0) - i128::from(old.at.0);
+                    moved
+                        .entry(later_ns)
+                        .or_default()
+                        .push(Both { a: old, b: new });
                 }
-            };
-            self.add(Sign::Changed, text);
+                None => removed.push(old),
+            }
+        }
+
+        let mut added: Vec<&StepText> = new_by_words.into_values().flatten().collect();
+        added.order_by_key(|step| step.at);
+        Self {
+            removed,
+            added,
+            moved,
         }
     }
 }
 
-/// The steps of `all` that `others` lacks, or has less often.
-fn beyond<'d>(all: &'d [StepText], others: &[StepText]) -> Vec<&'d StepText> {
+/// Returns the `steps` that `others` lacks, or has less often.
+fn unmatched_steps<'s>(steps: &'s [StepText], others: &[StepText]) -> Vec<&'s StepText> {
     let mut counts: FlatMap<&StepText, usize> = FlatMap::new();
     for other in others {
         *counts.entry(other).or_default() += 1;
     }
-    let own = all.iter().filter(|one| match counts.get_mut(one) {
-        Some(count) if *count > 0 => {
-            *count -= 1;
-            false
+
+    let mut unmatched = Vec::new();
+    for step in steps {
+        match counts.get_mut(&step) {
+            Some(count) if *count > 0 => *count -= 1,
+            _ => unmatched.push(step),
         }
-        _ => true,
-    });
-    own.collect()
+    }
+    unmatched
 }
 
 /// Describes how the arguments of two commands differ, leaving out the words that both begin and
 /// end with. Returns `None` unless their first three words are equal.
-fn edit(a: &str, b: &str) -> Option<String> {
+fn describe_edit(a: &str, b: &str) -> Option<String> {
     let [a, b]: [Vec<&str>; 2] = [a, b].map(|line| line.split_whitespace().collect());
-    let mut from = a.iter().zip(&b).take_while(|(a, b)| a == b).count();
-    let rest = a.len().min(b.len()) - from;
+    let mut prefix_length = a.iter().zip(&b).take_while(|(a, b)| a == b).count();
+    let suffix_length_max = a.len().min(b.len()) - prefix_length;
     let ends = a.iter().rev().zip(b.iter().rev());
-    let after = ends.take(rest).take_while(|(a, b)| a == b).count();
-    if from < NAME_WORD_COUNT {
+    let suffix_length = ends
+        .take(suffix_length_max)
+        .take_while(|(a, b)| a == b)
+        .count();
+    if prefix_length < NAME_WORD_COUNT {
         return None;
     }
+
     let name = a[..NAME_WORD_COUNT].join(" ");
     // Show a changed value together with its flag.
-    if from > NAME_WORD_COUNT && a[from - 1].starts_with('-') {
-        from -= 1;
+    if prefix_length > NAME_WORD_COUNT && a[prefix_length - 1].starts_with('-') {
+        prefix_length -= 1;
     }
-    let [old, new] = [&a, &b].map(|line| line[from..line.len() - after].join(" "));
+
+    let [old, new] = [&a, &b].map(|line| line[prefix_length..line.len() - suffix_length].join(" "));
     Some(match (old.as_str(), new.as_str()) {
         ("", new) => format!("{name} with {new}"),
         (old, "") => format!("{name} without {old}"),
@@ -398,71 +485,69 @@ fn edit(a: &str, b: &str) -> Option<String> {
 
 /// Formats the value of an added or removed entry in parentheses. Returns an empty string if it is
 /// empty or too long.
-fn set(value: &Value) -> String {
+fn entry_details(value: &Value) -> String {
     let mut value = value.clone();
     if let Value::Object(fields) = &mut value {
         fields.remove("name");
     }
-    match shown(Some(&value), "") {
+    match format_value(&value) {
         text if text.is_empty() || text.chars().count() > VALUE_LENGTH_MAX => String::new(),
         text => format!(" ({text})"),
     }
 }
 
-/// Formats a value as in `after 2s, code 1`. Returns `usual` if there is no value.
-fn shown(value: Option<&Value>, usual: &str) -> String {
-    let all = |values: Vec<String>| values.join(", ");
+/// Formats a value as in `after 2s, code 1`.
+fn format_value(value: &Value) -> String {
     match value {
-        None => usual.to_owned(),
-        Some(Value::String(text)) => text.clone(),
-        Some(Value::Array(values)) => {
-            all(values.iter().map(|value| shown(Some(value), "")).collect())
-        }
-        Some(Value::Object(fields)) => {
-            let fields = fields.iter();
-            all(fields
-                .map(|(key, value)| format!("{key} {}", shown(Some(value), "")))
-                .collect())
-        }
-        Some(value) => value.to_string(),
+        Value::String(text) => text.clone(),
+        Value::Array(items) => items
+            .iter()
+            .map(format_value)
+            .collect::<Vec<_>>()
+            .join(", "),
+        Value::Object(fields) => fields
+            .iter()
+            .map(|(key, value)| format!("{key} {}", format_value(value)))
+            .collect::<Vec<_>>()
+            .join(", "),
+        _ => value.to_string(),
     }
 }
 
-/// The fields in which two nodes differ.
-fn fields(a: &NodeSetup, b: &NodeSetup) -> Vec<(&'static str, String, String)> {
-    let all = |node: &NodeSetup| {
-        let memory = binary_size(node.memory_bytes.max(0).unsigned_abs());
-        let place = if node.joined {
-            "in the swarm"
-        } else {
-            "outside"
-        };
-        [
-            ("role", node.role.to_string()),
-            ("availability", node.availability.to_string()),
-            ("CPUs", ToString::to_string(&Cpus(node.cpu_nano))),
-            ("memory", memory),
-            ("labels", format!("{:?}", node.labels)),
-            ("engine labels", format!("{:?}", node.engine_labels)),
-            ("resources", format!("{:?}", node.generic)),
-            (
-                "platform",
-                format!("{}/{}", node.platform.os, node.platform.architecture),
-            ),
-            ("plugins", format!("{:?}", node.plugins)),
-            ("paths", node.paths.join(", ")),
-            (
-                "ports_taken",
-                node.ports_taken
-                    .iter()
-                    .map(u32::to_string)
-                    .collect::<Vec<_>>()
-                    .join(", "),
-            ),
-            ("place", place.to_owned()),
-        ]
+fn format_value_or(value: Option<&Value>, default: &str) -> String {
+    value.map_or_else(|| default.to_owned(), format_value)
+}
+
+fn nodes_by_name(nodes: &[NodeSetup]) -> FlatMap<&str, &NodeSetup> {
+    nodes
+        .iter()
+        .map(|node| (node.name.as_str(), node))
+        .collect()
+}
+
+/// Returns the name and the text of each field by which nodes are compared.
+fn node_fields(node: &NodeSetup) -> [(&'static str, String); 12] {
+    let platform = format!("{}/{}", node.platform.os, node.platform.architecture);
+    let ports_taken: Vec<String> = node.ports_taken.iter().map(u32::to_string).collect();
+    let memory = binary_size(node.memory_bytes.max(0).unsigned_abs());
+    let place = if node.joined {
+        "in the swarm"
+    } else {
+        "outside"
     };
-    let fields = all(a).into_iter().zip(all(b));
-    let changed = fields.filter(|(a, b)| a != b);
-    changed.map(|((what, a), (_, b))| (what, a, b)).collect()
+
+    [
+        ("role", node.role.to_string()),
+        ("availability", node.availability.to_string()),
+        ("CPUs", ToString::to_string(&Cpus(node.cpu_nano))),
+        ("memory", memory),
+        ("labels", format!("{:?}", node.labels)),
+        ("engine labels", format!("{:?}", node.engine_labels)),
+        ("resources", format!("{:?}", node.generic)),
+        ("platform", platform),
+        ("plugins", format!("{:?}", node.plugins)),
+        ("paths", node.paths.join(", ")),
+        ("ports_taken", ports_taken.join(", ")),
+        ("place", place.to_owned()),
+    ]
 }

@@ -117,9 +117,9 @@ pub type Parting = Both<Vec<TimelineEntry>>;
 impl Comparison {
     /// Whether no difference was found in the events, placements or results of the two runs.
     pub fn is_same(&self) -> bool {
-        let done = self.done.a.is_empty() && self.done.b.is_empty();
-        let parting = self.shifted.is_none() && self.parting.is_none();
-        done && parting && self.placement.is_none() && self.results.is_empty()
+        let has_same_actions = self.done.a.is_empty() && self.done.b.is_empty();
+        let has_same_events = self.shifted.is_none() && self.parting.is_none();
+        has_same_actions && has_same_events && self.placement.is_none() && self.results.is_empty()
     }
 }
 
@@ -154,14 +154,15 @@ impl<'s> Comparing<'s> {
     /// Prepares both runs. In each pair, the timeline borrows the first scenario and the simulation
     /// runs the second.
     pub(crate) fn of(
-        [a, b]: [(&'s Scenario, ParsedScenario); 2],
+        runs: [(&'s Scenario, ParsedScenario); 2],
         options: &RunOptions,
     ) -> Result<Self, Diagnostics> {
+        let [(timeline_a, scenario_a), (timeline_b, scenario_b)] = runs;
         Ok(Self {
             options: options.clone(),
             runs: Both {
-                a: ComparedRun::new(a, options)?,
-                b: ComparedRun::new(b, options)?,
+                a: ComparedRun::new(timeline_a, scenario_a, options)?,
+                b: ComparedRun::new(timeline_b, scenario_b, options)?,
             },
             alignment: Alignment::default(),
         })
@@ -170,13 +171,14 @@ impl<'s> Comparing<'s> {
     /// Advances the run that is behind. Returns false if both have ended.
     pub fn go_on(&mut self) -> bool {
         let Both { a, b } = &mut self.runs;
-        let is_behind = a.simulation.moment().time <= b.simulation.moment().time;
+        let is_a_behind = a.simulation.moment().time <= b.simulation.moment().time;
         let (side, run) = match (a.end, b.end) {
             (Some(_), Some(_)) => return false,
             (None, Some(_)) => (WhichRun::A, a),
-            (None, None) if is_behind => (WhichRun::A, a),
+            (None, None) if is_a_behind => (WhichRun::A, a),
             _ => (WhichRun::B, b),
         };
+
         run.end = run.simulation.run_events(EVENTS_PER_TURN);
         for record in run.simulation.take_records() {
             run.watch.see(&record);
@@ -205,38 +207,30 @@ impl<'s> Comparing<'s> {
             alignment,
             options,
         } = self;
-        let scenarios = runs.as_ref().map(|run| &run.scenario);
-        let found = alignment.finish(&runs.as_ref().map(ComparedRun::last_seen), &scenarios);
-        let placement = found
-            .placement
-            .and_then(|placed| reason::explain(placed, &scenarios, &options));
-        let changes = changes::between(scenarios.a, scenarios.b);
-        let ends = runs.map(ComparedRun::into_end);
 
-        let variants = [("A", &ends.a), ("B", &ends.b)].map(|(name, it)| {
-            VariantOutcome::of(
-                name,
-                (&it.scenario, &it.simulation),
-                &it.outcome,
-                &it.outcome.verdict,
-            )
-        });
+        let scenarios = runs.as_ref().map(|run| &run.scenario);
+        let differences = alignment.finish(&runs.as_ref().map(ComparedRun::last_seen), &scenarios);
+        let placement = differences
+            .placement
+            .and_then(|task| reason::explain(task, &scenarios, &options));
+        let changes = changes::between(scenarios.a, scenarios.b);
+
+        let ends = runs.map(ComparedRun::into_finished);
+        let variants = [ends.a.to_variant("A"), ends.b.to_variant("B")];
         let clients = [&ends.a, &ends.b]
             .into_iter()
-            .flat_map(|it| &it.outcome.traffic)
-            .map(|it| it.client.as_str());
-        let measured = OutcomeRow::all(&variant_runs(&variants, &[]), true);
-        let (results, same) = results::of(&measured, &clients.collect());
+            .flat_map(|run| &run.outcome.traffic)
+            .map(|it| it.client.as_str())
+            .collect();
+        let rows = OutcomeRow::all(&variant_runs(&variants, &[]), true);
+        let results = results::differences(&rows, &clients);
+        let same = results::unchanged_subjects(&rows, &clients, &results);
+
         let [a, b] = variants;
-        let variants = [(a, &ends.a), (b, &ends.b)].map(|(variant, end)| {
-            let mut variant = variant.with_end_state(&end.scenario, &end.simulation, &[]);
-            variant.explain_placements(&end.simulation, &|| {
-                let mut run = Simulation::start(&end.scenario, &options).ok()?;
-                run.run_until(end.outcome.ended_at_ns);
-                Some(run)
-            });
-            variant
-        });
+        let variants = [
+            ends.a.add_end_state(a, &options),
+            ends.b.add_end_state(b, &options),
+        ];
 
         Comparison {
             outcomes: ExperimentResult::of(None, &variants, variants.len()),
@@ -246,9 +240,9 @@ impl<'s> Comparing<'s> {
             problems: ends.as_ref().map(|end| end.outcome.problems.clone()),
             verdicts: ends.as_ref().map(|end| end.outcome.verdict.clone()),
             changes,
-            done: found.done,
-            shifted: found.shifted,
-            parting: found.parting,
+            done: differences.actions,
+            shifted: differences.shifted,
+            parting: differences.parting,
             placement,
             results,
             same,
@@ -263,6 +257,24 @@ enum WhichRun {
     B,
 }
 
+impl WhichRun {
+    /// Returns the value of the other run.
+    const fn other_of<T>(self, values: &Both<T>) -> &T {
+        match self {
+            Self::A => &values.b,
+            Self::B => &values.a,
+        }
+    }
+
+    /// Pairs a value of this run with a value of the other run.
+    const fn pair<T>(self, this: T, other: T) -> Both<T> {
+        match self {
+            Self::A => Both { a: this, b: other },
+            Self::B => Both { a: other, b: this },
+        }
+    }
+}
+
 /// A run that has ended.
 struct FinishedRun {
     scenario: ParsedScenario,
@@ -270,9 +282,35 @@ struct FinishedRun {
     outcome: Outcome,
 }
 
+impl FinishedRun {
+    /// Returns the outcome as that of a variant of an experiment.
+    fn to_variant(&self, name: &str) -> VariantOutcome {
+        VariantOutcome::of(
+            name,
+            (&self.scenario, &self.simulation),
+            &self.outcome,
+            &self.outcome.verdict,
+        )
+    }
+
+    /// Adds the end state of this run to its variant, and explains the placements.
+    fn add_end_state(&self, variant: VariantOutcome, options: &RunOptions) -> VariantOutcome {
+        let run_again = || {
+            let mut simulation = Simulation::start(&self.scenario, options).ok()?;
+            simulation.run_until(self.outcome.ended_at_ns);
+            Some(simulation)
+        };
+
+        let mut variant = variant.with_end_state(&self.scenario, &self.simulation, &[]);
+        variant.explain_placements(&self.simulation, &run_again);
+        variant
+    }
+}
+
 impl<'s> ComparedRun<'s> {
     fn new(
-        (told, mut scenario): (&'s Scenario, ParsedScenario),
+        timeline_scenario: &'s Scenario,
+        mut scenario: ParsedScenario,
         options: &RunOptions,
     ) -> Result<Self, Diagnostics> {
         scenario.override_with(options);
@@ -283,7 +321,8 @@ impl<'s> ComparedRun<'s> {
         };
         Ok(Self {
             simulation: Simulation::start(&scenario, &options)?,
-            timeline_builder: TimelineBuilder::new(told).masked_by(scenario.mask.clone()),
+            timeline_builder: TimelineBuilder::new(timeline_scenario)
+                .masked_by(scenario.mask.clone()),
             scenario,
             watch: running::AvailabilityWatch::without_series(),
             end: None,
@@ -299,7 +338,7 @@ impl<'s> ComparedRun<'s> {
         }
     }
 
-    fn into_end(self) -> FinishedRun {
+    fn into_finished(self) -> FinishedRun {
         let services = self.watch.services(self.simulation.moment().time);
         let traffic = traffic::sums(&self.simulation);
         let end = self.end.unwrap_or(End::Quiet);

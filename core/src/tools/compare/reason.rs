@@ -47,17 +47,17 @@ pub(super) struct DivergedTask {
 /// Explains the scheduler's decision in each run. Repeats both runs up to the decision, so no state
 /// has to be kept.
 pub(super) fn explain(
-    placed: DivergedTask,
+    task: DivergedTask,
     scenarios: &Both<&ParsedScenario>,
     options: &RunOptions,
 ) -> Option<PlacementDifference> {
-    let (at_a, task_a) = placed.decisions.a;
-    let (at_b, task_b) = placed.decisions.b;
+    let (at_a, task_a) = task.decisions.a;
+    let (at_b, task_b) = task.decisions.b;
     let in_a = replay(scenarios.a, at_a, task_a, options)?;
     let in_b = replay(scenarios.b, at_b, task_b, options)?;
 
     Some(PlacementDifference {
-        task: placed.name,
+        task: task.name,
         decisions: Both {
             a: contrast(at_a, &in_a, &in_b),
             b: contrast(at_b, &in_b, &in_a),

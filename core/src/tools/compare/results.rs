@@ -26,33 +26,51 @@ pub struct Difference {
     pub messages: Both<Message>,
 }
 
-/// Returns the differences, and the names of services and clients without any.
-pub(super) fn of(rows: &[OutcomeRow], clients: &FlatSet<&str>) -> (Vec<Difference>, Vec<String>) {
+impl Difference {
+    /// Describes a row whose two cells are those of the runs A and B.
+    fn from_row(subject: &str, row: &OutcomeRow) -> Self {
+        let message = row_name(row);
+        let messages = Both {
+            a: cell_value(row.topic, &row.cells[0]),
+            b: cell_value(row.topic, &row.cells[1]),
+        };
+        Self {
+            subject: subject.to_owned(),
+            what: message.to_string(),
+            message,
+            values: messages.as_ref().map(ToString::to_string),
+            messages,
+        }
+    }
+}
+
+/// Returns a difference for each row in which the runs differ.
+pub(super) fn differences(rows: &[OutcomeRow], clients: &FlatSet<&str>) -> Vec<Difference> {
     let has_totals_only = rows
         .iter()
         .all(|it| it.topic != FactTopic::Requests || it.subject.is_empty());
-    let differences = rows
-        .iter()
+
+    rows.iter()
         .filter(|it| it.gap >= OutcomeGap::Small)
         .filter_map(|row| {
             let subject = match (row.topic, row.subject.as_str()) {
-                (FactTopic::Requests, "") => clients.iter().next().filter(|_| has_totals_only)?,
+                // The total of all requests is left out if the clients have rows of their own.
+                (FactTopic::Requests, "") if !has_totals_only => return None,
+                (FactTopic::Requests, "") => clients.iter().next()?,
                 (_, "") => crate::run::cause::SWARM,
                 (_, subject) => subject,
             };
-            let (message, messages) = (
-                name(row),
-                Both { a: 0, b: 1 }.map(|it| value(row.topic, &row.cells[it])),
-            );
-            Some(Difference {
-                subject: subject.to_owned(),
-                what: message.to_string(),
-                message,
-                values: messages.as_ref().map(ToString::to_string),
-                messages,
-            })
-        });
-    let differences: Vec<Difference> = differences.collect();
+            Some(Difference::from_row(subject, row))
+        })
+        .collect()
+}
+
+/// Returns the names of the services and clients without any difference.
+pub(super) fn unchanged_subjects(
+    rows: &[OutcomeRow],
+    clients: &FlatSet<&str>,
+    differences: &[Difference],
+) -> Vec<String> {
     let differing: FlatSet<&str> = differences.iter().map(|it| it.subject.as_str()).collect();
     let mut services: Vec<&str> = rows
         .iter()
@@ -60,16 +78,16 @@ pub(super) fn of(rows: &[OutcomeRow], clients: &FlatSet<&str>) -> (Vec<Differenc
         .map(|it| it.subject.as_str())
         .collect();
     services.order_by(|a, b| natural(a, b));
-    let same = services
+
+    services
         .iter()
         .chain(clients.iter())
         .filter(|it| !differing.contains(*it))
         .map(ToString::to_string)
-        .collect();
-    (differences, same)
+        .collect()
 }
 
-fn name(row: &OutcomeRow) -> Message {
+fn row_name(row: &OutcomeRow) -> Message {
     match row.topic {
         FactTopic::Tasks => message::running_tasks(),
         FactTopic::Nodes => message::tasks_on(),
@@ -86,13 +104,13 @@ fn name(row: &OutcomeRow) -> Message {
 }
 
 /// Returns the value of a cell, without the words that would repeat the name of its row.
-fn value(topic: FactTopic, cell: &OutcomeCell) -> Message {
+fn cell_value(topic: FactTopic, cell: &OutcomeCell) -> Message {
     use FactTopic as Topic;
     let arguments: Vec<&Argument> = cell.value.args().map(|(_, it)| it).collect();
     match (topic, &arguments[..], cell.outcomes[0].cause.clone()) {
         (Topic::Tasks, [Argument::Count(count), _], _) => message::value(&count.to_string()),
-        (Topic::Requests | Topic::Fewest, [Argument::Count(count), Argument::Count(all)], _) => {
-            message::count_of(*count, *all)
+        (Topic::Requests | Topic::Fewest, [Argument::Count(count), Argument::Count(total)], _) => {
+            message::count_of(*count, *total)
         }
         (Topic::Update | Topic::Latency, [Argument::Duration(ns)], _) => {
             message::duration(Duration(*ns))

@@ -2,9 +2,8 @@
 
 use std::fmt::Write as _;
 
-use super::{Both, Comparison, Parting};
+use super::{Both, Comparison, Parting, PlacementDifference, ScenarioChange};
 use crate::run::report::document::write_parts;
-
 use crate::run::report::timeline::TimelineEntry;
 use crate::state::message::listed;
 
@@ -18,41 +17,59 @@ const WIDTH: usize = 100;
 pub fn render(comparison: &Comparison, names: Both<&str>) -> String {
     let mut text = format!("A  {}\nB  {}\n", names.a, names.b);
     write_answer(&mut text, comparison);
-    if !comparison.changes.is_empty() {
-        text.push_str("\nHow the scenarios differ:\n");
-        for change in comparison.changes.iter().take(CHANGE_COUNT_MAX) {
-            let _ = writeln!(text, "  {change}");
-        }
-        write_rest(&mut text, comparison.changes.len(), CHANGE_COUNT_MAX);
-    }
+    write_changes(&mut text, &comparison.changes);
     if comparison.is_same() {
-        let Both { a, b } = comparison.fingerprints;
-        let _ = if a == b {
-            writeln!(text, "\nIdentical, event by event: fingerprint {a}")
-        } else {
-            writeln!(
-                text,
-                "\nThe same events happen at the same times. Only IDs and output can differ: \
-                 fingerprints {a} and {b}"
-            )
-        };
-        write_common(&mut text, comparison);
-        return text;
+        write_fingerprints(&mut text, comparison);
+    } else {
+        write_differences(&mut text, comparison);
     }
-    let has_parted = write_divergence(&mut text, comparison);
+    write_common_findings(&mut text, comparison);
+    text
+}
+
+fn write_changes(text: &mut String, changes: &[ScenarioChange]) {
+    if changes.is_empty() {
+        return;
+    }
+    text.push_str("\nHow the scenarios differ:\n");
+    for change in changes.iter().take(CHANGE_COUNT_MAX) {
+        let _ = writeln!(text, "  {change}");
+    }
+    write_omitted_count(text, changes.len(), CHANGE_COUNT_MAX);
+}
+
+/// Writes whether two runs without a difference also have the same fingerprint.
+fn write_fingerprints(text: &mut String, comparison: &Comparison) {
+    let Both { a, b } = comparison.fingerprints;
+    let _ = if a == b {
+        writeln!(text, "\nIdentical, event by event: fingerprint {a}")
+    } else {
+        writeln!(
+            text,
+            "\nThe same events happen at the same times. Only IDs and output can differ: \
+             fingerprints {a} and {b}"
+        )
+    };
+}
+
+/// Writes where the two runs diverge, and how their results differ.
+fn write_differences(text: &mut String, comparison: &Comparison) {
+    let has_diverged = write_divergence(text, comparison);
+
     let parts = comparison.outcomes.differing_parts();
-    let heading = match (parts.is_empty(), has_parted) {
-        (true, _) => "No result differs.",
-        (false, true) => "Results:",
-        (false, false) => "Different results:",
+    let heading = if parts.is_empty() {
+        "No result differs."
+    } else if has_diverged {
+        "Results:"
+    } else {
+        "Different results:"
     };
     let _ = writeln!(text, "\n{heading}");
-    write_parts(&mut text, &mut parts.iter(), "  ", WIDTH);
+    write_parts(text, &mut parts.iter(), "  ", WIDTH);
+
     if !comparison.same.is_empty() {
         let _ = writeln!(text, "\nThe same: {}", listed(&comparison.same));
     }
-    write_common(&mut text, comparison);
-    text
 }
 
 /// Writes a sentence on the most important difference between the results of the two runs, if there
@@ -71,29 +88,34 @@ fn write_answer(text: &mut String, comparison: &Comparison) {
 }
 
 /// Writes the findings that both runs have. If the texts of a finding differ, writes both.
-fn write_common(text: &mut String, comparison: &Comparison) {
+fn write_common_findings(text: &mut String, comparison: &Comparison) {
     let Both { a, b } = &comparison.verdicts;
-    let common = a.findings.iter().filter_map(|one| {
-        let mut others = b.findings.iter();
-        let other =
-            others.find(|it| it.weakness() == one.weakness() && it.severity == one.severity)?;
-        Some(if one.text == other.text {
-            one.text.clone()
-        } else {
-            format!("A: {}\n    B: {}", one.text, other.text)
-        })
-    });
-    let common: Vec<_> = common.collect();
-    for (index, one) in common.iter().take(CHANGE_COUNT_MAX).enumerate() {
-        let heading = if index == 0 { "\nIn both runs:\n" } else { "" };
-        let _ = writeln!(text, "{heading}  ! {one}");
+    let mut common = Vec::new();
+    for in_a in &a.findings {
+        let in_b = b
+            .findings
+            .iter()
+            .find(|it| it.weakness() == in_a.weakness() && it.severity == in_a.severity);
+        match in_b {
+            Some(in_b) if in_a.text == in_b.text => common.push(in_a.text.clone()),
+            Some(in_b) => common.push(format!("A: {}\n    B: {}", in_a.text, in_b.text)),
+            None => {}
+        }
     }
-    write_rest(text, common.len(), CHANGE_COUNT_MAX);
+    if common.is_empty() {
+        return;
+    }
+
+    text.push_str("\nIn both runs:\n");
+    for finding in common.iter().take(CHANGE_COUNT_MAX) {
+        let _ = writeln!(text, "  ! {finding}");
+    }
+    write_omitted_count(text, common.len(), CHANGE_COUNT_MAX);
 }
 
-fn write_rest(text: &mut String, count: usize, told: usize) {
-    if count > told {
-        let _ = writeln!(text, "  and {} more", count - told);
+fn write_omitted_count(text: &mut String, count: usize, shown_count: usize) {
+    if count > shown_count {
+        let _ = writeln!(text, "  and {} more", count - shown_count);
     }
 }
 
@@ -106,10 +128,14 @@ fn write_divergence(text: &mut String, comparison: &Comparison) -> bool {
         placement,
         ..
     } = comparison;
-    let partings = [Some(done), shifted.as_ref(), parting.as_ref()];
-    let lines = partings.into_iter().flatten();
-    let first = lines.flat_map(|both| both.a.iter().chain(&both.b));
-    let Some(at) = first.map(|line| line.at).min() else {
+
+    let first_difference_at = [Some(done), shifted.as_ref(), parting.as_ref()]
+        .into_iter()
+        .flatten()
+        .flat_map(|lines| lines.a.iter().chain(&lines.b))
+        .map(|line| line.at)
+        .min();
+    let Some(at) = first_difference_at else {
         let Both { a, b } = comparison.ended_at_ns;
         let ending = if a == b { "" } else { ", until one run ends" };
         let _ = writeln!(
@@ -118,6 +144,7 @@ fn write_divergence(text: &mut String, comparison: &Comparison) -> bool {
         );
         return false;
     };
+
     let _ = writeln!(text, "\nEverything is the same before {at}.");
     if !(done.a.is_empty() && done.b.is_empty()) {
         text.push_str("\nDifferent actions:\n");
@@ -132,34 +159,37 @@ fn write_divergence(text: &mut String, comparison: &Comparison) -> bool {
         write_lines(text, parting);
     }
     if let Some(placement) = placement {
-        let _ = writeln!(text, "\nWhy {} goes elsewhere:", placement.task);
-        let Both { a, b } = &placement.decisions;
-        for (name, decision) in [("A", a), ("B", b)] {
-            let node = decision.node.as_deref().unwrap_or("nowhere");
-            let (at, why) = (decision.at_ns, &decision.why);
-            let _ = writeln!(text, "  {name} {:>9}  {node}: {why}", at.to_string());
-        }
+        write_placement(text, placement);
     }
     true
 }
 
+fn write_placement(text: &mut String, placement: &PlacementDifference) {
+    let _ = writeln!(text, "\nWhy {} goes elsewhere:", placement.task);
+    let Both { a, b } = &placement.decisions;
+    for (name, decision) in [("A", a), ("B", b)] {
+        let node = decision.node.as_deref().unwrap_or("nowhere");
+        let at = decision.at_ns.to_string();
+        let _ = writeln!(text, "  {name} {at:>9}  {node}: {}", decision.why);
+    }
+}
+
 fn write_lines(text: &mut String, parting: &Parting) {
     for (name, lines) in [("A", &parting.a), ("B", &parting.b)] {
-        for TimelineEntry {
-            at,
-            kind,
-            text: words,
-            ..
-        } in lines.iter().take(LINE_COUNT_MAX)
-        {
-            let mut at = at.to_string();
-            let mut mark = kind.mark();
-            for row in words.lines() {
-                let _ = writeln!(text, "  {name} {at:>9}  {mark} {row}");
-                at.clear();
-                mark = ' ';
-            }
+        for entry in lines.iter().take(LINE_COUNT_MAX) {
+            write_entry(text, name, entry);
         }
-        write_rest(text, lines.len(), LINE_COUNT_MAX);
+        write_omitted_count(text, lines.len(), LINE_COUNT_MAX);
+    }
+}
+
+/// Writes an entry of the timeline. Only its first row has the time and the mark.
+fn write_entry(text: &mut String, run_name: &str, entry: &TimelineEntry) {
+    let mut at = entry.at.to_string();
+    let mut mark = entry.kind.mark();
+    for row in entry.text.lines() {
+        let _ = writeln!(text, "  {run_name} {at:>9}  {mark} {row}");
+        at.clear();
+        mark = ' ';
     }
 }

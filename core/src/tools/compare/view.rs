@@ -58,10 +58,10 @@ impl ComparisonView {
 /// The lines of both runs, ordered by time.
 fn lines(parting: Parting) -> Vec<PartLine> {
     let mut lines = Vec::new();
-    for (part, own) in [("A", parting.a), ("B", parting.b)] {
-        let own = own.into_iter().take(LINE_COUNT_MAX);
-        lines.extend(own.map(|line| PartLine { part, line }));
+    for (part, entries) in [("A", parting.a), ("B", parting.b)] {
+        let entries = entries.into_iter().take(LINE_COUNT_MAX);
+        lines.extend(entries.map(|line| PartLine { part, line }));
     }
-    lines.order_by_key(|one| one.line.at);
+    lines.order_by_key(|it| it.line.at);
     lines
 }
