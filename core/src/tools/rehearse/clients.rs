@@ -10,9 +10,16 @@ use crate::swarm::{Entrance, ServiceStatus, Swarm};
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct ClientProfile {
     pub(crate) rate: Rate,
-    /// How often a request is sent again, and how long each try may take. None leaves both at their
-    /// defaults.
-    retries: Option<(u32, Duration)>,
+    /// `None` leaves the retries and the timeout at their defaults.
+    retries: Option<ClientRetries>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct ClientRetries {
+    /// How often a request is sent again.
+    count: u32,
+    /// How long each try may take.
+    timeout: Duration,
 }
 
 impl ClientProfile {
@@ -24,14 +31,18 @@ impl ClientProfile {
     /// A client that retries. It suits failures, which always lose the requests in flight.
     pub(crate) const PATIENT: Self = Self {
         rate: Rate(2_000),
-        retries: Some((2, Duration(2 * SECOND))),
+        retries: Some(ClientRetries {
+            count: 2,
+            timeout: Duration(2 * SECOND),
+        }),
     };
 
     /// Returns a client that sends to a published port or route.
     pub(crate) fn client(self, entrance: &Entrance, from: SimTime, until: SimTime) -> ClientSetup {
         let mut client = entrance.client(self.rate, from, until);
         if let Some(retries) = self.retries {
-            (client.retries, client.timeout) = retries;
+            client.retries = retries.count;
+            client.timeout = retries.timeout;
         }
         client
     }
@@ -44,15 +55,18 @@ pub(crate) fn open_entrances(swarm: &Swarm, is_fresh: bool) -> (Vec<Entrance>, V
         let service = swarm.kernel.store.service_by_name(name);
         service.is_none_or(|it| ServiceStatus::of(swarm, it).running > 0)
     };
-    let works = |it: &Entrance| {
-        !it.is_broken && runs(&it.service) && it.upstream.as_deref().is_none_or(runs)
+    let works = |entrance: &Entrance| {
+        !entrance.is_broken
+            && runs(&entrance.service)
+            && entrance.upstream.as_deref().is_none_or(runs)
     };
     let (open, broken): (Vec<_>, Vec<_>) = swarm.entrances(is_fresh).into_iter().partition(works);
-    let unknown = |it: &Entrance| {
-        let name = &it.name;
+
+    let unchecked_note = |entrance: &Entrance| {
+        let name = &entrance.name;
         format!("{name} was not checked, because its requests fail from the start")
     };
-    (open, broken.iter().map(unknown).collect())
+    (open, broken.iter().map(unchecked_note).collect())
 }
 
 /// Returns how long proxies take to discover the current services, up to 10 minutes.
@@ -70,6 +84,7 @@ pub(crate) fn complete_entrances(swarm: &Swarm) -> Vec<Entrance> {
         let status = service.map(|it| ServiceStatus::of(swarm, it));
         status.is_none_or(|it| it.running >= it.wanted)
     };
+
     let (mut open, _) = open_entrances(swarm, false);
     open.retain(|it| is_complete(&it.service) && it.upstream.as_deref().is_none_or(is_complete));
     open

@@ -67,10 +67,10 @@ pub(crate) fn database_mount(service: &Service) -> Option<&Mount> {
 
 /// Returns the mount with the data of a database, also of one whose image is not known.
 pub(super) fn data_mount(service: &Service) -> Option<&Mount> {
-    let is_of_data = |mount: &&Mount| {
+    let holds_data = |mount: &&Mount| {
         is_written_storage(mount) && DATABASE_PATHS.iter().any(|it| is_within(&mount.target, it))
     };
-    database_mount(service).or_else(|| service.spec.task.container.mounts.iter().find(is_of_data))
+    database_mount(service).or_else(|| service.spec.task.container.mounts.iter().find(holds_data))
 }
 
 /// Whether a service keeps data that only one process may have open, as far as its spec shows.
@@ -116,9 +116,12 @@ pub(crate) fn unsaved_data(service: &Service) -> Option<UnsavedData> {
 /// anonymous volume below the mount.
 pub(crate) fn mount_fits_only_new_versions(service: &Service) -> bool {
     let container = &service.spec.task.container;
-    let old_path =
-        WellKnownImage::of(container.origin()).and_then(WellKnownImage::earlier_data_path);
-    let Some((old_path, mount)) = old_path.zip(database_mount(service)) else {
+    let Some(old_path) =
+        WellKnownImage::of(container.origin()).and_then(WellKnownImage::earlier_data_path)
+    else {
+        return false;
+    };
+    let Some(mount) = database_mount(service) else {
         return false;
     };
 
@@ -140,15 +143,16 @@ fn keeps_data(image: &WellKnownImage, container: &ContainerSpec) -> bool {
 
 /// Returns the mount that holds the data of a well-known image, or else one with a part of it.
 fn holding_mount<'c>(image: &WellKnownImage, container: &'c ContainerSpec) -> Option<&'c Mount> {
-    let usual = image.data_path(container)?;
-    let path = chosen_path(image, container).unwrap_or(usual);
+    let default_path = image.data_path(container)?;
+    let path = chosen_path(image, container).unwrap_or(default_path);
     let writable = || container.mounts.iter().filter(|it| !it.read_only);
 
     // Docker puts an anonymous volume where the image declares one, which hides any mount above it.
-    let is_in_declared = is_within(path, usual) && !IMAGES_WITHOUT_VOLUME.contains(&image.name);
+    let is_in_declared =
+        is_within(path, default_path) && !IMAGES_WITHOUT_VOLUME.contains(&image.name);
     writable()
         .filter(|it| is_within(path, &it.target))
-        .filter(|it| !is_in_declared || is_within(&it.target, usual))
+        .filter(|it| !is_in_declared || is_within(&it.target, default_path))
         .max_by_key(|it| it.target.len())
         .or_else(|| writable().find(|it| is_within(&it.target, path)))
 }
@@ -165,10 +169,10 @@ fn may_move_data_to(mount: &Mount, image: &WellKnownImage, container: &Container
     let mut settings = container.env.iter().chain(&container.args);
     let is_named = settings.any(|it| it.contains(mount.target.trim_end_matches('/')));
 
-    let is_config = |it: &Mount| {
+    let is_config = |mount: &Mount| {
         ["conf", ".cnf", "/etc/mysql"]
             .iter()
-            .any(|part| it.target.contains(part))
+            .any(|part| mount.target.contains(part))
     };
     let has_config =
         !container.runtime.configs.is_empty() || container.mounts.iter().any(is_config);
@@ -185,6 +189,6 @@ fn variable<'c>(container: &'c ContainerSpec, name: &str) -> Option<&'c str> {
 
 /// Whether a path is a folder or lies below it.
 fn is_within(path: &str, folder: &str) -> bool {
-    let rest = path.strip_prefix(folder.trim_end_matches('/'));
-    rest.is_some_and(|it| it.is_empty() || it.starts_with('/'))
+    let remainder = path.strip_prefix(folder.trim_end_matches('/'));
+    remainder.is_some_and(|it| it.is_empty() || it.starts_with('/'))
 }

@@ -28,9 +28,10 @@ impl FailureDomain {
 
     /// Returns the failure domains of the given hostnames and labels, sorted by label.
     pub(crate) fn among<'n>(nodes: impl Iterator<Item = (&'n str, &'n Labels)>) -> Vec<Self> {
-        let (mut by_label, mut count) = (FlatMap::<String, Self>::new(), 0);
+        let mut by_label = FlatMap::<String, Self>::new();
+        let mut node_count = 0;
         for (name, labels) in nodes {
-            count += 1;
+            node_count += 1;
             for (key, value) in labels {
                 let label = format!("{key}={value}");
                 let domain = by_label.entry(label.clone()).or_insert_with(|| Self {
@@ -42,9 +43,10 @@ impl FailureDomain {
                 domain.nodes.push(name.to_owned());
             }
         }
-        let domains = by_label.into_values().map(|it| Self {
-            is_part: (2..count).contains(&it.nodes.len()),
-            ..it
+
+        let domains = by_label.into_values().map(|domain| Self {
+            is_part: (2..node_count).contains(&domain.nodes.len()),
+            ..domain
         });
         domains.collect()
     }
@@ -67,8 +69,9 @@ pub(crate) fn nodes_named<'s>(
 
 /// Returns whether a node matches `subject`, which is a hostname or a label such as `zone=a`.
 pub(crate) fn is_meant(node: &Node, subject: &str) -> bool {
+    let labels = &node.spec.annotations.labels;
     match subject.split_once('=') {
-        Some((key, value)) => (node.spec.annotations.labels.get(key)).is_some_and(|it| it == value),
+        Some((key, value)) => labels.get(key).is_some_and(|it| it == value),
         None => node.hostname() == subject,
     }
 }
@@ -77,14 +80,15 @@ pub(crate) fn is_meant(node: &Node, subject: &str) -> bool {
 /// a service spreads its tasks over it, or if an expectation counts tasks by it.
 pub(crate) fn is_zone_key(swarm: &Swarm, scenario: &Scenario, key: &str) -> bool {
     let services = swarm.kernel.store.services();
-    let spread = services.flat_map(|it| &it.spec.task.placement.preferences);
+    let spread_labels = services.flat_map(|it| &it.spec.task.placement.preferences);
     let claims = scenario.expectations.iter().map(|it| it.claim.strict());
-    let counted = claims.filter_map(|claim| match claim {
+    let counted_labels = claims.filter_map(|claim| match claim {
         Claim::Placement(claim) => claim.label.as_ref(),
         _ => None,
     });
+
     let is_used = |label: &String| label.strip_prefix("node.labels.").unwrap_or(label) == key;
-    is_zone_name(key) || spread.chain(counted).any(is_used)
+    is_zone_name(key) || spread_labels.chain(counted_labels).any(is_used)
 }
 
 /// Returns the label keys that name zones and have several values, so that tasks can be spread over
@@ -93,7 +97,9 @@ pub(crate) fn zone_keys(swarm: &Swarm, scenario: &Scenario) -> FlatSet<String> {
     let mut seen = FlatSet::new();
     let keys = FailureDomain::of(swarm).into_iter().map(|it| it.key);
     let repeated: FlatSet<String> = keys.filter(|key| !seen.insert(key.clone())).collect();
-    let keys = repeated.into_iter();
-    keys.filter(|key| is_zone_key(swarm, scenario, key))
+
+    repeated
+        .into_iter()
+        .filter(|key| is_zone_key(swarm, scenario, key))
         .collect()
 }

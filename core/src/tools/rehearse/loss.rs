@@ -31,22 +31,26 @@ pub(crate) fn lose(simulation: &Simulation, nodes: &[&str]) -> NodeLossOutcome {
     if !majority.holds() {
         return NodeLossOutcome::NoQuorum(majority);
     }
-    let lost = context
+
+    let lost_ids: Vec<_> = context
         .store
         .nodes()
-        .filter(|node| nodes.contains(&node.hostname()));
-    let lost: Vec<_> = lost.map(|node| node.id).collect();
+        .filter(|node| nodes.contains(&node.hostname()))
+        .map(|node| node.id)
+        .collect();
     let mut fork = simulation.fork();
     for &node in nodes {
         fork.act(Action::Crash {
             node: node.to_owned(),
         });
     }
+
+    // Wait until the managers have marked all lost nodes as down.
     let halt = fork.run_while(RunLimit::until(context.now + NOTICE_NS), |run| {
-        let mut lost = lost
+        lost_ids
             .iter()
-            .filter_map(|&id| run.swarm().kernel.store.node(id));
-        lost.any(|node| node.status.state != NodeState::Down)
+            .filter_map(|&id| run.swarm().kernel.store.node(id))
+            .any(|node| node.status.state != NodeState::Down)
     });
     if halt != HaltReason::Condition && !fork.is_over_budget() {
         let waited = format_duration(NOTICE_NS);
@@ -54,6 +58,8 @@ pub(crate) fn lose(simulation: &Simulation, nodes: &[&str]) -> NodeLossOutcome {
             "the managers do not notice the loss within {waited}"
         ));
     }
+
+    // Let the scheduler replace the tasks of those nodes.
     let limit = RunLimit::until(fork.moment().time + REPLACE_NS);
     fork.run_while(limit, |run| !run.is_settled());
     match fork.over_budget() {
@@ -79,21 +85,24 @@ impl Majority {
         self.alive >= self.quorum
     }
 
-    /// Counts the managers as if the nodes with the hostnames in `away` were down.
-    pub(crate) fn without(context: &Context, away: &[&str]) -> Self {
+    /// Counts the managers as if the nodes with the hostnames in `lost` were down.
+    pub(crate) fn without(context: &Context, lost: &[&str]) -> Self {
         let nodes = context.store.nodes();
         let managers = nodes.filter(|node| node.role == NodeRole::Manager);
-        let (mut alive, mut all) = (0, 0);
+
+        let mut alive = 0;
+        let mut total = 0;
         for manager in managers {
-            all += 1;
-            alive += usize::from(
-                manager.status.state == NodeState::Ready && !away.contains(&manager.hostname()),
-            );
+            total += 1;
+            if manager.status.state == NodeState::Ready && !lost.contains(&manager.hostname()) {
+                alive += 1;
+            }
         }
+
         Self {
             alive,
-            quorum: all / 2 + 1,
-            all,
+            quorum: total / 2 + 1,
+            all: total,
         }
     }
 }

@@ -44,21 +44,27 @@ use crate::base::ids::ServiceId;
 use crate::docker::cli::stack::LABEL_NAMESPACE;
 use crate::run::report::problems;
 use crate::run::simulation::Simulation;
-use crate::state::model::{Labels, RestartCondition};
+use crate::state::model::{Labels, RestartCondition, Service};
 use crate::swarm::{ServiceStatus, Swarm};
 
 /// Returns the services that are in a restart loop or rerun periodically, and so keep the cluster
 /// from becoming idle.
 pub(crate) fn restarting_services(simulation: &Simulation) -> FlatSet<ServiceId> {
     let swarm = simulation.swarm();
-    let services = swarm.kernel.store.services().filter(|it| {
-        let repeats = it.spec.task.restart.unwrap_or_default().condition == RestartCondition::Any;
-        repeats && swarm.runs_now_and_then(it) || !problems::loops_of(simulation, it).is_empty()
-    });
-    services.map(|it| it.id).collect()
+    let keeps_restarting = |service: &Service| {
+        let condition = service.spec.task.restart.unwrap_or_default().condition;
+        let reruns = condition == RestartCondition::Any && swarm.runs_now_and_then(service);
+        reruns || !problems::loops_of(simulation, service).is_empty()
+    };
+
+    let services = swarm.kernel.store.services();
+    services
+        .filter(|service| keeps_restarting(service))
+        .map(|service| service.id)
+        .collect()
 }
 
-/// Whether something belongs to a stack.
+/// Whether the object with these labels belongs to a stack.
 pub(crate) fn belongs(labels: &Labels, stack: &str) -> bool {
     labels
         .get(LABEL_NAMESPACE)
@@ -68,13 +74,14 @@ pub(crate) fn belongs(labels: &Labels, stack: &str) -> bool {
 /// Returns a note for each job that is still running, in one stack or in all. Whether a job ever
 /// ends depends on its image.
 pub(crate) fn unfinished_jobs(swarm: &Swarm, stack: Option<&str>) -> Vec<String> {
-    let unfinished = swarm.kernel.store.services().filter(|it| {
-        it.spec.mode.is_job()
-            && stack.is_none_or(|stack| belongs(&it.spec.annotations.labels, stack))
-            && ServiceStatus::of(swarm, it).running > 0
+    let unfinished = swarm.kernel.store.services().filter(|service| {
+        service.spec.mode.is_job()
+            && stack.is_none_or(|stack| belongs(&service.spec.annotations.labels, stack))
+            && ServiceStatus::of(swarm, service).running > 0
     });
-    let names = unfinished.map(|it| it.name());
-    names
+
+    unfinished
+        .map(|job| job.name())
         .map(|job| {
             format!(
                 "whether the job {job} completes, because it still runs when the simulation ends"

@@ -10,7 +10,7 @@ use crate::run::scenario::SHUTDOWN_NS;
 use crate::run::simulation::Simulation;
 use crate::shell::quoted;
 use crate::state::ca;
-use crate::state::model::{Availability, NodeRole, NodeState, TaskState};
+use crate::state::model::{Availability, NodeRole, NodeState, Service, TaskState};
 use crate::swarm::{ServiceStatus, Swarm};
 
 /// How long an operator waits for the cluster to settle.
@@ -43,12 +43,15 @@ pub(crate) trait SwarmOperator {
     /// Types a line on the first manager that is up, at the time `at` or as soon as possible after
     /// it.
     fn type_at(&mut self, at: SimTime, line: String) {
-        let mut nodes = live_nodes(self.simulation().swarm());
-        let manager = nodes.find(|it| it.role == NodeRole::Manager);
-        let on = manager.map_or("", |it| it.hostname()).to_owned();
-        drop(nodes);
+        let manager =
+            live_nodes(self.simulation().swarm()).find(|node| node.role == NodeRole::Manager);
+        let on = manager.map_or("", |node| node.hostname()).to_owned();
         self.act_at(at.max(self.next_moment()), Action::Run { on, line });
     }
+}
+
+fn now(operator: &dyn SwarmOperator) -> SimTime {
+    operator.simulation().moment().time
 }
 
 /// Returns the first whole second after the current moment. Raft ticks once a second, so operations
@@ -113,18 +116,20 @@ impl ConvergenceRule {
         operator: &mut dyn SwarmOperator,
         also: &dyn Fn(&Simulation) -> bool,
     ) -> bool {
-        let now = |it: &dyn SwarmOperator| it.simulation().moment().time;
         let limit = now(operator) + PATIENCE_NS;
         if self.restarting_services.is_none() {
             return operator.wait(limit, &|run| run.is_settled() && also(run));
         }
+
         while now(operator) < limit && !operator.simulation().is_over_budget() {
             let before = now(operator);
             operator.go_to(before + POLL_NS);
+
             let run = operator.simulation();
             if self.has_its_tasks(run.swarm()) && !self.awaits_warm_up(run.swarm()) && also(run) {
                 return true;
-            } else if now(operator) == before {
+            }
+            if now(operator) == before {
                 break;
             }
         }
@@ -142,29 +147,46 @@ impl ConvergenceRule {
     /// services that keep restarting. The script that `maintain` writes waits for this too.
     pub(crate) fn has_its_tasks(&self, swarm: &Swarm) -> bool {
         let store = &swarm.kernel.store;
-        let drained = live_nodes(swarm).filter(|it| it.spec.availability == Availability::Drain);
-        let mut left = drained.flat_map(|it| store.tasks_of_node(it.id));
-        let mut watched = store
+        let is_draining = live_nodes(swarm)
+            .filter(|node| node.spec.availability == Availability::Drain)
+            .flat_map(|node| store.tasks_of_node(node.id))
+            .any(|task| task.status.state == TaskState::Running);
+        if is_draining {
+            return false;
+        }
+
+        store
             .services()
-            .filter(|it| !self.is_restarting_service(it.name()));
-        left.all(|it| it.status.state != TaskState::Running)
-            && watched.all(|service| {
-                let tasks = store.tasks_of_service(service.id);
-                let starting =
-                    tasks.filter(|it| it.is_wanted() && it.status.state < TaskState::Running);
-                let (starting, status) = (starting.count(), ServiceStatus::of(swarm, service));
-                let unplaced = stalls::unplaced(swarm, service).len();
-                // Do not wait for an update that is blocked by a task without a node.
-                starting <= unplaced && !status.is_in_flux && (!status.is_updating || unplaced > 0)
-            })
+            .filter(|service| !self.is_restarting_service(service.name()))
+            .all(|service| has_converged(swarm, service))
     }
+}
+
+/// Whether a service is at rest, apart from its tasks that fit on no node.
+fn has_converged(swarm: &Swarm, service: &Service) -> bool {
+    let tasks = swarm.kernel.store.tasks_of_service(service.id);
+    let starting_count = tasks
+        .filter(|task| task.is_wanted() && task.status.state < TaskState::Running)
+        .count();
+    let status = ServiceStatus::of(swarm, service);
+    let unplaced_count = stalls::unplaced(swarm, service).len();
+
+    // Do not wait for an update that is blocked by a task without a node.
+    let awaits_update = status.is_updating && unplaced_count == 0;
+    starting_count <= unplaced_count && !status.is_in_flux && !awaits_update
 }
 
 /// The maintenance of a node, or of all nodes with a label: they are drained, perhaps rebooted, and
 /// restored.
 pub(crate) struct NodeTurn {
-    /// The ID and hostname of each node, and its availability before the drain.
-    nodes: Vec<(NodeId, String, Availability)>,
+    nodes: Vec<NodeInTurn>,
+}
+
+struct NodeInTurn {
+    id: NodeId,
+    hostname: String,
+    /// The availability before the drain.
+    original_availability: Availability,
 }
 
 /// The result of rebooting the nodes of a [`NodeTurn`].
@@ -179,8 +201,11 @@ pub(crate) struct Reboot {
 impl NodeTurn {
     /// Prepares the maintenance of the live nodes whose name or label is `subject`.
     pub(crate) fn of(swarm: &Swarm, subject: &str) -> Self {
-        let nodes = nodes_named(swarm, subject);
-        let nodes = nodes.map(|it| (it.id, it.hostname().to_owned(), it.spec.availability));
+        let nodes = nodes_named(swarm, subject).map(|node| NodeInTurn {
+            id: node.id,
+            hostname: node.hostname().to_owned(),
+            original_availability: node.spec.availability,
+        });
         Self {
             nodes: nodes.collect(),
         }
@@ -196,53 +221,78 @@ impl NodeTurn {
         operator.type_at(at, self.commands(|before| before));
     }
 
-    fn commands(&self, availability: impl Fn(Availability) -> Availability) -> String {
-        let lines = self.nodes.iter().map(|(_, name, before)| {
-            let (availability, name) = (availability(*before), quoted(name));
+    /// Returns the line that gives each node a new availability, computed from its original one.
+    fn commands(&self, new_availability: impl Fn(Availability) -> Availability) -> String {
+        let lines = self.nodes.iter().map(|node| {
+            let availability = new_availability(node.original_availability);
+            let name = quoted(&node.hostname);
             format!("docker node update --availability {availability} {name}")
         });
         lines.collect::<Vec<_>>().join("; ")
     }
 
     /// Shuts the machines down, starts them again after a time, and waits until they are ready.
-    pub(crate) fn reboot(&self, operator: &mut dyn SwarmOperator, away_ns: u64) -> Reboot {
-        let from = operator.next_moment();
-        let mut to_each = |at, action: fn(String) -> Action| {
-            for (_, name, _) in &self.nodes {
-                operator.act_at(at, action(name.clone()));
-            }
-        };
-        to_each(from, |node| Action::StopEngine { node });
-        to_each(from + SHUTDOWN_NS, |node| Action::Crash { node });
-        to_each(from + away_ns.max(SHUTDOWN_NS), |node| Action::Recover {
-            node,
+    pub(crate) fn reboot(&self, operator: &mut dyn SwarmOperator, down_ns: u64) -> Reboot {
+        let stop_at = operator.next_moment();
+        let power_off_at = stop_at + SHUTDOWN_NS;
+        let start_at = stop_at + down_ns.max(SHUTDOWN_NS);
+        self.act_on_each(operator, stop_at, |node| Action::StopEngine { node });
+        self.act_on_each(operator, power_off_at, |node| Action::Crash { node });
+        self.act_on_each(operator, start_at, |node| Action::Recover { node });
+
+        operator.wait(now(operator) + PATIENCE_NS, &|run| {
+            self.are_ready_or_locked(run.swarm())
         });
-        let key = |run: &Simulation, id| run.swarm().kernel.raft.awaited_key(id);
-        let all = |run: &Simulation, holds: &dyn Fn(NodeId) -> bool| {
-            self.nodes
-                .iter()
-                .all(|(id, ..)| is_ready(run.swarm(), *id) || holds(*id))
-        };
-        let limit = |it: &dyn SwarmOperator| it.simulation().moment().time + PATIENCE_NS;
-        operator.wait(limit(operator), &|run| {
-            all(run, &|id| key(run, id).is_some())
+        let was_locked = self.unlock(operator);
+
+        operator.wait(now(operator) + PATIENCE_NS, &|run| {
+            self.are_ready(run.swarm())
         });
-        let mut was_locked = false;
-        for (id, name, _) in &self.nodes {
-            let run = operator.simulation();
-            if let Some(key) = key(run, *id) {
-                let key = ca::unlock_key(run.swarm().kernel.settings.seed, key);
-                let (on, line) = (name.clone(), format!("echo {key} | docker swarm unlock"));
-                operator.act_at(operator.next_moment(), Action::Run { on, line });
-                was_locked = true;
-            }
-        }
-        let are_ready = |run: &Simulation| all(run, &|_| false);
-        operator.wait(limit(operator), &are_ready);
         Reboot {
             was_locked,
-            is_back: are_ready(operator.simulation()),
+            is_back: self.are_ready(operator.simulation().swarm()),
         }
+    }
+
+    fn act_on_each(
+        &self,
+        operator: &mut dyn SwarmOperator,
+        at: SimTime,
+        action: fn(String) -> Action,
+    ) {
+        for node in &self.nodes {
+            operator.act_at(at, action(node.hostname.clone()));
+        }
+    }
+
+    /// Enters the unlock key on each node that asks for it. Returns whether any did.
+    fn unlock(&self, operator: &mut dyn SwarmOperator) -> bool {
+        let mut was_locked = false;
+        for node in &self.nodes {
+            let context = &operator.simulation().swarm().kernel;
+            let Some(key_number) = context.raft.awaited_key(node.id) else {
+                continue;
+            };
+
+            let key = ca::unlock_key(context.settings.seed, key_number);
+            let action = Action::Run {
+                on: node.hostname.clone(),
+                line: format!("echo {key} | docker swarm unlock"),
+            };
+            operator.act_at(operator.next_moment(), action);
+            was_locked = true;
+        }
+        was_locked
+    }
+
+    fn are_ready(&self, swarm: &Swarm) -> bool {
+        self.nodes.iter().all(|node| is_ready(swarm, node.id))
+    }
+
+    fn are_ready_or_locked(&self, swarm: &Swarm) -> bool {
+        self.nodes.iter().all(|node| {
+            is_ready(swarm, node.id) || swarm.kernel.raft.awaited_key(node.id).is_some()
+        })
     }
 }
 

@@ -9,11 +9,13 @@ use crate::state::model::{RestartCondition, Service};
 
 /// Words in the names of stateful images, such as databases, whose containers each keep their own
 /// data.
-const STATEFUL_IMAGES: &str = "cassandra clickhouse consul couchdb database db elasticsearch etcd ghost grafana influxdb jenkins \
-    kafka mariadb memcached minio mongo mongodb mosquitto mssql mysql nats neo4j opensearch portainer postgis postgres postgresql \
-    prometheus rabbitmq redis registry solr timescaledb valkey vault wordpress zookeeper";
+const STATEFUL_IMAGES: &str = "cassandra clickhouse consul couchdb database db elasticsearch etcd \
+    ghost grafana influxdb jenkins kafka mariadb memcached minio mongo mongodb mosquitto mssql \
+    mysql nats neo4j opensearch portainer postgis postgres postgresql prometheus rabbitmq redis \
+    registry solr timescaledb valkey vault wordpress zookeeper";
+
 /// The words by which the name of a service says that it runs once.
-const NAME_WORDS: [&str; 14] = [
+const ONE_OFF_WORDS: [&str; 14] = [
     "bootstrap",
     "collectstatic",
     "configurator",
@@ -52,16 +54,18 @@ fn name_words(service: &Service) -> impl Iterator<Item = &str> {
 /// Whether a service looks as if its task were meant to end. The simulator cannot run its program,
 /// so this is a guess.
 pub(crate) fn is_one_off(service: &Service) -> bool {
-    let (task, container) = (&service.spec.task, &service.spec.task.container);
-    let is_named_so = name_words(service).any(|it| NAME_WORDS.contains(&it));
-    !is_server(service)
-        && match task.restart.unwrap_or_default().condition {
-            RestartCondition::None => {
-                is_named_so || container.command.len() + container.args.len() > 0
-            }
-            RestartCondition::OnFailure => is_named_so,
-            RestartCondition::Any => false,
-        }
+    if is_server(service) {
+        return false;
+    }
+
+    let task = &service.spec.task;
+    let has_one_off_name = name_words(service).any(|word| ONE_OFF_WORDS.contains(&word));
+    let has_command = !task.container.command.is_empty() || !task.container.args.is_empty();
+    match task.restart.unwrap_or_default().condition {
+        RestartCondition::None => has_one_off_name || has_command,
+        RestartCondition::OnFailure => has_one_off_name,
+        RestartCondition::Any => false,
+    }
 }
 
 /// Returns whether a service may be a one-off task that could do harm if run again. Unlike
@@ -75,8 +79,10 @@ pub(crate) fn may_be_one_off(service: &Service) -> bool {
 /// Whether a service has the labels by which Traefik or Caddy sends requests to it. That proxy may
 /// be in another stack.
 pub(crate) fn is_routed(service: &Service) -> bool {
-    let labels =
-        || (service.spec.annotations.labels.iter()).chain(&service.spec.task.container.labels);
+    let service_labels = &service.spec.annotations.labels;
+    let container_labels = &service.spec.task.container.labels;
+    let labels = || service_labels.iter().chain(container_labels);
+
     labels().any(|(key, _)| matches!(key.split(['.', '_']).next(), Some("traefik" | "caddy")))
         && !labels().any(|(key, value)| key == "traefik.enable" && !is_true(value))
 }
@@ -105,6 +111,7 @@ pub(crate) fn may_run_twice(service: &Service) -> bool {
     let has_timer = words
         .chain(name_words(service))
         .any(|it| TIMER_WORDS.contains(&it));
+
     match replicas(service) {
         Some(1) => {
             container.mounts.iter().all(|it| it.read_only)
@@ -112,6 +119,7 @@ pub(crate) fn may_run_twice(service: &Service) -> bool {
                 && !has_timer
                 && !may_be_one_off(service)
         }
-        count => count > Some(1),
+        Some(2..) => true,
+        Some(0) | None => false,
     }
 }

@@ -141,7 +141,8 @@ impl Risk {
     /// Returns the risk as a finding about a service, a network or a node.
     pub(crate) fn finding(&self, name: &str) -> SwarmFinding {
         use RiskKind as Kind;
-        let say = match self.kind {
+
+        let with_subject = match self.kind {
             // The messages of these kinds begin with a verb, so the name of the service, network or
             // node is put directly in front.
             Kind::DataLeftBehind
@@ -159,11 +160,9 @@ impl Risk {
             Kind::NodeLoss | Kind::PortChange => finding::about,
             _ => finding::within,
         };
-        SwarmFinding::new(
-            self.kind.finding(),
-            name,
-            say(&self.subject, self.message.clone()),
-        )
+
+        let message = with_subject(&self.subject, self.message.clone());
+        SwarmFinding::new(self.kind.finding(), name, message)
     }
 
     /// Masks hidden values in the paths that the risk's message quotes.
@@ -171,7 +170,8 @@ impl Risk {
         let message = self.message.masked(mask);
         if message != self.message {
             mask.edit(&mut self.detail);
-            (self.text, self.message) = (message.to_string(), message);
+            self.text = message.to_string();
+            self.message = message;
         }
     }
 

@@ -42,19 +42,24 @@ fn stack_of(service: &Service) -> Option<&str> {
 /// imported cluster, and for a service that is only on the private networks of `stack`, by default
 /// its own.
 pub(crate) fn is_self_contained(swarm: &Swarm, service: &Service, stack: Option<&str>) -> bool {
-    let (context, stack) = (
-        &swarm.kernel,
-        stack.or(stack_of(service)).unwrap_or_default(),
-    );
+    let context = &swarm.kernel;
+    let is_imported = context.observed.taken.is_some();
+    if is_imported {
+        return true;
+    }
+
     // A network whose name lacks the stack's prefix is meant to be shared with other stacks.
-    let is_private = |it: &Network| {
-        belongs(&it.spec.annotations.labels, stack) && it.name().starts_with(&format!("{stack}_"))
+    let stack = stack.or(stack_of(service)).unwrap_or_default();
+    let is_private = |network: &Network| {
+        belongs(&network.spec.annotations.labels, stack)
+            && network.name().starts_with(&format!("{stack}_"))
     };
-    context.observed.taken.is_some()
-        || service.spec.task.networks.iter().all(|attached| {
-            (context.store.networks())
-                .any(|it| is_private(it) && context.ids.text(it.id) == attached.target)
-        })
+    service.spec.task.networks.iter().all(|attached| {
+        context
+            .store
+            .networks()
+            .any(|it| is_private(it) && context.ids.text(it.id) == attached.target)
+    })
 }
 
 /// Returns why no Traefik serves a router, or `None` if one may. A router that only some tasks of a
@@ -62,12 +67,15 @@ pub(crate) fn is_self_contained(swarm: &Swarm, service: &Service, stack: Option<
 fn refusal(traefiks: &[ProxyView], service: &Service, router: &str) -> Option<Message> {
     let mut why = message::not_read(service.name());
     for tasks in traefiks.chunk_by(|a, b| a.service == b.service) {
-        let fates = tasks.iter().flat_map(|it| &it.table.routers);
-        let mut fates = fates
-            .filter(|it| it.service == service.id && it.name == router)
+        let mut loaded_routers = tasks
+            .iter()
+            .flat_map(|task| &task.table.routers)
+            .filter(|loaded| loaded.service == service.id && loaded.name == router)
             .peekable();
-        if fates.peek().is_some() {
-            why = fates.find_map(|it| it.refusal.clone())?;
+
+        if loaded_routers.peek().is_some() {
+            // If none of its tasks refuses the router, this Traefik serves it.
+            why = loaded_routers.find_map(|loaded| loaded.refusal.clone())?;
         } else if tasks.iter().any(ProxyView::is_opaque) {
             return None;
         }
@@ -77,9 +85,9 @@ fn refusal(traefiks: &[ProxyView], service: &Service, router: &str) -> Option<Me
 
 /// Returns the running tasks of Traefik, each with the routes that it has on its node.
 pub(crate) fn running_traefiks(swarm: &Swarm) -> Vec<ProxyView> {
-    let mut all = swarm.proxies.views(swarm.cluster(), usize::MAX);
-    all.retain(ProxyView::is_traefik);
-    all
+    let mut proxies = swarm.proxies.views(swarm.cluster(), usize::MAX);
+    proxies.retain(ProxyView::is_traefik);
+    proxies
 }
 
 /// Returns the routers in labels that none of `traefiks` takes. `stack` is the one that is being
@@ -89,90 +97,115 @@ pub(crate) fn unserved<'s>(
     traefiks: &[ProxyView],
     stack: Option<&str>,
 ) -> Vec<UnservedRoute<'s>> {
-    let (store, mut found) = (&swarm.kernel.store, Vec::new());
-    // Do not blame the labels if another proxy may serve them: a Traefik without a running task,
-    // which is reported separately, or, without any running Traefik, a program that mounts Docker's
-    // socket.
-    let has_other = store.services().any(|it| {
-        let container = &it.spec.task.container;
-        let has_socket = container
-            .mounts
-            .iter()
-            .any(|it| it.source.ends_with("docker.sock"));
-        (ProxyView::runs_traefik(it) || has_socket && traefiks.is_empty())
-            && traefiks.iter().all(|view| view.service != it.id)
-    });
+    // Do not blame the labels if another proxy may serve them.
+    let may_be_served = has_other_proxy(swarm, traefiks);
     let reads_containers = traefiks.iter().any(ProxyView::may_read_containers);
-    for service in store.services() {
-        let own = named_routers(service.spec.annotations.labels.iter());
-        let inner = named_routers(service.spec.task.container.labels.iter());
-        if reads_containers && !inner.is_empty() {
+
+    let mut routes = Vec::new();
+    for service in swarm.kernel.store.services() {
+        let service_routers = named_routers(service.spec.annotations.labels.iter());
+        let container_routers = named_routers(service.spec.task.container.labels.iter());
+        if reads_containers && !container_routers.is_empty() {
             continue;
         }
-        for (router, request) in if own.is_empty() { &inner } else { &own } {
+
+        let routers = if service_routers.is_empty() {
+            &container_routers
+        } else {
+            &service_routers
+        };
+        for (router, request) in routers {
             let why = if traefiks.is_empty() {
                 is_self_contained(swarm, service, stack).then(message::no_traefik)
-            } else if own.is_empty() {
+            } else if service_routers.is_empty() {
                 Some(message::container_labels(service.name()))
             } else if let Some(why) = refusal(traefiks, service, router) {
                 Some(why)
             } else {
                 continue;
             };
-            found.push(UnservedRoute {
+
+            routes.push(UnservedRoute {
                 name: request.name_in(service.name()),
                 service,
-                why: why.filter(|_| !has_other),
+                why: if may_be_served { None } else { why },
                 is_certain: !traefiks.is_empty(),
             });
         }
     }
-    found
+    routes
+}
+
+/// Whether a service other than `traefiks` may serve routes: a Traefik without a running task,
+/// which is reported separately, or, without any running Traefik, a program that mounts Docker's
+/// socket.
+fn has_other_proxy(swarm: &Swarm, traefiks: &[ProxyView]) -> bool {
+    swarm.kernel.store.services().any(|service| {
+        let mounts = &service.spec.task.container.mounts;
+        let has_socket = mounts.iter().any(|it| it.source.ends_with("docker.sock"));
+        let may_be_proxy = ProxyView::runs_traefik(service) || has_socket && traefiks.is_empty();
+        may_be_proxy && traefiks.iter().all(|traefik| traefik.service != service.id)
+    })
 }
 
 /// Returns all routes that fail while their services run: those that are [`unserved`], those to a
 /// service on another network than its Traefik, and those that nginx answers with an error.
 pub(crate) fn dead_routes<'s>(swarm: &'s Swarm, traefiks: &[ProxyView]) -> Vec<UnservedRoute<'s>> {
-    let (store, mut found) = (&swarm.kernel.store, unserved(swarm, traefiks, None));
+    let store = &swarm.kernel.store;
+    let mut routes = unserved(swarm, traefiks, None);
     for service in store.services() {
-        let routers = named_routers(service.spec.annotations.labels.iter());
-        let reaches = || {
-            traefiks
-                .iter()
-                .filter_map(|it| Some((it, it.reaches(service.id)?)))
-        };
-        let first = routers
-            .first()
-            .and_then(|router| Some((router, reaches().next()?)));
-        let Some(((_, request), (proxy, _))) = first.filter(|_| reaches().all(|it| !it.1)) else {
-            continue;
-        };
-        // An external network may be one of the proxy's stack, under a name that could only be
-        // guessed.
-        let knows_networks = store
-            .service(proxy.service)
-            .is_some_and(|it| stack_of(it) == stack_of(service))
-            || is_self_contained(swarm, service, None);
-        // A router that only redirects never calls its service.
-        let mut labels = service.spec.annotations.labels.keys();
-        let may_redirect = labels.any(|it| it.to_ascii_lowercase().contains(".redirectregex."));
-
-        found.push(UnservedRoute {
-            name: request.name_in(service.name()),
-            service,
-            why: Some(message::other_network(service.name())),
-            is_certain: knows_networks && !may_redirect,
-        });
+        routes.extend(route_to_other_network(swarm, traefiks, service));
     }
-    found.extend(swarm.entrances(true).into_iter().filter_map(|it| {
-        Some(UnservedRoute {
-            why: Some(it.refusal?),
-            service: store.service_by_name(&it.service)?,
-            name: it.unmasked_name,
-            is_certain: true,
-        })
-    }));
-    found
+
+    for entrance in swarm.entrances(true) {
+        if entrance.refusal.is_some()
+            && let Some(service) = store.service_by_name(&entrance.service)
+        {
+            routes.push(UnservedRoute {
+                name: entrance.unmasked_name,
+                service,
+                why: entrance.refusal,
+                is_certain: true,
+            });
+        }
+    }
+    routes
+}
+
+/// Returns the first route of a service if some Traefiks forward requests to the service, but none
+/// of them is on the network that it needs for that.
+fn route_to_other_network<'s>(
+    swarm: &Swarm,
+    traefiks: &[ProxyView],
+    service: &'s Service,
+) -> Option<UnservedRoute<'s>> {
+    let routers = named_routers(service.spec.annotations.labels.iter());
+    let (_, request) = routers.first()?;
+    let proxy = traefiks
+        .iter()
+        .find(|traefik| traefik.reaches(service.id).is_some())?;
+    let is_reached = traefiks
+        .iter()
+        .any(|traefik| traefik.reaches(service.id) == Some(true));
+    if is_reached {
+        return None;
+    }
+
+    // An external network may be one of the proxy's stack, under a name that could only be guessed.
+    let proxy_service = swarm.kernel.store.service(proxy.service);
+    let knows_networks = proxy_service.is_some_and(|it| stack_of(it) == stack_of(service))
+        || is_self_contained(swarm, service, None);
+
+    // A router that only redirects never calls its service.
+    let mut labels = service.spec.annotations.labels.keys();
+    let may_redirect = labels.any(|it| it.to_ascii_lowercase().contains(".redirectregex."));
+
+    Some(UnservedRoute {
+        name: request.name_in(service.name()),
+        service,
+        why: Some(message::other_network(service.name())),
+        is_certain: knows_networks && !may_redirect,
+    })
 }
 
 /// Returns a finding for each route that is dead while nothing fails. A search cannot test such a

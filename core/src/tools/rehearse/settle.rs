@@ -25,18 +25,20 @@ impl SettledCluster {
         let mut scenario = without_reads(scenario);
         scenario.expectations.clear();
         scenario.until = None;
+        if let Some(at) = options.until {
+            scenario.steps.retain(|step| step.at <= at);
+        }
+
         let endless = RunOptions {
             until: None,
             ..options.clone()
         };
-        if let Some(at) = options.until {
-            scenario.steps.retain(|step| step.at <= at);
-        }
         let mut simulation = Simulation::start(&scenario, &endless)?;
         match options.until {
             Some(at) => simulation.run_until(at),
             None => _ = simulation.run_to_end(),
         }
+
         Ok(Self {
             simulation,
             scenario,
@@ -49,16 +51,20 @@ impl SettledCluster {
 pub(crate) fn without_reads(scenario: &ParsedScenario) -> ParsedScenario {
     // Keep the commands on nodes that get an `interrupt` step, which needs a running command to
     // interrupt.
-    let interrupted = scenario.steps.iter().filter_map(|it| match &it.action {
-        Action::Interrupt { node } => Some(node),
-        _ => None,
-    });
-    let interrupted: Vec<&String> = interrupted.collect();
-    let reads = |step: &Step| match &step.action {
+    let interrupted_nodes: Vec<&String> = scenario
+        .steps
+        .iter()
+        .filter_map(|step| match &step.action {
+            Action::Interrupt { node } => Some(node),
+            _ => None,
+        })
+        .collect();
+
+    let is_read_only = |step: &Step| match &step.action {
         Action::Run { on, line } => {
-            !interrupted.contains(&on) && only_reads(&Line::new(line.as_str()))
+            !interrupted_nodes.contains(&on) && only_reads(&Line::new(line.as_str()))
         }
         _ => false,
     };
-    scenario.edited(|it| it.steps.retain(|step| !reads(step)))
+    scenario.edited(|it| it.steps.retain(|step| !is_read_only(step)))
 }

@@ -4,46 +4,53 @@ use super::is_routed;
 use super::risk::{Risk, RiskKind};
 use crate::base::time::format_duration;
 use crate::base::units::Duration;
-use crate::docker::compose::{self, ServiceConfig, StackConfig};
+use crate::docker::compose::{self, StackConfig};
 use crate::manager::orchestrator::task::{node_meets, parse_constraints};
 use crate::run::report::pitfalls;
 use crate::run::report::rooms::NodeCapacity;
 use crate::state::context::Context;
 use crate::state::message::risk as message;
 use crate::state::model::{
-    Availability, MountType, Node, NodeState, PublishMode, RestartCondition, Service, ServiceMode,
-    UpdateOrder,
+    Availability, Mount, MountType, Node, NodeState, PublishMode, RestartCondition, Service,
+    ServiceMode, UpdateOrder,
 };
 use crate::swarm::local_data::{host_path, is_local_volume};
 
 /// Returns the weaknesses in a service's mounts, update settings, restart policy, host ports and
 /// health check.
 pub(crate) fn spec_risks(context: &Context, service: &Service) -> Vec<Risk> {
-    let (mut risks, possible) = (Vec::new(), possible_nodes(context, service));
-    storage(&mut risks, service, possible.len() as u64);
-    update(&mut risks, service);
-    start_first(&mut risks, context, service, &possible);
-    restarts(&mut risks, service);
-    host_ports(&mut risks, service, possible.len() as u64);
-    health(&mut risks, service);
+    let hostnames = possible_nodes(context, service);
+    let node_count = hostnames.len() as u64;
+
+    let mut risks = Vec::new();
+    add_storage_risks(&mut risks, service, node_count);
+    add_update_risk(&mut risks, service);
+    add_start_first_risks(&mut risks, context, service, &hostnames);
+    add_restart_risks(&mut risks, service);
+    add_host_port_risks(&mut risks, service, node_count);
+    add_health_check_risk(&mut risks, service);
     risks
 }
 
 /// Returns a risk for each service with `depends_on`, which a swarm ignores.
 pub(crate) fn depends_on(before: &Context, stack: &str, config: &StackConfig) -> Vec<Risk> {
-    let services = config.services.iter();
-    let risk = |service: &ServiceConfig| {
-        let names = service.depends_on();
+    let mut risks = Vec::new();
+    for service in &config.services {
+        let dependencies = service.depends_on();
+        if dependencies.is_empty() {
+            continue;
+        }
+
         let name = compose::scoped(stack, &service.name);
-        let message = message::depends_on(&names);
-        (!names.is_empty()).then(|| Risk {
+        let message = message::depends_on(&dependencies);
+        risks.push(Risk {
             // The swarm does not store `depends_on`, so the risk counts as new only if the service
             // is new.
             is_new: before.store.service_by_name(&name).is_none(),
             ..Risk::new(RiskKind::DependsOn, &name, "", message)
-        })
-    };
-    services.filter_map(risk).collect()
+        });
+    }
+    risks
 }
 
 /// The nodes that a service's constraints allow and that take tasks.
@@ -76,47 +83,40 @@ pub(crate) fn replicas(service: &Service) -> Option<u64> {
 
 /// Adds the risks of local volumes and bind mounts. Volumes of global services are safe because
 /// their tasks do not move, and a volume with options may be on a file server.
-fn storage(risks: &mut Vec<Risk>, service: &Service, possible: u64) {
-    let wanted = match service.spec.mode {
-        ServiceMode::Replicated { replicas: wanted }
-        | ServiceMode::ReplicatedJob {
-            total_completions: wanted,
-            ..
-        } => wanted,
-        ServiceMode::Global | ServiceMode::GlobalJob => 0,
-    };
-    if possible < 2 {
+fn add_storage_risks(risks: &mut Vec<Risk>, service: &Service, node_count: u64) {
+    if node_count < 2 {
         return;
     }
+
     let name = service.name();
+    let movable_task_count = match service.spec.mode {
+        ServiceMode::Replicated { replicas } => replicas,
+        ServiceMode::ReplicatedJob {
+            total_completions, ..
+        } => total_completions,
+        ServiceMode::Global | ServiceMode::GlobalJob => 0,
+    };
+
     for mount in &service.spec.task.container.mounts {
-        let (source, target) = (&mount.source, &mount.target);
-        if is_local_volume(mount) && wanted > 0 {
-            let say = if wanted > 1 {
-                message::local_volume_not_shared
+        let Mount { source, target, .. } = mount;
+        if is_local_volume(mount) && movable_task_count > 0 {
+            let message = if movable_task_count > 1 {
+                message::local_volume_not_shared(source, target, node_count)
             } else {
-                message::local_volume
+                message::local_volume(source, target, node_count)
             };
-            risks.push(Risk::new(
-                RiskKind::LocalVolume,
-                name,
-                format!("{source} at {target}"),
-                say(source, target, possible),
-            ));
-        } else if let Some(source) = host_path(mount) {
-            risks.push(Risk::new(
-                RiskKind::BindMount,
-                name,
-                source,
-                message::bind_mount(source, target, possible),
-            ));
+            let detail = format!("{source} at {target}");
+            risks.push(Risk::new(RiskKind::LocalVolume, name, detail, message));
+        } else if let Some(path) = host_path(mount) {
+            let message = message::bind_mount(path, target, node_count);
+            risks.push(Risk::new(RiskKind::BindMount, name, path, message));
         }
     }
 }
 
 /// Adds a risk if an update stops all replicas at once. A service with one replica gets a separate
 /// risk.
-fn update(risks: &mut Vec<Risk>, service: &Service) {
+fn add_update_risk(risks: &mut Vec<Risk>, service: &Service) {
     let config = service.spec.update.unwrap_or_default();
     let Some(wanted) = replicas(service).filter(|&wanted| wanted > 1) else {
         return;
@@ -125,30 +125,38 @@ fn update(risks: &mut Vec<Risk>, service: &Service) {
     if config.order == UpdateOrder::StartFirst || !stops_all {
         return;
     }
+
     let message = message::update_stops_all(wanted);
     risks.push(Risk::new(RiskKind::Update, service.name(), "", message));
 }
 
 /// Adds the risks of `order: start-first`. The extra task needs room, and may write to the old
-/// task's volume.
-fn start_first(risks: &mut Vec<Risk>, context: &Context, service: &Service, possible: &[String]) {
+/// task's volume. `hostnames` are the nodes that may run the service.
+fn add_start_first_risks(
+    risks: &mut Vec<Risk>,
+    context: &Context,
+    service: &Service,
+    hostnames: &[String],
+) {
     let config = service.spec.update.unwrap_or_default();
     let Some(wanted) = replicas(service).filter(|&wanted| wanted > 0) else {
         return;
     };
-    if config.order != UpdateOrder::StartFirst || possible.is_empty() {
+    if config.order != UpdateOrder::StartFirst || hostnames.is_empty() {
         return;
     }
-    let (name, task) = (service.name(), &service.spec.task);
-    let mounts = task.container.mounts.iter();
-    let mut written = mounts.filter(|mount| {
-        // Skip Docker's socket, which holds no data, and anonymous volumes, which old and new task
-        // do not share.
-        !mount.read_only
-            && (mount.kind == MountType::Volume && !mount.source.is_empty()
-                || host_path(mount).is_some())
-    });
-    if let (1, Some(mount)) = (wanted, written.next()) {
+
+    let name = service.name();
+    let task = &service.spec.task;
+    let node_count = hostnames.len() as u64;
+
+    if wanted == 1
+        && let Some(mount) = task
+            .container
+            .mounts
+            .iter()
+            .find(|it| is_written_by_both_tasks(it))
+    {
         let message = message::two_writers(&mount.source);
         risks.push(Risk::new(
             RiskKind::TwoWriters,
@@ -157,41 +165,59 @@ fn start_first(risks: &mut Vec<Risk>, context: &Context, service: &Service, poss
             message,
         ));
     }
-    let places = task
-        .placement
-        .max_replicas
-        .saturating_mul(possible.len() as u64);
-    if places > 0 && wanted >= places {
+
+    let task_limit = task.placement.max_replicas.saturating_mul(node_count);
+    if task_limit > 0 && wanted >= task_limit {
         let message = message::max_replicas_blocks_update(task.placement.max_replicas);
         let detail = "`max_replicas_per_node` leaves no place for the new task";
         risks.push(Risk::new(RiskKind::UpdateStuck, name, detail, message));
     }
-    let reserved = &task.resources.reservations;
-    let nodes = context.store.nodes();
-    let mut rooms = nodes
-        .filter(|node| possible.iter().any(|name| name == node.hostname()))
-        .map(|node| NodeCapacity::of(&context.store, node));
-    let has_room = rooms.any(|room| {
-        room.cpu_free_nano() >= reserved.cpu_nano
-            && room.memory_free_bytes() >= reserved.memory_bytes
-    });
-    if !has_room && (reserved.cpu_nano, reserved.memory_bytes) != (0, 0) {
-        let message = message::no_room_for_update(possible.len() as u64);
+
+    if lacks_room_for_extra_task(context, service, hostnames) {
+        let message = message::no_room_for_update(node_count);
         let detail = "no node has room for the new task beside the old one";
         risks.push(Risk::new(RiskKind::UpdateStuck, name, detail, message));
     }
 }
 
-fn restarts(risks: &mut Vec<Risk>, service: &Service) {
-    let (name, task) = (service.name(), &service.spec.task);
-    let condition = task.restart.unwrap_or_default().condition;
-    if condition == RestartCondition::None
+/// Whether the old and the new task of a slot write to the same data through a mount. Docker's
+/// socket holds no data, and the tasks do not share an anonymous volume.
+fn is_written_by_both_tasks(mount: &Mount) -> bool {
+    let is_named_volume = mount.kind == MountType::Volume && !mount.source.is_empty();
+    !mount.read_only && (is_named_volume || host_path(mount).is_some())
+}
+
+/// Whether a task of the service reserves more than any of the named nodes has free.
+fn lacks_room_for_extra_task(context: &Context, service: &Service, hostnames: &[String]) -> bool {
+    let reserved = &service.spec.task.resources.reservations;
+    if reserved.cpu_nano == 0 && reserved.memory_bytes == 0 {
+        return false;
+    }
+
+    context
+        .store
+        .nodes()
+        .filter(|node| hostnames.iter().any(|name| name == node.hostname()))
+        .map(|node| NodeCapacity::of(&context.store, node))
+        .all(|capacity| {
+            capacity.cpu_free_nano() < reserved.cpu_nano
+                || capacity.memory_free_bytes() < reserved.memory_bytes
+        })
+}
+
+fn add_restart_risks(risks: &mut Vec<Risk>, service: &Service) {
+    let name = service.name();
+    let task = &service.spec.task;
+    let policy = task.restart.unwrap_or_default();
+
+    if policy.condition == RestartCondition::None
         && !service.spec.mode.is_job()
         && replicas(service) != Some(0)
     {
         let message = message::never_restarts();
         risks.push(Risk::new(RiskKind::NeverRestarts, name, "", message));
     }
+
     if let Some(grace_ns) = task.container.stop_grace_period_ns
         && pitfalls::outlives_successor(task)
         && !service.spec.mode.is_of_nodes()
@@ -200,45 +226,50 @@ fn restarts(risks: &mut Vec<Risk>, service: &Service) {
         let message = message::two_in_slot(Duration(grace_ns));
         risks.push(Risk::new(RiskKind::TwoInSlot, name, detail, message));
     }
-    let policy = task.restart.unwrap_or_default();
+
     if pitfalls::endless_attempts(&policy) {
-        let (delay, window) = (Duration(policy.delay_ns), Duration(policy.window_ns));
+        let delay = Duration(policy.delay_ns);
+        let window = Duration(policy.window_ns);
         let message = message::attempts_never_reached(policy.max_attempts, window, delay);
         risks.push(Risk::new(RiskKind::RestartWindow, name, "", message));
     }
 }
 
-fn host_ports(risks: &mut Vec<Risk>, service: &Service, possible: u64) {
+fn add_host_port_risks(risks: &mut Vec<Risk>, service: &Service, node_count: u64) {
     let ports = service.spec.endpoint.iter().flat_map(|spec| &spec.ports);
     let mut host_ports =
         ports.filter(|port| port.publish_mode == PublishMode::Host && port.published_port != 0);
     let Some(port) = host_ports.next() else {
         return;
     };
-    let (name, port) = (service.name(), port.published_port);
+    let name = service.name();
+    let port = port.published_port;
+
     if let Some(wanted) = replicas(service)
-        && wanted > possible
+        && wanted > node_count
     {
-        let detail = format!("port {port} for {wanted} tasks on {possible} nodes");
-        let message = message::host_port_taken(port.into(), wanted, possible);
+        let detail = format!("port {port} for {wanted} tasks on {node_count} nodes");
+        let message = message::host_port_taken(port.into(), wanted, node_count);
         risks.push(Risk::new(RiskKind::HostPort, name, detail, message));
     }
+
     let config = service.spec.update.unwrap_or_default();
-    if config.order == UpdateOrder::StartFirst && replicas(service).is_none_or(|it| it >= possible)
-    {
+    let occupies_all_nodes = replicas(service).is_none_or(|wanted| wanted >= node_count);
+    if config.order == UpdateOrder::StartFirst && occupies_all_nodes {
         let detail = format!("the new task waits for host port {port}");
         let message = message::host_port_blocks_update(port.into());
         risks.push(Risk::new(RiskKind::UpdateStuck, name, detail, message));
     }
 }
 
-fn health(risks: &mut Vec<Risk>, service: &Service) {
+fn add_health_check_risk(risks: &mut Vec<Risk>, service: &Service) {
     let endpoint = service.spec.endpoint.as_ref();
     let is_published = endpoint.is_some_and(|spec| !spec.ports.is_empty());
     let check = &service.spec.task.container.healthcheck;
     let is_checked = check
         .as_ref()
         .is_some_and(|check| check.test.first().is_some_and(|word| word != "NONE"));
+
     if (is_published || is_routed(service)) && !is_checked {
         let message = if is_published {
             message::no_health_check()

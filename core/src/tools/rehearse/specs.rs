@@ -16,7 +16,7 @@ use crate::state::context::Context;
 use crate::state::engine::{Image, WellKnownImage};
 use crate::state::message::{finding as message, risk, tip};
 use crate::state::model::{
-    Mount, NodeRole, RestartCondition, Service, ServiceMode, ServiceSpec, UpdateOrder,
+    Mount, Node, NodeRole, RestartCondition, Service, ServiceMode, ServiceSpec, UpdateOrder,
 };
 use crate::state::registry::{declared_image, image_mistakes, lacked_program, uses_well_known};
 use crate::swarm::local_data::host_path;
@@ -30,91 +30,76 @@ const FIRST_CHECK_MAX_NS: u64 = MINUTE;
 pub(crate) fn spec_findings(
     swarm: &Swarm,
     scenario: &Scenario,
-    is_meant: &dyn Fn(&Service) -> bool,
+    is_selected: &dyn Fn(&Service) -> bool,
 ) -> Vec<RatedFinding> {
     let context = &swarm.kernel;
-    let services = context.store.services().map(|it| &**it);
-    let services: Vec<&Service> = services
-        .filter(|it| it.spec.mode != ServiceMode::Replicated { replicas: 0 })
+    let services: Vec<&Service> = context
+        .store
+        .services()
+        .map(|service| &**service)
+        .filter(|service| service.spec.mode != ServiceMode::Replicated { replicas: 0 })
         .collect();
     let databases: Vec<(&Service, &Mount)> = services
         .iter()
-        .filter_map(|&it| Some((it, database_mount(it)?)))
+        .filter_map(|&service| Some((service, database_mount(service)?)))
         .collect();
-    let own = || services.iter().copied().filter(|it| is_meant(it));
-    let (mut found, mut ending) = (Vec::new(), Vec::new());
+    let selected = || services.iter().copied().filter(|it| is_selected(it));
     let entrances = swarm.entrances(true);
-    for service in own() {
-        let (name, restart) = (
-            service.name(),
-            service.spec.task.restart.unwrap_or_default(),
-        );
-        ending.extend(exits(context, scenario, service));
-        found.extend(shared_data(swarm, service, &databases));
-        found.extend(host_data(swarm, service));
-        found.extend(no_volume(service));
-        found.extend(no_node(swarm, service));
-        found.extend(ends_if_unhealthy(service));
-        found.extend(may_lack_manager(swarm, service).then(|| {
-            SwarmFinding::new(
-                FindingKind::NeedsManager,
-                name,
-                message::needs_manager(name),
-            )
-        }));
-        found.extend(update_gap(service, &entrances));
-        found.extend(spec_risks(context, service).into_iter().map(|mut risk| {
+
+    let mut findings = Vec::new();
+    for service in selected() {
+        findings.extend(shared_data(swarm, service, &databases));
+        findings.extend(host_data(swarm, service));
+        findings.extend(no_volume(service));
+        findings.extend(no_node(swarm, service));
+        findings.extend(ends_if_unhealthy(service));
+        findings.extend(proxy_on_worker(swarm, service));
+        findings.extend(update_gap(service, &entrances));
+        for mut risk in spec_risks(context, service) {
             risk.hide_values(&context.mask);
-            risk.finding(name)
-        }));
-        found.extend(late_check_ns(&service.spec).map(|it| {
-            let message = message::within(name, message::awaits_health(Duration(it)));
-            SwarmFinding::new(FindingKind::LateHealthCheck, name, message)
-        }));
-        if restart.max_attempts > 0
-            && restart.window_ns == 0
-            && restart.condition != RestartCondition::None
-            && !service.spec.mode.is_job()
-        {
-            found.push(SwarmFinding::new(
-                FindingKind::NoRestartWindow,
-                name,
-                message::no_window(name, restart.max_attempts),
-            ));
+            findings.push(risk.finding(service.name()));
         }
+        findings.extend(late_health_check(service));
+        findings.extend(no_restart_window(service));
     }
-    let reserves = |it: &Service| {
-        let reserved = &it.spec.task.resources.reservations;
-        reserved.cpu_nano > 0 || reserved.memory_bytes > 0
-    };
-    if own().next().is_some() && !own().any(reserves) {
-        found.push(SwarmFinding::new(
-            FindingKind::NothingReserved,
-            "",
-            message::nothing_reserved(),
-        ));
+
+    if selected().next().is_some() && !selected().any(reserves_cpu_or_memory) {
+        let message = message::nothing_reserved();
+        findings.push(SwarmFinding::new(FindingKind::NothingReserved, "", message));
     }
-    found.extend(overcommitted(context, is_meant));
-    found
+    findings.extend(overcommitted(context, is_selected));
+
+    let exit_findings = selected().filter_map(|service| exits(context, scenario, service));
+    findings
         .into_iter()
         .map(RatedFinding::from)
-        .chain(ending)
+        .chain(exit_findings)
         .collect()
+}
+
+fn reserves_cpu_or_memory(service: &Service) -> bool {
+    let reserved = &service.spec.task.resources.reservations;
+    reserved.cpu_nano > 0 || reserved.memory_bytes > 0
 }
 
 /// Returns a finding for each service that loses published ports when docker merges the stack
 /// files.
 pub(crate) fn dropped_ports(stack: &str, config: &StackConfig) -> Vec<RatedFinding> {
-    let services = config.services.iter();
-    let found = services
-        .filter(|it| !it.dropped_ports.is_empty())
-        .map(|it| {
-            let name = compose::scoped(stack, &it.name);
-            let ports: Vec<String> = it.dropped_ports.iter().map(ToString::to_string).collect();
+    config
+        .services
+        .iter()
+        .filter(|service| !service.dropped_ports.is_empty())
+        .map(|service| {
+            let name = compose::scoped(stack, &service.name);
+            let ports: Vec<String> = service
+                .dropped_ports
+                .iter()
+                .map(ToString::to_string)
+                .collect();
             let message = risk::ports_dropped(&name, &ports);
             SwarmFinding::new(FindingKind::PortDropped, &name, message).into()
-        });
-    found.collect()
+        })
+        .collect()
 }
 
 /// Finds a database whose data is certain to be lost with each task.
@@ -131,25 +116,37 @@ fn no_volume(service: &Service) -> Option<SwarmFinding> {
 /// Finds a database that keeps its data in a path of the host, and may move to another host.
 fn host_data(swarm: &Swarm, service: &Service) -> Option<SwarmFinding> {
     let path = host_path(data_mount(service)?)?;
-    let message = message::host_data(service.name(), path).masked(&swarm.kernel.mask);
-    (replicas(service) == Some(1) && swarm.eligible_nodes(service).nth(1).is_some())
-        .then(|| SwarmFinding::new(FindingKind::HostData, service.name(), message))
+    let may_move = replicas(service) == Some(1) && swarm.eligible_nodes(service).nth(1).is_some();
+    if !may_move {
+        return None;
+    }
+
+    let name = service.name();
+    let message = message::host_data(name, path).masked(&swarm.kernel.mask);
+    Some(SwarmFinding::new(FindingKind::HostData, name, message))
 }
 
 /// Finds a global service that no node may run. Docker shows it as `0/0`, without any error.
 fn no_node(swarm: &Swarm, service: &Service) -> Option<SwarmFinding> {
     let constraints = &service.spec.task.placement.constraints;
-    (service.spec.mode == ServiceMode::Global
-        && !constraints.is_empty()
-        && swarm.eligible_nodes(service).next().is_none())
-    .then(|| {
-        let message = message::no_node(service.name(), &constraints.join(", "));
-        SwarmFinding::new(
-            FindingKind::NoNode,
-            service.name(),
-            message.masked(&swarm.kernel.mask),
-        )
-    })
+    let is_constrained_global = service.spec.mode == ServiceMode::Global && !constraints.is_empty();
+    if !is_constrained_global || swarm.eligible_nodes(service).next().is_some() {
+        return None;
+    }
+
+    let name = service.name();
+    let message = message::no_node(name, &constraints.join(", ")).masked(&swarm.kernel.mask);
+    Some(SwarmFinding::new(FindingKind::NoNode, name, message))
+}
+
+fn proxy_on_worker(swarm: &Swarm, service: &Service) -> Option<SwarmFinding> {
+    if !may_lack_manager(swarm, service) {
+        return None;
+    }
+
+    let name = service.name();
+    let message = message::needs_manager(name);
+    Some(SwarmFinding::new(FindingKind::NeedsManager, name, message))
 }
 
 /// Whether a service is a proxy that needs the socket of a manager, and may run on a worker.
@@ -164,34 +161,69 @@ pub(crate) fn may_lack_manager(swarm: &Swarm, service: &Service) -> bool {
 /// unhealthy container, whose task is complete if it exits with 0 (moby,
 /// `container/controller.go`), and is then not replaced.
 fn ends_if_unhealthy(service: &Service) -> Option<SwarmFinding> {
-    let (name, task) = (service.name(), &service.spec.task);
+    let task = &service.spec.task;
     let test = task.container.healthcheck.as_ref()?.test.first()?;
-    (test != "NONE"
-        && task.restart?.condition == RestartCondition::OnFailure
-        && !service.spec.mode.is_job())
-    .then(|| {
-        SwarmFinding::new(
-            FindingKind::EndsIfUnhealthy,
-            name,
-            message::ends_if_unhealthy(name),
-        )
-    })
+    let restarts_on_failure = task.restart?.condition == RestartCondition::OnFailure;
+    if test == "NONE" || !restarts_on_failure || service.spec.mode.is_job() {
+        return None;
+    }
+
+    let name = service.name();
+    let message = message::ends_if_unhealthy(name);
+    Some(SwarmFinding::new(
+        FindingKind::EndsIfUnhealthy,
+        name,
+        message,
+    ))
+}
+
+/// Finds a limit of restarts without a window, under which every restart counts forever.
+fn no_restart_window(service: &Service) -> Option<SwarmFinding> {
+    let restart = service.spec.task.restart.unwrap_or_default();
+    let has_lifetime_limit = restart.max_attempts > 0
+        && restart.window_ns == 0
+        && restart.condition != RestartCondition::None;
+    if !has_lifetime_limit || service.spec.mode.is_job() {
+        return None;
+    }
+
+    let name = service.name();
+    let message = message::no_window(name, restart.max_attempts);
+    Some(SwarmFinding::new(
+        FindingKind::NoRestartWindow,
+        name,
+        message,
+    ))
 }
 
 /// Finds a single replica that gets requests from outside, and is stopped before its replacement
 /// starts.
 fn update_gap(service: &Service, entrances: &[Entrance]) -> Option<SwarmFinding> {
+    let stops_first = service.spec.update.unwrap_or_default().order == UpdateOrder::StopFirst;
+    if replicas(service) != Some(1) || !stops_first {
+        return None;
+    }
+
     let name = service.name();
-    (replicas(service) == Some(1)
-        && service.spec.update.unwrap_or_default().order == UpdateOrder::StopFirst
-        && (is_routed(service)
-            || entrances
-                .iter()
-                .any(|it| it.service == name || it.upstream.as_deref() == Some(name))))
-    .then(|| SwarmFinding {
+    let gets_requests = is_routed(service)
+        || entrances
+            .iter()
+            .any(|entrance| entrance.service == name || entrance.upstream.as_deref() == Some(name));
+    gets_requests.then(|| SwarmFinding {
         remedy: may_run_twice(service).then(message::start_first),
         ..SwarmFinding::new(FindingKind::UpdateGap, name, message::update_gap(name))
     })
+}
+
+fn late_health_check(service: &Service) -> Option<SwarmFinding> {
+    let wait_ns = late_check_ns(&service.spec)?;
+    let name = service.name();
+    let message = message::within(name, message::awaits_health(Duration(wait_ns)));
+    Some(SwarmFinding::new(
+        FindingKind::LateHealthCheck,
+        name,
+        message,
+    ))
 }
 
 /// Returns the time until a service's first health check, if that exceeds `FIRST_CHECK_MAX_NS`.
@@ -204,8 +236,10 @@ pub(crate) fn late_check_ns(spec: &ServiceSpec) -> Option<u64> {
 /// from the image's tag fails the swarmlab command. A missing variable does not, because it may be
 /// unset only where swarmlab runs.
 fn exits(context: &Context, scenario: &Scenario, service: &Service) -> Option<RatedFinding> {
-    let (name, container) = (service.name(), &service.spec.task.container);
+    let name = service.name();
+    let container = &service.spec.task.container;
     let image = WellKnownImage::of(container.origin())?;
+
     // Skip an image whose behaviour is simulated, because the run itself then shows the problem.
     if uses_well_known(&context.settings)
         || declared_image(&context.settings, container.origin())
@@ -213,6 +247,7 @@ fn exits(context: &Context, scenario: &Scenario, service: &Service) -> Option<Ra
     {
         return None;
     }
+
     if let Some(mistake) = image_mistakes(name, container).pop() {
         let finding = SwarmFinding {
             remedy: lacked_program(container).map(|_| message::add_health_check()),
@@ -220,22 +255,19 @@ fn exits(context: &Context, scenario: &Scenario, service: &Service) -> Option<Ra
         };
         return Some(RatedFinding::from(finding).failing(true));
     }
+
     // An existing service with mounts probably has data, and the image needs the variable only to
     // initialize it.
-    let has_data = !container.mounts.is_empty()
-        && scenario
-            .existing
-            .services
-            .iter()
-            .any(|it| it.what.name == name);
-    let variable = image.lacking(container).filter(|_| !has_data)?;
+    let existing = &scenario.existing.services;
+    if !container.mounts.is_empty() && existing.iter().any(|it| it.what.name == name) {
+        return None;
+    }
+
+    let variable = image.lacking(container)?;
+    let message = tip::needs_variable(name, image.name, variable);
     Some(RatedFinding::from(SwarmFinding {
         remedy: Some(message::set_variable(variable)),
-        ..SwarmFinding::new(
-            FindingKind::Exits,
-            name,
-            tip::needs_variable(name, image.name, variable),
-        )
+        ..SwarmFinding::new(FindingKind::Exits, name, message)
     }))
 }
 
@@ -245,37 +277,38 @@ fn shared_data(
     service: &Service,
     databases: &[(&Service, &Mount)],
 ) -> Option<SwarmFinding> {
-    let (name, mount) = (service.name(), data_mount(service)?);
-    let can_meet = |other: &Service, is_on_node: bool| match service.spec.mode {
-        _ if other.id != service.id => {
-            !is_on_node
-                || swarm
-                    .eligible_nodes(service)
-                    .any(|a| swarm.eligible_nodes(other).any(|b| a.id == b.id))
-        }
-        ServiceMode::Replicated { replicas } => {
-            replicas > 1 && (!is_on_node || service.spec.task.placement.max_replicas != 1)
-        }
-        mode => {
-            mode == ServiceMode::Global && !is_on_node && swarm.eligible_nodes(service).count() > 1
-        }
-    };
+    let name = service.name();
+    let mount = data_mount(service)?;
+
     // Compare with other services only if this image is a known database. An unknown image that
     // mounts a database's data is probably its backup.
-    let others = databases
-        .iter()
-        .copied()
-        .filter(|_| database_mount(service).is_some());
-    let writers: Vec<&Service> = others
-        .chain([(service, mount)])
-        .filter(|(_, its)| its.source == mount.source)
-        .map(|(other, _)| other)
-        .collect();
+    let mut writers: Vec<&Service> = Vec::new();
+    if database_mount(service).is_some() {
+        let sharing = databases
+            .iter()
+            .filter(|(_, other_mount)| other_mount.source == mount.source);
+        writers.extend(sharing.map(|&(database, _)| database));
+    }
+    writers.push(service);
 
-    let reach = StorageReach::of_mount(mount);
-    let rival = |is_on_node| writers.iter().find(|it| can_meet(it, is_on_node));
-    let certain = rival(reach != StorageReach::AllNodes);
-    let other = certain.or_else(|| rival(reach == StorageReach::OneNode))?;
+    let rival_on_same_node = || {
+        writers
+            .iter()
+            .find(|other| can_share_node(swarm, service, other))
+    };
+    let rival_on_any_node = || {
+        writers
+            .iter()
+            .find(|other| can_run_together(swarm, service, other))
+    };
+    let (other, is_certain) = match StorageReach::of_mount(mount) {
+        StorageReach::OneNode => (rival_on_same_node()?, true),
+        StorageReach::AllNodes => (rival_on_any_node()?, true),
+        StorageReach::ProbablyAllNodes => match rival_on_same_node() {
+            Some(other) => (other, true),
+            None => (rival_on_any_node()?, false),
+        },
+    };
 
     let mut message = if other.id == service.id {
         message::replicas_share_data(name, &mount.source)
@@ -283,38 +316,86 @@ fn shared_data(
         message::services_share_data(name, other.name(), &mount.source)
     };
     message = message.masked(&swarm.kernel.mask);
-    if certain.is_none() {
+    if !is_certain {
         let path = swarm.kernel.mask.text(host_path(mount)?);
         message = message::if_path_is_shared(message, &path);
     }
     Some(SwarmFinding::new(FindingKind::SharedData, name, message))
 }
 
+/// Whether a task of `service` and another task of `other`, which may be the same service, can run
+/// on one node.
+fn can_share_node(swarm: &Swarm, service: &Service, other: &Service) -> bool {
+    if other.id == service.id {
+        let has_several_tasks = replicas(service).is_some_and(|count| count > 1);
+        return has_several_tasks && service.spec.task.placement.max_replicas != 1;
+    }
+
+    swarm
+        .eligible_nodes(service)
+        .any(|node| swarm.eligible_nodes(other).any(|it| it.id == node.id))
+}
+
+/// Whether a task of `service` and another task of `other`, which may be the same service, can run
+/// at the same time.
+fn can_run_together(swarm: &Swarm, service: &Service, other: &Service) -> bool {
+    if other.id != service.id {
+        return true;
+    }
+
+    match service.spec.mode {
+        ServiceMode::Replicated { replicas } => replicas > 1,
+        ServiceMode::Global => swarm.eligible_nodes(service).count() > 1,
+        ServiceMode::ReplicatedJob { .. } | ServiceMode::GlobalJob => false,
+    }
+}
+
+/// The memory limits of the tasks on one node.
+#[derive(Default)]
+struct NodeMemoryLimits {
+    total_bytes: i64,
+    includes_selected_service: bool,
+}
+
 /// Finds the nodes whose tasks' memory limits exceed the node's memory, if a selected service
 /// contributes to that.
-fn overcommitted(context: &Context, is_meant: &dyn Fn(&Service) -> bool) -> Vec<SwarmFinding> {
-    let mut sums: FlatMap<_, (i64, bool)> = FlatMap::new();
-    for service in context.store.services().filter(|it| !it.spec.mode.is_job()) {
-        for task in context
-            .store
-            .tasks_of_service(service.id)
-            .filter(|it| it.is_wanted())
-        {
-            if let (Some(node), limit @ 1..) =
-                (task.node_id, task.spec.resources.limits.memory_bytes)
+fn overcommitted(context: &Context, is_selected: &dyn Fn(&Service) -> bool) -> Vec<SwarmFinding> {
+    let store = &context.store;
+    let mut limits_by_node: FlatMap<_, NodeMemoryLimits> = FlatMap::new();
+    for service in store.services().filter(|it| !it.spec.mode.is_job()) {
+        for task in store.tasks_of_service(service.id) {
+            let limit_bytes = task.spec.resources.limits.memory_bytes;
+            if task.is_wanted()
+                && limit_bytes > 0
+                && let Some(node_id) = task.node_id
             {
-                let sum = sums.entry(node).or_default();
-                *sum = (sum.0.saturating_add(limit), sum.1 || is_meant(service));
+                let limits = limits_by_node.entry(node_id).or_default();
+                limits.total_bytes = limits.total_bytes.saturating_add(limit_bytes);
+                limits.includes_selected_service =
+                    limits.includes_selected_service || is_selected(service);
             }
         }
     }
-    let over = sums.into_iter().filter_map(|(node, (limits, is_meant))| {
-        let node = context.store.node(node).filter(|_| is_meant)?;
-        let memory = NodeCapacity::of(&context.store, node).memory_bytes;
-        let [over, of] = [limits, memory].map(|it| binary_size(it.unsigned_abs()));
-        let message = message::overcommitted(node.hostname(), &over, &of);
-        (limits > memory)
-            .then(|| SwarmFinding::new(FindingKind::Overcommitted, node.hostname(), message))
-    });
-    over.collect()
+
+    limits_by_node
+        .into_iter()
+        .filter(|(_, limits)| limits.includes_selected_service)
+        .filter_map(|(node_id, limits)| {
+            exceeded_memory(context, store.node(node_id)?, limits.total_bytes)
+        })
+        .collect()
+}
+
+/// Returns a finding if `limits_bytes`, the sum of its tasks' limits, exceeds a node's memory.
+fn exceeded_memory(context: &Context, node: &Node, limits_bytes: i64) -> Option<SwarmFinding> {
+    let memory_bytes = NodeCapacity::of(&context.store, node).memory_bytes;
+    if limits_bytes <= memory_bytes {
+        return None;
+    }
+
+    let name = node.hostname();
+    let limits = binary_size(limits_bytes.unsigned_abs());
+    let memory = binary_size(memory_bytes.unsigned_abs());
+    let message = message::overcommitted(name, &limits, &memory);
+    Some(SwarmFinding::new(FindingKind::Overcommitted, name, message))
 }

@@ -39,19 +39,20 @@ impl Unplaced {
 /// Tasks that wait for a node, of one stack or of all services.
 pub(crate) fn unplaced(swarm: &Swarm, stack: Option<&str>) -> Vec<Unplaced> {
     let services = swarm.kernel.store.services();
-    let services = services.filter(|service| {
-        stack.is_none_or(|stack| belongs(&service.spec.annotations.labels, stack))
-    });
-    let waiting = services.flat_map(|service| stalls::unplaced(swarm, service));
-    let waiting = waiting.map(|(task, why)| Unplaced {
-        task,
-        why,
-        waits_already: false,
-        may_fit: false,
-        remedies: Vec::new(),
-        messages: Vec::new(),
-    });
-    waiting.collect()
+    services
+        .filter(|service| {
+            stack.is_none_or(|stack| belongs(&service.spec.annotations.labels, stack))
+        })
+        .flat_map(|service| stalls::unplaced(swarm, service))
+        .map(|(task, why)| Unplaced {
+            task,
+            why,
+            waits_already: false,
+            may_fit: false,
+            remedies: Vec::new(),
+            messages: Vec::new(),
+        })
+        .collect()
 }
 
 /// Returns the changes that would place a task without separating it from its data, and whether
@@ -89,6 +90,6 @@ pub(crate) fn remedies(simulation: &Simulation, task: &str, is_loss: bool) -> (V
 /// waiting.
 pub(crate) fn newly_unplaced(swarm: &Swarm, before: &[Unplaced]) -> Vec<Unplaced> {
     let mut waiting = unplaced(swarm, None);
-    waiting.retain(|one| before.iter().all(|known| known.task != one.task));
+    waiting.retain(|new| before.iter().all(|old| old.task != new.task));
     waiting
 }
