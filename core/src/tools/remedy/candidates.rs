@@ -11,7 +11,7 @@ use crate::run::report::finding::{FindingKind, FindingSeverity, RatedFinding};
 use crate::run::scenario::{Claim, NodeSetup};
 use crate::state::engine::Behaviour;
 use crate::state::model::{
-    FailureAction, NodeRole, RestartCondition, Service, SpecEdit, SpecRepair, UpdateOrder,
+    FailureAction, Node, NodeRole, RestartCondition, Service, SpecEdit, SpecRepair, UpdateOrder,
 };
 use crate::swarm::ServiceStatus;
 use crate::swarm::local_data::has_local_data;
@@ -22,11 +22,16 @@ use crate::tools::rehearse::{
 /// The most services, and the most kinds of new workers, for which changes are tried against one
 /// finding.
 const SUBJECTS_MAX: usize = 3;
+/// The number of larger manager counts that are tried against a lost quorum.
+const MANAGER_COUNTS_TRIED: usize = 2;
 
 /// The health check interval to try for a client. It is the default of HAProxy.
 const CHECK_EVERY: Duration = Duration(2 * SECOND);
 /// The least number of retries to try for a client. It is the default of HAProxy.
 const RETRY_COUNT: u32 = 3;
+
+/// Lists of edits to a service spec. The edits of one list are tried together.
+type EditAlternatives = Vec<Vec<SpecEdit>>;
 
 /// A finding that needs a remedy, and what has led to it.
 pub(crate) struct RemedyNeed<'n> {
@@ -64,6 +69,28 @@ impl<'n> RemedyNeed<'n> {
         }
     }
 
+    fn is_about_quorum(&self) -> bool {
+        self.finding.kind == FindingKind::Quorum
+            || matches!(self.claim.map(Claim::strict), Some(Claim::Quorum(_)))
+    }
+
+    fn is_about_requests(&self) -> bool {
+        self.finding.kind == FindingKind::Requests
+            || matches!(
+                self.claim.map(Claim::strict),
+                Some(Claim::Traffic(_) | Claim::Page(_))
+            )
+    }
+
+    /// Whether other nodes, or another placement of tasks, may remove the finding.
+    fn depends_on_placement(&self) -> bool {
+        use FindingKind as Kind;
+        matches!(
+            self.finding.kind,
+            Kind::Outage | Kind::Requests | Kind::Expected | Kind::Short | Kind::UpdateStuck
+        )
+    }
+
     /// Whether the finding is an expectation on the image of a service, or on the state of its
     /// update.
     fn is_about_version(&self) -> bool {
@@ -87,63 +114,81 @@ impl<'n> RemedyNeed<'n> {
 impl TrialCluster<'_> {
     /// Returns the changes that may remove a finding, the smallest first.
     pub(super) fn candidates(&self, need: &RemedyNeed<'_>) -> Vec<RemedyChange> {
-        use FindingKind as Kind;
         if let Some(client) = need.client {
             return Vec::from_iter(self.resilient_client(client));
         }
-        let (store, kind) = (&self.swarm().kernel.store, need.finding.kind);
-        let managers: Vec<_> = store
-            .nodes()
-            .filter(|it| it.role == NodeRole::Manager)
-            .collect();
-        let totals = (managers.len() + 1..).filter(|it| it % 2 == 1);
-        let more_managers = totals
-            .take(if self.input.takes_settings() { 2 } else { 0 })
-            .map(|total| RemedyChange::Managers {
-                added: total - managers.len(),
-                total,
-            });
-        if kind == Kind::Quorum || matches!(need.claim.map(Claim::strict), Some(Claim::Quorum(_))) {
-            return more_managers.collect();
+        if need.is_about_quorum() {
+            return self.more_managers(MANAGER_COUNTS_TRIED);
         }
-        let is_of_placement = matches!(
-            kind,
-            Kind::Outage | Kind::Requests | Kind::Expected | Kind::Short | Kind::UpdateStuck
-        );
-        let mut all = Vec::new();
-        for (index, service) in self
-            .services_of(need)
-            .take(if is_of_placement { SUBJECTS_MAX } else { 1 })
-            .enumerate()
-        {
-            if is_of_placement && self.input.takes_settings() {
-                all.extend(self.spread_label(service));
+
+        let mut changes = if need.depends_on_placement() {
+            self.placement_changes(need)
+        } else if let Some(service) = self.services_of(need).next() {
+            self.service_changes(need, service)
+        } else {
+            Vec::new()
+        };
+
+        changes.retain(|change| self.input.allows(change) && !self.endangers_data(change));
+        changes.order_by_key(RemedyChange::rank);
+        changes
+    }
+
+    /// Returns the changes of services and nodes for a finding that depends on placement.
+    fn placement_changes(&self, need: &RemedyNeed<'_>) -> Vec<RemedyChange> {
+        let can_change_nodes = self.input.takes_settings();
+
+        let mut changes = Vec::new();
+        for (index, service) in self.services_of(need).take(SUBJECTS_MAX).enumerate() {
+            if can_change_nodes {
+                changes.extend(self.spread_label(service));
             }
-            all.extend(self.of_service(need, service));
-            if is_of_placement && need.may_repeat && !may_be_one_off(service) {
-                all.push(RemedyChange::ForcedUpdate(service.name().to_owned()));
+            changes.extend(self.service_changes(need, service));
+            if need.may_repeat && !may_be_one_off(service) {
+                changes.push(RemedyChange::ForcedUpdate(service.name().to_owned()));
             }
+
             // Propose a new worker only for a service without mounts, because a new node would not
             // have its data.
-            if is_of_placement
-                && index == 0
-                && service.spec.task.container.mounts.is_empty()
-                && self.input.takes_settings()
+            let is_main_service = index == 0;
+            if can_change_nodes && is_main_service && service.spec.task.container.mounts.is_empty()
             {
-                all.extend(self.new_workers(service));
+                changes.extend(self.new_workers(service));
             }
         }
+
         // Propose more managers if at least half of them fail, because no task is replaced without
         // a quorum.
-        let lost = managers
-            .iter()
+        let lost_managers = self
+            .managers()
             .filter(|node| need.lost.iter().any(|it| is_meant(node, it)));
-        if is_of_placement && 2 * lost.count() >= managers.len() {
-            all.extend(more_managers.take(1));
+        if 2 * lost_managers.count() >= self.managers().count() {
+            changes.extend(self.more_managers(1));
         }
-        all.retain(|it| self.input.allows(it) && !self.endangers_data(it));
-        all.order_by_key(RemedyChange::rank);
-        all
+        changes
+    }
+
+    fn managers(&self) -> impl Iterator<Item = &Node> {
+        let nodes = self.swarm().kernel.store.nodes().map(|node| &**node);
+        nodes.filter(|node| node.role == NodeRole::Manager)
+    }
+
+    /// Returns a change for each of the next `change_count` odd numbers of managers, if the input
+    /// can add machines.
+    fn more_managers(&self, change_count: usize) -> Vec<RemedyChange> {
+        if !self.input.takes_settings() {
+            return Vec::new();
+        }
+
+        let manager_count = self.managers().count();
+        (manager_count + 1..)
+            .filter(|total| total % 2 == 1)
+            .take(change_count)
+            .map(|total| RemedyChange::Managers {
+                added: total - manager_count,
+                total,
+            })
+            .collect()
     }
 
     fn resilient_client(&self, name: &str) -> Option<RemedyChange> {
@@ -162,18 +207,13 @@ impl TrialCluster<'_> {
     fn services_of(&self, need: &RemedyNeed<'_>) -> impl Iterator<Item = &Service> {
         let store = &self.swarm().kernel.store;
         let mut names = Vec::from_iter(need.finding.service());
-        names.extend(
-            need.claim
-                .into_iter()
-                .flat_map(|it| it.main_services(store)),
-        );
+        if let Some(claim) = need.claim {
+            names.extend(claim.main_services(store));
+        }
+
         if let Some(Claim::Traffic(claim)) = need.claim.map(Claim::strict) {
-            for client in self
-                .scenario
-                .traffic
-                .iter()
-                .filter(|it| it.name == claim.client)
-            {
+            let clients = self.scenario.traffic.iter();
+            for client in clients.filter(|client| client.name == claim.client) {
                 match &client.target {
                     TrafficTarget::Port { port, .. } => {
                         names.extend(store.services_by_port(*port).map(|it| it.name()));
@@ -182,159 +222,174 @@ impl TrialCluster<'_> {
                 }
             }
         }
+
         let mut services: Vec<&Service> = Vec::new();
-        for service in names
-            .iter()
-            .chain(&need.others)
-            .filter_map(|it| store.service_by_name(it))
-        {
-            if services.iter().all(|it| it.id != service.id) {
+        for name in names.iter().chain(&need.others) {
+            if let Some(service) = store.service_by_name(name)
+                && services.iter().all(|it| it.id != service.id)
+            {
                 services.push(service);
             }
         }
         services.into_iter()
     }
 
-    fn of_service(&self, need: &RemedyNeed<'_>, service: &Service) -> Vec<RemedyChange> {
-        use FindingKind as Kind;
-        let (swarm, count) = (self.swarm(), replicas(service).unwrap_or(0));
-        let starts_first = service.spec.update.unwrap_or_default().order == UpdateOrder::StartFirst;
-        let stop_first = starts_first.then_some(SpecEdit::Order(UpdateOrder::StopFirst));
-        let early_check = late_check_ns(&service.spec).map(|_| SpecEdit::StartPeriod(MINUTE));
-        let restart_always = self
-            .restarts(service)
+    /// Returns the changes of one service that may remove a finding.
+    fn service_changes(&self, need: &RemedyNeed<'_>, service: &Service) -> Vec<RemedyChange> {
+        let spec_change = |edits| RemedyChange::Spec(service.name().to_owned(), edits);
+
+        if need.finding.kind == FindingKind::DataLeftBehind
+            && let Some(remount) = repairs::former_volume(service, self.before)
+        {
+            return vec![spec_change(vec![SpecEdit::Repair(remount)])];
+        }
+        if need.needs_node_pin(service) {
+            return Vec::from_iter(pin(service, self.before, self.swarm()));
+        }
+
+        self.edits_for_finding(need, service)
             .into_iter()
-            .find(|it| *it == SpecEdit::RestartAlways);
-        let of_image = || vec![repairs::of_image(service)];
-        let edits = match need.finding.kind {
-            Kind::DataLeftBehind
-                if let Some(old) = repairs::former_volume(service, self.before) =>
-            {
-                each([SpecEdit::Repair(old)])
-            }
-            _ if need.needs_node_pin(service) => {
-                return Vec::from_iter(pin(service, self.before, swarm));
-            }
+            .filter(|edits| !edits.is_empty())
+            .map(spec_change)
+            .collect()
+    }
+
+    /// Returns the edits of a service's spec that suit the kind of a finding. Some lists may be
+    /// empty.
+    fn edits_for_finding(&self, need: &RemedyNeed<'_>, service: &Service) -> EditAlternatives {
+        use FindingKind as Kind;
+
+        let swarm = self.swarm();
+        let image_repairs = || vec![repairs::image_repairs(service)];
+
+        match need.finding.kind {
             // Propose nothing for a minor overlap of old and new tasks. The spec asks for it, and
             // `stop-first` would only trade it for downtime.
             Kind::RunsTwice if need.finding.severity == FindingSeverity::Low => Vec::new(),
             Kind::RunsTwice if !need.has_update => Vec::new(),
-            Kind::TwoWriters | Kind::RunsTwice | Kind::UpdateStuck => each(stop_first),
-            Kind::RestartsUsedUp => [of_image(), each(self.restarts(service))].concat(),
-            Kind::NeverRestarts | Kind::EndsIfUnhealthy => each(restart_always),
-            Kind::NoRestartWindow => each(self.restarts(service)),
-            Kind::RestartWindow if !may_be_one_off(service) => each(repairs::restart_window(
-                &service.spec.task.restart.unwrap_or_default(),
-            )),
+            Kind::TwoWriters | Kind::RunsTwice | Kind::UpdateStuck => {
+                separately(stop_first(service))
+            }
+            Kind::UpdateGap | Kind::UpdateStopsAll => self.smooth_updates(service),
+            Kind::TwoInSlot => separately([SpecEdit::StopGrace(MINUTE / 2)]),
+
+            Kind::RestartsUsedUp => {
+                [image_repairs(), separately(self.more_restarts(service))].concat()
+            }
+            Kind::NeverRestarts | Kind::EndsIfUnhealthy => separately(self.restart_always(service)),
+            Kind::NoRestartWindow => separately(self.more_restarts(service)),
+            Kind::RestartWindow if !may_be_one_off(service) => {
+                let restart = service.spec.task.restart.unwrap_or_default();
+                separately(repairs::restart_window(&restart))
+            }
+
             Kind::Short if self.lacks_tasks(service) => [
-                each(early_check),
-                of_image(),
-                each(repairs::loosened(swarm, service)),
+                separately(earlier_health_check(service)),
+                image_repairs(),
+                separately(repairs::looser_placements(swarm, service)),
             ]
             .concat(),
             // The placement and the number of tasks are not to blame for requests that fail while
             // all tasks run.
             Kind::Requests if !need.has_failure && !need.has_update => {
-                each(repairs::health_check(swarm, service))
+                separately(repairs::health_check(swarm, service))
             }
             Kind::Outage | Kind::Requests | Kind::Expected | Kind::Short => {
-                self.outage_remedies(need, service, [stop_first, early_check])
+                self.outage_remedies(need, service)
             }
-            Kind::SameNode => each(self.spreads(service)),
-            Kind::UpdateGap | Kind::UpdateStopsAll => self.smooth_updates(service),
-            Kind::LateHealthCheck => each(early_check),
-            // Add the health check together with the restart condition `any`. With another
-            // condition, a task that fails the check might not be replaced.
-            Kind::NoHealthCheck => Vec::from_iter(
-                repairs::health_check(swarm, service)
-                    .map(|check| [check].into_iter().chain(restart_always).collect()),
-            ),
-            Kind::Loss | Kind::NoNode => each(repairs::loosened(swarm, service)),
+
+            Kind::LateHealthCheck => separately(earlier_health_check(service)),
+            Kind::NoHealthCheck => vec![self.health_check_with_restarts(service)],
+
             // Propose `failure_action: continue` only if a node or task failure stopped the update,
             // or a task that is meant to end, and not the new version itself.
             Kind::RolledBack | Kind::UpdatePaused
                 if need.has_failure || swarm.runs_now_and_then(service) =>
             {
-                each([SpecEdit::ContinueOnFailure])
+                separately([SpecEdit::ContinueOnFailure])
             }
-            Kind::Exits | Kind::RolledBack | Kind::UpdatePaused => of_image(),
-            Kind::Loop => [
-                of_image(),
-                each([SpecEdit::Repair(SpecRepair::RestartOnFailure)]),
-            ]
-            .concat(),
-            // An unknown image may need its replicas, as Galera does.
-            Kind::SharedData if database_mount(service).is_none() => Vec::new(),
-            Kind::SharedData if count > 1 => each([SpecEdit::Repair(SpecRepair::FewerReplicas(1))]),
-            Kind::SharedData => each(repairs::own_volume(service).map(SpecEdit::Repair)),
-            Kind::HostPort => {
-                let nodes = swarm.eligible_nodes(service).count() as u64;
-                let counts = [nodes, nodes.saturating_sub(1)]
-                    .into_iter()
-                    .filter(|it| (1..count).contains(it));
-                each(counts.map(|it| SpecEdit::Repair(SpecRepair::FewerReplicas(it))))
-            }
-            Kind::NeedsManager => each([repairs::on_managers(service)]),
-            Kind::TwoInSlot => each([SpecEdit::StopGrace(MINUTE / 2)]),
+            Kind::Exits | Kind::RolledBack | Kind::UpdatePaused => image_repairs(),
+            Kind::Loop => vec![
+                repairs::image_repairs(service),
+                vec![SpecEdit::Repair(SpecRepair::RestartOnFailure)],
+            ],
+
+            Kind::SameNode => separately(self.spreads(service)),
+            Kind::Loss | Kind::NoNode => separately(repairs::looser_placements(swarm, service)),
+            Kind::HostPort => separately(self.replicas_that_fit_host_port(service)),
+            Kind::NeedsManager => separately([repairs::on_managers(service)]),
+            Kind::SharedData => separately(single_writer(service)),
             _ => Vec::new(),
-        };
-        let edits = edits.into_iter().filter(|it| !it.is_empty());
-        edits
-            .map(|it| RemedyChange::Spec(service.name().to_owned(), it))
-            .collect()
+        }
     }
 
     /// Returns the changes that may keep a service available, depending on whether a failure or an
-    /// update took its tasks down. `of_update` has further edits to try in case of an update.
-    fn outage_remedies(
-        &self,
-        need: &RemedyNeed<'_>,
-        service: &Service,
-        of_update: [Option<SpecEdit>; 2],
-    ) -> Vec<Vec<SpecEdit>> {
-        use FindingKind as Kind;
-        let mut all = Vec::new();
+    /// update took its tasks down.
+    fn outage_remedies(&self, need: &RemedyNeed<'_>, service: &Service) -> EditAlternatives {
+        let mut alternatives = Vec::new();
         if need.has_failure {
-            all.extend(each(self.restarts(service)));
+            alternatives.extend(separately(self.more_restarts(service)));
         }
-        if need.has_failure || !need.has_update || need.finding.kind == Kind::Expected {
-            all.extend(each(self.spreads(service)));
+        if need.has_failure || !need.has_update || need.finding.kind == FindingKind::Expected {
+            alternatives.extend(separately(self.spreads(service)));
         }
+
         if need.has_update {
-            all.extend(
-                [
-                    self.smooth_updates(service),
-                    each(of_update.into_iter().flatten()),
-                    each(self.rollback(service)),
-                ]
-                .concat(),
-            );
-        } else if need.finding.kind == Kind::Requests
-            || matches!(
-                need.claim.map(Claim::strict),
-                Some(Claim::Traffic(_) | Claim::Page(_))
-            )
-        {
-            all.extend(each(repairs::health_check(self.swarm(), service)));
+            alternatives.extend(self.smooth_updates(service));
+            alternatives.extend(separately(stop_first(service)));
+            alternatives.extend(separately(earlier_health_check(service)));
+            alternatives.extend(separately(self.rollback(service)));
+        } else if need.is_about_requests() {
+            alternatives.extend(separately(repairs::health_check(self.swarm(), service)));
         }
         if need.has_failure && need.has_update && need.is_about_version() {
-            all.extend(each([SpecEdit::ContinueOnFailure]));
+            alternatives.push(vec![SpecEdit::ContinueOnFailure]);
         }
+
         // Services that an expectation counts together are often the members of a quorum, of which
         // none may run twice.
         let store = &self.swarm().kernel.store;
-        let is_member = replicas(service) == Some(1)
+        let is_quorum_member = replicas(service) == Some(1)
             && need
                 .claim
-                .is_some_and(|it| it.main_services(store).len() > 1);
-        if !is_member {
-            all.extend(each(self.more_replicas(service)));
+                .is_some_and(|claim| claim.main_services(store).len() > 1);
+        if !is_quorum_member {
+            alternatives.extend(separately(self.more_replicas(service)));
         }
-        all
+        alternatives
+    }
+
+    /// Returns the edits that add a health check together with the restart condition `any`. With
+    /// another condition, a task that fails the check might not be replaced.
+    fn health_check_with_restarts(&self, service: &Service) -> Vec<SpecEdit> {
+        let Some(check) = repairs::health_check(self.swarm(), service) else {
+            return Vec::new();
+        };
+
+        let mut edits = vec![check];
+        edits.extend(self.restart_always(service));
+        edits
+    }
+
+    /// Returns the edits that scale a service down to one replica per node, and to one fewer.
+    fn replicas_that_fit_host_port(&self, service: &Service) -> Vec<SpecEdit> {
+        let replica_count = replicas(service).unwrap_or(0);
+        let node_count = self.swarm().eligible_nodes(service).count() as u64;
+        [node_count, node_count.saturating_sub(1)]
+            .into_iter()
+            .filter(|count| (1..replica_count).contains(count))
+            .map(|count| SpecEdit::Repair(SpecRepair::FewerReplicas(count)))
+            .collect()
+    }
+
+    fn restart_always(&self, service: &Service) -> Option<SpecEdit> {
+        self.more_restarts(service)
+            .into_iter()
+            .find(|edit| *edit == SpecEdit::RestartAlways)
     }
 
     /// Returns the edits that let the restart policy replace more tasks.
-    fn restarts(&self, service: &Service) -> Vec<SpecEdit> {
+    fn more_restarts(&self, service: &Service) -> Vec<SpecEdit> {
         let restart = service.spec.task.restart.unwrap_or_default();
         if may_be_one_off(service)
             || service.spec.mode.is_job()
@@ -359,26 +414,27 @@ impl TrialCluster<'_> {
 
     /// Returns the values of `--replicas-max-per-node` to try for `count` replicas. A limit that
     /// leaves room for all replicas while a node is down comes first.
-    fn limits(&self, service: &Service, count: u64) -> Vec<u64> {
+    fn per_node_limits(&self, service: &Service, count: u64) -> Vec<u64> {
         let node_count = self.swarm().eligible_nodes(service).count().max(1) as u64;
         let mut limits = vec![
             count.div_ceil((node_count - 1).max(1)),
             count.div_ceil(node_count),
         ];
         limits.dedup();
-        limits.retain(|&most| most < count && most != service.spec.task.placement.max_replicas);
+        limits.retain(|&limit| limit < count && limit != service.spec.task.placement.max_replicas);
         limits
     }
 
     /// Returns the edits that keep replicas apart.
     fn spreads(&self, service: &Service) -> Vec<SpecEdit> {
         let count = replicas(service).unwrap_or(0);
+        let preferences = &service.spec.task.placement.preferences;
         let labels = zone_keys(self.swarm(), self.scenario)
             .into_iter()
-            .map(|key| format!("node.labels.{key}"));
-        let labels =
-            labels.filter(|it| count > 1 && !service.spec.task.placement.preferences.contains(it));
-        self.limits(service, count)
+            .map(|key| format!("node.labels.{key}"))
+            .filter(|label| count > 1 && !preferences.contains(label));
+
+        self.per_node_limits(service, count)
             .into_iter()
             .map(SpecEdit::PerNode)
             .chain(labels.map(SpecEdit::Spread))
@@ -394,6 +450,7 @@ impl TrialCluster<'_> {
             return None;
         };
 
+        // A node without the label has the empty value, which sorts first.
         let value = swarm
             .eligible_nodes(service)
             .map(|it| spread.value(it))
@@ -415,37 +472,39 @@ impl TrialCluster<'_> {
         })
     }
 
+    /// Returns the edits that add one replica, first without a limit per node and then with one.
     fn more_replicas(&self, service: &Service) -> Vec<SpecEdit> {
-        let Some(count) = replicas(service).filter(|_| may_run_twice(service)) else {
-            return Vec::new();
-        };
-        let limits = [None]
-            .into_iter()
-            .chain(self.limits(service, count + 1).into_iter().map(Some));
-        limits
-            .map(|most| SpecEdit::Replicas(count + 1, most))
-            .collect()
+        let mut edits = Vec::new();
+        if let Some(count) = replicas(service)
+            && may_run_twice(service)
+        {
+            edits.push(SpecEdit::Replicas(count + 1, None));
+            for limit in self.per_node_limits(service, count + 1) {
+                edits.push(SpecEdit::Replicas(count + 1, Some(limit)));
+            }
+        }
+        edits
     }
 
     /// Returns the changes that may keep a task available during an update.
-    fn smooth_updates(&self, service: &Service) -> Vec<Vec<SpecEdit>> {
+    fn smooth_updates(&self, service: &Service) -> EditAlternatives {
         let update = service.spec.update.unwrap_or_default();
-        let one_by_one = (replicas(service) != Some(1) && update.parallelism != 1)
-            .then_some(SpecEdit::Parallelism(1));
-        let start_first = (update.order == UpdateOrder::StopFirst && may_run_twice(service))
-            .then_some(SpecEdit::Order(UpdateOrder::StartFirst));
-        let check = repairs::health_check(self.swarm(), service);
-        let mut all = each(
-            [one_by_one, start_first.clone(), check.clone()]
-                .into_iter()
-                .flatten(),
-        );
-        all.extend(
-            start_first
-                .zip(check)
-                .map(|(order, check)| vec![order, check]),
-        );
-        all
+        let can_start_first = update.order == UpdateOrder::StopFirst && may_run_twice(service);
+
+        let mut alternatives = Vec::new();
+        if replicas(service) != Some(1) && update.parallelism != 1 {
+            alternatives.push(vec![SpecEdit::Parallelism(1)]);
+        }
+        if can_start_first {
+            alternatives.push(vec![SpecEdit::Order(UpdateOrder::StartFirst)]);
+        }
+        if let Some(check) = repairs::health_check(self.swarm(), service) {
+            alternatives.push(vec![check.clone()]);
+            if can_start_first {
+                alternatives.push(vec![SpecEdit::Order(UpdateOrder::StartFirst), check]);
+            }
+        }
+        alternatives
     }
 
     /// Proposes rolling back failed updates, if the scenario has an image that may fail. Only an
@@ -454,30 +513,32 @@ impl TrialCluster<'_> {
         let mut images = self.scenario.images.values();
         let may_be_bad = images
             .any(|it| it.missing || it.behaviour != Behaviour::Forever || it.health.is_some());
-        (may_be_bad
-            && service.spec.update.unwrap_or_default().failure_action != FailureAction::Rollback)
+        let failure_action = service.spec.update.unwrap_or_default().failure_action;
+        (may_be_bad && failure_action != FailureAction::Rollback)
             .then_some(SpecEdit::RollBackOnFailure)
     }
 
     /// Returns changes that each add a worker like one of the service's eligible nodes. It takes up
     /// to `SUBJECTS_MAX` nodes that differ in labels or size.
     fn new_workers(&self, service: &Service) -> Vec<RemedyChange> {
+        let setups = &self.scenario.nodes;
+        let eligible = self
+            .swarm()
+            .eligible_nodes(service)
+            .filter_map(|node| setups.iter().find(|setup| setup.name == node.hostname()));
+
         let mut models: Vec<&NodeSetup> = Vec::new();
-        let nodes = self.swarm().eligible_nodes(service);
-        for node in nodes.filter_map(|node| {
-            self.scenario
-                .nodes
-                .iter()
-                .find(|it| it.name == node.hostname())
-        }) {
-            let is_alike = |it: &&NodeSetup| {
-                (&it.labels, it.cpu_nano, it.memory_bytes)
-                    == (&node.labels, node.cpu_nano, node.memory_bytes)
+        for node in eligible {
+            let is_alike = |model: &&NodeSetup| {
+                model.labels == node.labels
+                    && model.cpu_nano == node.cpu_nano
+                    && model.memory_bytes == node.memory_bytes
             };
             if models.len() < SUBJECTS_MAX && !models.iter().any(is_alike) {
                 models.push(node);
             }
         }
+
         models
             .iter()
             .map(|it| RemedyChange::Worker(it.name.clone()))
@@ -491,7 +552,29 @@ impl TrialCluster<'_> {
     }
 }
 
+fn stop_first(service: &Service) -> Option<SpecEdit> {
+    let starts_first = service.spec.update.unwrap_or_default().order == UpdateOrder::StartFirst;
+    starts_first.then_some(SpecEdit::Order(UpdateOrder::StopFirst))
+}
+
+fn earlier_health_check(service: &Service) -> Option<SpecEdit> {
+    let is_late = late_check_ns(&service.spec).is_some();
+    is_late.then_some(SpecEdit::StartPeriod(MINUTE))
+}
+
+/// Returns the edit after which only one task writes to the data of a well-known database.
+fn single_writer(service: &Service) -> Option<SpecEdit> {
+    // An unknown image may need its replicas, as Galera does.
+    database_mount(service)?;
+
+    let repair = match replicas(service) {
+        Some(2..) => SpecRepair::FewerReplicas(1),
+        _ => repairs::own_volume(service)?,
+    };
+    Some(SpecEdit::Repair(repair))
+}
+
 /// Wraps each edit in a list of its own, so that the edits are tried separately.
-fn each(edits: impl IntoIterator<Item = SpecEdit>) -> Vec<Vec<SpecEdit>> {
+fn separately(edits: impl IntoIterator<Item = SpecEdit>) -> EditAlternatives {
     edits.into_iter().map(|it| vec![it]).collect()
 }

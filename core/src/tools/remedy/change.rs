@@ -76,12 +76,12 @@ impl RemedyChange {
     /// Returns the values of `--set` that make the change. A forced update has none, because it has
     /// to be repeated.
     pub(super) fn settings(&self) -> Vec<String> {
-        let mut all = self.node_settings();
+        let mut settings = self.node_settings();
         for (service, edit) in self.spec_edits() {
             let options = edit.forms(&service).options.into_iter();
-            all.extend(options.map(|(name, value)| format!("{service}.{name}={value}")));
+            settings.extend(options.map(|(name, value)| format!("{service}.{name}={value}")));
         }
-        all
+        settings
     }
 
     /// Returns a copy of the scenario with the change applied through `--set`, so that the settings
@@ -95,18 +95,16 @@ impl RemedyChange {
 
     /// Returns the values of `--set` that add the machines or the label of the change.
     fn node_settings(&self) -> Vec<String> {
-        vec![match self {
-            Self::Worker(model) => format!("add-worker={model}"),
-            Self::Managers { added, .. } => format!("managers=+{added}"),
-            Self::Pin { label, node, .. } => format!("node-label={node}:{label}=true"),
-            Self::SpreadLabel { nodes, key, value } => {
-                return nodes
-                    .iter()
-                    .map(|node| format!("node-label={node}:{key}={value}"))
-                    .collect();
-            }
-            _ => return Vec::new(),
-        }]
+        match self {
+            Self::Worker(model) => vec![format!("add-worker={model}")],
+            Self::Managers { added, .. } => vec![format!("managers=+{added}")],
+            Self::Pin { label, node, .. } => vec![format!("node-label={node}:{label}=true")],
+            Self::SpreadLabel { nodes, key, value } => nodes
+                .iter()
+                .map(|node| format!("node-label={node}:{key}={value}"))
+                .collect(),
+            _ => Vec::new(),
+        }
     }
 
     /// Adds the machines or the label of the change to a cluster. None if the cluster cannot have
@@ -123,8 +121,8 @@ impl RemedyChange {
         } = self
         {
             for client in scenario.traffic.iter_mut().filter(|it| it.name == *name) {
-                (client.check_every, client.retries) =
-                    (client.check_every.or(*check_every), *retries);
+                client.check_every = client.check_every.or(*check_every);
+                client.retries = *retries;
             }
         }
     }
@@ -135,6 +133,7 @@ impl RemedyChange {
         self.change_nodes(&mut new)?;
         self.change_client(&mut new);
         new.edits.extend(self.spec_edits());
+
         let imported = scenario
             .existing
             .services
@@ -142,8 +141,9 @@ impl RemedyChange {
             .find(|it| Some(it.what.name.as_str()) == self.service());
         // If the change affects placement, drop the service's tasks that were imported from a real
         // cluster, so that they are scheduled again. Tasks with local data stay where they are.
-        if let Some(service) =
-            imported.filter(|it| self.moves_tasks() && !has_local_data(&it.what.to_model().task))
+        if let Some(service) = imported
+            && self.moves_tasks()
+            && !has_local_data(&service.what.to_model().task)
             && let Some(tasks) = &mut new.existing.tasks
         {
             tasks.retain(|it| it.service != service.what.name);
@@ -154,10 +154,15 @@ impl RemedyChange {
     /// Adds the change to a scenario, as new machines or as a command at the time `at`. Returns
     /// `None` for a forced update, which has to be repeated, and if the machines cannot be added.
     pub(crate) fn make(&self, scenario: &mut ParsedScenario, at: SimTime) -> Option<()> {
-        match self.command() {
-            Some(line) => self.service().map(|_| scenario.add_command(at, None, line)),
-            None => self.change_nodes(scenario),
+        let Some(line) = self.command() else {
+            return self.change_nodes(scenario);
+        };
+        if matches!(self, Self::ForcedUpdate(_)) {
+            return None;
         }
+
+        scenario.add_command(at, None, line);
+        Some(())
     }
 
     /// Returns the command that labels the node of a pinned service. The command looks the node up,
@@ -175,21 +180,25 @@ impl RemedyChange {
         ))
     }
 
+    /// Returns the line that makes the change in a running swarm, if it changes a service.
     pub(super) fn command(&self) -> Option<String> {
         if let Self::ForcedUpdate(service) = self {
             return Some(format!("docker service update --force {}", quoted(service)));
         }
+
         let flags: Vec<String> = self
             .spec_edits()
             .iter()
-            .map(|(name, it)| it.forms(name).flags)
+            .map(|(name, edit)| edit.forms(name).flags)
             .collect();
+
         // Add `--force` to a placement change, because such a change does not move running tasks by
         // itself.
         let force = if self.moves_tasks() { " --force" } else { "" };
-        let first = self.preparation().map(|it| it + " && ").unwrap_or_default();
+        let preparation = self.preparation().map(|it| it + " && ").unwrap_or_default();
+
         Some(format!(
-            "{first}docker service update --detach{force} {} {}",
+            "{preparation}docker service update --detach{force} {} {}",
             flags.join(" "),
             quoted(self.service()?)
         ))
@@ -209,54 +218,79 @@ impl RemedyChange {
         masked
     }
 
+    /// Describes the change for a report.
     pub(super) fn advice(&self, swarm: &Swarm) -> Advice {
         let edits = self.spec_edits();
-        let forms = edits.iter().map(|(name, it)| it.forms(name));
-        let (mut words, keys): (Vec<_>, Vec<_>) = forms.map(|it| (it.words, it.keys)).unzip();
-        words.dedup();
-        let mut assumes: Vec<String> = edits
+        let (mut phrases, stack_keys): (Vec<_>, Vec<_>) = edits
             .iter()
-            .filter_map(|(name, it)| assumption(swarm, name, it))
-            .collect();
-        assumes.extend(
-            self.service()
-                .filter(|_| matches!(self, Self::Pin { .. }))
-                .and_then(|it| other_users(swarm, it)),
-        );
-        let (what, costs) = match self {
-            Self::Spec(..) | Self::Pin { .. } => (
-                words.join(", and "),
-                edits
-                    .iter()
-                    .filter_map(|(name, it)| price(swarm, name, it))
-                    .collect(),
-            ),
+            .map(|(service, edit)| edit.forms(service))
+            .map(|forms| (forms.words, forms.keys))
+            .unzip();
+        phrases.dedup();
+
+        let what = match self {
+            Self::Spec(..) | Self::Pin { .. } => phrases.join(", and "),
             Self::ForcedUpdate(service) => {
-                assumes.extend(is_single(swarm, service).then(|| may_repeat(service)));
-                (
-                    format!("update {service} after each maintenance and outage"),
-                    vec![format!("all tasks of {service} are replaced each time")],
-                )
+                format!("update {service} after each maintenance and outage")
             }
-            Self::Client { name, .. } => (format!("let {name} retry its requests"), Vec::new()),
-            Self::SpreadLabel { nodes, key, value } => (
-                format!("give {} the label {key}={value}", listed(nodes)),
-                vec!["tasks that already run stay where they are".to_owned()],
-            ),
-            Self::Worker(model) => (format!("add a worker like {model}"), vec![machines(1)]),
-            Self::Managers { added, total } => {
-                (format!("run {total} managers"), vec![machines(*added)])
+            Self::Client { name, .. } => format!("let {name} retry its requests"),
+            Self::SpreadLabel { nodes, key, value } => {
+                format!("give {} the label {key}={value}", listed(nodes))
             }
+            Self::Worker(model) => format!("add a worker like {model}"),
+            Self::Managers { total, .. } => format!("run {total} managers"),
         };
+        let assumptions = self.assumptions(swarm);
+
         Advice {
             what,
             command: self.command(),
-            stack_line: (!keys.is_empty()).then(|| keys.join(", ")),
-            costs,
-            assumes: (!assumes.is_empty()).then(|| assumes.join(", and that ")),
+            stack_line: (!stack_keys.is_empty()).then(|| stack_keys.join(", ")),
+            costs: self.costs(swarm),
+            assumes: (!assumptions.is_empty()).then(|| assumptions.join(", and that ")),
             preparation: self.preparation(),
             ..Advice::default()
         }
+    }
+
+    /// Describes what the change costs even while nothing fails.
+    fn costs(&self, swarm: &Swarm) -> Vec<String> {
+        match self {
+            Self::Spec(..) | Self::Pin { .. } => self
+                .spec_edits()
+                .iter()
+                .filter_map(|(service, edit)| edit_cost(swarm, service, edit))
+                .collect(),
+            Self::ForcedUpdate(service) => {
+                vec![format!("all tasks of {service} are replaced each time")]
+            }
+            Self::Client { .. } => Vec::new(),
+            Self::SpreadLabel { .. } => {
+                vec!["tasks that already run stay where they are".to_owned()]
+            }
+            Self::Worker(_) => vec![machine_cost(1)],
+            Self::Managers { added, .. } => vec![machine_cost(*added)],
+        }
+    }
+
+    /// Returns what must be true of the real swarm for the change to work.
+    fn assumptions(&self, swarm: &Swarm) -> Vec<String> {
+        let mut assumptions: Vec<String> = self
+            .spec_edits()
+            .iter()
+            .filter_map(|(service, edit)| edit_assumption(swarm, service, edit))
+            .collect();
+
+        match self {
+            Self::Pin { service, .. } => {
+                assumptions.extend(shared_volume_assumption(swarm, service))
+            }
+            Self::ForcedUpdate(service) if has_one_replica(swarm, service) => {
+                assumptions.push(restart_assumption(service));
+            }
+            _ => {}
+        }
+        assumptions
     }
 
     /// Changes that cost less have a lower rank, and are tried first.
@@ -271,22 +305,23 @@ impl RemedyChange {
     }
 }
 
+/// Applies values of `--set` to a scenario. Returns `None` at the first that is rejected.
 fn set_all(scenario: &mut ParsedScenario, settings: &[String]) -> Option<()> {
-    settings.iter().try_for_each(|it| {
-        scenario
-            .change(&ScenarioEdit::of_variant(it, scenario).ok()?)
-            .ok()
-    })
+    for setting in settings {
+        let edit = ScenarioEdit::of_variant(setting, scenario).ok()?;
+        scenario.change(&edit).ok()?;
+    }
+    Some(())
 }
 
-fn machines(count: usize) -> String {
+fn machine_cost(count: usize) -> String {
     match count {
         1 => "it takes one more machine".to_owned(),
         _ => format!("it takes {count} more machines"),
     }
 }
 
-fn is_single(swarm: &Swarm, service: &str) -> bool {
+fn has_one_replica(swarm: &Swarm, service: &str) -> bool {
     swarm
         .kernel
         .store
@@ -296,7 +331,7 @@ fn is_single(swarm: &Swarm, service: &str) -> bool {
 
 /// Returns a note that the services which share a local volume with `service` must run on its node
 /// too, or `None` if no service shares one.
-fn other_users(swarm: &Swarm, service: &str) -> Option<String> {
+fn shared_volume_assumption(swarm: &Swarm, service: &str) -> Option<String> {
     let others = other_volume_users(swarm, swarm.kernel.store.service_by_name(service)?);
     (!others.is_empty()).then(|| {
         format!(
@@ -306,20 +341,15 @@ fn other_users(swarm: &Swarm, service: &str) -> Option<String> {
     })
 }
 
-fn may_repeat(service: &str) -> String {
+fn restart_assumption(service: &str) -> String {
     format!("{service} may start again and again, unlike a migration")
 }
 
 /// Describes what an edit costs even while nothing fails.
-fn price(swarm: &Swarm, name: &str, edit: &SpecEdit) -> Option<String> {
-    let reserved = &swarm
-        .kernel
-        .store
-        .service_by_name(name)?
-        .spec
-        .task
-        .resources
-        .reservations;
+fn edit_cost(swarm: &Swarm, name: &str, edit: &SpecEdit) -> Option<String> {
+    let service = swarm.kernel.store.service_by_name(name)?;
+    let reserved = &service.spec.task.resources.reservations;
+
     match (edit, u64::try_from(reserved.memory_bytes)) {
         (SpecEdit::Replicas(..), Ok(bytes @ 1..)) => {
             Some(format!("one more task runs, and reserves {}", Bytes(bytes)))
@@ -332,18 +362,18 @@ fn price(swarm: &Swarm, name: &str, edit: &SpecEdit) -> Option<String> {
 }
 
 /// Returns what an edit assumes about the service's program, which the simulator cannot verify.
-fn assumption(swarm: &Swarm, name: &str, edit: &SpecEdit) -> Option<String> {
+fn edit_assumption(swarm: &Swarm, name: &str, edit: &SpecEdit) -> Option<String> {
     match edit {
         SpecEdit::Repair(repair) => repair.assumes(name),
         SpecEdit::Replicas(..) | SpecEdit::Order(UpdateOrder::StartFirst)
-            if is_single(swarm, name) =>
+            if has_one_replica(swarm, name) =>
         {
             Some(format!(
                 "{name} may run twice at once, unlike a scheduler or a queue"
             ))
         }
         SpecEdit::RestartAlways | SpecEdit::UnlimitedRestarts | SpecEdit::RestartWindow(_) => {
-            Some(may_repeat(name))
+            Some(restart_assumption(name))
         }
         SpecEdit::ContinueOnFailure => Some(format!(
             "every new version of {name} works, since a bad one would replace all tasks"

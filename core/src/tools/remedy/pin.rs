@@ -25,12 +25,13 @@ pub(super) fn pin(service: &Service, before: &Swarm, swarm: &Swarm) -> Option<Re
 
     // A service that only uses the volumes of others belongs on their node. Moving it there may
     // lose what it has written, and pinning it elsewhere would keep them apart for good.
-    let owned = mounts(service)
+    let data_mount = mounts(service)
         .filter(|mount| is_local_data(mount) && is_main_user(swarm, service, mount))
         .min_by_key(|mount| !is_local_volume(mount))?;
 
     let node = node_of(before, service).or_else(|| node_of(swarm, service))?;
-    let label = possible_labels(service, owned).find(|it| is_free(swarm, it, service, node))?;
+    let label =
+        possible_labels(service, data_mount).find(|it| is_free(swarm, it, service, node))?;
     Some(RemedyChange::Pin {
         service: service.name().to_owned(),
         label,
@@ -91,10 +92,13 @@ fn possible_labels(service: &Service, mount: &Mount) -> impl Iterator<Item = Str
     // Another stack may use an external volume too, and would give its name to a second node.
     let stack = service.spec.annotations.labels.get(LABEL_NAMESPACE);
     let is_private = stack.is_none_or(|it| mount.source.starts_with(&compose::scoped(it, "")));
-    let of_volume = (is_local_volume(mount) && is_private).then(|| mount.source.clone());
-    of_volume
-        .into_iter()
-        .chain([format!("{}_data", service.name())])
+
+    let mut labels = Vec::new();
+    if is_local_volume(mount) && is_private {
+        labels.push(mount.source.clone());
+    }
+    labels.push(format!("{}_data", service.name()));
+    labels.into_iter()
 }
 
 /// Whether a label would select only `node`, and change the placement of no other service.

@@ -6,7 +6,7 @@ use crate::run::report::finding::{FindingKind, SwarmFinding, SwarmObserver};
 use crate::run::scenario::Action;
 use crate::run::simulation::{RunLimit, Simulation};
 use crate::shell::quoted;
-use crate::state::model::{Task, TaskState};
+use crate::state::model::{Node, Task, TaskState};
 use crate::tools::rehearse::{ConvergenceRule, NodeTurn, SwarmOperator};
 
 /// At most this many nodes of a service are drained, one at a time.
@@ -21,69 +21,87 @@ pub(super) struct ServiceProbe {
     /// The fewest tasks that were available during the update.
     pub(super) fewest_available: u64,
     /// What has gone wrong during the update.
-    pub(super) of_update: Vec<SwarmFinding>,
+    pub(super) update_findings: Vec<SwarmFinding>,
 }
 
 impl ServiceProbe {
-    pub(super) fn of(start: &Simulation, service: &str) -> Self {
-        let updated = after(
-            start,
-            format!("docker service update --detach --force {}", quoted(service)),
-        );
-        let of_update = SwarmObserver::of(&updated).new_findings(start);
-        let is_unfinished = |it: &SwarmFinding| {
-            matches!(
-                it.kind,
-                FindingKind::UpdateStuck | FindingKind::UpdatePaused | FindingKind::RolledBack
-            )
-        };
-        let mut probe = Self {
-            ends: problem_count(&updated) <= problem_count(start)
-                && !of_update.iter().any(is_unfinished),
-            waiting_count: 0,
-            fewest_available: fewest_available(&updated, service, start.moment().time).unwrap_or(0),
-            of_update,
-        };
-        let (store, patience) = (&start.swarm().kernel.store, ConvergenceRule::of(start));
-        let used = store.nodes().filter(|node| {
-            tasks_of(start, service).any(|it| it.is_wanted() && it.node_id == Some(node.id))
+    /// Updates a service and drains each of its nodes, every time on a new copy of `start`.
+    pub(super) fn run(start: &Simulation, service: &str) -> Self {
+        let mut probe = Self::from_forced_update(start, service);
+
+        let convergence = ConvergenceRule::of(start);
+        let used_nodes = start.swarm().kernel.store.nodes().filter(|node| {
+            tasks_of(start, service).any(|task| task.is_wanted() && task.node_id == Some(node.id))
         });
-        for node in used.take(DRAIN_COUNT_MAX) {
-            let (mut copy, turn) = (
-                ProbeRun(start.fork()),
-                NodeTurn::of(start.swarm(), node.hostname()),
-            );
-            turn.drain(&mut copy);
-            patience.settle(&mut copy, &|_| true);
-            probe.ends &= tasks_of(&copy.0, service)
-                .all(|it| it.node_id != Some(node.id) || it.status.state != TaskState::Running);
-            probe.waiting_count = probe.waiting_count.max(
-                tasks_of(&copy.0, service)
-                    .filter(|it| is_waiting(it))
-                    .count(),
-            );
-            turn.restore(&mut copy, SimTime::ZERO);
-            patience.settle(&mut copy, &|_| true);
-            probe.ends &= problem_count(&copy.0) <= problem_count(start);
+        for node in used_nodes.take(DRAIN_COUNT_MAX) {
+            probe.add_drain(start, service, node, &convergence);
         }
         probe
+    }
+
+    fn from_forced_update(start: &Simulation, service: &str) -> Self {
+        let command = format!("docker service update --detach --force {}", quoted(service));
+        let updated = settled_after(start, command);
+
+        let update_findings = SwarmObserver::of(&updated).new_findings(start);
+        let is_unfinished = update_findings.iter().any(|finding| {
+            matches!(
+                finding.kind,
+                FindingKind::UpdateStuck | FindingKind::UpdatePaused | FindingKind::RolledBack
+            )
+        });
+
+        Self {
+            ends: problem_count(&updated) <= problem_count(start) && !is_unfinished,
+            waiting_count: 0,
+            fewest_available: fewest_available(&updated, service, start.moment().time).unwrap_or(0),
+            update_findings,
+        }
+    }
+
+    /// Drains a node and makes it available again, and records the effect on the service.
+    fn add_drain(
+        &mut self,
+        start: &Simulation,
+        service: &str,
+        node: &Node,
+        convergence: &ConvergenceRule,
+    ) {
+        let mut run = ProbeRun { fork: start.fork() };
+        let turn = NodeTurn::of(start.swarm(), node.hostname());
+
+        turn.drain(&mut run);
+        convergence.settle(&mut run, &|_| true);
+        let has_left_node = tasks_of(&run.fork, service)
+            .all(|task| task.node_id != Some(node.id) || task.status.state != TaskState::Running);
+        let waiting_count = tasks_of(&run.fork, service)
+            .filter(|task| is_waiting(task))
+            .count();
+
+        turn.restore(&mut run, SimTime::ZERO);
+        convergence.settle(&mut run, &|_| true);
+        let has_recovered = problem_count(&run.fork) <= problem_count(start);
+
+        self.ends &= has_left_node && has_recovered;
+        self.waiting_count = self.waiting_count.max(waiting_count);
     }
 }
 
 /// Types a command on a copy of the running cluster, and returns the outages that it causes. None
 /// if it fails, or leaves more tasks waiting for a node.
 pub(super) fn outages_of(start: &Simulation, command: String) -> Option<Vec<SwarmFinding>> {
-    let typed = after(start, command);
-    let mut found = SwarmObserver::of(&typed).new_findings(start);
-    found.retain(|it| it.kind == FindingKind::Outage);
-    (problem_count(&typed) <= problem_count(start)).then_some(found)
+    let changed = settled_after(start, command);
+    let mut findings = SwarmObserver::of(&changed).new_findings(start);
+    findings.retain(|it| it.kind == FindingKind::Outage);
+    (problem_count(&changed) <= problem_count(start)).then_some(findings)
 }
 
-fn after(start: &Simulation, command: String) -> Simulation {
-    let mut copy = ProbeRun(start.fork());
-    copy.type_at(SimTime::ZERO, command);
-    ConvergenceRule::of(start).settle(&mut copy, &|_| true);
-    copy.0
+/// Types a command on a copy of `start`, and returns that copy once it has settled.
+fn settled_after(start: &Simulation, command: String) -> Simulation {
+    let mut run = ProbeRun { fork: start.fork() };
+    run.type_at(SimTime::ZERO, command);
+    ConvergenceRule::of(start).settle(&mut run, &|_| true);
+    run.fork
 }
 
 fn tasks_of<'s>(run: &'s Simulation, service: &str) -> impl Iterator<Item = &'s Task> {
@@ -99,6 +117,7 @@ fn fewest_available(run: &Simulation, service: &str, since: SimTime) -> Option<u
     let service = run.swarm().kernel.store.service_by_name(service)?;
     let periods = run.swarm().degraded_periods();
     let history = periods.availability.of(service.id)?;
+
     let at_start = history.changes().rfind(|(at, _)| *at <= since);
     let later = history.changes().filter(|(at, _)| *at > since);
     later
@@ -113,36 +132,32 @@ fn is_waiting(task: &Task) -> bool {
 
 /// Returns the number of failed commands plus the number of tasks that wait for a node.
 fn problem_count(run: &Simulation) -> usize {
-    run.failed_lines().len()
-        + run
-            .swarm()
-            .kernel
-            .store
-            .tasks()
-            .filter(|it| is_waiting(it))
-            .count()
+    let tasks = run.swarm().kernel.store.tasks();
+    run.failed_lines().len() + tasks.filter(|task| is_waiting(task)).count()
 }
 
-struct ProbeRun(Simulation);
+struct ProbeRun {
+    fork: Simulation,
+}
 
 impl SwarmOperator for ProbeRun {
     fn simulation(&self) -> &Simulation {
-        &self.0
+        &self.fork
     }
 
     fn go_to(&mut self, at: SimTime) {
-        self.0.run_until(at);
+        self.fork.run_until(at);
     }
 
     fn act_at(&mut self, at: SimTime, action: Action) {
         self.go_to(at);
-        self.0.act(action);
+        self.fork.act(action);
     }
 
     fn wait(&mut self, limit: SimTime, is_done: &dyn Fn(&Simulation) -> bool) -> bool {
-        !self
-            .0
-            .run_while(RunLimit::until(limit), |run| !is_done(run))
-            .is_cut_short()
+        let halt = self
+            .fork
+            .run_while(RunLimit::until(limit), |run| !is_done(run));
+        !halt.is_cut_short()
     }
 }

@@ -37,6 +37,7 @@ impl TrialCluster<'_> {
                 "deploying it restarts the tasks of {service} on other nodes"
             ));
         }
+
         ProposedFix {
             advice,
             restart_risk: self.restart_risk(change),
@@ -46,5 +47,5 @@ impl TrialCluster<'_> {
 
 /// Whether an update of a service and each drain of its nodes come to an end.
 pub(crate) fn updates_and_drains(settled: &Simulation, service: &str) -> bool {
-    ServiceProbe::of(settled, service).ends
+    ServiceProbe::run(settled, service).ends
 }

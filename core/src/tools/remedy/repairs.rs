@@ -23,6 +23,10 @@ const RESTART_WINDOW_NS: u64 = 30 * SECOND;
 /// What images call an architecture, and what nodes call it.
 const ARCHITECTURES: [(&str, &str); 3] =
     [("amd64", "x86_64"), ("arm64", "aarch64"), ("arm", "armv7l")];
+/// The numbers by which the reservations of a service that lacks room are divided, in turn.
+const RESERVATION_DIVISORS: [i64; 3] = [2, 4, 8];
+const BYTES_PER_MIB: i64 = 1 << 20;
+const NANO_CPUS_PER_MILLI: i64 = 1_000_000;
 
 /// Returns an edit that sets a restart window long enough for `max_attempts` restarts. None if
 /// restarts are unlimited.
@@ -36,26 +40,27 @@ pub(super) fn restart_window(restart: &RestartPolicy) -> Option<SpecEdit> {
 /// Returns a health check for a service that has none, if it publishes the usual port of a
 /// well-known image, and the image has `pg_isready`, `nc` or `curl`.
 pub(super) fn health_check(swarm: &Swarm, service: &Service) -> Option<SpecEdit> {
-    let (task, container) = (&service.spec.task, &service.spec.task.container);
+    let task = &service.spec.task;
+    let container = &task.container;
     if container.healthcheck.is_some()
         || image_of(&swarm.kernel.settings, task).is_some_and(|it| it.health.is_some())
     {
         return None;
     }
+
     // An image without a version is taken for the newest, unless its options are those of Traefik
     // 1, which has no shell.
     if is_traefik_1(task) {
         return None;
     }
+
     let image = WellKnownImage::of(container.origin())?;
-    let port = image.port.filter(|&port| {
-        service
-            .spec
-            .endpoint
-            .iter()
-            .flat_map(|it| &it.ports)
-            .any(|it| it.target_port == port)
-    })?;
+    let port = image.port?;
+    let mut published = service.spec.endpoint.iter().flat_map(|it| &it.ports);
+    if !published.any(|it| it.target_port == port) {
+        return None;
+    }
+
     let has = |program| WellKnownImage::has_program(container, program) == Some(true);
     let line = if image.has_tool("pg_isready") {
         "pg_isready -h 127.0.0.1".to_owned()
@@ -71,78 +76,86 @@ pub(super) fn health_check(swarm: &Swarm, service: &Service) -> Option<SpecEdit>
 }
 
 /// Returns the edits that a service with a well-known image needs in order to keep running.
-pub(super) fn of_image(service: &Service) -> Vec<SpecEdit> {
+pub(super) fn image_repairs(service: &Service) -> Vec<SpecEdit> {
     let container = &service.spec.task.container;
     let Some(image) = WellKnownImage::of(container.origin()) else {
         return Vec::new();
     };
+
+    let mut repairs = Vec::new();
+    if lacked_program(container).is_some() {
+        repairs.extend(other_fetcher(container));
+    }
+    repairs.extend(mount_at_new_data_path(service, image));
+
     // Propose the missing variable only if the service has no secrets. Otherwise a password belongs
     // in a secret.
-    let variable = image
-        .lacking(container)
-        .filter(|_| container.runtime.secrets.is_empty())
-        .map(|it| SpecRepair::Variable(it.to_owned()));
-    let moved = image
-        .stale_mount(container)
-        .and_then(|(moved, is_certain)| {
-            let old = container
-                .mounts
-                .iter()
-                .find(|it| is_certain && it.target.starts_with(&moved.to))?;
-            remount(
-                service,
-                old,
-                Mount {
-                    target: moved.to.clone(),
-                    ..old.clone()
-                },
-            )
-        });
-    let check = lacked_program(container).and_then(|_| other_fetcher(container));
-    [check, moved, variable]
-        .into_iter()
-        .flatten()
-        .map(SpecEdit::Repair)
-        .collect()
+    if container.runtime.secrets.is_empty()
+        && let Some(variable) = image.lacking(container)
+    {
+        repairs.push(SpecRepair::Variable(variable.to_owned()));
+    }
+    repairs.into_iter().map(SpecEdit::Repair).collect()
+}
+
+/// Returns a repair that moves a mount, if this version of the image is certain to expect its data
+/// at another path.
+fn mount_at_new_data_path(service: &Service, image: &WellKnownImage) -> Option<SpecRepair> {
+    let container = &service.spec.task.container;
+    let (moved, is_certain) = image.stale_mount(container)?;
+    if !is_certain {
+        return None;
+    }
+
+    let old = container
+        .mounts
+        .iter()
+        .find(|mount| mount.target.starts_with(&moved.to))?;
+    let new = Mount {
+        target: moved.to.clone(),
+        ..old.clone()
+    };
+    remount(service, old, new)
 }
 
 /// Returns the edit that keeps a service on managers. It replaces a constraint on the role, which
 /// asks for workers.
 pub(super) fn on_managers(service: &Service) -> SpecEdit {
-    let is_of_role = |text: &String| {
+    let is_about_role = |text: &String| {
         Constraint::parse(text).is_ok_and(|it| it.key().eq_ignore_ascii_case("node.role"))
     };
     let constraints = service.spec.task.placement.constraints.iter().cloned();
-    let (mut of_role, others): (Vec<String>, _) = constraints.partition(is_of_role);
-    let new = Some(SpecRepair::MANAGERS.to_owned());
-    SpecEdit::Repair(
-        of_role
-            .pop()
-            .map_or(SpecRepair::OnManagers, |old| SpecRepair::Constraint {
-                old,
-                new,
-                others,
-            }),
-    )
+    let (mut role_constraints, others): (Vec<String>, _) = constraints.partition(is_about_role);
+
+    let repair = match role_constraints.pop() {
+        Some(old) => SpecRepair::Constraint {
+            old,
+            new: Some(SpecRepair::MANAGERS.to_owned()),
+            others,
+        },
+        None => SpecRepair::OnManagers,
+    };
+    SpecEdit::Repair(repair)
 }
 
 /// Returns a repair that mounts the previous volume again, if a deployment has put another source
 /// at the same path.
 pub(super) fn former_volume(service: &Service, before: &Swarm) -> Option<SpecRepair> {
-    let former = &before
-        .kernel
-        .store
-        .service_by_name(service.name())?
+    let old_service = before.kernel.store.service_by_name(service.name())?;
+    let old_mounts = &old_service.spec.task.container.mounts;
+
+    service
         .spec
-        .task;
-    service.spec.task.container.mounts.iter().find_map(|now| {
-        let old = former
-            .container
-            .mounts
-            .iter()
-            .find(|it| it.target == now.target && it.source != now.source)?;
-        remount(service, now, old.clone())
-    })
+        .task
+        .container
+        .mounts
+        .iter()
+        .find_map(|current| {
+            let old = old_mounts
+                .iter()
+                .find(|old| old.target == current.target && old.source != current.source)?;
+            remount(service, current, old.clone())
+        })
 }
 
 /// Gives a database a volume of its own.
@@ -155,14 +168,12 @@ pub(super) fn own_volume(service: &Service) -> Option<SpecRepair> {
         shared.source.trim_end_matches('/'),
         unscoped(service, service.name())
     );
-    remount(
-        service,
-        shared,
-        Mount {
-            source,
-            ..shared.clone()
-        },
-    )
+
+    let new = Mount {
+        source,
+        ..shared.clone()
+    };
+    remount(service, shared, new)
 }
 
 /// Returns `name` without the prefix of the service's stack, as the stack file writes it.
@@ -173,30 +184,32 @@ fn unscoped<'n>(service: &Service, name: &'n str) -> &'n str {
         .unwrap_or(name)
 }
 
+/// Returns a repair that replaces a mount, if `new` is a named volume or a path of the host.
 fn remount(service: &Service, old: &Mount, new: Mount) -> Option<SpecRepair> {
-    (matches!(new.kind, MountType::Volume | MountType::Bind) && !new.source.is_empty()).then(|| {
-        SpecRepair::Remount {
-            old_target: old.target.clone(),
-            written: unscoped(service, &new.source).to_owned(),
-            new: Box::new(new),
-        }
+    let is_named_storage =
+        matches!(new.kind, MountType::Volume | MountType::Bind) && !new.source.is_empty();
+    is_named_storage.then(|| SpecRepair::Remount {
+        old_target: old.target.clone(),
+        written: unscoped(service, &new.source).to_owned(),
+        new: Box::new(new),
     })
 }
 
 /// Rewrites an HTTP health check to use `curl` or `wget`, whichever the image has.
 fn other_fetcher(container: &ContainerSpec) -> Option<SpecRepair> {
-    let words = container
-        .healthcheck
-        .as_ref()?
-        .test
+    let test = &container.healthcheck.as_ref()?.test;
+    let url = test
         .iter()
-        .flat_map(|it| it.split(' '));
-    let url = words
-        .map(|it| it.trim_matches(['"', '\'']))
-        .find(|it| it.contains("://") || it.starts_with("localhost") || it.starts_with("127."))?;
+        .flat_map(|part| part.split(' '))
+        .map(|word| word.trim_matches(['"', '\'']))
+        .find(|word| {
+            word.contains("://") || word.starts_with("localhost") || word.starts_with("127.")
+        })?;
     let (program, flags) = FETCHERS
         .iter()
-        .find(|it| WellKnownImage::has_program(container, it.0) == Some(true))?;
+        .find(|&&(program, _)| WellKnownImage::has_program(container, program) == Some(true))?;
+
+    // Double quotes let the shell expand a variable in the URL.
     let url = if url.contains('$') {
         format!("\"{url}\"")
     } else {
@@ -209,88 +222,111 @@ fn other_fetcher(container: &ContainerSpec) -> Option<SpecRepair> {
 
 /// Returns the constraint that was probably meant, if the nodes report another spelling of its
 /// value.
-fn corrected(swarm: &Swarm, text: &str) -> Option<String> {
+fn corrected_constraint(swarm: &Swarm, text: &str) -> Option<String> {
     let constraint = Constraint::parse(text)
         .ok()
         .filter(|it| it.operator() == Operator::Equal)?;
-    let (key, value) = (constraint.key(), constraint.value());
-    let meant = if key.eq_ignore_ascii_case("node.platform.arch") {
-        ARCHITECTURES
+    let key = constraint.key();
+    let value = constraint.value();
+
+    let corrected_value = if key.eq_ignore_ascii_case("node.platform.arch") {
+        let &(_, node_spelling) = ARCHITECTURES
             .iter()
-            .find_map(|(of_image, of_node)| (*of_image == value).then_some(*of_node))?
+            .find(|(image_spelling, _)| *image_spelling == value)?;
+        node_spelling
     } else if key.eq_ignore_ascii_case("node.role") {
         nearest(value, ["manager", "worker"])?
     } else {
-        let label = strip_prefix_fold(key, "node.labels.")?;
-        let labels = || {
-            swarm
-                .kernel
-                .store
-                .nodes()
-                .flat_map(|it| &it.spec.annotations.labels)
-        };
-        if labels().all(|(own, _)| own != label) {
-            let keys = labels()
-                .filter(|(_, own)| *own == value)
-                .map(|(own, _)| own.as_str());
-            return Some(format!("node.labels.{}=={value}", nearest(label, keys)?));
-        }
-        let values = swarm
-            .kernel
-            .store
-            .nodes()
-            .filter_map(|it| it.spec.annotations.labels.get(label));
-        nearest(value, values.map(String::as_str))?
+        return corrected_label_constraint(swarm, key, value);
     };
-    (meant != value).then(|| format!("{key}=={meant}"))
+    (corrected_value != value).then(|| format!("{key}=={corrected_value}"))
+}
+
+/// Corrects a typo in the constraint `key==value` on a node label: in the name of the label if no
+/// node has it, and otherwise in the value.
+fn corrected_label_constraint(swarm: &Swarm, key: &str, value: &str) -> Option<String> {
+    let label = strip_prefix_fold(key, "node.labels.")?;
+    let store = &swarm.kernel.store;
+    let node_labels = || store.nodes().flat_map(|node| &node.spec.annotations.labels);
+
+    if node_labels().all(|(name, _)| name != label) {
+        let names = node_labels()
+            .filter(|(_, node_value)| *node_value == value)
+            .map(|(name, _)| name.as_str());
+        return Some(format!("node.labels.{}=={value}", nearest(label, names)?));
+    }
+
+    let values = store
+        .nodes()
+        .filter_map(|node| node.spec.annotations.labels.get(label));
+    let corrected_value = nearest(value, values.map(String::as_str))?;
+    (corrected_value != value).then(|| format!("{key}=={corrected_value}"))
 }
 
 /// Returns the edits that may give the tasks of a service a node.
-pub(super) fn loosened(swarm: &Swarm, service: &Service) -> Vec<SpecEdit> {
+pub(super) fn looser_placements(swarm: &Swarm, service: &Service) -> Vec<SpecEdit> {
     let task = &service.spec.task;
-    let (constraints, reserved) = (&task.placement.constraints, &task.resources.reservations);
-    let replace = |old: &String, new| {
-        let others = constraints
+    let constraints = &task.placement.constraints;
+
+    let mut edits = Vec::new();
+    if swarm.eligible_nodes(service).next().is_some() {
+        edits.extend(smaller_demands(swarm, service));
+    } else {
+        for constraint in constraints {
+            if let Some(corrected) = corrected_constraint(swarm, constraint) {
+                edits.push(replace_constraint(constraints, constraint, Some(corrected)));
+            }
+        }
+    }
+
+    // Keep the constraints of a service with mounts: on another node it would lack its data, or a
+    // manager's Docker socket.
+    if task.container.mounts.is_empty() {
+        for constraint in constraints {
+            edits.push(replace_constraint(constraints, constraint, None));
+        }
+    }
+    edits
+}
+
+/// Returns the edit that replaces one of `constraints`, or removes it if `new` is `None`.
+fn replace_constraint(constraints: &[String], old: &str, new: Option<String>) -> SpecEdit {
+    SpecEdit::Repair(SpecRepair::Constraint {
+        old: old.to_owned(),
+        new,
+        others: constraints
             .iter()
             .filter(|it| *it != old)
             .cloned()
-            .collect();
-        SpecEdit::Repair(SpecRepair::Constraint {
-            old: old.clone(),
-            new,
-            others,
-        })
-    };
-    // Keep the constraints of a service with mounts: on another node it would lack its data, or a
-    // manager's Docker socket.
-    let dropped = constraints
-        .iter()
-        .filter(|_| task.container.mounts.is_empty())
-        .map(|it| replace(it, None));
-    if swarm.eligible_nodes(service).next().is_none() {
-        let typos = constraints
-            .iter()
-            .filter_map(|it| Some(replace(it, Some(corrected(swarm, it)?))));
-        return typos.chain(dropped).collect();
-    }
-    let running = ServiceStatus::of(swarm, service).running;
-    let fewer = (1..replicas(service).unwrap_or(0))
-        .contains(&running)
-        .then_some(SpecRepair::FewerReplicas(running));
-    let smaller = [2, 4, 8]
-        .into_iter()
-        .filter(|_| reserved.memory_bytes > 0 || reserved.cpu_nano > 0)
-        .map(|part| SpecRepair::Reserve {
-            memory_mib: (reserved.memory_bytes / part) >> 20,
-            cpu_milli: reserved.cpu_nano / part / 1_000_000,
-        });
+            .collect(),
+    })
+}
+
+/// Returns the edits that may let all tasks of a service fit on the nodes that it may use already.
+fn smaller_demands(swarm: &Swarm, service: &Service) -> Vec<SpecEdit> {
+    let task = &service.spec.task;
+    let mut edits = Vec::new();
+
+    // Raise the limit per node, or lift it.
     let limit = task.placement.max_replicas;
-    let limits = [limit.saturating_add(1), 0]
-        .into_iter()
-        .filter(|_| limit > 0)
-        .map(SpecEdit::PerNode);
-    limits
-        .chain(fewer.into_iter().chain(smaller).map(SpecEdit::Repair))
-        .chain(dropped)
-        .collect()
+    if limit > 0 {
+        edits.push(SpecEdit::PerNode(limit.saturating_add(1)));
+        edits.push(SpecEdit::PerNode(0));
+    }
+
+    let running = ServiceStatus::of(swarm, service).running;
+    if running > 0 && running < replicas(service).unwrap_or(0) {
+        edits.push(SpecEdit::Repair(SpecRepair::FewerReplicas(running)));
+    }
+
+    let reserved = &task.resources.reservations;
+    if reserved.memory_bytes > 0 || reserved.cpu_nano > 0 {
+        for divisor in RESERVATION_DIVISORS {
+            edits.push(SpecEdit::Repair(SpecRepair::Reserve {
+                memory_mib: (reserved.memory_bytes / divisor).div_euclid(BYTES_PER_MIB),
+                cpu_milli: reserved.cpu_nano / divisor / NANO_CPUS_PER_MILLI,
+            }));
+        }
+    }
+    edits
 }

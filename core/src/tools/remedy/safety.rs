@@ -128,8 +128,12 @@ impl TrialCluster<'_> {
     /// Returns a service as it runs when the owner applies a fix.
     fn running(&self, name: &str) -> Option<&Service> {
         // A plan on an empty cluster does not know what runs, so the files may be deployed already.
-        let is_known = self.before.kernel.store.services().next().is_some();
-        let swarm = if is_known { self.before } else { self.swarm() };
+        let has_services = self.before.kernel.store.services().next().is_some();
+        let swarm = if has_services {
+            self.before
+        } else {
+            self.swarm()
+        };
         swarm.kernel.store.service_by_name(name).map(|it| &**it)
     }
 

@@ -108,61 +108,19 @@ impl TrialCluster<'_> {
 
     /// Tests the possible fixes for a finding in turn, up to the first that works. Returns that
     /// fix, if any, and the changes that were rejected or not tested to the end.
-    pub(crate) fn try_changes(&self, need: &RemedyNeed<'_>, ask: RerunWithChange<'_>) -> Trials {
+    pub(crate) fn try_changes(&self, need: &RemedyNeed<'_>, rerun: RerunWithChange<'_>) -> Trials {
         let mut trials = Trials::default();
         for change in self.candidates(need) {
-            let shown = change.masked(self.swarm());
             let mut advice = self.describe(&change);
-            let mut adds_nodes = false;
-            let answer = ask(&change, &mut |settled| {
-                adds_nodes = node_count(settled.swarm()) > node_count(self.swarm());
-                advice
-                    .costs
-                    .extend(self.probe(need.finding, &change, settled)?);
-                Ok(())
-            });
-            let answer = answer.and_then(|mut after| {
-                // Reject the change if its test was aborted, because the test may have stopped
-                // before the finding could appear.
-                if after.is_aborted() {
-                    let why = "its test did not reach an answer";
-                    return Err(TrialFailure::RejectedFor(why.to_owned()));
-                }
-                // A new node can take tasks of any service.
-                if !adds_nodes {
-                    after.findings.retain(|it| {
-                        it.id == need.finding.id
-                            || it.weakness() == need.finding.weakness()
-                            || self.may_cause(&change, it)
-                    });
-                }
-                for added in self.added(need.finding, &change, &after)? {
-                    let note = self.note_on(added, &change);
-                    advice.costs.push(format!("{}{note}", added.text));
-                    advice.adds.push(added.id.clone());
-                }
-                Ok(after.certainty)
-            });
-            match answer {
-                Ok(certainty) => {
-                    let mut seen = FlatSet::new();
-                    advice.costs.retain(|it| seen.insert(it.clone()));
-                    advice.edits = self.input.stack_edits(&change, &shown);
-                    if self.input.takes_settings() {
-                        advice.settings = shown.settings();
-                    }
-                    trials.found = Some((
-                        change,
-                        Advice {
-                            certainty,
-                            ..advice
-                        },
-                    ));
+            match self.try_change(need.finding, &change, &mut advice, &mut *rerun) {
+                Ok(()) => {
+                    self.add_instructions(&mut advice, &change);
+                    trials.found = Some((change, advice));
                     break;
                 }
                 Err(TrialFailure::Rejected) => trials.rejected.push(advice.what),
-                Err(TrialFailure::RejectedFor(how)) => {
-                    trials.rejected.push(format!("{} ({how})", advice.what));
+                Err(TrialFailure::RejectedFor(reason)) => {
+                    trials.rejected.push(format!("{} ({reason})", advice.what));
                 }
                 Err(TrialFailure::Untried) => trials.untried.push(advice.what),
             }
@@ -170,85 +128,117 @@ impl TrialCluster<'_> {
         trials
     }
 
+    /// Tests one change against a finding. Adds its side effects and the certainty of the test to
+    /// `advice`.
+    fn try_change(
+        &self,
+        finding: &RatedFinding,
+        change: &RemedyChange,
+        advice: &mut Advice,
+        rerun: RerunWithChange<'_>,
+    ) -> Result<(), TrialFailure> {
+        let mut adds_nodes = false;
+        let mut after = rerun(change, &mut |settled| {
+            adds_nodes = node_count(settled.swarm()) > node_count(self.swarm());
+            advice.costs.extend(self.probe(finding, change, settled)?);
+            Ok(())
+        })?;
+
+        // Reject the change if its test was aborted, because the test may have stopped before the
+        // finding could appear.
+        if after.is_aborted() {
+            return Err(rejected_for("its test did not reach an answer"));
+        }
+
+        // Ignore the findings that the change cannot have caused. A new node can cause any, since it
+        // can take tasks of any service.
+        if !adds_nodes {
+            after.findings.retain(|other| {
+                other.id == finding.id
+                    || other.weakness() == finding.weakness()
+                    || self.may_cause(change, other)
+            });
+        }
+
+        for added in self.added_findings(finding, change, &after)? {
+            let note = self.note_on(added, change);
+            advice.costs.push(format!("{}{note}", added.text));
+            advice.adds.push(added.id.clone());
+        }
+
+        let mut seen = FlatSet::new();
+        advice.costs.retain(|cost| seen.insert(cost.clone()));
+        advice.certainty = after.certainty;
+        Ok(())
+    }
+
+    /// Adds the edits of stack files and the values of `--set` that make a change to its advice.
+    fn add_instructions(&self, advice: &mut Advice, change: &RemedyChange) {
+        let shown = change.masked(self.swarm());
+        advice.edits = self.input.stack_edits(change, &shown);
+        if self.input.takes_settings() {
+            advice.settings = shown.settings();
+        }
+    }
+
     /// Updates the changed service and drains its nodes. Returns the side effects of the change, or
-    /// an error if they rule it out.
+    /// an error if they rule it out. `changed` is the settled cluster with the change.
     fn probe(
         &self,
         finding: &RatedFinding,
         change: &RemedyChange,
-        settled: &Simulation,
+        changed: &Simulation,
     ) -> Result<Vec<String>, TrialFailure> {
         use FindingKind as Kind;
+
         let Some(service) = change.service() else {
             return Ok(Vec::new());
         };
-        let new = ServiceProbe::of(settled, service);
+
+        let new = ServiceProbe::run(changed, service);
+        if !new.ends {
+            return Err(rejected_for("an update or a drain would not end"));
+        }
         let has_gap = new
-            .of_update
+            .update_findings
             .iter()
             .any(|it| it.kind == Kind::Outage && it.subject.name == service);
-        if !new.ends {
-            return Err(TrialFailure::RejectedFor(
-                "an update or a drain would not end".to_owned(),
-            ));
-        } else if has_gap && matches!(finding.kind, Kind::UpdateGap | Kind::UpdateStopsAll) {
+        if has_gap && matches!(finding.kind, Kind::UpdateGap | Kind::UpdateStopsAll) {
             return Err(TrialFailure::Rejected);
         }
-        let typed = change
-            .command()
-            .map(|it| probe::outages_of(self.settled, it));
-        let outages = typed.unwrap_or(Some(Vec::new())).ok_or_else(|| {
-            TrialFailure::RejectedFor("the running cluster does not take it".to_owned())
-        })?;
-        let old = ServiceProbe::of(self.settled, service);
-        // Name the labelled node: other side effects mention it, and it may differ from the node in
-        // the finding.
-        let pinned = settled
-            .swarm()
-            .kernel
-            .store
-            .service_by_name(service)
-            .filter(|_| matches!(change, RemedyChange::Pin { .. }));
-        let node = pinned.and_then(|it| settled.swarm().eligible_nodes(it).next());
-        let node = node
-            .map(|it| format!(" (the test has labelled {})", it.hostname()))
-            .unwrap_or_default();
-        let mut costs =
-            Vec::from_iter((new.waiting_count > old.waiting_count).then(
-                || match new.waiting_count {
-                    1 if pinned.is_some() => format!(
-                        "a task of {service} does not run while its node{node} is drained or down, however long that takes"
-                    ),
-                    1 => {
-                        format!("a task of {service} does not run while its node is drained")
-                    }
-                    count => {
-                        format!("{count} tasks of {service} do not run while their node is drained")
-                    }
-                },
+
+        let command_outages = match change.command() {
+            Some(command) => probe::outages_of(self.settled, command)
+                .ok_or_else(|| rejected_for("the running cluster does not take it"))?,
+            None => Vec::new(),
+        };
+
+        let old = ServiceProbe::run(self.settled, service);
+        let mut costs = Vec::new();
+        if new.waiting_count > old.waiting_count {
+            costs.push(drain_cost(
+                changed.swarm(),
+                change,
+                service,
+                new.waiting_count,
             ));
-        if node_count(settled.swarm()) > node_count(self.swarm()) {
-            let count = node_count(settled.swarm());
+        }
+
+        let count = node_count(changed.swarm());
+        if count > node_count(self.swarm()) {
             costs.push(format!(
                 "it needs more machines, so the test had a cluster of {count} nodes"
             ));
         }
+
         // With stack files, the change is deployed and not typed.
-        let outages = outages.iter().filter(|_| self.input.takes_settings());
-        costs.extend(outages.map(|it| format!("while the command takes effect, {it}")));
-        let added = new
-            .of_update
-            .iter()
-            .filter(|it| old.of_update.iter().all(|known| !known.is_like(it)));
-        costs.extend(added.map(|it| format!("during an update, {it}")));
-        // Report a deeper drop in available tasks as a cost. It is only a finding if no task is
-        // left, but it can worsen an expectation that already fails.
-        if (1..old.fewest_available).contains(&new.fewest_available) {
-            costs.push(format!(
-                "during an update, the available tasks of {service} drop to {} instead of {}",
-                new.fewest_available, old.fewest_available
-            ));
+        if self.input.takes_settings() {
+            for outage in &command_outages {
+                costs.push(format!("while the command takes effect, {outage}"));
+            }
         }
+
+        costs.extend(update_costs(service, &old, &new));
         Ok(costs)
     }
 
@@ -265,107 +255,189 @@ impl TrialCluster<'_> {
         let Some(changed) = name.and_then(|it| store.service_by_name(it)) else {
             return true;
         };
+
+        if finding.kind == FindingKind::Quorum {
+            return false;
+        }
         // A search that has tried every choice has missed nothing about the services.
-        let is_exhaustive =
-            (self.verdict.certainty).is_some_and(|it| it.kind == CertaintyKind::EveryChoice);
+        if self.has_certainty(CertaintyKind::EveryChoice) {
+            return true;
+        }
+
         let subject = &finding.subject.name;
         match finding.subject.kind {
-            _ if finding.kind == FindingKind::Quorum => false,
-            _ if is_exhaustive => true,
             SubjectKind::Service => store.service_by_name(subject).is_none_or(|other| {
                 // A program can exit for lack of a service that it calls.
                 competes(changed, other) || finding.kind.is_shortage() && may_call(other, changed)
             }),
             SubjectKind::Client => {
                 let entrances = swarm.entrances(true);
-                let own = entrances.iter().find(|it| it.name == *subject);
-                own.is_none_or(|entrance| {
-                    let behind = swarm.services_behind(entrance).into_iter();
-                    let mut behind = behind.filter_map(|it| store.service(it));
-                    behind.any(|other| competes(changed, other))
-                })
+                let Some(entrance) = entrances.iter().find(|it| it.name == *subject) else {
+                    return true;
+                };
+                swarm
+                    .services_behind(entrance)
+                    .into_iter()
+                    .filter_map(|id| store.service(id))
+                    .any(|other| competes(changed, other))
             }
             _ => true,
         }
     }
 
+    fn has_certainty(&self, kind: CertaintyKind) -> bool {
+        self.verdict.certainty.is_some_and(|it| it.kind == kind)
+    }
+
     /// Returns an explanation to append to a finding that a change adds. It starts with a period,
     /// and is empty for most findings.
     fn note_on(&self, added: &RatedFinding, change: &RemedyChange) -> &'static str {
-        let may_be_old =
-            (self.verdict.certainty).is_some_and(|it| it.kind == CertaintyKind::Sample);
-        let is_of_other = change.service().is_some() && added.service() != change.service();
-        match added.kind {
-            _ if may_be_old && is_of_other => ". The first search may only have missed that",
-            FindingKind::TwoWriters if added.is_obvious() => {
-                ". A node that comes back starts the new task while the old one stops, so the program has to lock its files"
-            }
-            _ => "",
+        let may_be_old = self.has_certainty(CertaintyKind::Sample);
+        let is_about_other_service =
+            change.service().is_some() && added.service() != change.service();
+
+        if may_be_old && is_about_other_service {
+            ". The first search may only have missed that"
+        } else if added.kind == FindingKind::TwoWriters && added.is_obvious() {
+            ". A node that comes back starts the new task while the old one stops, so the program \
+             has to lock its files"
+        } else {
+            ""
         }
     }
 
     /// Returns the findings that are new or more severe with a change. Fails if the original
     /// finding stays, or is only traded for one that is as bad, so that following the advice cannot
     /// lead in a circle.
-    fn added<'v>(
+    fn added_findings<'v>(
         &self,
         finding: &RatedFinding,
         change: &RemedyChange,
         after: &'v Verdict,
     ) -> Result<Vec<&'v RatedFinding>, TrialFailure> {
-        use FindingKind as Kind;
-        let stays = after.findings.iter().any(|it| {
-            it.id == finding.id
-                || it.weakness() == finding.weakness()
-                    && it.severity >= finding.severity
-                    && !it.is_obvious()
+        let stays = after.findings.iter().any(|other| {
+            let is_alike =
+                other.weakness() == finding.weakness() && other.severity >= finding.severity;
+            other.id == finding.id || is_alike && !other.is_obvious()
         });
-        let as_severe = |new: &RatedFinding| {
-            let least = new.severity;
-            self.verdict
-                .findings
-                .iter()
-                .filter(move |it| it.severity >= least)
-        };
-        // Also recognize an old finding by its kind and object, not only by its ID. The worst
-        // finding that violates a requirement gets the requirement's ID, so a change can move that
-        // ID to another finding.
-        let is_known = |new: &RatedFinding| {
-            as_severe(new).any(|it| {
-                (&it.id, it.kind) == (&new.id, new.kind)
-                    || !new.fails && it.weakness() == new.weakness()
-            })
-        };
-        let added: Vec<&RatedFinding> = after.findings.iter().filter(|it| !is_known(it)).collect();
-        let service = change
-            .service()
-            .and_then(|it| self.swarm().kernel.store.service_by_name(it));
-        // A service's other problems only show once it runs, so they are not blamed on the change
-        // that starts it.
-        let was_down = service.is_some_and(|it| self.lacks_tasks(it));
-        let is_worse = |it: &&RatedFinding| match it.kind {
-            _ if as_severe(it).any(|known| known.id == it.id) => false,
-            Kind::Expected | Kind::Short | Kind::Loop | Kind::UpdateStuck => true,
-            Kind::DataLeftBehind if service.is_none() => true,
-            _ => {
-                let is_own = service.is_some() && it.service() == change.service();
-                is_own
-                    && !was_down
-                    && !it.is_obvious()
-                    && it.severity >= finding.severity.max(FindingSeverity::Medium)
-            }
-        };
         if stays || after.error_count() > self.verdict.error_count() {
             return Err(TrialFailure::Rejected);
         }
-        match added.iter().copied().find(is_worse) {
-            Some(worse) => Err(TrialFailure::RejectedFor(format!(
-                "with that, {}",
-                worse.text
-            ))),
+
+        let added: Vec<&RatedFinding> = after
+            .findings
+            .iter()
+            .filter(|it| !self.existed_before(it))
+            .collect();
+        match added.iter().find(|it| self.is_as_bad(it, finding, change)) {
+            Some(bad) => Err(rejected_for(format!("with that, {}", bad.text))),
             None => Ok(added),
         }
     }
+
+    /// Returns the findings of the unchanged cluster that have at least this severity.
+    fn old_findings(&self, severity: FindingSeverity) -> impl Iterator<Item = &RatedFinding> {
+        self.verdict
+            .findings
+            .iter()
+            .filter(move |old| old.severity >= severity)
+    }
+
+    /// Whether the unchanged cluster has a finding too, and at least as severely.
+    fn existed_before(&self, new: &RatedFinding) -> bool {
+        // Also recognize an old finding by its kind and object, not only by its ID. The worst
+        // finding that violates a requirement gets the requirement's ID, so a change can move that
+        // ID to another finding.
+        self.old_findings(new.severity).any(|old| {
+            let is_same = old.id == new.id && old.kind == new.kind;
+            is_same || !new.fails && old.weakness() == new.weakness()
+        })
+    }
+
+    /// Whether a finding that a change adds is as bad as the one that the change removes.
+    fn is_as_bad(
+        &self,
+        added: &RatedFinding,
+        removed: &RatedFinding,
+        change: &RemedyChange,
+    ) -> bool {
+        use FindingKind as Kind;
+
+        if self
+            .old_findings(added.severity)
+            .any(|old| old.id == added.id)
+        {
+            return false;
+        }
+        if matches!(
+            added.kind,
+            Kind::Expected | Kind::Short | Kind::Loop | Kind::UpdateStuck
+        ) {
+            return true;
+        }
+
+        let store = &self.swarm().kernel.store;
+        let Some(service) = change.service().and_then(|it| store.service_by_name(it)) else {
+            return added.kind == Kind::DataLeftBehind;
+        };
+
+        // A service's other problems only show once it runs, so they are not blamed on the change
+        // that starts it.
+        added.service() == change.service()
+            && !self.lacks_tasks(service)
+            && !added.is_obvious()
+            && added.severity >= removed.severity.max(FindingSeverity::Medium)
+    }
+}
+
+fn rejected_for(reason: impl Into<String>) -> TrialFailure {
+    TrialFailure::RejectedFor(reason.into())
+}
+
+/// Says that `waiting_count` tasks of a service wait during a drain. `swarm` has the change.
+fn drain_cost(swarm: &Swarm, change: &RemedyChange, service: &str, waiting_count: usize) -> String {
+    if waiting_count != 1 {
+        return format!(
+            "{waiting_count} tasks of {service} do not run while their node is drained"
+        );
+    }
+
+    if matches!(change, RemedyChange::Pin { .. })
+        && let Some(pinned) = swarm.kernel.store.service_by_name(service)
+    {
+        // Name the labelled node: other side effects mention it, and it may differ from the node in
+        // the finding.
+        let labelled = match swarm.eligible_nodes(pinned).next() {
+            Some(node) => format!(" (the test has labelled {})", node.hostname()),
+            None => String::new(),
+        };
+        return format!(
+            "a task of {service} does not run while its node{labelled} is drained or down, \
+             however long that takes"
+        );
+    }
+
+    format!("a task of {service} does not run while its node is drained")
+}
+
+/// Describes how an update of a service goes worse with a change (`new`) than without (`old`).
+fn update_costs(service: &str, old: &ServiceProbe, new: &ServiceProbe) -> Vec<String> {
+    let mut costs: Vec<String> = new
+        .update_findings
+        .iter()
+        .filter(|finding| !old.update_findings.iter().any(|it| it.is_like(finding)))
+        .map(|finding| format!("during an update, {finding}"))
+        .collect();
+
+    // Report a deeper drop in available tasks as a cost. It is only a finding if no task is left,
+    // but it can worsen an expectation that already fails.
+    if (1..old.fewest_available).contains(&new.fewest_available) {
+        costs.push(format!(
+            "during an update, the available tasks of {service} drop to {} instead of {}",
+            new.fewest_available, old.fewest_available
+        ));
+    }
+    costs
 }
 
 fn node_count(swarm: &Swarm) -> usize {
@@ -375,27 +447,33 @@ fn node_count(swarm: &Swarm) -> usize {
 /// Whether two services are the same, or their tasks can get in each other's way: both reserve
 /// resources, or they share a host port, a volume or a path that one of them writes to.
 fn competes(one: &Service, other: &Service) -> bool {
-    let host_ports = |service: &Service| -> Vec<u32> {
-        let ports = service.spec.endpoint.iter().flat_map(|it| &it.ports);
-        let on_host = ports.filter(|it| it.publish_mode == PublishMode::Host);
-        on_host.map(|it| it.published_port).collect()
-    };
-    let (own, others) = (&one.spec.task, &other.spec.task);
-    let shares_storage = own.container.mounts.iter().any(|mount| {
-        others.container.mounts.iter().any(|it| {
-            !it.source.is_empty() && it.source == mount.source && !(it.read_only && mount.read_only)
-        })
-    });
-    let taken = host_ports(one);
+    let reserves = |service: &Service| !service.spec.task.resources.reservations.is_empty();
+
     one.id == other.id
-        || !own.resources.reservations.is_empty() && !others.resources.reservations.is_empty()
-        || host_ports(other).iter().any(|it| taken.contains(it))
-        || shares_storage
+        || reserves(one) && reserves(other)
+        || host_ports(one).any(|port| host_ports(other).any(|it| it == port))
+        || share_written_storage(one, other)
+}
+
+fn host_ports(service: &Service) -> impl Iterator<Item = u32> {
+    let ports = service.spec.endpoint.iter().flat_map(|it| &it.ports);
+    ports
+        .filter(|port| port.publish_mode == PublishMode::Host)
+        .map(|port| port.published_port)
+}
+
+fn share_written_storage(one: &Service, other: &Service) -> bool {
+    one.spec.task.container.mounts.iter().any(|mount| {
+        other.spec.task.container.mounts.iter().any(|other_mount| {
+            let is_shared = !mount.source.is_empty() && mount.source == other_mount.source;
+            is_shared && !(mount.read_only && other_mount.read_only)
+        })
+    })
 }
 
 /// Whether two services share a network.
 fn may_call(caller: &Service, called: &Service) -> bool {
     let networks = &called.spec.task.networks;
-    let mut own = caller.spec.task.networks.iter();
-    own.any(|own| networks.iter().any(|it| it.target == own.target))
+    let mut attachments = caller.spec.task.networks.iter();
+    attachments.any(|attached| networks.iter().any(|it| it.target == attached.target))
 }
