@@ -270,7 +270,8 @@ pub(crate) struct SwarmCauseIndex<'s> {
 
 impl<'s> SwarmCauseIndex<'s> {
     pub(crate) fn new(swarm: &'s Swarm) -> Self {
-        let services = swarm.degraded_periods().availability.services();
+        let periods = swarm.degraded_periods();
+        let services = periods.availability.services();
         let mut index = Self {
             swarm,
             nodes: FlatMap::new(),
