@@ -15,18 +15,18 @@ use crate::state::message::{CommandLine, Message, answer, compare, joined};
 /// An answer speaks of at most this many services one by one.
 pub(super) const NAME_COUNT_MAX: usize = 2;
 /// An answer gives at most this many reasons why it cannot tell.
-const DOUBT_COUNT_MAX: usize = 3;
-/// It quotes at most this many characters of each.
+const UNTRIED_COUNT_MAX: usize = 3;
+/// An answer quotes at most this many characters of a command's output.
 const OUTPUT_LENGTH_MAX: usize = 240;
 
 /// How important a sentence is. The playground has no room for details beside its pictures.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum SentenceWeight {
-    /// It is in the first line of the answer.
+    /// The sentence is in the first line of the answer.
     Outcome,
-    /// It tells the variants apart.
+    /// The sentence tells the variants apart.
     Deciding,
-    /// It says whether a variant has a harm.
+    /// The sentence says whether a variant has a harm.
     Supporting,
     Detail,
 }
@@ -56,6 +56,10 @@ impl AnswerSentence {
             weight: SentenceWeight::Detail,
         }
     }
+
+    pub(super) fn is_outcome(&self) -> bool {
+        self.weight == SentenceWeight::Outcome
+    }
 }
 
 /// The answer for one variant, or for several that do not differ.
@@ -67,7 +71,7 @@ pub(super) struct GroupAnswer<'f> {
     pub(super) is_bad: bool,
     /// Whether most runs end with a harm.
     pub(super) is_lasting: bool,
-    /// Whether it is for a baseline in which nothing happens.
+    /// Whether the answer is for a baseline in which nothing happens.
     pub(super) is_idle: bool,
     /// The statements that need evidence, the most important first.
     pub(super) statements: Vec<Statement<'f>>,
@@ -78,6 +82,25 @@ impl GroupAnswer<'_> {
     pub(super) fn message(&self) -> Message {
         let sentences = self.sentences.iter().map(|it| it.message.clone());
         joined(sentences, answer::sentences).unwrap_or_else(answer::nothing_wrong)
+    }
+}
+
+/// How many runs have a harm.
+struct HarmedRunCounts {
+    ever: usize,
+    at_end: usize,
+}
+
+impl HarmedRunCounts {
+    fn new(grid: &FactGrid<'_>, runs: &[&VariantOutcome]) -> Self {
+        let harms_of = |run: usize| grid.iter().filter_map(move |row| row[run]?.harm);
+        let ever = (0..runs.len())
+            .filter(|&run| harms_of(run).next().is_some())
+            .count();
+        let at_end = (0..runs.len())
+            .filter(|&run| runs[run].has_failing_requests || harms_of(run).any(|it| it.is_lasting))
+            .count();
+        Self { ever, at_end }
     }
 }
 
@@ -93,72 +116,93 @@ impl<'f> AnswerWriter<'_, 'f> {
     /// Answers for a group of `variants`. `runs` has their counted runs, variant by variant.
     pub(super) fn answer(&self, variants: &[usize], runs: &[&VariantOutcome]) -> GroupAnswer<'f> {
         let grid = pooled(self.rows, variants);
-        let harms_of = |run: usize| grid.iter().filter_map(move |row| row[run]?.harm);
-        let harmed_count = (0..runs.len())
-            .filter(|&run| harms_of(run).next().is_some())
-            .count();
-        let lasting_count = (0..runs.len())
-            .filter(|&run| runs[run].has_failing_requests || harms_of(run).any(|it| it.is_lasting))
-            .count();
+        let harmed = HarmedRunCounts::new(&grid, runs);
+        let is_bad = harmed.ever > 0;
 
         let mut statements = self.statements(variants, &grid, runs.len());
         let mut sentences = self.opening(variants, runs);
-        let is_idle = harmed_count == 0
+        let is_idle = !is_bad
             && sentences.is_empty()
             && runs.iter().all(|it| it.is_baseline && !it.is_eventful())
             && self.first_runs.iter().any(|it| it.has_events);
 
+        let mut has_outcome = false;
         if is_idle {
-            // What a command prints means little without what it prints otherwise.
+            // Keep the outputs, so that those of the other variants can be compared with them.
             statements.retain(|it| it.fact().topic == FactTopic::Output);
             sentences.push(AnswerSentence::opening(answer::nothing_changes()));
         } else {
             sentences.extend(self.on_fates(runs));
+            has_outcome = self.move_outcome_to_front(variants, runs, &mut statements);
         }
-
-        // Good news is no outcome of something that was not tried.
-        let is_tried = runs.iter().all(|it| it.untried.is_empty());
-        let outcome = self
-            .outcome_index(variants, &statements)
-            .filter(|&it| !is_idle && (is_tried || statements[it].fact().is_bad));
-        if let Some(index) = outcome {
-            statements[..=index].rotate_right(1);
-        }
-        for (index, statement) in statements.iter().enumerate() {
-            let is_repeated = sentences.iter().any(|it| it.message == statement.sentence);
-            if statement.is_in_answer && !is_repeated {
-                sentences.push(AnswerSentence {
-                    message: statement.sentence.clone(),
-                    label: Some(AnswerLabel::from_topic(statement.fact().topic)),
-                    weight: match outcome {
-                        Some(_) if index == 0 => SentenceWeight::Outcome,
-                        _ => self.weight(statement),
-                    },
-                });
-            }
-        }
+        self.add_statements(&statements, has_outcome, &mut sentences);
 
         sentences.extend(self.on_requested_outputs(runs));
         sentences.extend(on_failing_requests(runs));
-        sentences.extend(on_unstated_harms(&statements, harmed_count, runs.len()));
-        if harmed_count == 0 && !runs.iter().any(|it| it.is_baseline) {
+        sentences.extend(on_unstated_harms(&statements, harmed.ever, runs.len()));
+        if !is_bad && !runs.iter().any(|it| it.is_baseline) {
             sentences.extend(self.on_unaffected());
         }
-        if !sentences
-            .iter()
-            .any(|it| it.weight == SentenceWeight::Outcome)
-        {
+
+        if !sentences.iter().any(AnswerSentence::is_outcome) {
             sentences.push(AnswerSentence::opening(answer::nothing_wrong()));
         }
-        sentences.order_by_key(|it| (it.weight != SentenceWeight::Outcome, it.label));
+        sentences.order_by_key(|it| (!it.is_outcome(), it.label));
 
         GroupAnswer {
             variants: variants.to_vec(),
             sentences,
-            is_bad: harmed_count > 0,
-            is_lasting: lasting_count * 2 > runs.len(),
+            is_bad,
+            is_lasting: harmed.at_end * 2 > runs.len(),
             is_idle,
             statements,
+        }
+    }
+
+    /// Puts first the statement that the answer begins with. Returns whether there is one.
+    fn move_outcome_to_front(
+        &self,
+        variants: &[usize],
+        runs: &[&VariantOutcome],
+        statements: &mut [Statement<'_>],
+    ) -> bool {
+        let Some(index) = self.outcome_index(variants, statements) else {
+            return false;
+        };
+
+        // A good result is not the outcome if the runs could not try what was asked.
+        let is_tried = runs.iter().all(|it| it.untried.is_empty());
+        if !is_tried && !statements[index].fact().is_bad {
+            return false;
+        }
+
+        statements[..=index].rotate_right(1);
+        true
+    }
+
+    /// Adds the sentence of each statement that belongs in the answer, unless it is there already.
+    fn add_statements(
+        &self,
+        statements: &[Statement<'_>],
+        is_first_outcome: bool,
+        sentences: &mut Vec<AnswerSentence>,
+    ) {
+        for (index, statement) in statements.iter().enumerate() {
+            let is_repeated = sentences.iter().any(|it| it.message == statement.sentence);
+            if !statement.is_in_answer || is_repeated {
+                continue;
+            }
+
+            let weight = if is_first_outcome && index == 0 {
+                SentenceWeight::Outcome
+            } else {
+                self.weight(statement)
+            };
+            sentences.push(AnswerSentence {
+                message: statement.sentence.clone(),
+                label: Some(AnswerLabel::from_topic(statement.fact().topic)),
+                weight,
+            });
         }
     }
 
@@ -177,10 +221,10 @@ impl<'f> AnswerWriter<'_, 'f> {
             .filter(|it| !variants.contains(it))
             .collect();
         let other_grid = pooled(self.rows, &others);
-        for group in self
+        let differences = self
             .groups
-            .differences(self.rows, [grid, &other_grid], &stated_rows)
-        {
+            .differences(self.rows, grid, &other_grid, &stated_rows);
+        for group in differences {
             let mut statement = Statement::new(group, run_count);
             let is_in_table = statement
                 .rows()
@@ -196,40 +240,44 @@ impl<'f> AnswerWriter<'_, 'f> {
     /// Chooses the statement that the answer begins with: the worst frequent harm, or else the
     /// difference that people ask about most.
     fn outcome_index(&self, variants: &[usize], statements: &[Statement<'_>]) -> Option<usize> {
-        let candidates = || {
-            let all = statements.iter().enumerate();
-            all.filter(|(_, it)| it.is_in_answer && it.is_frequent && !it.is_side_effect())
+        let first_with = |holds: &dyn Fn(&OutcomeFact) -> bool| {
+            statements
+                .iter()
+                .position(|statement| statement.can_be_outcome() && holds(statement.fact()))
         };
-        let find = |holds: &dyn Fn(&OutcomeFact) -> bool| {
-            candidates()
-                .find(|(_, it)| holds(it.fact()))
-                .map(|(index, _)| index)
-        };
-        // The rows are sorted by their importance.
-        let main_difference = || {
-            let ranked = candidates().filter_map(|(index, statement)| {
-                let differing = statement
-                    .rows()
-                    .filter(|&row| self.is_news(&self.rows[row], variants));
-                Some((differing.min()?, index))
-            });
-            ranked.min().map(|(_, index)| index)
-        };
+        let is_asked_quorum =
+            |fact: &OutcomeFact| fact.topic == FactTopic::Quorum && self.groups.asks_for_quorum;
 
-        find(&|fact| fact.harm.is_some())
-            .or_else(|| {
-                find(&|fact| fact.topic == FactTopic::Quorum && self.groups.asks_for_quorum)
-            })
-            .or_else(main_difference)
-            .or_else(|| find(&|fact| fact.is_bad))
+        first_with(&|fact| fact.harm.is_some())
+            .or_else(|| first_with(&is_asked_quorum))
+            .or_else(|| self.main_difference(variants, statements))
+            .or_else(|| first_with(&|fact| fact.is_bad))
             .or_else(|| statements.iter().position(|it| it.is_in_answer))
     }
 
+    /// Returns the index of the statement that has the first notable row. The rows are sorted by
+    /// their importance.
+    fn main_difference(&self, variants: &[usize], statements: &[Statement<'_>]) -> Option<usize> {
+        statements
+            .iter()
+            .enumerate()
+            .filter(|(_, statement)| statement.can_be_outcome())
+            .filter_map(|(index, statement)| {
+                let first_row = statement
+                    .rows()
+                    .filter(|&row| self.is_notable(&self.rows[row], variants))
+                    .min()?;
+                Some((first_row, index))
+            })
+            .min()
+            .map(|(_, index)| index)
+    }
+
     /// Whether a row without a harm in `variants` is worth beginning their answer with.
-    fn is_news(&self, facts: &RowFacts<'_>, variants: &[usize]) -> bool {
+    fn is_notable(&self, facts: &RowFacts<'_>, variants: &[usize]) -> bool {
         let row = &facts.row;
 
-        // That all is well is only news if it is not in another variant.
+        // A good result is only notable if another variant has a bad one.
         let is_routine = match row.topic {
             FactTopic::Outage => !row.has_harm,
             FactTopic::Requests => (0..self.first_runs.len())
@@ -279,8 +327,8 @@ impl<'f> AnswerWriter<'_, 'f> {
         let has_harm = statement.rows().any(|row| self.rows[row].row.has_harm);
 
         // If the question is about the quorum, harmless differences are beside the point.
-        if is_deciding && !statement.is_side_effect() && (has_harm || !self.groups.asks_for_quorum)
-        {
+        let is_to_the_point = has_harm || !self.groups.asks_for_quorum;
+        if is_deciding && !statement.is_side_effect() && is_to_the_point {
             SentenceWeight::Deciding
         } else if is_deciding || has_harm || statement.fact().topic == FactTopic::Outage {
             SentenceWeight::Supporting
@@ -296,31 +344,9 @@ impl<'f> AnswerWriter<'_, 'f> {
             return vec![AnswerSentence::opening(answer::harm(answer::has_errors()))];
         }
 
-        let mut doubts: Vec<&Message> = Vec::new();
-        for doubt in runs.iter().flat_map(|run| &run.untried) {
-            if doubts.len() < DOUBT_COUNT_MAX && !doubts.contains(&doubt) {
-                doubts.push(doubt);
-            }
-        }
-        let runs_per_variant = runs.len() / variants.len();
-        let mut sentences = Vec::new();
-        for doubt in doubts {
-            let count = runs
-                .iter()
-                .filter(|run| run.untried.contains(doubt))
-                .count();
-            let is_certain = runs
-                .chunks(runs_per_variant)
-                .any(|of_variant| of_variant.iter().all(|run| run.untried.contains(doubt)));
-            let sentence = answer::cannot_tell(doubt.clone());
-            sentences.push(if is_certain {
-                sentence
-            } else {
-                in_runs(sentence, count, runs.len())
-            });
-        }
-
-        if sentences.is_empty() && variants.len() > 1 && variants.len() == self.first_runs.len() {
+        let mut sentences = on_untried(runs, runs.len() / variants.len());
+        let are_all_alike = variants.len() > 1 && variants.len() == self.first_runs.len();
+        if sentences.is_empty() && are_all_alike {
             sentences.push(match self.rows.iter().map(|it| it.row.gap).max() {
                 Some(OutcomeGap::None) => answer::no_difference(),
                 _ => answer::only_chance(),
@@ -370,18 +396,47 @@ impl<'f> AnswerWriter<'_, 'f> {
             .filter(|it| it.gap >= OutcomeGap::Small || it.has_bad_outcome())
             .map(|it| it.subject.as_str())
             .collect();
-        let mut names = rows()
-            .map(|it| it.subject.as_str())
-            .filter(|it| !affected.contains(it))
-            .peekable();
-        names.peek()?;
+        let unaffected: Vec<&str> = rows()
+            .map(|row| row.subject.as_str())
+            .filter(|name| !affected.contains(name))
+            .collect();
+        if unaffected.is_empty() {
+            return None;
+        }
 
-        let (services, _) = sentence::named(names, true);
+        let services = sentence::each_of(unaffected.into_iter());
         Some(AnswerSentence::detail(
             AnswerLabel::Service,
             answer::unaffected(services),
         ))
     }
+}
+
+/// Returns a sentence for each of the first reasons why the runs cannot tell what a change does.
+/// The sentence counts its runs, unless the reason holds in all runs of some variant.
+fn on_untried(runs: &[&VariantOutcome], runs_per_variant: usize) -> Vec<Message> {
+    let mut reasons: Vec<&Message> = Vec::new();
+    for reason in runs.iter().flat_map(|run| &run.untried) {
+        if reasons.len() < UNTRIED_COUNT_MAX && !reasons.contains(&reason) {
+            reasons.push(reason);
+        }
+    }
+
+    let mut sentences = Vec::new();
+    for reason in reasons {
+        let has_reason = |run: &&VariantOutcome| run.untried.contains(reason);
+        let is_certain = runs
+            .chunks(runs_per_variant)
+            .any(|of_variant| of_variant.iter().all(has_reason));
+
+        let mut sentence = answer::cannot_tell(reason.clone());
+        if !is_certain {
+            let count = runs.iter().copied().filter(has_reason).count();
+            sentence = in_runs(sentence, count, runs.len());
+        }
+        sentences.push(sentence);
+    }
+    sentences
 }
 
 fn outputs(run: &VariantOutcome) -> impl Iterator<Item = &OutcomeFact> {
@@ -421,7 +476,7 @@ fn on_unstated_harms(
     let stated_runs: FlatSet<usize> = statements
         .iter()
         .filter(|it| it.is_in_answer && it.fact().harm.is_some())
-        .flat_map(|it| it.group.runs.iter().map(|(run, _)| *run))
+        .flat_map(|statement| statement.group.runs.iter().map(|it| it.run))
         .collect();
     let count = harmed_count.saturating_sub(stated_runs.len());
 
@@ -442,8 +497,9 @@ pub(super) fn in_runs(sentence: Message, count: usize, run_count: usize) -> Mess
 }
 
 /// Returns the answer for a single run: its worst harm.
-pub(super) fn of_fact(worst: Option<&OutcomeFact>) -> Message {
-    worst.map_or_else(answer::nothing_wrong, |it| {
-        answer::harm(sentence::of(&[it], true))
-    })
+pub(super) fn for_single_run(worst: Option<&OutcomeFact>) -> Message {
+    match worst {
+        Some(fact) => answer::harm(sentence::for_fact(fact)),
+        None => answer::nothing_wrong(),
+    }
 }

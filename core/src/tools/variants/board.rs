@@ -6,7 +6,10 @@ use std::cmp::Reverse;
 use serde::Serialize;
 
 use super::answer::{AnswerSentence, SentenceWeight};
-use super::{ExperimentResult, OutcomeFact, RunPeriod, VariantOutcome};
+use super::evidence::ShownAnswer;
+use super::{
+    ExperimentResult, OutcomeFact, OutcomeRow, RunPeriod, VariantOutcome, runs_of_variant,
+};
 use crate::state::message::Message;
 
 /// The result of an experiment, with its answers and the runs that stand for its outcomes.
@@ -74,25 +77,48 @@ pub struct BoardFact {
 impl ExperimentBoard {
     /// Returns the board for a `result`, which was made of the runs in `played`.
     pub fn of(result: ExperimentResult, played: &[VariantOutcome]) -> Self {
-        let answers = result.answers.iter().map(|it| BoardAnswer {
-            variants: it.variants.clone(),
-            mark: it.rating.mark().to_string(),
-            sentences: it
-                .sentences
-                .iter()
-                .map(|sentence| sentence.message.clone())
-                .collect(),
-            headline: indexes_of(
-                &it.sentences,
-                &[SentenceWeight::Outcome, SentenceWeight::Deciding],
-            ),
-            further: indexes_of(&it.sentences, &[SentenceWeight::Supporting]),
-        });
+        let answers = result.answers.iter().map(BoardAnswer::new);
         let runs = (0..result.variants.len()).map(|it| runs_of(&result, played, it));
         Self {
             answers: answers.collect(),
             runs: runs.collect(),
             result,
+        }
+    }
+}
+
+impl BoardAnswer {
+    fn new(answer: &ShownAnswer) -> Self {
+        use SentenceWeight::{Deciding, Outcome, Supporting};
+
+        let sentences = &answer.sentences;
+        Self {
+            variants: answer.variants.clone(),
+            mark: answer.rating.mark().to_string(),
+            sentences: sentences.iter().map(|it| it.message.clone()).collect(),
+            headline: indexes_of(sentences, &[Outcome, Deciding]),
+            further: indexes_of(sentences, &[Supporting]),
+        }
+    }
+}
+
+impl BoardRun {
+    /// Shows a run, as yet without a seed or an outcome.
+    fn new(result: &ExperimentResult, run: &VariantOutcome) -> Self {
+        let facts = result.rows.iter().enumerate().filter_map(|(index, row)| {
+            let fact = fact_in_row(run, row)?;
+            Some(BoardFact {
+                row: index,
+                value: fact.value.clone(),
+                is_bad: fact.is_bad,
+                cause: fact.cause.clone(),
+            })
+        });
+        Self {
+            seed: None,
+            outcome: None,
+            facts: facts.collect(),
+            periods: run.periods.clone(),
         }
     }
 }
@@ -103,65 +129,48 @@ fn indexes_of(sentences: &[AnswerSentence], weights: &[SentenceWeight]) -> Vec<u
         .collect()
 }
 
+/// Returns a variant's run with the scenario's own seed, and a run for each outcome that this one
+/// does not stand for.
 fn runs_of(result: &ExperimentResult, played: &[VariantOutcome], variant: usize) -> Vec<BoardRun> {
-    let mut all = played.iter().skip(variant).step_by(result.variants.len());
-    let Some(own) = all.next() else {
+    let mut variant_runs = runs_of_variant(played, variant, result.variants.len());
+    let Some(first_run) = variant_runs.next() else {
         return Vec::new();
     };
-    let shown = |run: &VariantOutcome, seed, outcome| BoardRun {
-        seed,
-        outcome,
-        facts: facts_of(result, run)
-            .map(|(row, it)| BoardFact {
-                row,
-                value: it.value.clone(),
-                is_bad: it.is_bad,
-                cause: it.cause.clone(),
-            })
-            .collect(),
-        periods: run.periods.clone(),
-    };
-    let mut runs = vec![shown(own, None, None)];
+
+    let mut runs = vec![BoardRun::new(result, first_run)];
     for (index, outcome) in result.variants[variant].outcomes.iter().enumerate() {
-        let run = all
+        let run = variant_runs
             .clone()
-            .find(|it| Some(it.seed) == outcome.seed)
-            .unwrap_or(own);
-        let is_like_own = match (worst_of(result, own), worst_of(result, run)) {
-            (Some(own), Some(other)) => own.is_like(other),
-            (own, other) => own.is_none() && other.is_none(),
+            .find(|run| Some(run.seed) == outcome.seed)
+            .unwrap_or(first_run);
+        let is_like_first = match (worst_of(result, first_run), worst_of(result, run)) {
+            (Some(first), Some(other)) => first.is_like(other),
+            (None, None) => true,
+            _ => false,
         };
-        if is_like_own && runs[0].outcome.is_none() {
+
+        if is_like_first && runs[0].outcome.is_none() {
             runs[0].outcome = Some(index);
         } else {
-            runs.push(shown(run, outcome.seed, Some(index)));
+            runs.push(BoardRun {
+                seed: outcome.seed,
+                outcome: Some(index),
+                ..BoardRun::new(result, run)
+            });
         }
     }
     runs
 }
 
-/// Returns the facts of a run that the result has a row for, each with the index of that row.
-fn facts_of<'r>(
-    result: &ExperimentResult,
-    run: &'r VariantOutcome,
-) -> impl Iterator<Item = (usize, &'r OutcomeFact)> {
-    result
-        .rows
-        .iter()
-        .enumerate()
-        .filter_map(move |(index, row)| {
-            let key = (row.topic, row.place, &row.subject);
-            Some((
-                index,
-                run.facts
-                    .iter()
-                    .find(|it| (it.topic, it.place, &it.subject) == key)?,
-            ))
-        })
+fn fact_in_row<'r>(run: &'r VariantOutcome, row: &OutcomeRow) -> Option<&'r OutcomeFact> {
+    run.facts.iter().find(|fact| {
+        fact.topic == row.topic && fact.place == row.place && fact.subject == row.subject
+    })
 }
 
+/// Returns the worst harm of a run that the result has a row for.
 fn worst_of<'r>(result: &ExperimentResult, run: &'r VariantOutcome) -> Option<&'r OutcomeFact> {
-    let facts = facts_of(result, run).map(|(_, it)| it);
+    let facts = result.rows.iter().filter_map(|row| fact_in_row(run, row));
     facts
         .filter(|it| it.harm.is_some())
         .min_by_key(|it| Reverse(it.severity_key()))

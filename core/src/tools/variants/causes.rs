@@ -33,67 +33,79 @@ impl VariantCause<'_> {
     }
 }
 
-pub(super) fn of(row: &OutcomeRow, variants: &[VariantRuns<'_>]) -> Option<Message> {
+/// Returns the causes of a row as one message, each with the variants that have it.
+pub(super) fn for_row(row: &OutcomeRow, variants: &[VariantRuns<'_>]) -> Option<Message> {
     let has_bad_outcome = row
         .cells
         .iter()
-        .any(|it| it.frequent_bad_outcomes().next().is_some());
+        .any(|cell| cell.frequent_bad_outcomes().next().is_some());
     let is_placement = row.topic == FactTopic::Nodes;
-    let mut all: Vec<VariantCause<'_>> = Vec::new();
+
+    let mut causes = Vec::new();
     for (cell, variant) in row.cells.iter().zip(variants) {
-        let usual = (!has_bad_outcome && (row.gap == OutcomeGap::Clear || is_placement))
-            .then(|| cell.usual());
-        for outcome in cell.frequent_bad_outcomes().chain(usual) {
-            let Some(cause) = &outcome.cause else {
-                continue;
-            };
-            match all.iter_mut().find(|it| it.cause == cause) {
-                Some(known) => {
-                    known.variants.push(variant.name.to_owned());
-                    known.variants.dedup();
-                }
-                None => all.push(VariantCause {
-                    variants: vec![variant.name.to_owned()],
-                    cause,
-                    outcome,
-                }),
+        if has_bad_outcome {
+            for outcome in cell.frequent_bad_outcomes() {
+                add_cause(&mut causes, outcome, variant.name);
             }
+        } else if row.gap == OutcomeGap::Clear || is_placement {
+            add_cause(&mut causes, cell.usual(), variant.name);
         }
     }
-    for common in all
-        .iter_mut()
-        .filter(|it| it.variants.len() == variants.len())
-    {
-        common.variants.clear();
-    }
+
     // Drop a cause that all variants share, because it explains no difference. Keep it in a row
-    // about a bad outcome or a placement.
-    all.retain(|it| has_bad_outcome || is_placement || !it.variants.is_empty());
-    // If the row is about requests or has no clear difference, show causes that differ only in
-    // their numbers once. The cells already have the numbers.
+    // about a bad outcome or a placement, without the variants' names.
+    for cause in &mut causes {
+        if cause.variants.len() == variants.len() {
+            cause.variants.clear();
+        }
+    }
+    causes.retain(|cause| has_bad_outcome || is_placement || !cause.variants.is_empty());
+
     if row.gap < OutcomeGap::Clear || row.topic == FactTopic::Requests {
-        let reason = |it: &VariantCause<'_>| {
-            (
-                it.outcome.value.code(),
-                it.outcome.chain.as_ref().map(|it| it.reason.clone()),
-                match it.cause.arg("first") {
-                    Some(Argument::Message(first)) => first.code(),
-                    _ => it.cause.code(),
-                },
-            )
+        drop_similar_causes(&mut causes);
+    }
+    if causes.len() > CAUSE_COUNT_MAX {
+        causes.order_by_key(|it| Reverse((it.outcome.runs, it.outcome.most)));
+        causes.truncate(CAUSE_COUNT_MAX);
+    }
+    joined(causes.iter().map(VariantCause::message), message::causes)
+}
+
+/// Notes that a variant has the cause of `outcome`, if that is known.
+fn add_cause<'r>(causes: &mut Vec<VariantCause<'r>>, outcome: &'r CellOutcome, variant: &str) {
+    let Some(cause) = &outcome.cause else {
+        return;
+    };
+
+    match causes.iter_mut().find(|it| it.cause == cause) {
+        Some(shared) => {
+            shared.variants.push(variant.to_owned());
+            shared.variants.dedup();
+        }
+        None => causes.push(VariantCause {
+            variants: vec![variant.to_owned()],
+            cause,
+            outcome,
+        }),
+    }
+}
+
+/// Keeps the first of the causes that differ only in their numbers, which the cells already have.
+fn drop_similar_causes(causes: &mut Vec<VariantCause<'_>>) {
+    let mut seen = Vec::new();
+    causes.retain(|VariantCause { cause, outcome, .. }| {
+        let chain_reason = outcome.chain.as_ref().map(|chain| chain.reason.clone());
+        // Of several joined causes, only the first is compared.
+        let cause_code = match cause.arg("first") {
+            Some(Argument::Message(first)) => first.code(),
+            _ => cause.code(),
         };
-        let mut reported = Vec::new();
-        all.retain(|it| {
-            let is_new = !reported.contains(&reason(it));
-            reported.push(reason(it));
-            is_new
-        });
-    }
-    if all.len() > CAUSE_COUNT_MAX {
-        all.order_by_key(|it| Reverse((it.outcome.runs, it.outcome.most)));
-        all.truncate(CAUSE_COUNT_MAX);
-    }
-    joined(all.iter().map(VariantCause::message), message::causes)
+
+        let key = (outcome.value.code(), chain_reason, cause_code);
+        let is_new = !seen.contains(&key);
+        seen.push(key);
+        is_new
+    });
 }
 
 /// Returns the names of variants as items of a list. If a name has a comma of its own, semicolons

@@ -66,47 +66,70 @@ pub struct CellOutcome {
     pub(super) is_absent: bool,
 }
 
+impl CellOutcome {
+    /// Sums up a group of runs. `first_fact` is from the run with the scenario's own seed, which
+    /// stands for the group if it is typical of it. Otherwise the median run does.
+    fn new<'f>(
+        group: &RunGroup<'f>,
+        first_fact: MaybeFact<'f>,
+        seed_of: &dyn Fn(usize) -> Option<u64>,
+    ) -> Self {
+        let median = group.median();
+        let is_first_typical =
+            group.covers(first_fact) && is_within_double(first_fact, median.fact);
+        let (seed, typical) = if is_first_typical {
+            (None, first_fact)
+        } else {
+            (seed_of(median.index), median.fact)
+        };
+
+        let usual_amount_max = amount(typical).saturating_add(amount(typical) / 2);
+        let outlier = group
+            .runs
+            .last()
+            .filter(|run| amount(run.fact) > usual_amount_max);
+
+        let amounts = || group.facts().map(|it| it.amount);
+        Self {
+            value: group_value(group),
+            is_bad: is_bad(typical),
+            runs: group.runs.len(),
+            least: amounts().min().unwrap_or(0),
+            most: amounts().max().unwrap_or(0),
+            seed,
+            worst_seed: outlier.and_then(|run| seed_of(run.index)),
+            cause: typical.and_then(|it| it.cause.clone()),
+            chain: typical.and_then(|it| it.chain.clone()),
+            is_absent: typical.is_none(),
+        }
+    }
+}
+
+/// Whether neither fact has more than twice the amount of the other.
+fn is_within_double(a: MaybeFact<'_>, b: MaybeFact<'_>) -> bool {
+    match (a, b) {
+        (Some(a), Some(b)) => a.amount.abs_diff(b.amount) <= a.amount.min(b.amount),
+        _ => true,
+    }
+}
+
 impl OutcomeCell {
     /// Builds the cell for a sample of runs. `seed_of` returns the seed of the run with a given
     /// index.
-    pub(super) fn of(sample: &FactSample<'_>, seed_of: &dyn Fn(usize) -> Option<u64>) -> Self {
-        let own = sample.own;
-        let outcomes = sample.groups.iter().map(|group| {
-            let (index, median) = group.median();
-            let is_own_typical = group.covers(own)
-                && own.zip(median).is_none_or(|(own, median)| {
-                    own.amount.abs_diff(median.amount) <= own.amount.min(median.amount)
-                });
-            let (seed, fact) = if is_own_typical {
-                (None, own)
-            } else {
-                (seed_of(index), median)
-            };
-            let worst = group
-                .0
-                .last()
-                .filter(|(_, it)| amount(*it) > amount(fact).saturating_add(amount(fact) / 2));
-            let amounts = || group.facts().map(|it| it.amount);
-            CellOutcome {
-                value: group_value(group),
-                is_bad: is_bad(fact),
-                runs: group.0.len(),
-                least: amounts().min().unwrap_or(0),
-                most: amounts().max().unwrap_or(0),
-                seed,
-                worst_seed: worst.and_then(|(index, _)| seed_of(*index)),
-                cause: fact.and_then(|it| it.cause.clone()),
-                chain: fact.and_then(|it| it.chain.clone()),
-                is_absent: fact.is_none(),
-            }
-        });
-        let same_runs = sample
-            .group_of(own)
-            .filter(|_| sample.has_seeds)
-            .map_or(0, |it| it.0.len());
+    pub(super) fn new(sample: &FactSample<'_>, seed_of: &dyn Fn(usize) -> Option<u64>) -> Self {
+        let first_fact = sample.first_fact;
+        let outcomes = sample
+            .groups
+            .iter()
+            .map(|group| CellOutcome::new(group, first_fact, seed_of));
+        let same_runs = match sample.group_of(first_fact) {
+            Some(group) if sample.has_seeds => group.runs.len(),
+            _ => 0,
+        };
+
         Self {
-            value: value(own),
-            is_bad: is_bad(own),
+            value: value(first_fact),
+            is_bad: is_bad(first_fact),
             same_runs,
             chance: chance(sample, same_runs),
             outcomes: outcomes.collect(),
@@ -116,16 +139,16 @@ impl OutcomeCell {
     /// If the runs with the most common outcome put their tasks on different nodes or zones, adds
     /// the most common placement, with its names, to that outcome's text.
     pub(super) fn name_usual_nodes(&mut self, sample: &FactSample<'_>) {
-        let (group, usual) = (&sample.groups[0], &mut self.outcomes[0].value);
         let mut counts = FlatMap::new();
-        for fact in group.facts() {
-            counts.entry(fact.value.to_string()).or_insert((0, fact)).0 += 1;
+        for fact in sample.groups[0].facts() {
+            let (count, _) = counts.entry(fact.value.to_string()).or_insert((0, fact));
+            *count += 1;
         }
-        if let Some((_, commonest)) = counts
-            .values()
-            .max_by_key(|(count, _)| *count)
-            .filter(|_| counts.len() > 1)
+
+        if counts.len() > 1
+            && let Some((_, commonest)) = counts.values().max_by_key(|(count, _)| *count)
         {
+            let usual = &mut self.outcomes[0].value;
             *usual = message::most_often(usual.clone(), commonest.value.clone());
         }
     }
@@ -147,9 +170,9 @@ impl OutcomeCell {
     }
 }
 
-/// Whether an outcome that `count` of `all` runs have is frequent.
-pub(super) const fn is_frequent(count: usize, all: usize) -> bool {
-    count > 0 && count * FREQUENT_PART >= all
+/// Whether an outcome that `count` of `total` runs have is frequent.
+pub(super) const fn is_frequent(count: usize, total: usize) -> bool {
+    count > 0 && count * FREQUENT_PART >= total
 }
 
 fn value(fact: MaybeFact<'_>) -> Message {
@@ -159,24 +182,29 @@ fn value(fact: MaybeFact<'_>) -> Message {
 /// Describes how the runs with other seeds differ from the run with the scenario's own seed, if
 /// they clearly do.
 fn chance(sample: &FactSample<'_>, same_runs: usize) -> Option<Message> {
-    let (own, runs) = (sample.own, sample.run_count() as u64);
+    let first_fact = sample.first_fact;
+    let runs = sample.run_count() as u64;
     if let Some(other) = sample
         .groups
         .iter()
-        .find(|it| !is_same_outcome_kind(it.fact(), own))
+        .find(|it| !is_same_outcome_kind(it.fact(), first_fact))
     {
         return Some(message::often(same_runs as u64, runs, group_value(other)));
     }
+
     let group = &sample.groups[0];
-    let (best, worst) = (group.facts().next(), group.facts().next_back());
-    (gap(best, own).max(gap(worst, own)) == OutcomeGap::Clear)
-        .then(|| message::between(value(best), value(worst), runs))
+    let best = group.facts().next();
+    let worst = group.facts().next_back();
+    let greatest_gap = gap(best, first_fact).max(gap(worst, first_fact));
+    (greatest_gap == OutcomeGap::Clear).then(|| message::between(value(best), value(worst), runs))
 }
 
 fn group_value(group: &RunGroup<'_>) -> Message {
-    match group.facts().collect::<Vec<_>>() {
-        facts if facts.is_empty() => value(None),
-        facts => range(&facts),
+    let facts: Vec<_> = group.facts().collect();
+    if facts.is_empty() {
+        value(None)
+    } else {
+        range(&facts)
     }
 }
 
@@ -184,25 +212,34 @@ fn group_value(group: &RunGroup<'_>) -> Message {
 /// value, their shape, or the range of their durations or counts.
 pub(super) fn range(facts: &[&OutcomeFact]) -> Message {
     let least = facts[0];
-    match (&least.shape, least.value.arg("sent")) {
-        _ if facts.iter().all(|it| it.value == least.value) => least.value.clone(),
-        (Some(shape), _) => shape.clone(),
-        (_, Some(all @ Argument::Count(sent)))
-            if facts.iter().all(|it| it.value.arg("sent") == Some(all)) =>
-        {
-            message::fail_span_of(span(facts), *sent)
-        }
-        _ => with_span(&least.value, span(facts)),
+    if facts.iter().all(|it| it.value == least.value) {
+        return least.value.clone();
     }
+    if let Some(shape) = &least.shape {
+        return shape.clone();
+    }
+
+    // Failed requests keep the number of sent ones, if all runs agree on it.
+    if let Some(argument @ Argument::Count(sent)) = least.value.arg("sent")
+        && facts
+            .iter()
+            .all(|it| it.value.arg("sent") == Some(argument))
+    {
+        return message::fail_span_of(span(facts), *sent);
+    }
+    with_span(&least.value, span(facts))
 }
 
 /// Returns the range of the durations or counts of `facts`, which are sorted by them.
 pub(super) fn span(facts: &[&OutcomeFact]) -> Message {
-    let [least, most] = [0, facts.len() - 1].map(|index| match facts[index] {
-        fact if fact.is_time() => compare::duration(rounded_duration(fact.amount)),
-        fact => message::number(fact.amount),
-    });
-    span_of(least, most)
+    let amount_of = |fact: &OutcomeFact| {
+        if fact.is_time() {
+            compare::duration(rounded_duration(fact.amount))
+        } else {
+            message::number(fact.amount)
+        }
+    };
+    span_of(amount_of(facts[0]), amount_of(facts[facts.len() - 1]))
 }
 
 pub(super) fn span_of(least: Message, most: Message) -> Message {
@@ -216,6 +253,7 @@ pub(super) fn span_of(least: Message, most: Message) -> Message {
 /// Returns the message `value` with the range `span` in place of its single number or duration.
 /// Returns only `span` if the message has no such form.
 fn with_span(value: &Message, span: Message) -> Message {
+    // Only the codes of these messages are compared, so their arguments do not matter.
     let any = Duration(0);
     let forms = [
         (
@@ -234,6 +272,7 @@ fn with_span(value: &Message, span: Message) -> Message {
         (message::some_fail(0, 0), message::fail_span),
         (message::task_count(0), message::task_span),
     ];
+
     match forms.iter().find(|(exact, _)| exact.code() == value.code()) {
         Some((_, say)) => say(span),
         None => span,

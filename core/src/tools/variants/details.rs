@@ -4,13 +4,13 @@
 use crate::base::units::Duration;
 use crate::run::report::finding::RatedFinding;
 use crate::state::message::{Argument, Message, experiment as message};
-use crate::state::model::{Service, UpdateOrder};
+use crate::state::model::{Service, TaskSpec, UpdateOrder};
 use crate::state::registry::image_of;
 use crate::swarm::{ServiceStatus, Swarm};
 
 /// Returns only the reason from the message of a finding about a service. The table row that quotes
 /// it already shows the service's name and task counts.
-pub(super) fn of_finding(finding: &RatedFinding) -> Message {
+pub(super) fn reason_or_message(finding: &RatedFinding) -> Message {
     reason_of(finding).unwrap_or_else(|| finding.message.clone())
 }
 
@@ -23,25 +23,20 @@ pub(super) fn reason_of(finding: &RatedFinding) -> Option<Message> {
 }
 
 /// Describes the settings that determine how long an update of a service takes.
-pub(super) fn of_update(swarm: &Swarm, service: &Service) -> Message {
-    let (config, task) = (service.spec.update.unwrap_or_default(), &service.spec.task);
+pub(super) fn update_settings(swarm: &Swarm, service: &Service) -> Message {
+    let config = service.spec.update.unwrap_or_default();
     let count = ServiceStatus::of(swarm, service).wanted;
     let at_once = match config.parallelism {
         0 => count,
         most => most.min(count),
     };
+
     let mut cause = if config.order == UpdateOrder::StartFirst {
         message::update_start_first(count, at_once)
     } else {
         message::update_stop_first(count, at_once)
     };
-    let of_image = || image_of(&swarm.kernel.settings, task).is_some_and(|it| it.health.is_some());
-    let own = task
-        .container
-        .healthcheck
-        .as_ref()
-        .and_then(|it| it.test.first());
-    if own.map_or_else(of_image, |it| it != "NONE") {
+    if has_health_check(swarm, &service.spec.task) {
         cause = message::with_health_check(cause);
     }
     if config.delay_ns > 0 {
@@ -50,5 +45,14 @@ pub(super) fn of_update(swarm: &Swarm, service: &Service) -> Message {
     match swarm.kernel.overrides.start_delay_ns {
         0 => cause,
         delay_ns => message::with_slow_image(cause, Duration(delay_ns)),
+    }
+}
+
+/// Whether a spec has a health check, or else leaves that of its image on.
+fn has_health_check(swarm: &Swarm, task: &TaskSpec) -> bool {
+    let healthcheck = task.container.healthcheck.as_ref();
+    match healthcheck.and_then(|it| it.test.first()) {
+        Some(test_kind) => test_kind != "NONE",
+        None => image_of(&swarm.kernel.settings, task).is_some_and(|it| it.health.is_some()),
     }
 }

@@ -4,9 +4,9 @@ use std::cmp::Reverse;
 
 use super::answer::NAME_COUNT_MAX;
 use super::cell::is_frequent;
-use super::harms::{FactGrid, FactGroup};
+use super::harms::{FactGrid, FactGroup, RunRows};
 use super::rows::RowFacts;
-use super::sample::{FactSample, MaybeFact, RunGroup, harm, is_bad};
+use super::sample::{FactSample, MaybeFact, RunGroup, badness, is_bad};
 use super::{FactTopic, OutcomeFact, OutcomeGap, OutcomeRow, VariantOutcome};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::state::message::experiment as message;
@@ -18,7 +18,7 @@ pub(super) struct VariantGroups {
     pub(super) deciding: Vec<usize>,
     /// The other rows that every answer states.
     further: Vec<usize>,
-    /// Those of `further` that are left to the table, because many services have such a row.
+    /// The rows of `further` that are left to the table, because many services have such a row.
     pub(super) tabled: FlatSet<usize>,
     /// Whether the variants differ in their managers, and a leader is lost.
     pub(super) asks_for_quorum: bool,
@@ -29,23 +29,7 @@ impl VariantGroups {
     pub(super) fn new(rows: &[RowFacts<'_>], variants: &[VariantOutcome]) -> Self {
         let (groups, deciding) = group_variants(rows, variants.len());
         let further = further_rows(rows, variants);
-
-        let mut counts: FlatMap<FactTopic, usize> = FlatMap::new();
-        for &row in &further {
-            *counts.entry(rows[row].row.topic).or_default() += 1;
-        }
-        let has_many_services = variants.iter().any(VariantOutcome::has_many_services);
-        let is_tabled = |row: &usize| {
-            let topic = rows[*row].row.topic;
-            let is_of_replicas = matches!(
-                topic,
-                FactTopic::Fewest | FactTopic::Shortage | FactTopic::Nodes
-            );
-            let is_one_of_many =
-                counts[&topic] > NAME_COUNT_MAX || is_of_replicas && has_many_services;
-            topic.is_of_service() && is_one_of_many && !deciding.contains(row)
-        };
-        let tabled = further.iter().copied().filter(is_tabled).collect();
+        let tabled = tabled_rows(rows, variants, &further, &deciding);
 
         let has_row = |holds: fn(&OutcomeRow) -> bool| rows.iter().any(|it| holds(&it.row));
         let asks_for_quorum = has_row(|it| it.topic == FactTopic::Leader)
@@ -59,54 +43,92 @@ impl VariantGroups {
         }
     }
 
-    /// Returns the facts that set the `own` runs apart from the `others`, with those of several
-    /// services merged. It skips the rows that are `stated` already.
+    /// Returns the facts that set the runs of `grid` apart from those of `other_grid`, with the
+    /// facts of several services merged. It skips the rows that are `stated` already.
     pub(super) fn differences<'f>(
         &self,
         rows: &[RowFacts<'f>],
-        [own, others]: [&FactGrid<'f>; 2],
+        grid: &FactGrid<'f>,
+        other_grid: &FactGrid<'f>,
         stated: &FlatSet<usize>,
     ) -> Vec<FactGroup<'f>> {
-        let candidates: FlatSet<usize> =
-            self.deciding.iter().chain(&self.further).copied().collect();
-        let mut candidates = Vec::from_iter(candidates);
-        // A swarm without a quorum has no leader either.
-        let lacks_quorum = stated
-            .iter()
-            .any(|&it| rows[it].row.topic == FactTopic::Quorum);
-        candidates.retain(|&it| {
-            !(lacks_quorum && rows[it].row.topic == FactTopic::Leader)
-                || self.deciding.contains(&it)
-        });
-        candidates.order_by_key(|&it| rows[it].row.topic);
-
-        let mut all: Vec<FactGroup<'f>> = Vec::new();
-        for row in candidates.into_iter().filter(|it| !stated.contains(it)) {
-            let Some(group) = distinguishing_outcome(row, [&own[row], &others[row]]) else {
+        let mut groups: Vec<FactGroup<'f>> = Vec::new();
+        for row in self.unstated_rows(rows, stated) {
+            let run_count = grid[row].len();
+            let Some(group) = distinguishing_outcome(row, &grid[row], &other_grid[row]) else {
                 continue;
             };
-            if !self.deciding.contains(&row) && is_noise(&group, own[row].len()) {
+            if !self.deciding.contains(&row) && is_noise(&group, run_count) {
                 continue;
             }
 
-            let other_drop = other_drop(row, &own[row], &group);
-            let is_constant = |it: &FactGroup<'_>| {
-                it.runs.len() == own[row].len()
-                    && it.facts.iter().all(|it| it.value == group.facts[0].value)
-            };
-            match all.iter_mut().find(|it| {
-                it.facts[0].is_like(group.facts[0]) && is_constant(it) && is_constant(&group)
-            }) {
-                Some(known) => {
-                    known.facts.extend(group.facts);
-                    known.runs.iter_mut().for_each(|(_, rows)| rows.push(row));
+            let other_drop = other_drop(row, &grid[row], &group);
+            let similar = groups
+                .iter_mut()
+                .find(|earlier| can_share_sentence(earlier, &group, run_count));
+            match similar {
+                Some(earlier) => {
+                    earlier.facts.extend(group.facts);
+                    for run in &mut earlier.runs {
+                        run.rows.push(row);
+                    }
                 }
-                None => all.push(group),
+                None => groups.push(group),
             }
-            all.extend(other_drop);
+            groups.extend(other_drop);
         }
-        all
+        groups
     }
+
+    /// Returns the rows that an answer has yet to state, ordered by topic.
+    fn unstated_rows(&self, rows: &[RowFacts<'_>], stated: &FlatSet<usize>) -> Vec<usize> {
+        let topic = |row: usize| rows[row].row.topic;
+        // A swarm without a quorum has no leader either.
+        let lacks_quorum = stated.iter().any(|&row| topic(row) == FactTopic::Quorum);
+        let further = self
+            .further
+            .iter()
+            .filter(|&&row| !(lacks_quorum && topic(row) == FactTopic::Leader));
+
+        let required: FlatSet<usize> = self.deciding.iter().chain(further).copied().collect();
+        let mut unstated: Vec<usize> = required.difference(stated).copied().collect();
+        unstated.order_by_key(|&row| topic(row));
+        unstated
+    }
+}
+
+/// Whether two groups have facts of one kind, with one and the same value in all runs.
+fn can_share_sentence(earlier: &FactGroup<'_>, later: &FactGroup<'_>, run_count: usize) -> bool {
+    let value = &later.facts[0].value;
+    let is_constant = |group: &FactGroup<'_>| {
+        group.runs.len() == run_count && group.facts.iter().all(|fact| fact.value == *value)
+    };
+    earlier.facts[0].is_like(later.facts[0]) && is_constant(earlier) && is_constant(later)
+}
+
+/// Returns the `further` rows that are left to the table, because many services have such a row.
+fn tabled_rows(
+    rows: &[RowFacts<'_>],
+    variants: &[VariantOutcome],
+    further: &[usize],
+    deciding: &[usize],
+) -> FlatSet<usize> {
+    use FactTopic::{Fewest, Nodes, Shortage};
+
+    let mut counts: FlatMap<FactTopic, usize> = FlatMap::new();
+    for &row in further {
+        *counts.entry(rows[row].row.topic).or_default() += 1;
+    }
+
+    let has_many_services = variants.iter().any(VariantOutcome::has_many_services);
+    let is_tabled = |row: &usize| {
+        let topic = rows[*row].row.topic;
+        let is_of_replicas = matches!(topic, Fewest | Shortage | Nodes);
+        let is_one_of_many =
+            counts[&topic] > NAME_COUNT_MAX || (is_of_replicas && has_many_services);
+        topic.is_of_service() && is_one_of_many && !deciding.contains(row)
+    };
+    further.iter().copied().filter(is_tabled).collect()
 }
 
 /// Returns the groups of `count` variants, and the rows that tell them apart. Small differences,
@@ -117,18 +139,18 @@ fn group_variants(rows: &[RowFacts<'_>], count: usize) -> (Vec<Vec<usize>>, Vec<
     let mut shown_first: Vec<usize> = (0..rows.len()).collect();
     shown_first.order_by_key(|&it| !rows[it].is_shown);
 
-    for least in [OutcomeGap::Clear, OutcomeGap::Small] {
+    for gap_min in [OutcomeGap::Clear, OutcomeGap::Small] {
         for &index in &shown_first {
             let row = &rows[index].row;
-            let repeats_change = least == OutcomeGap::Clear && row.is_as_created;
-            if row.gap < least || repeats_change || groups.len() >= count {
+            let repeats_change = gap_min == OutcomeGap::Clear && row.is_as_created;
+            if row.gap < gap_min || repeats_change || groups.len() >= count {
                 continue;
             }
 
             let samples = rows[index].samples();
             let parts: Vec<_> = groups
                 .iter()
-                .flat_map(|it| split(it, &samples, least))
+                .flat_map(|it| split(it, &samples, gap_min))
                 .collect();
             if parts.len() > groups.len() {
                 deciding.push(index);
@@ -156,11 +178,7 @@ fn further_rows(rows: &[RowFacts<'_>], variants: &[VariantOutcome]) -> Vec<usize
         .filter(|it| it.row.topic == Topic::Outage && it.row.has_harm)
         .map(|it| it.row.subject.as_str())
         .collect();
-    let fates = variants.iter().filter_map(|it| it.fates.as_ref());
-    let affects_managers = fates.flat_map(|it| &it.nodes).any(|it| it.is_manager)
-        || rows.iter().any(|RowFacts { row, .. }| {
-            row.topic == Topic::Leader || row.topic == Topic::Managers && !row.is_as_created
-        });
+    let affects_managers = affects_managers(rows, variants);
 
     let is_further = |RowFacts { row, is_shown, .. }: &RowFacts<'_>| {
         let subject = row.subject.as_str();
@@ -170,9 +188,9 @@ fn further_rows(rows: &[RowFacts<'_>], variants: &[VariantOutcome]) -> Vec<usize
             Topic::Quorum => affects_managers,
             Topic::Update | Topic::Leader => true,
             Topic::Requests => !row.is_of_one_client(),
-            // The lines on tasks and nodes have these.
+            // The lines on tasks and nodes already cover these topics.
             Topic::Replaced | Topic::Removed | Topic::NodeStatus => false,
-            // These follow from the loss of a service, or from its number of replicas.
+            // The next topics follow from the loss of a service, or from its number of replicas.
             Topic::Tasks if is_lost(Topic::Outage) => false,
             Topic::Fewest | Topic::Zones | Topic::Nodes | Topic::Shortage
                 if is_lost(Topic::Outage) || is_lost(Topic::Tasks) =>
@@ -192,9 +210,22 @@ fn further_rows(rows: &[RowFacts<'_>], variants: &[VariantOutcome]) -> Vec<usize
             }
         }
     };
+
     (0..rows.len())
         .filter(|&it| is_further(&rows[it]))
         .collect()
+}
+
+/// Whether something happens to a manager in any variant, or the leader or the managers change.
+fn affects_managers(rows: &[RowFacts<'_>], variants: &[VariantOutcome]) -> bool {
+    let fates = variants.iter().filter_map(|it| it.fates.as_ref());
+    let is_manager_hit = fates.flat_map(|it| &it.nodes).any(|it| it.is_manager);
+    is_manager_hit
+        || rows.iter().any(|RowFacts { row, .. }| match row.topic {
+            FactTopic::Leader => true,
+            FactTopic::Managers => !row.is_as_created,
+            _ => false,
+        })
 }
 
 /// Returns the worst drop in replicas besides the `stated` one. A reader would otherwise take the
@@ -216,11 +247,12 @@ fn other_drop<'f>(
         .flatten()
         .copied()
         .filter(is_other_drop)
-        .max_by_key(|it| harm(Some(it)))?;
+        .max_by_key(|it| badness(Some(it)))?;
+
     let runs = (0..facts.len()).filter(|&run| facts[run].is_some_and(|it| it.value == worst.value));
     Some(FactGroup {
         facts: vec![worst],
-        runs: runs.map(|run| (run, vec![row])).collect(),
+        runs: runs.map(|run| RunRows::single(run, row)).collect(),
     })
 }
 
@@ -239,13 +271,13 @@ fn is_noise(group: &FactGroup<'_>, run_count: usize) -> bool {
     }
 }
 
-/// Splits `variants` into parts whose `samples` differ by at least `least`.
-fn split(variants: &[usize], samples: &[FactSample<'_>], least: OutcomeGap) -> Vec<Vec<usize>> {
+/// Splits `variants` into parts whose `samples` differ by at least `gap_min`.
+fn split(variants: &[usize], samples: &[FactSample<'_>], gap_min: OutcomeGap) -> Vec<Vec<usize>> {
     let mut parts: Vec<Vec<usize>> = Vec::new();
     for &variant in variants {
         match parts
             .iter_mut()
-            .find(|it| samples[it[0]].gap_between(&samples[variant]) < least)
+            .find(|part| samples[part[0]].gap_between(&samples[variant]) < gap_min)
         {
             Some(part) => part.push(variant),
             None => parts.push(vec![variant]),
@@ -258,50 +290,57 @@ fn split(variants: &[usize], samples: &[FactSample<'_>], least: OutcomeGap) -> V
 fn lost_services<'r>(rows: &'r [RowFacts<'_>]) -> FlatSet<(FactTopic, &'r str)> {
     let is_lasting =
         |fact: &MaybeFact<'_>| fact.and_then(|it| it.harm).is_some_and(|it| it.is_lasting);
-    let lost = rows.iter().filter(|it| {
-        (0..it.row.cells.len()).any(|variant| it.counted(variant).iter().all(is_lasting))
-    });
-    lost.map(
-        |RowFacts {
-             row: OutcomeRow { topic, subject, .. },
-             ..
-         }| (*topic, subject.as_str()),
-    )
-    .collect()
+    let is_lost = |facts: &&RowFacts<'_>| {
+        (0..facts.row.cells.len()).any(|variant| facts.counted(variant).iter().all(is_lasting))
+    };
+    rows.iter()
+        .filter(is_lost)
+        .map(|facts| (facts.row.topic, facts.row.subject.as_str()))
+        .collect()
 }
 
-/// Returns the frequent outcome of a row that most sets the `own` runs apart from the `others`. A
-/// bad outcome comes before any good one, and so do the fewest replicas.
+/// Returns the frequent outcome among the `facts` of a row that most sets them apart from the
+/// `others`. A bad outcome comes before any good one, and so do the fewest replicas.
 fn distinguishing_outcome<'f>(
     row: usize,
-    [own, others]: [&[MaybeFact<'f>]; 2],
+    facts: &[MaybeFact<'f>],
+    others: &[MaybeFact<'f>],
 ) -> Option<FactGroup<'f>> {
-    let elsewhere = |group: &RunGroup<'_>| {
-        let usual = group.fact().map(|it| &it.value);
-        let is_constant = group.facts().all(|it| Some(&it.value) == usual);
-        let is_same = |fact: &&MaybeFact<'_>| {
-            group.covers(**fact) && (!is_constant || fact.map(|it| &it.value) == usual)
-        };
-        others.iter().filter(is_same).count()
-    };
-
-    let mut groups = FactSample::new(None, own).groups;
+    let mut groups = FactSample::new(None, facts).groups;
     groups.retain(|group| group.fact().is_some_and(|it| !is_repetition(it)));
+
+    // The most common outcome, which is the first, is a candidate even if it is not frequent.
     let (_, mut group) = groups
         .into_iter()
         .enumerate()
-        .filter(|(index, group)| *index == 0 || is_frequent(group.0.len(), own.len()))
+        .filter(|(index, group)| *index == 0 || is_frequent(group.runs.len(), facts.len()))
         .min_by_key(|(_, group)| {
-            let lead = (group.0.len() + own.len()) * others.len() - elsewhere(group) * own.len();
             let fewest = group.fact().filter(|it| it.topic == FactTopic::Fewest);
-            Reverse((is_bad(group.fact()), harm(fewest), lead))
+            let lead = frequency_lead(group, facts.len(), others);
+            Reverse((is_bad(group.fact()), badness(fewest), lead))
         })?;
 
-    group.0.order_by_key(|(run, _)| *run);
+    group.runs.order_by_key(|run| run.index);
+    let runs = group.runs.iter().map(|run| RunRows::single(run.index, row));
     Some(FactGroup {
         facts: group.facts().collect(),
-        runs: group.0.iter().map(|(run, _)| (*run, vec![row])).collect(),
+        runs: runs.collect(),
     })
+}
+
+/// Returns a number that grows with how much more frequent the outcome of `group` is among its
+/// `run_count` runs than among the `others`.
+fn frequency_lead(group: &RunGroup<'_>, run_count: usize, others: &[MaybeFact<'_>]) -> usize {
+    let usual = group.fact().map(|it| &it.value);
+    let is_constant = group.facts().all(|it| Some(&it.value) == usual);
+    let count_in_others = others
+        .iter()
+        .filter(|fact| group.covers(**fact))
+        .filter(|fact| !is_constant || fact.map(|it| &it.value) == usual)
+        .count();
+
+    // This is `1 + share - other share`, multiplied by both totals to keep it a whole number.
+    (group.runs.len() + run_count) * others.len() - count_in_others * run_count
 }
 
 /// Whether a fact only repeats that a service is down.

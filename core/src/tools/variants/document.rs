@@ -4,11 +4,11 @@
 use std::cmp::Reverse;
 use std::fmt;
 
-use super::answer::{AnswerSentence, SentenceWeight};
+use super::answer::AnswerSentence;
 use super::causes::separated;
 use super::evidence::{ShownAnswer, ShownCause, ShownRun, limits_answer};
 use super::label::AnswerLabel;
-use super::{ExperimentResult, OutcomeGap, OutcomeRow, VariantOutcome, strip, table};
+use super::{ExperimentResult, OutcomeCell, OutcomeGap, OutcomeRow, VariantOutcome, strip, table};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::run::report::document::{self, Document, DocumentPart, ListItem, Rating, TestCase};
 use crate::shell::quoted;
@@ -49,6 +49,12 @@ const BRIEF: EvidenceLimits = EvidenceLimits {
     ..SHORT
 };
 
+/// A cause with the names of the runs that have it.
+struct SharedCause<'r> {
+    cause: &'r ShownCause,
+    run_names: Vec<String>,
+}
+
 impl ExperimentResult {
     /// Returns the full report of the experiment, which can be written in any [format](document).
     pub fn document(&self) -> Document {
@@ -72,69 +78,64 @@ impl ExperimentResult {
     }
 
     fn report(&self, limits: EvidenceLimits) -> Document {
-        let failed = self
-            .verdict
-            .failed
-            .iter()
-            .map(|it| ListItem::judged(Rating::Bad, it));
+        // A short report only counts the assumptions that do not stand beside the answers.
         let mut verdict = self.verdict.clone();
-        verdict
-            .assumed
-            .retain(|it| limits.is_whole || !limits_answer(it));
-        let hidden = if limits.is_whole {
-            0
-        } else {
-            verdict.assumed.drain(..).count()
-        };
-        let parts = [
-            vec![DocumentPart::Paragraph(self.story())],
-            self.answer_parts(),
-            titled("Problems", failed.collect()),
-            self.evidence(limits),
-            titled("Notes", self.notes.iter().map(ListItem::new).collect()),
-        ];
-        let differing = self.rows.iter().filter(|it| it.differs);
+        let mut hidden_count = 0;
+        if !limits.is_whole {
+            let assumed = std::mem::take(&mut verdict.assumed);
+            hidden_count = assumed.iter().filter(|it| !limits_answer(it)).count();
+        }
+
+        let has_warning = self.variants.iter().any(VariantOutcome::has_warning);
         let mut document = verdict.append_to(Document {
-            title: self
-                .question
-                .clone()
-                .unwrap_or_else(|| "What if?".to_owned()),
+            title: self.question.as_deref().unwrap_or("What if?").to_owned(),
             headline: self.headline(),
-            verdict: if self
-                .variants
-                .iter()
-                .any(|it| it.is_bad || !it.untried.is_empty())
-            {
+            verdict: if has_warning {
                 Rating::Warning
             } else {
                 Rating::Good
             },
-            parts: parts.concat(),
-            cases: self
-                .variants
-                .iter()
-                .map(case)
-                .chain(differing.map(|it| self.difference(it)))
-                .collect(),
+            parts: self.body(limits),
+            cases: self.test_cases(),
         });
-        document
-            .parts
-            .retain(|it| *it != DocumentPart::Paragraph(String::new()));
-        document
-            .parts
-            .push(DocumentPart::Paragraph(self.method(limits, hidden)));
-        let description = self.description.iter().filter(|_| limits.causes > 0);
-        let paragraphs = description
-            .flat_map(|it| it.split("\n\n"))
-            .map(|it| it.trim().replace('\n', " "));
-        document
-            .parts
-            .extend(paragraphs.map(DocumentPart::Paragraph));
+
+        let parts = &mut document.parts;
+        parts.retain(|it| *it != DocumentPart::Paragraph(String::new()));
+        parts.push(DocumentPart::Paragraph(self.method(limits, hidden_count)));
+        if limits.causes > 0
+            && let Some(description) = &self.description
+        {
+            for paragraph in description.split("\n\n") {
+                parts.push(DocumentPart::Paragraph(paragraph.trim().replace('\n', " ")));
+            }
+        }
         document
     }
 
-    fn story(&self) -> String {
-        self.story.join(" ")
+    fn body(&self, limits: EvidenceLimits) -> Vec<DocumentPart> {
+        let problems = self
+            .verdict
+            .failed
+            .iter()
+            .map(|line| ListItem::judged(Rating::Bad, line));
+        [
+            vec![DocumentPart::Paragraph(self.story.join(" "))],
+            self.answer_parts(),
+            titled("Problems", problems.collect()),
+            self.evidence(limits),
+            titled("Notes", self.notes.iter().map(ListItem::new).collect()),
+        ]
+        .concat()
+    }
+
+    /// Returns a test case for each variant, and for each row in which the variants differ.
+    fn test_cases(&self) -> Vec<TestCase> {
+        let differing = self.rows.iter().filter(|row| row.differs);
+        self.variants
+            .iter()
+            .map(variant_case)
+            .chain(differing.map(|row| self.difference_case(row)))
+            .collect()
     }
 
     /// Returns the list of the answers, followed by the assumptions that can turn them around.
@@ -143,32 +144,35 @@ impl ExperimentResult {
             .answers
             .iter()
             .flat_map(|it| &it.sentences)
-            .filter(|it| it.weight != SentenceWeight::Outcome)
+            .filter(|it| !it.is_outcome())
             .filter_map(|it| it.label)
             .collect();
 
-        let item = |it: &ShownAnswer| {
-            let outcome = it
-                .text(&|sentence| sentence.weight == SentenceWeight::Outcome)
-                .unwrap_or_default();
-            let names = it
+        let answers = self.answers.iter().map(|it| self.answer_item(it, &labels));
+        let assumptions = self
+            .verdict
+            .assumed
+            .iter()
+            .filter(|it| limits_answer(it))
+            .map(|it| ListItem::new(format!("Assumed: {it} → {}", it.remedy)));
+        vec![DocumentPart::List(answers.chain(assumptions).collect())]
+    }
+
+    /// Returns an answer with a line for each of `labels`. It names its variants unless it is for
+    /// all of them.
+    fn answer_item(&self, answer: &ShownAnswer, labels: &FlatSet<AnswerLabel>) -> ListItem {
+        let mut text = answer.text(&AnswerSentence::is_outcome).unwrap_or_default();
+        if answer.variants.len() != self.variants.len() {
+            let names: Vec<_> = answer
                 .variants
                 .iter()
-                .map(|&it| self.variants[it].introduction());
-            let names = match names.len() {
-                1 if self.variants.len() == 1 => String::new(),
-                count if count == self.variants.len() => String::new(),
-                _ => format!("{}: ", separated(&names.collect::<Vec<_>>()).join(", ")),
-            };
-            ListItem::judged(it.rating, format!("{names}{outcome}"))
-                .with(labels.iter().filter_map(|&label| it.line(label)))
-        };
+                .map(|&index| self.variants[index].introduction())
+                .collect();
+            text = format!("{}: {text}", separated(&names).join(", "));
+        }
 
-        let assumed = self.verdict.assumed.iter().filter(|it| limits_answer(it));
-        let assumed = assumed.map(|it| ListItem::new(format!("Assumed: {it} → {}", it.remedy)));
-        vec![DocumentPart::List(
-            self.answers.iter().map(item).chain(assumed).collect(),
-        )]
+        let lines = labels.iter().filter_map(|&label| answer.line(label));
+        ListItem::judged(answer.rating, text).with(lines)
     }
 
     fn shown_runs(&self, limits: EvidenceLimits) -> impl Iterator<Item = &ShownRun> {
@@ -177,107 +181,148 @@ impl ExperimentResult {
     }
 
     fn evidence(&self, limits: EvidenceLimits) -> Vec<DocumentPart> {
-        let lanes = self
+        let lanes: Vec<_> = self
             .shown_runs(limits)
-            .flat_map(|run| run.lanes.iter().map(|it| (run.name.as_str(), it)));
-        let mut parts = verbatim(
-            None,
-            strip::lines(&lanes.take(limits.strips).collect::<Vec<_>>()),
-        );
+            .flat_map(|run| run.lanes.iter().map(|lane| (run.name.as_str(), lane)))
+            .take(limits.strips)
+            .collect();
+
+        let mut parts = verbatim(None, strip::lines(&lanes));
         parts.extend(titled("Why", self.causes(limits)));
         parts.extend(self.tables(&self.table_rows(limits), limits));
         if limits.is_whole {
-            let changed = self.variants.iter().filter(|it| !it.machines.is_empty());
-            let machines =
-                changed.map(|it| ListItem::new(format!("{}: {}", it.label, listed(&it.machines))));
-            let first = self.variants.first().map_or("", |it| &it.label);
-            parts.extend(titled(
-                &format!("Machines, compared with `{first}`"),
-                machines.collect(),
-            ));
-            let runs = self
-                .shown_runs(limits)
-                .filter(|it| !it.lanes.is_empty() || !it.causes.is_empty());
-            let commands = runs.filter_map(|it| {
-                Some(format!(
-                    "{} --replay {}",
-                    self.command.as_ref()?,
-                    quoted(&it.name)
-                ))
-            });
-            parts.extend(verbatim(Some("To play these runs"), commands.collect()));
+            parts.extend(self.machine_changes());
+            parts.extend(self.replay_commands(limits));
         }
         parts
     }
 
-    /// Returns the causes of the statements, each once, with the names of the runs that have it.
-    fn causes(&self, limits: EvidenceLimits) -> Vec<ListItem> {
-        let all = self
-            .shown_runs(limits)
-            .flat_map(|run| run.causes.iter().map(move |it| (run, it)));
-        let mut all: Vec<_> = all
-            .filter(|(_, it)| limits.is_whole || it.is_in_answer)
+    fn machine_changes(&self) -> Vec<DocumentPart> {
+        let first = self.variants.first().map_or("", |it| &it.label);
+        let items = self
+            .variants
+            .iter()
+            .filter(|it| !it.machines.is_empty())
+            .map(|it| ListItem::new(format!("{}: {}", it.label, listed(&it.machines))))
             .collect();
-        all.order_by_key(|(_, it)| (!it.is_harm, it.rank));
-        let mut items: Vec<(Vec<String>, &ShownCause)> = Vec::new();
-        for (run, cause) in all {
-            match items.iter_mut().find(|(_, it)| it.item == cause.item) {
-                Some((names, _)) => {
-                    names.extend((!names.contains(&run.name)).then(|| run.name.clone()));
-                }
-                None => items.push((vec![run.name.clone()], cause)),
+        titled(&format!("Machines, compared with `{first}`"), items)
+    }
+
+    fn replay_commands(&self, limits: EvidenceLimits) -> Vec<DocumentPart> {
+        let Some(command) = &self.command else {
+            return Vec::new();
+        };
+
+        let lines = self
+            .shown_runs(limits)
+            .filter(|run| run.has_evidence())
+            .map(|run| format!("{command} --replay {}", quoted(&run.name)))
+            .collect();
+        verbatim(Some("To play these runs"), lines)
+    }
+
+    /// Lists the first causes of the statements, with as many of their waits as fit.
+    fn causes(&self, limits: EvidenceLimits) -> Vec<ListItem> {
+        let mut causes = self.distinct_causes(limits);
+        causes.truncate(limits.causes);
+
+        let mut items = Vec::new();
+        let mut wait_count = 0;
+        for SharedCause { cause, run_names } in causes {
+            let names = listed(&separated(&run_names));
+            let mut item = ListItem::new(format!("{names}: {}", cause.item.text));
+
+            // The first cause that has waits always shows them.
+            let is_first = wait_count == 0;
+            wait_count += cause.item.details.len();
+            if limits.is_whole || is_first || (cause.is_harm && wait_count <= WAIT_COUNT_MAX) {
+                item = item.with(cause.item.details.iter().cloned());
+            }
+            items.push(item);
+        }
+        items
+    }
+
+    /// Returns each cause of the statements once, those of harms first.
+    fn distinct_causes(&self, limits: EvidenceLimits) -> Vec<SharedCause<'_>> {
+        let mut causes: Vec<_> = self
+            .shown_runs(limits)
+            .flat_map(|run| run.causes.iter().map(move |cause| (run, cause)))
+            .filter(|(_, cause)| limits.is_whole || cause.is_in_answer)
+            .collect();
+        causes.order_by_key(|(_, cause)| (!cause.is_harm, cause.rank));
+
+        let mut distinct: Vec<SharedCause<'_>> = Vec::new();
+        for (run, cause) in causes {
+            match distinct.iter_mut().find(|it| it.cause.item == cause.item) {
+                Some(shared) if shared.run_names.contains(&run.name) => {}
+                Some(shared) => shared.run_names.push(run.name.clone()),
+                None => distinct.push(SharedCause {
+                    cause,
+                    run_names: vec![run.name.clone()],
+                }),
             }
         }
-        let mut wait_count = 0;
-        let items = items.into_iter().take(limits.causes).map(
-            |(names, ShownCause { item, is_harm, .. })| {
-                // The first cause always has its waits.
-                let is_first = wait_count == 0;
-                wait_count += item.details.len();
-                let fits = limits.is_whole || is_first || *is_harm && wait_count <= WAIT_COUNT_MAX;
-                ListItem::new(format!("{}: {}", listed(&separated(&names)), item.text))
-                    .with(item.details.iter().filter(|_| fits).cloned())
-            },
-        );
-        items.collect()
+        distinct
+    }
+
+    fn notable_rows(&self) -> impl Iterator<Item = &OutcomeRow> {
+        self.rows
+            .iter()
+            .filter(|row| row.gap >= OutcomeGap::Small || row.has_harm)
     }
 
     /// Returns the rows for the table. A short one has a row for each of many services that is hit,
     /// and else only what the answers leave out.
     fn table_rows(&self, limits: EvidenceLimits) -> Vec<OutcomeRow> {
-        let is_news = |it: &&OutcomeRow| it.gap >= OutcomeGap::Small || it.has_harm;
-        let news = self.rows.iter().filter(is_news);
         if limits.is_whole {
-            return news.take(limits.rows).cloned().collect();
+            return self.notable_rows().take(limits.rows).cloned().collect();
         }
-        let hit = news
-            .clone()
-            .filter(|it| it.topic.is_of_service() && it.has_bad_outcome());
-        let mut firsts: FlatMap<&str, &OutcomeRow> = FlatMap::new();
-        for row in hit {
-            firsts.entry(&row.subject).or_insert(row);
+
+        let mut rows = Vec::new();
+        if self.variants.iter().any(VariantOutcome::has_many_services) {
+            rows = self.first_bad_row_of_each_service();
+            rows.truncate(2 * limits.rows);
         }
-        let mut rows: Vec<&OutcomeRow> = firsts.into_values().collect();
-        rows.order_by_key(|it| (Reverse(it.has_harm), it.topic));
-        let is_by_service = self.variants.iter().any(VariantOutcome::has_many_services);
-        rows.truncate(if is_by_service { 2 * limits.rows } else { 0 });
+
         let subjects: FlatSet<&str> = rows.iter().map(|it| it.subject.as_str()).collect();
-        let others = news.filter(|it| it.is_left_out && !subjects.contains(it.subject.as_str()));
         let room = limits.rows.saturating_sub(rows.len());
-        rows.into_iter().chain(others.take(room)).cloned().collect()
+        let left_out = self
+            .notable_rows()
+            .filter(|row| row.is_left_out && !subjects.contains(row.subject.as_str()))
+            .take(room);
+        rows.into_iter().chain(left_out).cloned().collect()
+    }
+
+    fn first_bad_row_of_each_service(&self) -> Vec<&OutcomeRow> {
+        let mut by_service: FlatMap<&str, &OutcomeRow> = FlatMap::new();
+        for row in self.notable_rows() {
+            if row.topic.is_of_service() && row.has_bad_outcome() {
+                by_service.entry(&row.subject).or_insert(row);
+            }
+        }
+
+        let mut rows: Vec<&OutcomeRow> = by_service.into_values().collect();
+        rows.order_by_key(|row| (Reverse(row.has_harm), row.topic));
+        rows
     }
 
     /// Lays out `rows` with a column for each variant, or with a line for each variant if that
     /// takes fewer tables.
     fn tables(&self, rows: &[OutcomeRow], limits: EvidenceLimits) -> Vec<DocumentPart> {
         let names: Vec<String> = self.variants.iter().map(|it| it.label.clone()).collect();
-        table::side_by_side(rows, &names, WIDTH, !limits.is_whole)
+        let cell_lines = if limits.is_whole {
+            OutcomeCell::lines
+        } else {
+            OutcomeCell::brief_lines
+        };
+        table::side_by_side(rows, &names, WIDTH, cell_lines)
     }
 
     /// Returns the rows that differ and their causes, to be a part of another report.
     pub(crate) fn differing_parts(&self) -> Vec<DocumentPart> {
-        let rows = self.rows.iter().filter(|it| it.gap >= OutcomeGap::Small);
-        let rows: Vec<OutcomeRow> = rows.take(WHOLE.rows).cloned().collect();
+        let differing = self.rows.iter().filter(|it| it.gap >= OutcomeGap::Small);
+        let rows: Vec<OutcomeRow> = differing.take(WHOLE.rows).cloned().collect();
         if rows.is_empty() {
             return Vec::new();
         }
@@ -294,12 +339,14 @@ impl ExperimentResult {
         if limits.is_whole {
             return text;
         }
-        let run = self
-            .shown_runs(limits)
-            .find(|it| limits.causes > 0 && !(it.lanes.is_empty() && it.causes.is_empty()));
-        if let Some(run) = run.filter(|_| self.command.is_some()) {
+
+        if limits.causes > 0
+            && self.command.is_some()
+            && let Some(run) = self.shown_runs(limits).find(|run| run.has_evidence())
+        {
             text = format!("{text} `--replay {}` plays one.", quoted(&run.name));
         }
+
         let whole = if self.command.is_some() {
             "`--all`"
         } else {
@@ -313,29 +360,30 @@ impl ExperimentResult {
     }
 
     fn headline(&self) -> String {
-        let count =
-            |is_meant: fn(&&VariantOutcome) -> bool| self.variants.iter().filter(is_meant).count();
-        match (
-            count(|it| !it.failed.is_empty()),
-            count(|it| it.is_bad),
-            self.variants.len(),
-        ) {
-            (0, 0, _) if count(|it| !it.untried.is_empty()) > 0 => {
-                "The runs cannot tell what some of the changes do.".to_owned()
-            }
-            (0, 0, _) => "Nothing goes wrong in any variant.".to_owned(),
-            (0, bad, all) => format!("Something goes wrong in {bad} of {all} variants."),
-            (failed, _, all) => format!("{failed} of {all} variants fail."),
+        let variants = || self.variants.iter();
+        let total = self.variants.len();
+        let failed = variants().filter(|it| !it.failed.is_empty()).count();
+        let bad = variants().filter(|it| it.is_bad).count();
+
+        if failed > 0 {
+            format!("{failed} of {total} variants fail.")
+        } else if bad > 0 {
+            format!("Something goes wrong in {bad} of {total} variants.")
+        } else if variants().any(|it| !it.untried.is_empty()) {
+            "The runs cannot tell what some of the changes do.".to_owned()
+        } else {
+            "Nothing goes wrong in any variant.".to_owned()
         }
     }
 
     /// Returns a test case with a warning for a row in which the variants differ, because a test
     /// report cannot show tables.
-    fn difference(&self, row: &OutcomeRow) -> TestCase {
-        let cells = row.cells.iter().zip(&self.variants);
-        let cells =
-            cells.map(|(cell, variant)| format!("{}: {}", variant.name, cell.lines().join(" ")));
-        let lines: Vec<String> = cells
+    fn difference_case(&self, row: &OutcomeRow) -> TestCase {
+        let lines: Vec<String> = row
+            .cells
+            .iter()
+            .zip(&self.variants)
+            .map(|(cell, variant)| format!("{}: {}", variant.name, cell.lines().join(" ")))
             .chain(row.cause.iter().map(ToString::to_string))
             .collect();
         TestCase {
@@ -351,7 +399,7 @@ impl ShownAnswer {
     /// Returns the line under a label. It repeats the outcome only if it would otherwise be empty.
     fn line(&self, label: AnswerLabel) -> Option<String> {
         let text = self
-            .text(&|it| it.label == Some(label) && it.weight != SentenceWeight::Outcome)
+            .text(&|it| it.label == Some(label) && !it.is_outcome())
             .or_else(|| self.text(&|it| it.label == Some(label)))
             .or_else(|| (!self.is_idle).then(|| label.empty_line().to_owned()))?;
         Some(document::labelled(label.as_str(), &text))
@@ -367,7 +415,18 @@ impl ShownAnswer {
     }
 }
 
+impl ShownRun {
+    fn has_evidence(&self) -> bool {
+        !self.lanes.is_empty() || !self.causes.is_empty()
+    }
+}
+
 impl VariantOutcome {
+    /// Whether something goes wrong in the variant, or its runs could not try what was asked.
+    fn has_warning(&self) -> bool {
+        self.is_bad || !self.untried.is_empty()
+    }
+
     /// Returns the variant's label, with its full name if neither the label nor the question says
     /// what it changes.
     fn introduction(&self) -> String {
@@ -410,19 +469,18 @@ pub(crate) fn titled(heading: &str, items: Vec<ListItem>) -> Vec<DocumentPart> {
     ]
 }
 
-fn case(variant: &VariantOutcome) -> TestCase {
+fn variant_case(variant: &VariantOutcome) -> TestCase {
     let lines = [variant.answer.to_string()]
         .into_iter()
         .chain(variant.failed.iter().cloned());
     TestCase {
         name: variant.name.clone(),
-        verdict: match (
-            variant.failed.is_empty(),
-            variant.is_bad || !variant.untried.is_empty(),
-        ) {
-            (false, _) => Rating::Bad,
-            (true, true) => Rating::Warning,
-            (true, false) => Rating::Good,
+        verdict: if !variant.failed.is_empty() {
+            Rating::Bad
+        } else if variant.has_warning() {
+            Rating::Warning
+        } else {
+            Rating::Good
         },
         text: lines.collect::<Vec<_>>().join("\n"),
         place: None,

@@ -8,16 +8,18 @@ use super::placement::counted;
 use super::readings::{self, RunIds, without_volatile_values};
 use super::{FactTopic, OutcomeFact};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
+use crate::base::ids::NodeId;
 use crate::base::time::SECOND;
 use crate::docker::cli::print::{
     ManagerStatus, familiar_image, host_ports, ingress_ports, natural,
 };
 use crate::docker::daemon::{container_state, manager_status, service_row};
+use crate::node::agent::Standalone;
 use crate::run::cause::{CauseFinder, DepartedTasks};
 use crate::run::scenario::{NodeSetup, Scenario};
 use crate::state::message::{Message, compare, experiment as message};
 use crate::state::model::{
-    Availability, Node, NodeRole, NodeState, PublishMode, Service, Task, TaskState,
+    Availability, Node, NodeRole, NodeState, PortConfig, PublishMode, Service, Task, TaskState,
 };
 use crate::swarm::cause_log::{CauseEntry, TaskEvent, leader_of};
 use crate::swarm::{ServiceStatus, Swarm};
@@ -33,24 +35,16 @@ pub(super) fn facts(
     finder: &CauseFinder<'_>,
 ) -> Vec<OutcomeFact> {
     let ids = RunIds::new(swarm);
-    let mut facts = of_nodes(scenario, swarm);
+    let mut facts = node_facts(scenario, swarm);
     for service in swarm.kernel.store.services() {
-        facts.extend(of_service(swarm, service, &ids));
-        facts.extend(of_tasks(service, finder));
-        facts.extend(finder.failed_tasks(service).map(|(count, how)| {
-            let (name, value) = (service.name(), message::task_count(count));
-            OutcomeFact::new(
-                FactTopic::Failed,
-                name,
-                message::failed_of(name),
-                value.clone(),
-            )
-            .bad(value, count, Some(how))
-        }));
-        facts.extend(of_job(swarm, service));
+        facts.extend(listing_facts(swarm, service, &ids));
+        facts.extend(departure_facts(service, finder));
+        facts.extend(failed_tasks_fact(service, finder));
+        facts.extend(job_facts(swarm, service));
     }
-    facts.extend(of_containers(swarm));
+    facts.extend(container_facts(swarm));
     facts.extend(readings::facts(swarm, &ids));
+
     facts.order_by_key(|it| it.topic);
     facts
 }
@@ -80,230 +74,274 @@ pub(super) fn has_failing_requests(swarm: &Swarm) -> bool {
     })
 }
 
-fn of_nodes(scenario: &Scenario, swarm: &Swarm) -> Vec<OutcomeFact> {
-    let context = &swarm.kernel;
-    let mut nodes: Vec<&Node> = context.store.nodes().map(|it| &**it).collect();
-    nodes.order_by(|a, b| natural(a.hostname(), b.hostname()));
-    let named = |is_meant: &dyn Fn(&Node) -> bool| -> Vec<&str> {
-        let meant = nodes.iter().filter(|it| is_meant(it));
-        meant.map(|it| it.hostname()).collect()
-    };
-    let is_declared = |names: &[&str], is_meant: &dyn Fn(&NodeSetup) -> bool| {
-        let declared = scenario.nodes.iter().filter(|it| it.joined && is_meant(it));
-        declared.map(|it| it.name.as_str()).collect::<FlatSet<_>>()
-            == names.iter().copied().collect()
-    };
-    let roles = [
-        (FactTopic::Managers, NodeRole::Manager, message::managers()),
-        (FactTopic::Workers, NodeRole::Worker, message::workers()),
+fn node_facts(scenario: &Scenario, swarm: &Swarm) -> Vec<OutcomeFact> {
+    let nodes = FinalNodes::new(scenario, swarm);
+    let mut facts = vec![
+        nodes.role_fact(NodeRole::Manager, FactTopic::Managers, message::managers()),
+        nodes.role_fact(NodeRole::Worker, FactTopic::Workers, message::workers()),
     ];
-    let mut facts = Vec::from(roles.map(|(topic, role, title)| {
-        let names = named(&|it| it.role == role);
-        let value = if names.is_empty() {
-            message::none()
-        } else {
-            message::names(&names)
-        };
-        OutcomeFact {
-            amount: names.len() as u64,
-            is_as_created: is_declared(&names, &|it| it.role == role),
-            ..OutcomeFact::new(topic, "", title, value)
-        }
-    }));
+
     // Without a leader, `docker node ls` fails, and the store does not follow the nodes.
-    let Some(leader) = leader_of(swarm).and_then(|it| context.store.node(it)) else {
-        return facts;
-    };
-    let (mut first_leader, mut marked) = (None, FlatSet::new());
-    for (_, entry) in swarm.causes.entries() {
-        match *entry {
-            CauseEntry::Leader(node) => first_leader = first_leader.or(node),
-            CauseEntry::Marked {
-                node,
-                is_down: true,
-            } => _ = marked.insert(node),
-            _ => {}
-        }
+    if let Some(leader) = leader_of(swarm).and_then(|id| swarm.kernel.store.node(id)) {
+        facts.push(leader_fact(swarm, leader));
+        facts.push(nodes.status_fact());
+        facts.push(nodes.availability_fact());
     }
-    let name = compare::value(leader.hostname());
-    facts.push(OutcomeFact {
-        shape: Some(if first_leader == Some(leader.id) {
-            name.clone()
-        } else {
-            message::other_manager()
-        }),
-        ..OutcomeFact::new(FactTopic::LeadingNode, "", message::leading_node(), name)
-    });
-
-    let is_down = |it: &Node| it.status.state == NodeState::Down;
-    let is_silent = |it: &Node| {
-        it.status.state != NodeState::Ready
-            || manager_status(context, it) == Some(ManagerStatus::Unreachable)
-    };
-    let down = stated(&named(&is_down), message::marked_down);
-    let silent = stated(
-        &named(&|it| is_silent(it) && !is_down(it)),
-        message::unreachable,
-    );
-    let back = named(&|it| marked.contains(&it.id) && !is_down(it));
-    let status = |back| listed([down.clone(), silent.clone(), back], message::none_marked);
-    facts.push(OutcomeFact {
-        // Chance decides which healthy worker misses its heartbeats.
-        shape: Some(status(
-            (!back.is_empty()).then(|| message::some_marked_down(back.len() as u64)),
-        )),
-        ..OutcomeFact::new(
-            FactTopic::NodeStatus,
-            "",
-            message::node_status(),
-            status(stated(&back, message::marked_down_briefly)),
-        )
-    });
-
-    let availabilities = [Availability::Drain, Availability::Pause];
-    let [drained, paused] =
-        availabilities.map(|wanted| named(&|it| it.spec.availability == wanted));
-    let value = listed(
-        [
-            stated(&drained, message::drained),
-            stated(&paused, message::nodes_paused),
-        ],
-        message::all_active,
-    );
-    facts.push(OutcomeFact {
-        is_as_created: is_declared(&drained, &|it| it.availability == Availability::Drain)
-            && is_declared(&paused, &|it| it.availability == Availability::Pause),
-        ..OutcomeFact::new(FactTopic::Availability, "", message::availability(), value)
-    });
     facts
 }
 
+/// The nodes at the end of a run, ordered by hostname.
+struct FinalNodes<'r> {
+    scenario: &'r Scenario,
+    swarm: &'r Swarm,
+    nodes: Vec<&'r Node>,
+}
+
+impl<'r> FinalNodes<'r> {
+    fn new(scenario: &'r Scenario, swarm: &'r Swarm) -> Self {
+        let mut nodes: Vec<&Node> = swarm.kernel.store.nodes().map(|it| &**it).collect();
+        nodes.order_by(|a, b| natural(a.hostname(), b.hostname()));
+        Self {
+            scenario,
+            swarm,
+            nodes,
+        }
+    }
+
+    fn hostnames(&self, is_selected: &dyn Fn(&Node) -> bool) -> Vec<&'r str> {
+        let selected = self.nodes.iter().filter(|node| is_selected(node));
+        selected.map(|node| node.hostname()).collect()
+    }
+
+    /// Whether `names` are exactly the selected nodes of the scenario's initial swarm.
+    fn is_as_declared(&self, names: &[&str], is_selected: &dyn Fn(&NodeSetup) -> bool) -> bool {
+        let declared: FlatSet<_> = self
+            .scenario
+            .nodes
+            .iter()
+            .filter(|setup| setup.joined && is_selected(setup))
+            .map(|setup| setup.name.as_str())
+            .collect();
+        declared == names.iter().copied().collect()
+    }
+
+    fn role_fact(&self, role: NodeRole, topic: FactTopic, title: Message) -> OutcomeFact {
+        let names = self.hostnames(&|node| node.role == role);
+        let value = stated(&names, message::names).unwrap_or_else(message::none);
+        OutcomeFact {
+            amount: names.len() as u64,
+            is_as_created: self.is_as_declared(&names, &|setup| setup.role == role),
+            ..OutcomeFact::new(topic, "", title, value)
+        }
+    }
+
+    /// Names the nodes that are down or unreachable, and those that were down for a while.
+    fn status_fact(&self) -> OutcomeFact {
+        let is_down = |node: &Node| node.status.state == NodeState::Down;
+        let is_silent = |node: &Node| {
+            node.status.state != NodeState::Ready
+                || manager_status(&self.swarm.kernel, node) == Some(ManagerStatus::Unreachable)
+        };
+        let ever_down = nodes_ever_marked_down(self.swarm);
+
+        let down = self.hostnames(&is_down);
+        let silent = self.hostnames(&|node| is_silent(node) && !is_down(node));
+        let back = self.hostnames(&|node| ever_down.contains(&node.id) && !is_down(node));
+        let status_with = |back_clause| {
+            let clauses = [
+                stated(&down, message::marked_down),
+                stated(&silent, message::unreachable),
+                back_clause,
+            ];
+            listed(clauses, message::none_marked)
+        };
+
+        let value = status_with(stated(&back, message::marked_down_briefly));
+        // Chance decides which healthy worker misses its heartbeats, so the shape only counts them.
+        let back_count = (!back.is_empty()).then(|| message::some_marked_down(back.len() as u64));
+        OutcomeFact {
+            shape: Some(status_with(back_count)),
+            ..OutcomeFact::new(FactTopic::NodeStatus, "", message::node_status(), value)
+        }
+    }
+
+    fn availability_fact(&self) -> OutcomeFact {
+        use Availability::{Drain, Pause};
+
+        let drained = self.hostnames(&|node| node.spec.availability == Drain);
+        let paused = self.hostnames(&|node| node.spec.availability == Pause);
+        let clauses = [
+            stated(&drained, message::drained),
+            stated(&paused, message::nodes_paused),
+        ];
+        let value = listed(clauses, message::all_active);
+
+        OutcomeFact {
+            is_as_created: self.is_as_declared(&drained, &|setup| setup.availability == Drain)
+                && self.is_as_declared(&paused, &|setup| setup.availability == Pause),
+            ..OutcomeFact::new(FactTopic::Availability, "", message::availability(), value)
+        }
+    }
+}
+
+fn nodes_ever_marked_down(swarm: &Swarm) -> FlatSet<NodeId> {
+    swarm
+        .causes
+        .entries()
+        .filter_map(|(_, entry)| match *entry {
+            CauseEntry::Marked { node, is_down } if is_down => Some(node),
+            _ => None,
+        })
+        .collect()
+}
+
+fn leader_fact(swarm: &Swarm, leader: &Node) -> OutcomeFact {
+    let first_leader = swarm.causes.entries().find_map(|(_, entry)| match *entry {
+        CauseEntry::Leader(node) => node,
+        _ => None,
+    });
+
+    let name = compare::value(leader.hostname());
+    // Chance decides who wins an election, so the shape does not name a new leader.
+    let shape = if first_leader == Some(leader.id) {
+        name.clone()
+    } else {
+        message::other_manager()
+    };
+    OutcomeFact {
+        shape: Some(shape),
+        ..OutcomeFact::new(FactTopic::LeadingNode, "", message::leading_node(), name)
+    }
+}
+
+/// Returns the clause about `names`, unless there are none.
 fn stated(names: &[&str], say: fn(&[&str]) -> Message) -> Option<Message> {
     (!names.is_empty()).then(|| say(names))
 }
 
-fn listed<const N: usize>(parts: [Option<Message>; N], otherwise: fn() -> Message) -> Message {
-    let parts = parts.into_iter().flatten();
-    parts.reduce(message::and).unwrap_or_else(otherwise)
+/// Joins the clauses that are present. Returns `otherwise` if none is.
+fn listed<const N: usize>(clauses: [Option<Message>; N], otherwise: fn() -> Message) -> Message {
+    let present = clauses.into_iter().flatten();
+    present.reduce(message::and).unwrap_or_else(otherwise)
 }
 
 /// Returns what `docker service ls` and `docker service ps` say about a service.
-fn of_service(swarm: &Swarm, service: &Service, ids: &RunIds<'_>) -> Vec<OutcomeFact> {
-    let (context, name) = (&swarm.kernel, service.name());
-    let row = service_row(context, service);
-    let fact = |topic, title: fn(&str) -> Message, value| OutcomeFact {
+fn listing_facts(swarm: &Swarm, service: &Service, ids: &RunIds<'_>) -> Vec<OutcomeFact> {
+    let name = service.name();
+    let row = service_row(&swarm.kernel, service);
+    let fact = |topic, title, value| OutcomeFact {
         is_as_created: service.previous_spec.is_none() && service.update_status.is_none(),
-        ..OutcomeFact::new(topic, name, title(name), value)
+        ..OutcomeFact::new(topic, name, title, value)
     };
 
-    let image = shown_image(swarm, &row.image);
-    let tasks = context.store.tasks_of_service(service.id);
-    let running = tasks.filter(|it| it.is_wanted() && swarm.is_alive(it));
-    let others: Vec<String> = running
-        .map(|it| shown_image(swarm, &it.spec.container.image))
-        .filter(|it| *it != image)
-        .collect();
-    let others = counted(&mut others.iter().map(String::as_str));
-    let image = others.iter().fold(
-        if has_other_build(swarm, service) {
-            message::other_build(&image)
-        } else {
-            compare::value(&image)
-        },
-        |image, (other, count)| message::with_old_image(image, *count, other),
-    );
-
-    let ports = [
-        ingress_ports(&row.ports),
-        host_ports(
-            &row.ports
-                .iter()
-                .filter(|it| it.publish_mode == PublishMode::Host)
-                .copied()
-                .collect::<Vec<_>>(),
-        ),
-    ];
-    let ports = [
-        stated_text(&ports[0], compare::value),
-        stated_text(&ports[1], message::host_ports),
-    ];
-
+    let images = describe_images(swarm, service, &row.image);
+    let ports = describe_ports(&row.ports);
+    let tasks = listed_tasks(swarm, service, ids);
     let mut facts = vec![
-        fact(FactTopic::Image, message::image_of, image),
-        fact(
-            FactTopic::Ports,
-            message::ports_of,
-            listed(ports, message::no_port),
-        ),
+        fact(FactTopic::Image, message::image_of(name), images),
+        fact(FactTopic::Ports, message::ports_of(name), ports),
         OutcomeFact {
             shape: Some(message::various_tasks()),
             ..fact(
                 FactTopic::ListedTasks,
-                message::listed_tasks_of,
-                listed_tasks(swarm, service, ids),
+                message::listed_tasks_of(name),
+                tasks,
             )
         },
     ];
-    // Docker's count is only news if it is not the true one, which has a fact of its own.
+
+    // Docker's count only matters if it is not the true one, which has a fact of its own.
     let status = ServiceStatus::of(swarm, service);
-    if !status.is_job
-        && leader_of(swarm).is_some()
-        && (row.running, row.desired) != (status.running, status.wanted)
-    {
-        let title = message::listed_replicas_of(name);
+    let is_miscounted = row.running != status.running || row.desired != status.wanted;
+    if !status.is_job && leader_of(swarm).is_some() && is_miscounted {
         facts.push(OutcomeFact::new(
             FactTopic::ListedReplicas,
             name,
-            title,
+            message::listed_replicas_of(name),
             message::running(row.running, row.desired),
         ));
     }
     facts
 }
 
-/// Returns the lines of `docker service ps`, followed by what only `docker service ls` has.
-fn listed_tasks(swarm: &Swarm, service: &Service, ids: &RunIds<'_>) -> Message {
-    let (context, name) = (&swarm.kernel, service.name());
-    let max_per_node = service.spec.task.placement.max_replicas;
-    let line = |task: &Task| {
-        let node = task.node_id.and_then(|it| context.store.node(it));
-        let (node, state) = (
-            node.map_or("-", |it| it.hostname()),
-            task.status.state.as_str(),
-        );
-        let slot = if task.slot == 0 {
-            node.to_owned()
-        } else {
-            task.slot.to_string()
-        };
-        let (image, error) = (
-            shown_image(swarm, &task.spec.container.image),
-            without_volatile_values(&task.shown_error(&context.mask), ids),
-        );
-        let container = match (
-            swarm.is_healthy(task),
-            task.status.state == TaskState::Running,
-        ) {
-            (true, false) => " (its container runs)",
-            (false, true) => " (its container is not healthy)",
-            _ => "",
-        };
-        format!(
-            "{name}.{slot} {image} {node} {}/{state}{container} {error}",
-            task.desired_state.as_str()
-        )
-        .trim_end()
-        .to_owned()
-    };
-    let mut lines: Vec<String> = context
+/// Names the image of a service, and counts the tasks that still run others.
+fn describe_images(swarm: &Swarm, service: &Service, listed_image: &str) -> Message {
+    let image = shown_image(swarm, listed_image);
+    let old_images: Vec<String> = swarm
+        .kernel
         .store
         .tasks_of_service(service.id)
-        .map(|it| line(it))
+        .filter(|task| task.is_wanted() && swarm.is_alive(task))
+        .map(|task| shown_image(swarm, &task.spec.container.image))
+        .filter(|task_image| *task_image != image)
+        .collect();
+
+    let mut description = if has_other_build(swarm, service) {
+        message::other_build(&image)
+    } else {
+        compare::value(&image)
+    };
+    for (old_image, count) in counted(&mut old_images.iter().map(String::as_str)) {
+        description = message::with_old_image(description, count, old_image);
+    }
+    description
+}
+
+fn describe_ports(ports: &[PortConfig]) -> Message {
+    let in_host_mode: Vec<_> = ports
+        .iter()
+        .filter(|port| port.publish_mode == PublishMode::Host)
+        .copied()
+        .collect();
+    let clauses = [
+        stated_text(&ingress_ports(ports), compare::value),
+        stated_text(&host_ports(&in_host_mode), message::host_ports),
+    ];
+    listed(clauses, message::no_port)
+}
+
+/// Returns the lines of `docker service ps`, followed by what only `docker service ls` has.
+fn listed_tasks(swarm: &Swarm, service: &Service, ids: &RunIds<'_>) -> Message {
+    let tasks = swarm.kernel.store.tasks_of_service(service.id);
+    let mut lines: Vec<String> = tasks
+        .map(|task| task_line(swarm, service.name(), task, ids))
         .collect();
     lines.order_by(|a, b| natural(a, b));
-    lines.extend((max_per_node > 0).then(|| format!("max {max_per_node} per node")));
+
+    let max_per_node = service.spec.task.placement.max_replicas;
+    if max_per_node > 0 {
+        lines.push(format!("max {max_per_node} per node"));
+    }
     lines.push(service.spec.mode.as_str().to_owned());
     message::names(&lines.iter().map(String::as_str).collect::<Vec<_>>())
+}
+
+/// Returns a line of `docker service ps`, with a remark if the task's container contradicts it.
+fn task_line(swarm: &Swarm, service: &str, task: &Task, ids: &RunIds<'_>) -> String {
+    let context = &swarm.kernel;
+    let node = task
+        .node_id
+        .and_then(|id| context.store.node(id))
+        .map_or("-", |node| node.hostname());
+    let slot = if task.slot == 0 {
+        node.to_owned()
+    } else {
+        task.slot.to_string()
+    };
+    let image = shown_image(swarm, &task.spec.container.image);
+    let error = without_volatile_values(&task.shown_error(&context.mask), ids);
+
+    let desired = task.desired_state.as_str();
+    let state = task.status.state.as_str();
+    let is_listed_as_running = task.status.state == TaskState::Running;
+    let remark = match (swarm.is_healthy(task), is_listed_as_running) {
+        (true, false) => " (its container runs)",
+        (false, true) => " (its container is not healthy)",
+        _ => "",
+    };
+
+    let line = format!("{service}.{slot} {image} {node} {desired}/{state}{remark} {error}");
+    line.trim_end().to_owned()
 }
 
 fn shown_image(swarm: &Swarm, image: &str) -> String {
@@ -313,27 +351,40 @@ fn shown_image(swarm: &Swarm, image: &str) -> String {
 /// Whether the first spec of a service with its present tag had another digest, which
 /// `docker service ls` does not show.
 fn has_other_build(swarm: &Swarm, service: &Service) -> bool {
-    let own = service.spec.task.container.reference();
+    let current = service.spec.task.container.reference();
     let mut earlier = swarm.causes.entries().filter_map(|(_, entry)| match entry {
         CauseEntry::Spec(id, _, before, _) if *id == service.id => {
             Some(before.container.reference())
         }
         _ => None,
     });
-    let first = earlier.find(|it| familiar_image(it) == familiar_image(&own));
-    first.is_some_and(|it| it != own && it.contains('@') && own.contains('@'))
+    let first = earlier.find(|it| familiar_image(it) == familiar_image(&current));
+    first.is_some_and(|it| it != current && it.contains('@') && current.contains('@'))
 }
 
 fn stated_text(text: &str, say: fn(&str) -> Message) -> Option<Message> {
     (!text.is_empty()).then(|| say(text))
 }
 
+fn failed_tasks_fact(service: &Service, finder: &CauseFinder<'_>) -> Option<OutcomeFact> {
+    let (count, last_failure) = finder.failed_tasks(service)?;
+    let name = service.name();
+    let value = message::task_count(count);
+    Some(OutcomeFact {
+        amount: count,
+        is_bad: true,
+        cause: Some(last_failure),
+        ..OutcomeFact::new(FactTopic::Failed, name, message::failed_of(name), value)
+    })
+}
+
 /// Returns which tasks of a service were replaced, and which were removed.
-fn of_tasks(service: &Service, finder: &CauseFinder<'_>) -> Vec<OutcomeFact> {
+fn departure_facts(service: &Service, finder: &CauseFinder<'_>) -> Vec<OutcomeFact> {
     let name = service.name();
     let Some(DepartedTasks { replaced, removed }) = finder.departed_tasks(service) else {
         return Vec::new();
     };
+
     let fact = |topic, title, tasks: &[String]| {
         let amount = tasks.len() as u64;
         let (value, shape) = match tasks.len() {
@@ -350,88 +401,99 @@ fn of_tasks(service: &Service, finder: &CauseFinder<'_>) -> Vec<OutcomeFact> {
             ..OutcomeFact::new(topic, name, title, value)
         }
     };
+
     let mut facts = vec![fact(
         FactTopic::Replaced,
         message::replaced_of(name),
         &replaced,
     )];
-    facts.extend(
-        (!removed.is_empty())
-            .then(|| fact(FactTopic::Removed, message::removed_of(name), &removed)),
-    );
+    if !removed.is_empty() {
+        facts.push(fact(
+            FactTopic::Removed,
+            message::removed_of(name),
+            &removed,
+        ));
+    }
     facts
 }
 
 /// Returns how often a job has run, and how long its last run took.
-fn of_job(swarm: &Swarm, service: &Service) -> Vec<OutcomeFact> {
-    let (name, Some(job)) = (service.name(), service.job_status) else {
+fn job_facts(swarm: &Swarm, service: &Service) -> Vec<OutcomeFact> {
+    let Some(job) = service.job_status else {
         return Vec::new();
     };
+    let name = service.name();
+
     let count = job.iteration.0 + 1;
     let runs = if count == 1 {
         message::runs_once()
     } else {
         message::runs_again(count)
     };
-    let runs = OutcomeFact {
-        amount: count,
-        ..OutcomeFact::new(FactTopic::JobRuns, name, message::runs_of(name), runs)
-    };
+    let runs_fact = OutcomeFact::new(FactTopic::JobRuns, name, message::runs_of(name), runs);
+    let mut facts = vec![runs_fact.with_amount(count)];
+
     let status = ServiceStatus::of(swarm, service);
     let tasks = swarm.kernel.store.tasks_of_service(service.id);
-    let completed = tasks.filter(|it| {
-        it.status.state == TaskState::Complete && it.job_iteration == Some(job.iteration)
-    });
-    let end = completed
-        .map(|it| it.status.timestamp)
-        .max()
-        .filter(|_| status.completed >= status.wanted);
-    let time = end.map(|end| {
-        let amount = end.since(job.last_execution);
-        let value = message::takes(rounded_duration(amount));
-        OutcomeFact {
-            amount,
-            ..OutcomeFact::new(FactTopic::JobTime, name, message::job_time_of(name), value)
-        }
-    });
-    [runs].into_iter().chain(time).collect()
+    let last_completion = tasks
+        .filter(|task| task.status.state == TaskState::Complete)
+        .filter(|task| task.job_iteration == Some(job.iteration))
+        .map(|task| task.status.timestamp)
+        .max();
+    if status.completed >= status.wanted
+        && let Some(completed_at) = last_completion
+    {
+        let lasting_ns = completed_at.since(job.last_execution);
+        let value = message::takes(rounded_duration(lasting_ns));
+        let fact = OutcomeFact::new(FactTopic::JobTime, name, message::job_time_of(name), value);
+        facts.push(fact.with_amount(lasting_ns));
+    }
+    facts
 }
 
 /// Returns what has become of each container that no task manages.
-fn of_containers(swarm: &Swarm) -> Vec<OutcomeFact> {
-    let (context, all) = (&swarm.kernel, swarm.standalones());
-    let removed = all
-        .removed()
-        .map(|(_, it)| ((&it.name, &it.host), message::removed()));
-    let present = all.iter().map(|it| {
-        let state = match container_state(&it.view(), context.now) {
-            _ if it.task.node_id.is_some_and(|node| {
-                context.store.node(node).is_some() && !swarm.has_power(node)
-            }) =>
-            {
-                message::off()
-            }
-            state if it.container.runs_at(context.now) || it.exits.0 == 0 => compare::value(state),
-            state => compare::value(&format!("{state} ({})", it.exits.1)),
-        };
-        let image = shown_image(swarm, &it.task.spec.container.image);
-        (
-            (&it.name, &it.host),
-            message::container_on(state, &it.host, &image),
-        )
-    });
+fn container_facts(swarm: &Swarm) -> Vec<OutcomeFact> {
+    // A present container takes the place of a removed one with its name and host.
+    let standalones = swarm.standalones();
     let mut states = FlatMap::new();
-    for (key, state) in removed.chain(present) {
-        states.insert(key, state);
+    for (_, removed) in standalones.removed() {
+        states.insert((&removed.name, &removed.host), message::removed());
     }
+    for present in standalones.iter() {
+        let state = describe_standalone(swarm, present);
+        states.insert((&present.name, &present.host), state);
+    }
+
+    // Containers on different hosts can have the same name, so they are numbered.
     let mut counts: FlatMap<&String, u64> = FlatMap::new();
-    let facts = states.into_iter().map(|((name, _), state)| {
+    let mut facts = Vec::new();
+    for ((name, _), state) in states {
         let count = counts.entry(name).or_default();
         *count += 1;
-        OutcomeFact {
+        facts.push(OutcomeFact {
             place: *count,
             ..OutcomeFact::new(FactTopic::Container, name, message::container(name), state)
-        }
-    });
-    facts.collect()
+        });
+    }
+    facts
+}
+
+fn describe_standalone(swarm: &Swarm, standalone: &Standalone) -> Message {
+    let context = &swarm.kernel;
+    let is_host_off = standalone
+        .task
+        .node_id
+        .is_some_and(|node| context.store.node(node).is_some() && !swarm.has_power(node));
+    let docker_state = container_state(&standalone.view(), context.now);
+    let (exit_count, last_exit_code) = standalone.exits;
+
+    let state = if is_host_off {
+        message::off()
+    } else if standalone.container.runs_at(context.now) || exit_count == 0 {
+        compare::value(docker_state)
+    } else {
+        compare::value(&format!("{docker_state} ({last_exit_code})"))
+    };
+    let image = shown_image(swarm, &standalone.task.spec.container.image);
+    message::container_on(state, &standalone.host, &image)
 }

@@ -4,8 +4,10 @@
 use std::cmp::Reverse;
 
 use super::answer::{AnswerSentence, GroupAnswer};
+use super::harms::RunRows;
 use super::rows::RowFacts;
-use super::sample::harm;
+use super::sample::badness;
+use super::statement::Statement;
 use super::strip::StripLane;
 use super::{FactTopic, OutcomeFact, VariantOutcome, sentence};
 use crate::base::collections::FlatSet;
@@ -19,7 +21,7 @@ pub(super) struct ShownAnswer {
     pub(super) variants: Vec<usize>,
     pub(super) rating: Rating,
     pub(super) sentences: Vec<AnswerSentence>,
-    /// Whether it is for a baseline in which nothing happens.
+    /// Whether the answer is for a baseline in which nothing happens.
     pub(super) is_idle: bool,
     pub(super) runs: Vec<ShownRun>,
 }
@@ -44,38 +46,48 @@ pub(super) struct ShownCause {
     pub(super) rank: usize,
 }
 
-/// A counted run with its seed, which is absent for the scenario's own.
-type CountedRun<'r> = (Option<u64>, &'r VariantOutcome);
+/// A run that an answer counts.
+#[derive(Clone, Copy)]
+pub(super) struct CountedRun<'r> {
+    /// Absent for the scenario's own seed.
+    pub(super) seed: Option<u64>,
+    pub(super) outcome: &'r VariantOutcome,
+}
+
+impl CountedRun<'_> {
+    /// Returns the name that `--replay` takes.
+    fn name(self) -> String {
+        let label = &self.outcome.label;
+        match self.seed {
+            Some(seed) => format!("{label}#{seed}"),
+            None => label.clone(),
+        }
+    }
+}
 
 impl ShownAnswer {
-    /// Rates `answer` and chooses its evidence. `runs` has the runs that it counts, and `own` each
-    /// variant's run with the scenario's seed. The rating is only good if no run has a harm or a
-    /// failed task, and nothing that could hide one was left open.
-    pub(super) fn of(
+    /// Rates `answer` and chooses its evidence. `runs` has the runs that it counts, and
+    /// `first_runs` each variant's run with the scenario's seed.
+    pub(super) fn new(
         answer: &GroupAnswer<'_>,
         rows: &[RowFacts<'_>],
         runs: &[CountedRun<'_>],
-        own: &[VariantOutcome],
+        first_runs: &[VariantOutcome],
     ) -> Self {
-        let own = || answer.variants.iter().map(|&it| &own[it]);
-        let is_doubtful = |it: &VariantOutcome| {
-            !it.cut_short.is_empty()
-                || !it.untried.is_empty()
-                || it.assumed.iter().any(limits_answer)
-                || it.facts.iter().any(|it| it.topic == FactTopic::Failed)
-        };
-        let rating = if answer.is_lasting || own().any(|it| !it.failed.is_empty()) {
+        let variants = || answer.variants.iter().map(|&index| &first_runs[index]);
+        let counted = runs.iter().map(|run| run.outcome);
+        let rating = if answer.is_lasting || variants().any(|it| !it.failed.is_empty()) {
             Rating::Bad
-        } else if answer.is_bad || own().chain(runs.iter().map(|(_, it)| *it)).any(is_doubtful) {
+        } else if answer.is_bad || variants().chain(counted).any(is_doubtful) {
             Rating::Warning
         } else {
             Rating::Good
         };
 
         let mut shown = shown_runs(answer, rows, runs);
-        for run in own().filter_map(with_placement_causes) {
+        for run in variants().filter_map(with_placement_causes) {
             match shown.iter_mut().find(|it| it.name == run.name) {
-                Some(known) => known.causes.extend(run.causes),
+                Some(same_run) => same_run.causes.extend(run.causes),
                 None => shown.push(run),
             }
         }
@@ -88,6 +100,14 @@ impl ShownAnswer {
             runs: shown,
         }
     }
+}
+
+/// Whether a run has a failed task, or has left open something that could hide a harm.
+fn is_doubtful(run: &VariantOutcome) -> bool {
+    !run.cut_short.is_empty()
+        || !run.untried.is_empty()
+        || run.assumed.iter().any(limits_answer)
+        || run.facts.iter().any(|fact| fact.topic == FactTopic::Failed)
 }
 
 /// Whether an assumption can be the only reason for a good answer.
@@ -103,7 +123,7 @@ pub(super) fn limits_answer(assumption: &Assumption) -> bool {
 fn with_placement_causes(run: &VariantOutcome) -> Option<ShownRun> {
     let placements = run.facts.iter().filter(|it| it.topic == FactTopic::Nodes);
     let causes: Vec<ShownCause> = placements
-        .filter_map(cause)
+        .filter_map(cause_item)
         .map(|item| ShownCause {
             item,
             is_in_answer: true,
@@ -120,6 +140,45 @@ fn with_placement_causes(run: &VariantOutcome) -> Option<ShownRun> {
     })
 }
 
+/// A run that has been chosen as evidence, while its causes are collected.
+struct ChosenRun<'f> {
+    /// The index among the counted runs.
+    index: usize,
+    /// Whether the statement that the run was chosen for is a part of the answer.
+    is_in_answer: bool,
+    causes: Vec<ShownCause>,
+    /// The subjects of the bad facts that the run stands for.
+    subjects: FlatSet<&'f str>,
+}
+
+impl<'f> ChosenRun<'f> {
+    const fn new(index: usize, statement: &Statement<'_>) -> Self {
+        Self {
+            index,
+            is_in_answer: statement.is_in_answer,
+            causes: Vec::new(),
+            subjects: FlatSet::new(),
+        }
+    }
+
+    /// Lets the run stand for the statement at `rank`, for which it has `facts`.
+    fn add_statement(&mut self, statement: &Statement<'_>, rank: usize, facts: &[&'f OutcomeFact]) {
+        for (index, &fact) in facts.iter().enumerate() {
+            if fact.is_bad && statement.is_in_answer == self.is_in_answer {
+                self.subjects.insert(fact.subject.as_str());
+            }
+            if let Some(item) = cause_item(fact) {
+                self.causes.push(ShownCause {
+                    item,
+                    is_in_answer: statement.is_in_answer && index == 0,
+                    is_harm: fact.harm.is_some() && !statement.is_side_effect(),
+                    rank,
+                });
+            }
+        }
+    }
+}
+
 /// Returns the runs that stand for the statements. Each has a strip for what its statements are
 /// about; in a small swarm, the first has one for everything that happens.
 fn shown_runs(
@@ -127,80 +186,80 @@ fn shown_runs(
     rows: &[RowFacts<'_>],
     runs: &[CountedRun<'_>],
 ) -> Vec<ShownRun> {
-    let mut chosen: Vec<(usize, ShownRun, FlatSet<&str>)> = Vec::new();
-    let run_count = runs.len() / answer.variants.len();
+    let chosen_runs = choose_runs(answer, rows, runs.len() / answer.variants.len());
+
+    let mut shown = Vec::new();
+    for chosen in chosen_runs {
+        let run = runs[chosen.index];
+        let mut lanes = StripLane::all(run.outcome);
+        let has_every_lane = shown.is_empty() && !run.outcome.has_many_services();
+        if !has_every_lane {
+            lanes.retain(|lane| chosen.subjects.contains(lane.subject.as_str()));
+        }
+
+        shown.push(ShownRun {
+            name: run.name(),
+            lanes,
+            causes: chosen.causes,
+            is_in_answer: chosen.is_in_answer,
+        });
+    }
+    shown
+}
+
+/// Chooses a run for each statement of an answer. After the first, a run is only added if it has
+/// something bad or a cause to show.
+fn choose_runs<'f>(
+    answer: &GroupAnswer<'_>,
+    rows: &[RowFacts<'f>],
+    runs_per_variant: usize,
+) -> Vec<ChosenRun<'f>> {
+    // The runs of an answer are numbered variant by variant.
+    let facts_in = |candidate: &RunRows| -> Vec<&'f OutcomeFact> {
+        let variant = answer.variants[candidate.run / runs_per_variant];
+        let run = candidate.run % runs_per_variant;
+        candidate
+            .rows
+            .iter()
+            .filter_map(|&row| rows[row].counted(variant)[run])
+            .collect()
+    };
+
+    let mut chosen_runs: Vec<ChosenRun<'f>> = Vec::new();
     for (rank, statement) in answer.statements.iter().enumerate() {
         // Prefer the worst of the runs that are shown already, so that few runs explain the whole
         // answer.
-        let own = &statement.group.runs;
-        let facts_in = |(run, own_rows): &(usize, Vec<usize>)| -> Vec<&OutcomeFact> {
-            let variant = answer.variants[run / run_count];
-            own_rows
-                .iter()
-                .filter_map(|&row| rows[row].counted(variant)[run % run_count])
-                .collect()
-        };
-        let known = chosen
+        let candidates = &statement.group.runs;
+        let example = chosen_runs
             .iter()
-            .filter_map(|(run, ..)| own.iter().find(|(it, _)| it == run));
-        let shown =
-            known.min_by_key(|it| Reverse(facts_in(it).first().copied().map(|it| harm(Some(it)))));
-        let shown = shown.unwrap_or(&own[0]);
-        let (run, facts) = (&shown.0, facts_in(shown));
-        let place = match chosen.iter().position(|(it, ..)| it == run) {
-            Some(place) => place,
-            None if chosen.is_empty() || facts.iter().any(|it| it.is_bad || it.cause.is_some()) => {
-                let (seed, VariantOutcome { label, .. }) = runs[*run];
-                let shown = ShownRun {
-                    name: seed.map_or_else(|| label.clone(), |seed| format!("{label}#{seed}")),
-                    lanes: Vec::new(),
-                    causes: Vec::new(),
-                    is_in_answer: statement.is_in_answer,
-                };
-                chosen.push((*run, shown, FlatSet::new()));
-                chosen.len() - 1
-            }
-            None => continue,
-        };
-        let (_, shown, subjects) = &mut chosen[place];
-        subjects.extend(
-            facts
-                .iter()
-                .filter(|it| it.is_bad && statement.is_in_answer == shown.is_in_answer)
-                .map(|it| it.subject.as_str()),
-        );
-        let causes = facts.iter().enumerate().filter_map(|(index, it)| {
-            Some(ShownCause {
-                item: cause(it)?,
-                is_in_answer: statement.is_in_answer && index == 0,
-                is_harm: it.harm.is_some() && !statement.is_side_effect(),
-                rank,
-            })
-        });
-        shown.causes.extend(causes);
+            .filter_map(|chosen| candidates.iter().find(|it| it.run == chosen.index))
+            .min_by_key(|it| Reverse(facts_in(it).first().map(|&fact| badness(Some(fact)))))
+            .unwrap_or(&candidates[0]);
+        let facts = facts_in(example);
+
+        if let Some(chosen) = chosen_runs.iter_mut().find(|it| it.index == example.run) {
+            chosen.add_statement(statement, rank, &facts);
+        } else if chosen_runs.is_empty() || facts.iter().any(|it| it.is_bad || it.cause.is_some()) {
+            let mut chosen = ChosenRun::new(example.run, statement);
+            chosen.add_statement(statement, rank, &facts);
+            chosen_runs.push(chosen);
+        }
     }
-    let shown = chosen
-        .into_iter()
-        .enumerate()
-        .map(|(index, (run, shown, subjects))| {
-            let mut lanes = StripLane::all(runs[run].1);
-            if index > 0 || runs[run].1.has_many_services() {
-                lanes.retain(|it| subjects.contains(it.subject.as_str()));
-            }
-            ShownRun { lanes, ..shown }
-        });
-    shown.collect()
+    chosen_runs
 }
 
 /// Returns the cause of a fact as a sentence, with a detail for each thing that the swarm waited
 /// for.
-fn cause(fact: &OutcomeFact) -> Option<ListItem> {
+fn cause_item(fact: &OutcomeFact) -> Option<ListItem> {
     // The sentences of these topics have the cause in them.
-    let is_told = matches!(
+    if matches!(
         fact.topic,
         FactTopic::Notice | FactTopic::Pitfall | FactTopic::Failed
-    );
-    let text = fact.cause.as_ref().filter(|_| !is_told)?;
+    ) {
+        return None;
+    }
+    let text = fact.cause.as_ref()?;
+
     let is_final = fact.harm.is_some_and(|it| it.is_lasting)
         && matches!(
             fact.topic,
@@ -212,15 +271,19 @@ fn cause(fact: &OutcomeFact) -> Option<ListItem> {
             let effect = chain
                 .final_effect
                 .clone()
-                .unwrap_or_else(|| sentence::of(&[fact], true));
-            let sentence = chain.reason.iter().cloned().fold(effect, cause::because);
+                .unwrap_or_else(|| sentence::for_fact(fact));
+            let sentence = match &chain.reason {
+                Some(reason) => cause::because(effect, reason.clone()),
+                None => effect,
+            };
             ListItem::new(sentence.to_string()).with(chain.final_part_lines(fact.obstacle.as_ref()))
         }
         Some(chain) if !chain.parts.is_empty() => {
             ListItem::new(chain.message.to_string()).with(chain.part_lines())
         }
+        // Without a chain, only the cause of an election names its effect.
         None if fact.topic != FactTopic::Leader => {
-            ListItem::new(format!("{}: {text}", sentence::of(&[fact], true)))
+            ListItem::new(format!("{}: {text}", sentence::for_fact(fact)))
         }
         _ => ListItem::new(text.to_string()),
     })

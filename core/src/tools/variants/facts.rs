@@ -19,7 +19,7 @@ use crate::run::report::finding::{FindingKind, FindingSeverity, RatedFinding};
 use crate::run::report::outcome::Outcome;
 use crate::run::report::traffic::{TrafficView, why_requests_failed};
 use crate::run::scenario::{Action, Scenario};
-use crate::run::simulation::{ExpectationOutcome, Simulation};
+use crate::run::simulation::{ExpectationOutcome, FailedLine, Simulation};
 use crate::shell::{Call, Line, Outside, UNKNOWN};
 use crate::state::message::{Argument, Message, compare, experiment as message, finding};
 
@@ -112,24 +112,24 @@ impl FactTopic {
 
     /// Whether the subject of such a fact is a service.
     pub(super) const fn is_of_service(self) -> bool {
-        use FactTopic as It;
+        use FactTopic as Topic;
         !matches!(
             self,
-            It::Quorum
-                | It::Requests
-                | It::Command
-                | It::Notice
-                | It::Latency
-                | It::Pitfall
-                | It::Expectation
-                | It::Leader
-                | It::LeadingNode
-                | It::Managers
-                | It::Workers
-                | It::NodeStatus
-                | It::Availability
-                | It::Container
-                | It::Output
+            Topic::Quorum
+                | Topic::Requests
+                | Topic::Command
+                | Topic::Notice
+                | Topic::Latency
+                | Topic::Pitfall
+                | Topic::Expectation
+                | Topic::Leader
+                | Topic::LeadingNode
+                | Topic::Managers
+                | Topic::Workers
+                | Topic::NodeStatus
+                | Topic::Availability
+                | Topic::Container
+                | Topic::Output
         )
     }
 }
@@ -203,6 +203,11 @@ impl OutcomeFact {
         }
     }
 
+    pub(super) fn with_amount(self, amount: u64) -> Self {
+        Self { amount, ..self }
+    }
+
+    /// Turns the fact into a bad one with another value.
     pub(super) fn bad(self, value: Message, amount: u64, cause: Option<Message>) -> Self {
         Self {
             value,
@@ -260,16 +265,19 @@ pub(super) struct FactSource<'r> {
     pub(super) facts: Vec<OutcomeFact>,
 }
 
-pub(super) fn of(
+/// Returns the facts of a finished run, ordered by topic.
+pub(super) fn collect(
     scenario: &Scenario,
     simulation: &Simulation,
     outcome: &Outcome,
 ) -> Vec<OutcomeFact> {
-    let findings = outcome.verdict.findings.iter();
     // Skip the findings about requests and expectations. Their facts are built from the run's
     // traffic and expectation results, which also include the successes.
-    let findings =
-        findings.filter(|it| !matches!(it.kind, FindingKind::Requests | FindingKind::Expected));
+    let findings = outcome
+        .verdict
+        .findings
+        .iter()
+        .filter(|it| !matches!(it.kind, FindingKind::Requests | FindingKind::Expected));
     let mut source = FactSource {
         scenario,
         simulation,
@@ -279,54 +287,59 @@ pub(super) fn of(
         chains: ChainIndex::new(&outcome.verdict.causes),
         facts: Vec::new(),
     };
+
     let finder = CauseFinder::new(simulation.swarm(), SimTime::ZERO);
-    source.quorum();
-    source.leader(&finder);
-    source.commands();
-    source.clients(&outcome.traffic);
-    source.services(outcome, &finder);
-    source.expectations(outcome);
-    let FactSource {
-        unreported,
-        mut facts,
-        ..
-    } = source;
-    facts.extend(unreported.into_iter().map(|((kind, name), finding)| {
-        let (topic, value, harm) = match kind {
-            FindingKind::Pitfall => (FactTopic::Pitfall, message::yes(), None),
-            _ => (
-                FactTopic::Notice,
-                compare::value(kind.as_str()),
-                Some(FactHarm::of(finding)),
-            ),
-        };
-        let fact = OutcomeFact::new(topic, name, message::notice_of(name), value.clone());
-        OutcomeFact {
-            place: kind as u64,
-            harm,
-            ..fact.bad(value, 0, Some(finding.message.clone()))
-        }
-    }));
+    source.add_quorum();
+    source.add_leader(&finder);
+    source.add_commands();
+    source.add_clients(&outcome.traffic);
+    source.add_services(outcome, &finder);
+    source.add_expectations(outcome);
+
+    let mut facts = source.facts;
+    facts.extend(source.unreported.into_values().map(finding_fact));
     facts.order_by_key(|it| it.topic);
     facts
 }
 
+/// Returns the fact for a finding that no other topic covers.
+fn finding_fact(finding: &RatedFinding) -> OutcomeFact {
+    let name = finding.subject.name.as_str();
+    let title = message::notice_of(name);
+    let fact = if finding.kind == FindingKind::Pitfall {
+        OutcomeFact::new(FactTopic::Pitfall, name, title, message::yes())
+    } else {
+        let value = compare::value(finding.kind.as_str());
+        OutcomeFact::new(FactTopic::Notice, name, title, value)
+            .with_harm(Some(FactHarm::of(finding)))
+    };
+
+    OutcomeFact {
+        place: finding.kind as u64,
+        is_bad: true,
+        cause: Some(finding.message.clone()),
+        ..fact
+    }
+}
+
 impl<'r> FactSource<'r> {
     /// Marks the findings of `kinds` about `subject` as reported, and returns the first of them.
-    pub(super) fn take(
+    pub(super) fn take_finding(
         &mut self,
         kinds: &[FindingKind],
         subject: &'r str,
     ) -> Option<&'r RatedFinding> {
-        let all = kinds
-            .iter()
-            .map(|&kind| self.unreported.remove(&(kind, subject)));
-        all.fold(None, Option::or)
+        let mut first = None;
+        for &kind in kinds {
+            let finding = self.unreported.remove(&(kind, subject));
+            first = first.or(finding);
+        }
+        first
     }
 
-    fn quorum(&mut self) {
+    fn add_quorum(&mut self) {
         let mut fact = OutcomeFact::new(FactTopic::Quorum, "", message::quorum(), message::kept());
-        if let Some(lost) = self.take(&[FindingKind::Quorum], SWARM) {
+        if let Some(lost) = self.take_finding(&[FindingKind::Quorum], SWARM) {
             let value = if lost.is_over {
                 message::lost_for(rounded_duration(lost.lasting_ns))
             } else {
@@ -342,130 +355,140 @@ impl<'r> FactSource<'r> {
 
     /// Adds the time without a leader. The fact is not marked as bad, because an election is how a
     /// swarm recovers.
-    fn leader(&mut self, finder: &CauseFinder<'_>) {
-        let (value, amount) = match self.simulation.swarm().causes.leaderless_ns() {
-            None => return,
-            Some((_, true)) => (message::lost(), 0),
-            Some((0, false)) => (message::kept(), 0),
-            Some((total_ns, false)) => (message::lost_for(rounded_duration(total_ns)), total_ns),
+    fn add_leader(&mut self, finder: &CauseFinder<'_>) {
+        let Some((total_ns, is_ongoing)) = self.simulation.swarm().causes.leaderless_ns() else {
+            return;
         };
-        self.facts.push(OutcomeFact {
-            amount,
-            cause: (amount > 0).then(|| finder.explain_election()).flatten(),
-            ..OutcomeFact::new(FactTopic::Leader, "", message::leader(), value)
-        });
+
+        let mut fact = OutcomeFact::new(FactTopic::Leader, "", message::leader(), message::kept());
+        if is_ongoing {
+            fact.value = message::lost();
+        } else if total_ns > 0 {
+            fact.value = message::lost_for(rounded_duration(total_ns));
+            fact.amount = total_ns;
+            fact.cause = finder.explain_election();
+        }
+        self.facts.push(fact);
     }
 
-    fn commands(&mut self) {
+    /// Adds for each command that has been typed whether it works, is refused or hangs.
+    fn add_commands(&mut self) {
         let run = self.simulation;
-        let failed = run.failed_lines().iter();
-        let failed: FlatMap<_, _> = failed
-            .map(|it| ((it.at_ns, it.command.trim()), it))
+        // These are only the commands that failed or succeeded against what their step expects.
+        let surprises: FlatMap<_, _> = run
+            .failed_lines()
+            .iter()
+            .map(|line| ((line.at_ns, line.command.trim()), &**line))
             .collect_tree();
         let waiting: FlatSet<_> = run.waiting_lines().map(|(_, line)| line.trim()).collect();
-        for step in self
-            .scenario
-            .steps
-            .iter()
-            .filter(|it| it.at <= run.moment().time)
-        {
+
+        for step in &self.scenario.steps {
             let Action::Run { line, .. } = &step.action else {
                 continue;
             };
             let line = line.trim();
-            if step.fails && is_mistyped(self.scenario, line) {
+            if step.at > run.moment().time || (step.fails && is_mistyped(self.scenario, line)) {
                 continue;
             }
+
             let shown = &run.mask().text(line);
             let title = compare::value(&shortened(shown));
             let mut fact = OutcomeFact::new(FactTopic::Command, shown, title, message::works());
-            fact.place = step.at.0;
-            let harm = Some(FactHarm::passing(FindingSeverity::Medium));
-            // `failed` only has the commands that failed or succeeded against what their step
-            // expects.
-            let surprise = failed.get(&(step.at, line));
-            self.facts
-                .push(if surprise.map_or(step.fails, |it| it.failure.is_some()) {
-                    let error =
-                        surprise.map(|it| finding::task_error(&it.masked(run.mask()).error));
-                    let is_own =
-                        |it: &CauseChain| it.effect == EffectKind::Command && it.from_ns == step.at;
-                    let chain = self.chains.longest(shown, &is_own);
-                    fact.is_as_created = surprise.is_none() && chain.is_none();
-                    fact.bad(message::refused(), 0, error)
-                        .with_harm(harm)
-                        .because(chain)
-                } else if waiting.contains(&line) {
-                    fact.bad(message::hangs(), 0, Some(message::never_converges()))
-                        .with_harm(harm)
-                } else {
-                    fact
-                });
+            fact.place = step.at.as_nanos();
+
+            let surprise = surprises.get(&(step.at, line)).copied();
+            let has_failed = surprise.map_or(step.fails, |it| it.failure.is_some());
+            if has_failed {
+                fact = self.refused_command(fact, step.at, surprise);
+            } else if waiting.contains(&line) {
+                fact = fact.bad(message::hangs(), 0, Some(message::never_converges()));
+            }
+            if fact.is_bad {
+                fact.harm = Some(FactHarm::passing(FindingSeverity::Medium));
+            }
+            self.facts.push(fact);
         }
     }
 
-    fn clients(&mut self, clients: &[TrafficView]) {
-        let requests = |subject: &str, title, clients: &[TrafficView]| {
-            let fact = OutcomeFact::new(FactTopic::Requests, subject, title, message::none_fail());
-            let sent = clients.iter().map(|it| it.counts.sent).sum();
-            match clients.iter().map(|it| it.counts.failed()).sum() {
-                0 => fact,
-                failed => fact.bad(
-                    message::some_fail(failed, sent),
-                    failed,
-                    why_requests_failed(clients),
-                ),
-            }
-        };
-        if !clients.is_empty() {
-            let all = requests("", message::requests(), clients);
-            let harm = all
-                .is_bad
-                .then_some(FactHarm::passing(FindingSeverity::Medium));
-            self.facts.push(all.with_harm(harm));
+    /// Marks the fact of a command as refused. `surprise` is absent if its step expects that.
+    fn refused_command(
+        &self,
+        mut fact: OutcomeFact,
+        typed_at: SimTime,
+        surprise: Option<&FailedLine>,
+    ) -> OutcomeFact {
+        let mask = self.simulation.mask();
+        let error = surprise.map(|line| finding::task_error(&line.masked(mask).error));
+        let chain = self.chains.longest(&fact.subject, &|chain| {
+            chain.effect == EffectKind::Command && chain.from_ns == typed_at
+        });
+
+        fact.is_as_created = surprise.is_none() && chain.is_none();
+        fact.bad(message::refused(), 0, error).because(chain)
+    }
+
+    /// Adds the failed requests of all clients together and of each, and each client's latency.
+    fn add_clients(&mut self, clients: &[TrafficView]) {
+        if clients.is_empty() {
+            return;
         }
+
+        let mut total = requests_fact("", message::requests(), clients);
+        if total.is_bad {
+            total.harm = Some(FactHarm::passing(FindingSeverity::Medium));
+        }
+        self.facts.push(total);
+
         for client in clients {
-            let (name, p99_ns) = (&client.client, client.latency.p99_ns);
+            let name = &client.client;
             if clients.len() > 1 {
-                self.facts.push(requests(
-                    name,
-                    message::requests_of(name),
-                    std::slice::from_ref(client),
-                ));
+                let title = message::requests_of(name);
+                let fact = requests_fact(name, title, std::slice::from_ref(client));
+                self.facts.push(fact);
             }
-            self.facts.extend((p99_ns > 0).then(|| OutcomeFact {
-                amount: p99_ns,
-                ..OutcomeFact::new(
-                    FactTopic::Latency,
-                    name,
-                    message::latency_of(name),
-                    message::within(rounded_duration(p99_ns)),
-                )
-            }));
+
+            let p99_ns = client.latency.p99_ns;
+            if p99_ns > 0 {
+                let title = message::latency_of(name);
+                let value = message::within(rounded_duration(p99_ns));
+                let fact = OutcomeFact::new(FactTopic::Latency, name, title, value);
+                self.facts.push(fact.with_amount(p99_ns));
+            }
         }
     }
 
-    fn expectations(&mut self, outcome: &Outcome) {
-        let mut counts: FlatMap<&str, u64> = FlatMap::new();
+    fn add_expectations(&mut self, outcome: &Outcome) {
+        let mut seen_counts: FlatMap<&str, u64> = FlatMap::new();
         let totals =
             placement::counted(&mut outcome.expectations.iter().map(|it| it.claim.as_str()));
-        for one in &outcome.expectations {
-            let title = if totals[one.claim.as_str()] > 1 {
-                message::expected_in(one.message.clone(), one.line.into())
+
+        for expectation in &outcome.expectations {
+            // Expectations with the same claim are told apart by their line and their order.
+            let title = if totals[expectation.claim.as_str()] > 1 {
+                message::expected_in(expectation.message.clone(), expectation.line.into())
             } else {
-                message::expected(one.message.clone())
+                message::expected(expectation.message.clone())
             };
-            let mut fact =
-                OutcomeFact::new(FactTopic::Expectation, &one.claim, title, message::holds());
-            let count = counts.entry(&one.claim).or_default();
-            fact.place = *count;
-            *count += 1;
-            self.facts.push(match one.judgement.outcome {
+            let mut fact = OutcomeFact::new(
+                FactTopic::Expectation,
+                &expectation.claim,
+                title,
+                message::holds(),
+            );
+            let seen_count = seen_counts.entry(&expectation.claim).or_default();
+            fact.place = *seen_count;
+            *seen_count += 1;
+
+            self.facts.push(match expectation.judgement.outcome {
                 ExpectationOutcome::Holds => fact,
                 ExpectationOutcome::Fails => {
-                    // Rank it low, so that the answer first names what has made it fail.
-                    fact.bad(message::fails(), 0, Some(one.judgement.observed.clone()))
-                        .with_harm(Some(FactHarm::passing(FindingSeverity::Low)))
+                    // Rank the failure low, so that the answer first names its cause.
+                    fact.bad(
+                        message::fails(),
+                        0,
+                        Some(expectation.judgement.observed.clone()),
+                    )
+                    .with_harm(Some(FactHarm::passing(FindingSeverity::Low)))
                 }
                 ExpectationOutcome::Open => OutcomeFact {
                     value: compare::not_judged(),
@@ -476,22 +499,36 @@ impl<'r> FactSource<'r> {
     }
 }
 
+fn requests_fact(subject: &str, title: Message, clients: &[TrafficView]) -> OutcomeFact {
+    let fact = OutcomeFact::new(FactTopic::Requests, subject, title, message::none_fail());
+    let failed: u64 = clients.iter().map(|it| it.counts.failed()).sum();
+    if failed == 0 {
+        return fact;
+    }
+
+    let sent = clients.iter().map(|it| it.counts.sent).sum();
+    let value = message::some_fail(failed, sent);
+    fact.bad(value, failed, why_requests_failed(clients))
+}
+
 /// Whether a line has a command or a flag that docker does not know. A saved session keeps such
 /// lines, but they say nothing about the swarm.
 fn is_mistyped(scenario: &Scenario, line: &str) -> bool {
-    let is_found = Cell::new(false);
-    let note = |call: &Call| {
+    // The forecast only serves to visit each call of the line.
+    let has_unknown_call = Cell::new(false);
+    let inspect_call = |call: &Call| {
         if call.program == Some(Outside::Docker)
             && !call.words.iter().any(|it| it.contains(UNKNOWN))
             && Invocation::of_call(call).is_none()
         {
-            is_found.set(true);
+            has_unknown_call.set(true);
         }
         false
     };
+
     let client = scenario.client();
-    Line::from(line).forecast((client.shell(), client.files()), false, &note);
-    is_found.get()
+    Line::from(line).forecast((client.shell(), client.files()), false, &inspect_call);
+    has_unknown_call.get()
 }
 
 pub(super) fn rounded_duration(duration_ns: u64) -> Duration {

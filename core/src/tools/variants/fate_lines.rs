@@ -12,15 +12,10 @@ use crate::state::message::{Message, answer, experiment as message};
 
 /// Returns a sentence for each service and fate. Many services are counted together.
 pub(super) fn on_tasks(runs: &[&RunFates]) -> Vec<Message> {
-    let slots = || runs.iter().flat_map(|run| &run.slots);
     let named = named_services(runs);
+    let names_roles = do_roles_decide(runs);
 
-    // The role of a node is only worth naming if it decides which tasks are kept.
-    let placed = || slots().filter(|slot| slot.old_node.is_some());
-    let names_roles = placed().any(|slot| slot.was_on_manager)
-        && placed().any(|slot| !slot.was_on_manager)
-        && placed().all(|slot| slot.was_on_manager != (slot.fate == TaskFate::Kept));
-
+    // The services without a sentence of their own are grouped together, and come last.
     let mut groups: FlatMap<_, Vec<Vec<&SlotFate>>> = FlatMap::new();
     for (index, run) in runs.iter().enumerate() {
         for slot in &run.slots {
@@ -51,6 +46,17 @@ pub(super) fn on_tasks(runs: &[&RunFates]) -> Vec<Message> {
         ));
     }
     sentences
+}
+
+/// Whether the tasks on workers are kept and those on managers are not. Only then is the role of a
+/// node worth naming.
+fn do_roles_decide(runs: &[&RunFates]) -> bool {
+    let slots = runs.iter().flat_map(|run| &run.slots);
+    let mut placed = slots.filter(|slot| slot.old_node.is_some());
+
+    placed.clone().any(|slot| slot.was_on_manager)
+        && placed.clone().any(|slot| !slot.was_on_manager)
+        && placed.all(|slot| slot.was_on_manager != (slot.fate == TaskFate::Kept))
 }
 
 /// Returns the services that get sentences of their own: all if they are few, or else those whose
@@ -147,7 +153,7 @@ impl SlotGroup<'_> {
         let first = by_run.next()??;
         let is_common =
             first.len() <= NAME_COUNT_MAX && by_run.all(|it| it.as_ref() == Some(&first));
-        is_common.then(|| sentence::named(first.into_iter(), true).0)
+        is_common.then(|| sentence::each_of(first.into_iter()))
     }
 }
 
@@ -172,29 +178,35 @@ pub(super) fn on_nodes(runs: &[&RunFates]) -> Vec<Message> {
     let mut sentences = Vec::new();
     for ((fate, _), mut by_run) in groups {
         by_run.retain(|names| !names.is_empty());
-        let (count, most) = count_range(&by_run);
-        let nodes = if by_run.iter().all(|names| *names == by_run[0]) {
-            sentence::named(by_run[0].iter().copied(), true).0
-        } else {
-            answer::nodes(count, most)
-        };
-
-        let say = match fate {
-            NodeFate::Removed => answer::nodes_removed,
-            NodeFate::Left => answer::nodes_left,
-            NodeFate::Down => answer::nodes_down,
-            NodeFate::DownUnnoticed => answer::nodes_down_unnoticed,
-            NodeFate::DownWithoutLeader => answer::nodes_down_without_leader,
-            NodeFate::Drained => answer::nodes_drained,
-            NodeFate::Paused => answer::nodes_paused,
-            NodeFate::Reactivated => answer::nodes_reactivated,
-            NodeFate::Back => answer::nodes_back,
-            NodeFate::BackUnnoticed => answer::nodes_back_unnoticed,
-            NodeFate::ReturnsEmpty => answer::nodes_return_empty,
-        };
-        sentences.push(in_runs(say(nodes, most), by_run.len(), runs.len()));
+        let sentence = node_sentence(fate, &by_run);
+        sentences.push(in_runs(sentence, by_run.len(), runs.len()));
     }
     sentences
+}
+
+/// States the fate of nodes. They are named if they are the same in each run, and else counted.
+fn node_sentence(fate: NodeFate, names_by_run: &[Vec<&str>]) -> Message {
+    let (count, most) = count_range(names_by_run);
+    let nodes = if names_by_run.iter().all(|names| *names == names_by_run[0]) {
+        sentence::each_of(names_by_run[0].iter().copied())
+    } else {
+        answer::nodes(count, most)
+    };
+
+    let say = match fate {
+        NodeFate::Removed => answer::nodes_removed,
+        NodeFate::Left => answer::nodes_left,
+        NodeFate::Down => answer::nodes_down,
+        NodeFate::DownUnnoticed => answer::nodes_down_unnoticed,
+        NodeFate::DownWithoutLeader => answer::nodes_down_without_leader,
+        NodeFate::Drained => answer::nodes_drained,
+        NodeFate::Paused => answer::nodes_paused,
+        NodeFate::Reactivated => answer::nodes_reactivated,
+        NodeFate::Back => answer::nodes_back,
+        NodeFate::BackUnnoticed => answer::nodes_back_unnoticed,
+        NodeFate::ReturnsEmpty => answer::nodes_return_empty,
+    };
+    say(nodes, most)
 }
 
 /// Returns the range of the lengths of some lists, and the greatest length.

@@ -5,6 +5,7 @@ use std::cmp::Reverse;
 use serde::Serialize;
 
 use super::sample::{MaybeFact, is_same_outcome_kind};
+use super::sentence::SubjectScope;
 use super::{FactTopic, OutcomeFact, sentence};
 use crate::base::collections::StableSort as _;
 use crate::run::report::finding::{FindingKind, FindingSeverity, RatedFinding};
@@ -61,18 +62,33 @@ pub(super) type FactGrid<'f> = [Vec<MaybeFact<'f>>];
 /// Facts of one kind, with the runs and the rows that have them.
 pub(super) struct FactGroup<'f> {
     pub(super) facts: Vec<&'f OutcomeFact>,
-    /// For each run that has such facts, its number and the rows of these facts.
-    pub(super) runs: Vec<(usize, Vec<usize>)>,
+    pub(super) runs: Vec<RunRows>,
+}
+
+/// A run, and the rows in which it has the facts of a [`FactGroup`].
+pub(super) struct RunRows {
+    pub(super) run: usize,
+    pub(super) rows: Vec<usize>,
+}
+
+impl RunRows {
+    pub(super) fn single(run: usize, row: usize) -> Self {
+        Self {
+            run,
+            rows: vec![row],
+        }
+    }
 }
 
 impl FactGroup<'_> {
-    /// Whether all runs of the group have these facts about the same services.
-    pub(super) fn is_of_each(&self) -> bool {
-        self.runs.iter().all(|(_, rows)| *rows == self.runs[0].1)
-    }
-
     pub(super) fn sentence(&self) -> Message {
-        sentence::of(&self.facts, self.is_of_each())
+        let has_same_subjects = self.runs.iter().all(|run| run.rows == self.runs[0].rows);
+        let scope = if has_same_subjects {
+            SubjectScope::Each
+        } else {
+            SubjectScope::Any
+        };
+        sentence::for_facts(&self.facts, scope)
     }
 }
 
@@ -88,11 +104,12 @@ impl OutcomeFact {
 
     /// Whether one sentence can state both facts, which may be about different services.
     pub(super) fn is_like(&self, other: &Self) -> bool {
-        (self.topic, self.harm) == (other.topic, other.harm)
+        let may_mix_subjects = self.topic.is_of_service() && self.topic != FactTopic::Failed;
+        self.topic == other.topic
+            && self.harm == other.harm
             && self.exits_with_zero == other.exits_with_zero
             && (self.is_loop() || is_same_outcome_kind(Some(self), Some(other)))
-            && (self.topic.is_of_service() && self.topic != FactTopic::Failed
-                || (&self.subject, self.place) == (&other.subject, other.place))
+            && (may_mix_subjects || (self.subject == other.subject && self.place == other.place))
     }
 
     /// Whether the fact counts the tasks of a service in a restart loop. That count depends on when
@@ -117,47 +134,56 @@ pub(super) fn by_worst<'f>(
             .filter_map(|&row| Some((row, harm_at(row, run)?)));
         let Some((_, worst)) = harms
             .clone()
-            .min_by_key(|(_, it)| Reverse(it.severity_key()))
+            .min_by_key(|(_, fact)| Reverse(fact.severity_key()))
         else {
             continue;
         };
-        let (rows, facts): (Vec<_>, Vec<_>) = harms.filter(|(_, it)| it.is_like(worst)).unzip();
+
+        // Several services can have the worst harm of a run.
+        let (rows, facts): (Vec<_>, Vec<_>) = harms.filter(|(_, fact)| fact.is_like(worst)).unzip();
         match groups.iter_mut().find(|it| it.facts[0].is_like(worst)) {
             Some(group) => {
                 group.facts.extend(facts);
-                group.runs.push((run, rows));
+                group.runs.push(RunRows { run, rows });
             }
             None => groups.push(FactGroup {
                 facts,
-                runs: vec![(run, rows)],
+                runs: vec![RunRows { run, rows }],
             }),
         }
     }
+
     groups.order_by_key(|it| Reverse((it.facts[0].severity_key(), it.runs.len())));
     groups
 }
 
 /// Returns the outcomes of the runs with these `seeds`, the worst first.
 pub(super) fn outcomes(grid: &FactGrid<'_>, seeds: &[Option<u64>]) -> Vec<RunOutcome> {
-    let groups = by_worst(grid, &(0..grid.len()).collect::<Vec<_>>(), seeds.len());
+    let every_row: Vec<usize> = (0..grid.len()).collect();
+    let mut outcomes: Vec<RunOutcome> = by_worst(grid, &every_row, seeds.len())
+        .iter()
+        .map(|group| RunOutcome {
+            worst: group.sentence(),
+            topic: Some(group.facts[0].topic),
+            severity: group.facts[0].harm.map(|harm| harm.severity),
+            runs: group.runs.len(),
+            seed: seeds[group.runs[0].run],
+        })
+        .collect();
+
     let is_good = |run: &usize| {
         grid.iter()
-            .all(|row| row[*run].is_none_or(|it| it.harm.is_none()))
+            .all(|row| row[*run].is_none_or(|fact| fact.harm.is_none()))
     };
-    let good: Vec<usize> = (0..seeds.len()).filter(is_good).collect();
-    let bad = groups.iter().map(|it| RunOutcome {
-        worst: it.sentence(),
-        topic: Some(it.facts[0].topic),
-        severity: it.facts[0].harm.map(|it| it.severity),
-        runs: it.runs.len(),
-        seed: seeds[it.runs[0].0],
-    });
-    let good = good.first().map(|&first| RunOutcome {
-        worst: answer::nothing_wrong(),
-        topic: None,
-        severity: None,
-        runs: good.len(),
-        seed: seeds[first],
-    });
-    bad.chain(good).collect()
+    let good_runs: Vec<usize> = (0..seeds.len()).filter(is_good).collect();
+    if let Some(&first) = good_runs.first() {
+        outcomes.push(RunOutcome {
+            worst: answer::nothing_wrong(),
+            topic: None,
+            severity: None,
+            runs: good_runs.len(),
+            seed: seeds[first],
+        });
+    }
+    outcomes
 }

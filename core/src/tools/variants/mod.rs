@@ -50,7 +50,7 @@ pub use strip::RunPeriod;
 
 use self::answer::AnswerWriter;
 use self::differences::VariantGroups;
-use self::evidence::ShownAnswer;
+use self::evidence::{CountedRun, ShownAnswer};
 use self::rows::{RowFacts, pooled};
 use self::statement::Statement;
 use crate::base::kernel::Fingerprint;
@@ -138,14 +138,14 @@ impl VariantOutcome {
         outcome: &Outcome,
         verdict: &Verdict,
     ) -> Self {
-        let facts = facts::of(scenario, simulation, outcome);
+        let facts = facts::collect(scenario, simulation, outcome);
         let worst = worst(&facts);
-        let aborted = verdict.cut_short.iter().filter(|_| verdict.is_aborted());
-        let failed = verdict
-            .failed
-            .iter()
-            .chain(&verdict.not_simulated)
-            .chain(aborted);
+
+        let mut failed = [&verdict.failed[..], &verdict.not_simulated].concat();
+        if verdict.is_aborted() {
+            failed.extend_from_slice(&verdict.cut_short);
+        }
+
         Self {
             name: name.to_owned(),
             changes: Vec::new(),
@@ -156,10 +156,10 @@ impl VariantOutcome {
             fates: None,
             has_failing_requests: false,
             untried: Vec::new(),
-            answer: answer::of_fact(worst),
+            answer: answer::for_single_run(worst),
             outcomes: Vec::new(),
             is_bad: worst.is_some(),
-            failed: failed.cloned().collect(),
+            failed,
             cut_short: [&verdict.cut_short[..], &verdict.unfollowed].concat(),
             assumed: verdict.assumed.clone(),
             fingerprint: outcome.fingerprint,
@@ -217,11 +217,14 @@ impl VariantOutcome {
 
     /// Whether the variant fails for another reason than an unmet expectation.
     fn has_error(&self) -> bool {
-        let unmet = self
-            .facts
+        self.failed.len() > self.unmet_expectation_count()
+    }
+
+    fn unmet_expectation_count(&self) -> usize {
+        self.facts
             .iter()
-            .filter(|it| it.topic == FactTopic::Expectation && it.is_bad);
-        self.failed.len() > unmet.count()
+            .filter(|fact| fact.topic == FactTopic::Expectation && fact.is_bad)
+            .count()
     }
 
     /// Whether the run has more services than a sentence can name.
@@ -288,73 +291,40 @@ impl ExperimentResult {
     /// Compares `count` variants. `outcomes` has one run of each variant with the scenario's own
     /// seed, followed by any number of such rounds with other seeds.
     pub(crate) fn of(question: Option<String>, outcomes: &[VariantOutcome], count: usize) -> Self {
-        let (own, sampled) = outcomes.split_at(count.min(outcomes.len()));
-        let runs = sampled.len().checked_div(count).unwrap_or(0);
-        let sampled = &sampled[..runs * count];
-        let mut rows = RowFacts::all(&variant_runs(own, sampled));
-        let counted = |variant: usize| {
-            let all = if runs == 0 { own } else { sampled };
-            all.iter()
-                .skip(variant)
-                .step_by(own.len())
-                .map(|it| ((runs > 0).then_some(it.seed), it))
-        };
-        let mut variants = own.to_vec();
+        let runs = ExperimentRuns::new(outcomes, count);
+        let mut rows = RowFacts::all(&variant_runs(runs.first, runs.sampled));
+
+        let mut variants = runs.first.to_vec();
         for (index, variant) in variants.iter_mut().enumerate() {
-            let seeds: Vec<_> = counted(index).map(|(seed, _)| seed).collect();
-            // These are long, and an output may have a secret. They are only reported as rows,
+            // Listings are long, and an output may have a secret. They are only reported as rows,
             // where they differ.
             variant
                 .facts
                 .retain(|it| !matches!(it.topic, FactTopic::ListedTasks | FactTopic::Output));
+
+            let seeds: Vec<_> = runs.counted(index).map(|run| run.seed).collect();
             variant.outcomes = harms::outcomes(&pooled(&rows, &[index]), &seeds);
         }
 
-        let groups = VariantGroups::new(&rows, own);
-        let writer = AnswerWriter {
-            rows: &rows,
-            groups: &groups,
-            first_runs: own,
-        };
-        let mut shown = Vec::new();
-        let mut left_out = Vec::new();
-        for group in &groups.groups {
-            let runs: Vec<_> = group.iter().flat_map(|&it| counted(it)).collect();
-            let outcomes: Vec<_> = runs.iter().map(|(_, run)| *run).collect();
-            let answer = writer.answer(group, &outcomes);
-            for &index in group {
-                variants[index].answer = answer.message();
-                variants[index].is_bad = answer.is_bad;
-            }
-
-            let tabled = answer.statements.iter().filter(|it| !it.is_in_answer);
-            left_out.extend(tabled.flat_map(Statement::rows));
-            shown.push(ShownAnswer::of(&answer, &rows, &runs, own));
-        }
-
-        for row in left_out {
-            rows[row].row.is_left_out = true;
-        }
-        for &row in &groups.deciding {
-            rows[row].is_shown = true;
-        }
+        let answers = answer_groups(&runs, &mut rows, &mut variants);
         let rows: Vec<OutcomeRow> = rows
             .into_iter()
             .filter(|it| it.is_shown)
             .map(|it| it.row)
             .collect();
+
         Self {
             question,
-            verdict: verdict(&variants, sampled, &rows),
+            verdict: verdict(&variants, runs.sampled, &rows),
             story: Vec::new(),
             description: None,
-            answers: shown,
+            answers,
             shared_changes: Vec::new(),
             notes: Vec::new(),
             command: None,
             variants,
             rows,
-            runs,
+            runs: runs.round_count,
         }
     }
 
@@ -364,23 +334,103 @@ impl ExperimentResult {
     }
 }
 
-/// Returns the facts of each variant. `own` has each variant's run with the scenario's seed.
+/// The runs of an experiment. They come in rounds, each with one run of every variant.
+struct ExperimentRuns<'r> {
+    /// The round with the scenario's own seed.
+    first: &'r [VariantOutcome],
+    /// The complete rounds with other seeds.
+    sampled: &'r [VariantOutcome],
+    /// The number of rounds in `sampled`.
+    round_count: usize,
+}
+
+impl<'r> ExperimentRuns<'r> {
+    fn new(outcomes: &'r [VariantOutcome], variant_count: usize) -> Self {
+        let (first, later) = outcomes.split_at(variant_count.min(outcomes.len()));
+        let round_count = later.len().checked_div(variant_count).unwrap_or(0);
+        Self {
+            first,
+            sampled: &later[..round_count * variant_count],
+            round_count,
+        }
+    }
+
+    /// Returns the runs that count for a variant: those with other seeds, or else its first.
+    fn counted(&self, variant: usize) -> impl Iterator<Item = CountedRun<'r>> {
+        let has_seeds = self.round_count > 0;
+        let rounds = if has_seeds { self.sampled } else { self.first };
+        runs_of_variant(rounds, variant, self.first.len()).map(move |outcome| CountedRun {
+            seed: has_seeds.then_some(outcome.seed),
+            outcome,
+        })
+    }
+}
+
+/// Returns the run of one variant from each round of `variant_count` runs.
+fn runs_of_variant(
+    rounds: &[VariantOutcome],
+    variant: usize,
+    variant_count: usize,
+) -> impl Iterator<Item = &VariantOutcome> + Clone {
+    rounds.iter().skip(variant).step_by(variant_count)
+}
+
+/// Returns an answer for each group of variants that do not differ, and gives it to its `variants`.
+/// Marks the `rows` that tell the groups apart, and those that the answers leave to the table.
+fn answer_groups(
+    runs: &ExperimentRuns<'_>,
+    rows: &mut [RowFacts<'_>],
+    variants: &mut [VariantOutcome],
+) -> Vec<ShownAnswer> {
+    let groups = VariantGroups::new(rows, runs.first);
+    let writer = AnswerWriter {
+        rows,
+        groups: &groups,
+        first_runs: runs.first,
+    };
+
+    let mut answers = Vec::new();
+    let mut left_out = Vec::new();
+    for group in &groups.groups {
+        let counted: Vec<_> = group.iter().flat_map(|&it| runs.counted(it)).collect();
+        let outcomes: Vec<_> = counted.iter().map(|run| run.outcome).collect();
+        let answer = writer.answer(group, &outcomes);
+        for &index in group {
+            variants[index].answer = answer.message();
+            variants[index].is_bad = answer.is_bad;
+        }
+
+        let tabled = answer.statements.iter().filter(|it| !it.is_in_answer);
+        left_out.extend(tabled.flat_map(Statement::rows));
+        answers.push(ShownAnswer::new(&answer, rows, &counted, runs.first));
+    }
+
+    for row in left_out {
+        rows[row].row.is_left_out = true;
+    }
+    for &row in &groups.deciding {
+        rows[row].is_shown = true;
+    }
+    answers
+}
+
+/// Returns the facts of each variant. `first_runs` has each variant's run with the scenario's seed.
 /// `sampled` has a round of runs for each further seed, with one run of every variant.
 pub(crate) fn variant_runs<'r>(
-    own: &'r [VariantOutcome],
+    first_runs: &'r [VariantOutcome],
     sampled: &'r [VariantOutcome],
 ) -> Vec<VariantRuns<'r>> {
-    let variants = own.iter().enumerate().map(|(column, variant)| VariantRuns {
-        name: &variant.name,
-        own: variant.facts.iter().collect(),
-        sampled: sampled
-            .iter()
-            .skip(column)
-            .step_by(own.len())
-            .map(|it| (it.seed, it.facts.iter().collect()))
-            .collect(),
-    });
-    variants.collect()
+    first_runs
+        .iter()
+        .enumerate()
+        .map(|(index, variant)| VariantRuns {
+            name: &variant.name,
+            own: variant.facts.iter().collect(),
+            sampled: runs_of_variant(sampled, index, first_runs.len())
+                .map(|run| (run.seed, run.facts.iter().collect()))
+                .collect(),
+        })
+        .collect()
 }
 
 /// Returns the verdict of an experiment. The runs with other seeds in `sampled` do not decide
@@ -399,41 +449,54 @@ fn verdict(
             .iter()
             .filter(|it| !variant.failed.contains(it));
         verdict.cut_short.extend(unknown.map(named));
-        let others = || sampled.iter().skip(index).step_by(variants.len());
-        // An expectation that fails with some seeds needs no note if the table already shows that
-        // the runs vary.
-        let has_odds = rows
+
+        let other_runs: Vec<_> = runs_of_variant(sampled, index, variants.len()).collect();
+        let table_shows_odds = rows
             .iter()
-            .any(|it| it.cells[index].same_runs < others().count());
-        let is_reported = |run: &VariantOutcome| {
-            has_odds
-                && run.cut_short.len() <= variant.cut_short.len()
-                && run
-                    .facts
-                    .iter()
-                    .any(|it| it.topic == FactTopic::Expectation && it.is_bad)
-        };
-        let mut note = |what: &str, lines: fn(&VariantOutcome) -> &[String]| {
-            let more =
-                others().filter(|it| lines(it).len() > lines(variant).len() && !is_reported(it));
-            let first = more
-                .clone()
-                .flat_map(lines)
-                .find(|it| !lines(variant).contains(it));
-            let (count, runs) = (more.count(), others().count());
-            verdict.cut_short.extend(
-                first.map(|it| named(&format!("{count} of {runs} more runs {what}: {it}"))),
-            );
-        };
-        note("fail", |it| &it.failed);
-        note("leave open", |it| &it.cut_short);
-        for one in [variant]
-            .into_iter()
-            .chain(others())
-            .flat_map(|it| &it.assumed)
-        {
-            one.clone().merge_into(&mut verdict.assumed);
+            .any(|row| row.cells[index].same_runs < other_runs.len());
+        let notes = notes_on_other_runs(variant, &other_runs, table_shows_odds);
+        verdict.cut_short.extend(notes.iter().map(named));
+
+        let runs = [variant].into_iter().chain(other_runs);
+        for assumption in runs.flat_map(|run| &run.assumed) {
+            assumption.clone().merge_into(&mut verdict.assumed);
         }
     }
     verdict
+}
+
+/// Counts the runs of a variant that fail in more ways than its first run, and those that leave
+/// more open. Each note quotes one example.
+fn notes_on_other_runs(
+    first_run: &VariantOutcome,
+    other_runs: &[&VariantOutcome],
+    table_shows_odds: bool,
+) -> Vec<String> {
+    // An expectation that fails with some seeds needs no note if the table already shows that the
+    // runs vary.
+    let is_in_table = |run: &VariantOutcome| {
+        table_shows_odds
+            && run.cut_short.len() <= first_run.cut_short.len()
+            && run.unmet_expectation_count() > 0
+    };
+
+    let note = |verb: &str, lines_of: fn(&VariantOutcome) -> &[String]| {
+        let first_lines = lines_of(first_run);
+        let worse_runs = other_runs
+            .iter()
+            .copied()
+            .filter(|run| lines_of(run).len() > first_lines.len() && !is_in_table(run));
+        let example = worse_runs
+            .clone()
+            .flat_map(lines_of)
+            .find(|line| !first_lines.contains(line))?;
+
+        let count = worse_runs.count();
+        let total = other_runs.len();
+        Some(format!("{count} of {total} more runs {verb}: {example}"))
+    };
+
+    let failures = note("fail", |run| &run.failed);
+    let open_questions = note("leave open", |run| &run.cut_short);
+    failures.into_iter().chain(open_questions).collect()
 }

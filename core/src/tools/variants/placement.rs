@@ -22,52 +22,76 @@ const EXPLAINED_COUNT_MAX: usize = 4;
 /// The zone of a node without the label.
 const NO_ZONE: &str = "-";
 
-pub(super) fn facts(swarm: &Swarm, service: &Service) -> Vec<OutcomeFact> {
-    let (store, name) = (&swarm.kernel.store, service.name());
-    let running = store
-        .tasks_of_service(service.id)
-        .filter(|it| is_reported(swarm, it) || swarm.is_available(it));
-    let nodes: Vec<&Node> = running
-        .filter_map(|it| Some(&**store.node(it.node_id?)?))
-        .collect();
-    let by_node = counted(&mut nodes.iter().map(|it| it.hostname()));
-    let mut facts = vec![fact(
-        name,
-        message::nodes_of(name),
-        by_node,
-        message::count_at,
-        message::spread_as,
-    )];
+/// What the tasks of a placement are counted by.
+#[derive(Clone, Copy)]
+enum PlacementUnit {
+    Node,
+    Zone,
+}
 
-    let mut keys = store
-        .nodes()
-        .flat_map(|it| it.spec.annotations.labels.keys());
-    if let Some(key) = keys.find(|it| is_zone_name(it)) {
-        let by_zone = counted(&mut nodes.iter().map(|it| {
-            it.spec
-                .annotations
-                .labels
-                .get(key)
-                .map_or(NO_ZONE, String::as_str)
-        }));
-        facts.push(OutcomeFact {
-            topic: FactTopic::Zones,
-            ..fact(
-                name,
-                message::zones_of(name, key),
-                by_zone,
-                |count, zone| {
-                    if zone == NO_ZONE {
-                        message::count_unlabelled(count)
-                    } else {
-                        message::count_in(count, zone)
-                    }
-                },
-                message::zoned_as,
-            )
+impl PlacementUnit {
+    const fn topic(self) -> FactTopic {
+        match self {
+            Self::Node => FactTopic::Nodes,
+            Self::Zone => FactTopic::Zones,
+        }
+    }
+
+    /// Says how many tasks the node or zone `name` has.
+    fn count_in(self, count: u64, name: &str) -> Message {
+        match self {
+            Self::Node => message::count_at(count, name),
+            Self::Zone if name == NO_ZONE => message::count_unlabelled(count),
+            Self::Zone => message::count_in(count, name),
+        }
+    }
+
+    /// Writes the task counts without names, the largest first, as in `2+1`.
+    fn shape(self, counts: &FlatMap<&str, u64>) -> Message {
+        let mut sizes: Vec<u64> = counts.values().copied().collect();
+        sizes.order_by_key(|&it| Reverse(it));
+        let terms = sizes.chunk_by(u64::eq).map(|same| match same.len() {
+            count @ ..=REPEAT_COUNT_MAX => vec![same[0].to_string(); count].join("+"),
+            count => format!("{count}×{}", same[0]),
         });
+
+        let sum = terms.collect::<Vec<_>>().join("+");
+        match self {
+            Self::Node => message::spread_as(&sum, counts.len() as u64),
+            Self::Zone => message::zoned_as(&sum, counts.len() as u64),
+        }
+    }
+}
+
+/// Returns the placement of a service by node, and by zone if the nodes have a label for that.
+pub(super) fn facts(swarm: &Swarm, service: &Service) -> Vec<OutcomeFact> {
+    let store = &swarm.kernel.store;
+    let name = service.name();
+    let task_nodes: Vec<&Node> = store
+        .tasks_of_service(service.id)
+        .filter(|task| is_reported(swarm, task) || swarm.is_available(task))
+        .filter_map(|task| Some(&**store.node(task.node_id?)?))
+        .collect();
+
+    let by_node = counted(&mut task_nodes.iter().map(|node| node.hostname()));
+    let title = message::nodes_of(name);
+    let mut facts = vec![placement_fact(PlacementUnit::Node, name, title, by_node)];
+
+    let zone_key = store
+        .nodes()
+        .flat_map(|node| node.spec.annotations.labels.keys())
+        .find(|key| is_zone_name(key));
+    if let Some(key) = zone_key {
+        let by_zone = counted(&mut task_nodes.iter().map(|node| zone_of(node, key)));
+        let title = message::zones_of(name, key);
+        facts.push(placement_fact(PlacementUnit::Zone, name, title, by_zone));
     }
     facts
+}
+
+fn zone_of<'n>(node: &'n Node, key: &str) -> &'n str {
+    let labels = &node.spec.annotations.labels;
+    labels.get(key).map_or(NO_ZONE, String::as_str)
 }
 
 fn is_reported(swarm: &Swarm, task: &Task) -> bool {
@@ -84,47 +108,39 @@ pub(super) fn unreported_count(swarm: &Swarm, service: &Service) -> u64 {
 }
 
 /// Counts how often each name occurs.
-pub(super) fn counted<'n>(places: &mut dyn Iterator<Item = &'n str>) -> FlatMap<&'n str, u64> {
+pub(super) fn counted<'n>(names: &mut dyn Iterator<Item = &'n str>) -> FlatMap<&'n str, u64> {
     let mut counts = FlatMap::new();
-    for place in places {
-        *counts.entry(place).or_default() += 1;
+    for name in names {
+        *counts.entry(name).or_default() += 1;
     }
     counts
 }
 
-fn fact(
+fn placement_fact(
+    unit: PlacementUnit,
     service: &str,
     title: Message,
     counts: FlatMap<&str, u64>,
-    named: fn(u64, &str) -> Message,
-    unnamed: fn(&str, u64) -> Message,
 ) -> OutcomeFact {
-    let mut sizes: Vec<u64> = counts.values().copied().collect();
-    sizes.order_by_key(|&it| Reverse(it));
-    let terms = sizes.chunk_by(u64::eq).map(|same| match same.len() {
-        count @ ..=REPEAT_COUNT_MAX => vec![same[0].to_string(); count].join("+"),
-        count => format!("{count}×{}", same[0]),
-    });
     let amount = counts.len() as u64;
-    let shape = unnamed(&terms.collect::<Vec<_>>().join("+"), amount);
+    let shape = unit.shape(&counts);
     let value = match counts.len() {
         0 => message::nowhere(),
         1..=NAME_COUNT_MAX => {
             let mut places: Vec<_> = counts.into_iter().collect();
             places.order_by(|(a, _), (b, _)| natural(a, b));
-            message::tasks_at(
-                places
-                    .into_iter()
-                    .map(|(place, count)| named(count, place))
-                    .collect(),
-            )
+            let clauses = places
+                .into_iter()
+                .map(|(name, count)| unit.count_in(count, name));
+            message::tasks_at(clauses.collect())
         }
         _ => shape.clone(),
     };
+
     OutcomeFact {
         amount,
         shape: Some(shape),
-        ..OutcomeFact::new(FactTopic::Nodes, service, title, value)
+        ..OutcomeFact::new(unit.topic(), service, title, value)
     }
 }
 

@@ -57,10 +57,8 @@ impl<'s> RunIds<'s> {
         ids.extend(store.configs().map(|it| texts.text(it.id)));
 
         let standalones = self.swarm.standalones();
-        let standalones = standalones
-            .iter()
-            .chain(standalones.removed().map(|(_, it)| it));
-        let containers = tasks().chain(standalones.map(|it| it.task.id));
+        let removed = standalones.removed().map(|(_, standalone)| standalone);
+        let containers = tasks().chain(standalones.iter().chain(removed).map(|it| it.task.id));
         ids.extend(containers.map(|it| container_id(context.settings.seed, it)));
 
         ids.iter()
@@ -93,7 +91,7 @@ pub(super) fn facts(swarm: &Swarm, ids: &RunIds<'_>) -> Vec<OutcomeFact> {
         let is_masked = *shown != **output;
 
         facts.push(OutcomeFact {
-            place: step.at.0,
+            place: step.at.as_nanos(),
             amount: shown.lines().count() as u64,
             shape: Some(message::various_output()),
             unmasked_hash: is_masked
@@ -112,26 +110,41 @@ pub(super) fn facts(swarm: &Swarm, ids: &RunIds<'_>) -> Vec<OutcomeFact> {
 /// Returns a line of docker's with single spaces, without ages, and with `…` for each ID, time and
 /// overlay address.
 pub(super) fn without_volatile_values(line: &str, ids: &RunIds<'_>) -> String {
-    const UNITS: [&str; 5] = ["second", "minute", "hour", "day", "week"];
-    const AMOUNTS: [&str; 5] = ["about", "a", "an", "less", "than"];
-    let is_amount =
-        |word: &String| word.parse::<u64>().is_ok() || AMOUNTS.contains(&&*word.to_lowercase());
     let mut words: Vec<String> = Vec::new();
     for word in line.split_whitespace() {
-        let bare = word.trim_start_matches(|it: char| !it.is_alphanumeric());
-        if UNITS.contains(&word.trim_end_matches('s')) && words.last().is_some_and(is_amount) {
+        let ends_age = is_time_unit(word) && words.last().is_some_and(|it| is_amount(it));
+        if ends_age {
+            // An amount can have several words, as in `Less than a second`.
             while words.pop_if(|it| is_amount(it)).is_some() {}
             words.push("…".to_owned());
-        } else if bare.starts_with("10.") && bare.matches('.').count() == 3
-            || bare.matches(':').count() == 2 && bare.starts_with(|it: char| it.is_ascii_digit())
-        {
+        } else if is_address_or_time(word) {
             words.push("…".to_owned());
         } else {
-            let parts = word
-                .split(|it: char| !it.is_alphanumeric())
-                .filter(|it| ids.contains(it));
-            words.push(parts.fold(word.to_owned(), |word, id| word.replace(id, "…")));
+            words.push(without_ids(word, ids));
         }
     }
     words.join(" ")
+}
+
+fn is_time_unit(word: &str) -> bool {
+    ["second", "minute", "hour", "day", "week"].contains(&word.trim_end_matches('s'))
+}
+
+fn is_amount(word: &str) -> bool {
+    word.parse::<u64>().is_ok()
+        || ["about", "a", "an", "less", "than"].contains(&word.to_lowercase().as_str())
+}
+
+fn is_address_or_time(word: &str) -> bool {
+    let bare = word.trim_start_matches(|it: char| !it.is_alphanumeric());
+    let is_overlay_address = bare.starts_with("10.") && bare.matches('.').count() == 3;
+    let is_time =
+        bare.matches(':').count() == 2 && bare.starts_with(|it: char| it.is_ascii_digit());
+    is_overlay_address || is_time
+}
+
+fn without_ids(word: &str, ids: &RunIds<'_>) -> String {
+    word.split(|it: char| !it.is_alphanumeric())
+        .filter(|part| ids.contains(part))
+        .fold(word.to_owned(), |word, id| word.replace(id, "…"))
 }

@@ -22,33 +22,33 @@ const START_GAP_MIN_NS: u64 = 10 * SECOND;
 /// The topics that answers state even if nothing goes wrong in them, in the order of how much
 /// people ask about them.
 const PROMINENT: [FactTopic; 25] = {
-    use FactTopic as It;
+    use FactTopic as Topic;
     [
-        It::Outage,
-        It::Quorum,
-        It::Command,
-        It::Requests,
-        It::Failed,
-        It::Output,
-        It::Container,
-        It::Image,
-        It::JobRuns,
-        It::Tasks,
-        It::JobTime,
-        It::LeadingNode,
-        It::Managers,
-        It::Ports,
-        It::Fewest,
-        It::Update,
-        It::Removed,
-        It::Zones,
-        It::Nodes,
-        It::Replaced,
-        It::NodeStatus,
-        It::Leader,
-        It::Workers,
-        It::Start,
-        It::Shortage,
+        Topic::Outage,
+        Topic::Quorum,
+        Topic::Command,
+        Topic::Requests,
+        Topic::Failed,
+        Topic::Output,
+        Topic::Container,
+        Topic::Image,
+        Topic::JobRuns,
+        Topic::Tasks,
+        Topic::JobTime,
+        Topic::LeadingNode,
+        Topic::Managers,
+        Topic::Ports,
+        Topic::Fewest,
+        Topic::Update,
+        Topic::Removed,
+        Topic::Zones,
+        Topic::Nodes,
+        Topic::Replaced,
+        Topic::NodeStatus,
+        Topic::Leader,
+        Topic::Workers,
+        Topic::Start,
+        Topic::Shortage,
     ]
 };
 
@@ -95,7 +95,8 @@ pub struct OutcomeRow {
 /// A row with the facts that it sums up.
 pub(super) struct RowFacts<'f> {
     pub(super) row: OutcomeRow,
-    /// For each variant, the fact of its own run, followed by those of the runs with other seeds.
+    /// For each variant, the fact of its run with the scenario's seed, followed by those of the
+    /// runs with other seeds.
     facts: Vec<Vec<MaybeFact<'f>>>,
     /// Whether the row is worth showing.
     pub(super) is_shown: bool,
@@ -104,63 +105,78 @@ pub(super) struct RowFacts<'f> {
 /// The runs of a variant.
 pub(crate) struct VariantRuns<'r> {
     pub(crate) name: &'r str,
+    /// The results of the run with the scenario's own seed.
     pub(crate) own: Vec<&'r OutcomeFact>,
     /// The seed and the results of each run with another seed than the scenario's. If there are
     /// none, only `own` is compared.
     pub(crate) sampled: Vec<(u64, Vec<&'r OutcomeFact>)>,
 }
 
+/// The facts that have one topic, subject and place, as [`RowFacts::facts`] holds them.
+struct MatchedFacts<'f> {
+    /// The first of the facts, which gives the row its title.
+    example: &'f OutcomeFact,
+    by_variant: Vec<Vec<MaybeFact<'f>>>,
+}
+
+/// Matches the facts of all runs with each other, in the order in which they first occur.
+fn match_facts<'f>(variants: &[VariantRuns<'f>]) -> Vec<MatchedFacts<'f>> {
+    let empty_row: Vec<Vec<MaybeFact<'f>>> = variants
+        .iter()
+        .map(|variant| vec![None; variant.sampled.len() + 1])
+        .collect();
+
+    let mut rows: Vec<MatchedFacts<'f>> = Vec::new();
+    let mut row_indexes = FlatMap::new();
+    for (column, variant) in variants.iter().enumerate() {
+        let sampled = variant.sampled.iter().map(|(_, facts)| facts);
+        for (run, facts) in [&variant.own].into_iter().chain(sampled).enumerate() {
+            for &fact in facts {
+                let key = (fact.topic, &fact.subject, fact.place);
+                let row = *row_indexes.entry(key).or_insert(rows.len());
+                if row == rows.len() {
+                    rows.push(MatchedFacts {
+                        example: fact,
+                        by_variant: empty_row.clone(),
+                    });
+                }
+                rows[row].by_variant[column][run] = Some(fact);
+            }
+        }
+    }
+    rows
+}
+
+/// The rows by their topic and subject.
+type RowsBySubject<'r> = FlatMap<(FactTopic, &'r str), &'r OutcomeRow>;
+
 impl<'f> RowFacts<'f> {
     /// Returns a row for each result on which the variants can be compared. The rows that differ
     /// most come first.
     pub(super) fn all(variants: &[VariantRuns<'f>]) -> Vec<Self> {
-        let (mut places, mut all) = (FlatMap::new(), Vec::new());
-        for (column, variant) in variants.iter().enumerate() {
-            let runs = [&variant.own]
-                .into_iter()
-                .chain(variant.sampled.iter().map(|(_, facts)| facts));
-            for (number, fact) in runs
-                .enumerate()
-                .flat_map(|(number, facts)| facts.iter().map(move |it| (number, *it)))
-            {
-                let place = *places
-                    .entry((fact.topic, &fact.subject, fact.place))
-                    .or_insert_with(|| {
-                        let empty: Vec<_> = variants
-                            .iter()
-                            .map(|it| vec![None; it.sampled.len() + 1])
-                            .collect();
-                        all.push((fact, empty));
-                        all.len() - 1
-                    });
-                all[place].1[column][number] = Some(fact);
-            }
-        }
-        let rows = all.into_iter().map(|(model, facts)| Self {
-            row: OutcomeRow::new(model, &samples(&facts), variants),
-            facts,
-            is_shown: true,
-        });
-        let mut rows: Vec<Self> = rows.filter(|it| it.row.is_outcome()).collect();
+        let mut rows: Vec<Self> = match_facts(variants)
+            .into_iter()
+            .map(|matched| Self {
+                row: OutcomeRow::new(matched.example, &samples(&matched.by_variant), variants),
+                facts: matched.by_variant,
+                is_shown: true,
+            })
+            .filter(|it| it.row.is_outcome())
+            .collect();
         rows.order_by_key(|Self { row, .. }| {
-            // An expectation only repeats what another row has measured.
-            let is_first = row.has_harm && row.topic != FactTopic::Expectation;
-            let place = PROMINENT
-                .iter()
-                .position(|it| *it == row.topic)
-                .unwrap_or(PROMINENT.len());
             (
                 !row.differs,
                 Reverse(row.gap),
                 row.is_detail(),
-                (!is_first).then_some(place),
+                row.topic_rank(),
                 row.topic,
             )
         });
+
         let shown = are_shown(&rows.iter().map(|it| &it.row).collect::<Vec<_>>());
-        rows.iter_mut()
-            .zip(shown)
-            .for_each(|(it, is_shown)| it.is_shown = is_shown);
+        for (row, is_shown) in rows.iter_mut().zip(shown) {
+            row.is_shown = is_shown;
+        }
         rows
     }
 
@@ -171,8 +187,8 @@ impl<'f> RowFacts<'f> {
     /// Returns the facts of the runs that count for a variant: those with other seeds, or else its
     /// own.
     pub(super) fn counted(&self, variant: usize) -> &[MaybeFact<'f>] {
-        let all = &self.facts[variant];
-        &all[usize::from(all.len() > 1)..]
+        let facts = &self.facts[variant];
+        if facts.len() > 1 { &facts[1..] } else { facts }
     }
 }
 
@@ -198,25 +214,46 @@ fn samples<'f>(facts: &[Vec<MaybeFact<'f>>]) -> Vec<FactSample<'f>> {
 /// Returns for each row whether it is worth showing, which it is not if it only restates a
 /// variant's change or another row. If any row differs, at least one with the largest difference is
 /// shown.
-fn are_shown(all: &[&OutcomeRow]) -> Vec<bool> {
-    let by_subject: FlatMap<_, _> = all
+fn are_shown(rows: &[&OutcomeRow]) -> Vec<bool> {
+    let by_subject: FlatMap<_, _> = rows
         .iter()
         .map(|&it| ((it.topic, it.subject.as_str()), it))
         .collect();
     let mut counts: FlatMap<FactTopic, usize> = FlatMap::new();
-    for row in all {
+    for row in rows {
         *counts.entry(row.topic).or_default() += 1;
     }
-    let informative = all
+    let is_informative: Vec<bool> = rows
         .iter()
-        .map(|it| it.is_informative(&by_subject, counts[&it.topic] <= EQUAL_COUNT_MAX));
-    let informative: Vec<bool> = informative.collect();
-    let rows = || all.iter().zip(&informative);
-    let greatest = rows()
-        .filter(|(_, is)| **is)
-        .map(|(it, _)| it.gap)
+        .map(|row| row.is_informative(&by_subject, counts[&row.topic]))
+        .collect();
+
+    let greatest_informative_gap = (0..rows.len())
+        .filter(|&index| is_informative[index])
+        .map(|index| rows[index].gap)
         .fold(OutcomeGap::Chance, Ord::max);
-    rows().map(|(it, is)| *is || it.gap > greatest).collect()
+    rows.iter()
+        .zip(is_informative)
+        .map(|(row, is_informative)| is_informative || row.gap > greatest_informative_gap)
+        .collect()
+}
+
+fn cells(samples: &[FactSample<'_>], variants: &[VariantRuns<'_>]) -> Vec<OutcomeCell> {
+    samples
+        .iter()
+        .zip(variants)
+        .map(|(sample, variant)| {
+            let seed_of = |run: usize| variant.sampled.get(run).map(|(seed, _)| *seed);
+            OutcomeCell::new(sample, &seed_of)
+        })
+        .collect()
+}
+
+/// Whether the variants clearly differ in their runs with the scenario's own seed.
+fn do_first_runs_differ(samples: &[FactSample<'_>]) -> bool {
+    let facts = || samples.iter().map(|sample| sample.first_fact);
+    let best = facts().min_by_key(|fact| sample::badness(*fact)).flatten();
+    facts().any(|fact| sample::gap(fact, best) == OutcomeGap::Clear)
 }
 
 impl OutcomeRow {
@@ -236,6 +273,7 @@ impl OutcomeRow {
             1 => "1 outcome differs".to_owned(),
             count => format!("{count} outcomes differ"),
         };
+
         match (count(OutcomeGap::Clear), count(OutcomeGap::Small)) {
             (0, 0) if count(OutcomeGap::Chance) > 0 => {
                 "The variants differ no more than chance explains".to_owned()
@@ -247,55 +285,66 @@ impl OutcomeRow {
         }
     }
 
-    fn new(model: &OutcomeFact, samples: &[FactSample<'_>], variants: &[VariantRuns<'_>]) -> Self {
+    fn new(
+        example: &OutcomeFact,
+        samples: &[FactSample<'_>],
+        variants: &[VariantRuns<'_>],
+    ) -> Self {
         let gap = sample::greatest_gap(samples);
-        let own = || samples.iter().map(|it| it.own);
-        let best = own().min_by_key(|it| sample::harm(*it)).flatten();
-        let differs =
-            gap == OutcomeGap::Clear || own().any(|it| sample::gap(it, best) == OutcomeGap::Clear);
-        let cells = samples.iter().zip(variants).map(|(sample, variant)| {
-            OutcomeCell::of(sample, &|index| Some(variant.sampled.get(index)?.0))
-        });
+        let differs = gap == OutcomeGap::Clear || do_first_runs_differ(samples);
+
+        let mut cells = cells(samples, variants);
+        // Placements that differ only in their nodes would otherwise read the same.
+        let read_alike = || {
+            cells
+                .iter()
+                .all(|it| it.usual().value == cells[0].usual().value)
+        };
+        if gap == OutcomeGap::Clear && example.shape.is_some() && read_alike() {
+            for (cell, sample) in cells.iter_mut().zip(samples) {
+                cell.name_usual_nodes(sample);
+            }
+        }
+
         let groups = || samples.iter().flat_map(|it| &it.groups);
+        let is_as_created = groups().all(|group| match group.fact() {
+            Some(fact) => fact.is_as_created,
+            // A run without a leader has no list of drained nodes, which is no change of them.
+            None => example.topic == FactTopic::Availability,
+        });
+        let has_harm = groups()
+            .flat_map(RunGroup::facts)
+            .any(|fact| fact.harm.is_some());
+
         let mut row = Self {
-            topic: model.topic,
-            subject: model.subject.clone(),
-            title: model.title.clone(),
-            place: model.place,
+            topic: example.topic,
+            subject: example.subject.clone(),
+            title: example.title.clone(),
+            place: example.place,
             differs,
             gap,
-            cells: cells.collect(),
+            cells,
             cause: None,
-            // A run without a leader has no list of drained nodes, which is no change of them.
-            is_as_created: groups().all(|it| {
-                it.fact()
-                    .map_or(model.topic == FactTopic::Availability, |it| {
-                        it.is_as_created
-                    })
-            }),
-            has_harm: groups()
-                .flat_map(RunGroup::facts)
-                .any(|it| it.harm.is_some()),
+            is_as_created,
+            has_harm,
             is_left_out: false,
         };
-        if gap == OutcomeGap::Clear
-            && model.shape.is_some()
-            && row
-                .cells
-                .iter()
-                .all(|it| it.usual().value == row.cells[0].usual().value)
-        {
-            row.cells
-                .iter_mut()
-                .zip(samples)
-                .for_each(|(cell, sample)| cell.name_usual_nodes(sample));
-        }
         row.cause = if differs && gap < OutcomeGap::Small {
             Some(message::only_chance(samples[0].run_count() as u64))
         } else {
-            causes::of(&row, variants)
+            causes::for_row(&row, variants)
         };
         row
+    }
+
+    /// Returns a rank by which the rows with a harm come first, and then the [`PROMINENT`] topics.
+    fn topic_rank(&self) -> usize {
+        // An expectation only repeats what another row has measured.
+        if self.has_harm && self.topic != FactTopic::Expectation {
+            return 0;
+        }
+        let position = PROMINENT.iter().position(|topic| *topic == self.topic);
+        1 + position.unwrap_or(PROMINENT.len())
     }
 
     fn outcomes(&self) -> impl Iterator<Item = &CellOutcome> {
@@ -342,11 +391,10 @@ impl OutcomeRow {
         }
     }
 
-    fn is_informative(&self, all: &FlatMap<(FactTopic, &str), &Self>, is_one_of_few: bool) -> bool {
-        let other = |topic| all.get(&(topic, self.subject.as_str())).copied();
-        let is_clear = |row: &Self| row.gap == OutcomeGap::Clear;
-        let repeats_outage = self.cause.is_some()
-            && other(FactTopic::Outage).is_some_and(|it| it.cause == self.cause);
+    /// Whether the row says something that neither the variants' changes nor the other `rows` do.
+    /// `topic_row_count` rows have its topic.
+    fn is_informative(&self, rows: &RowsBySubject<'_>, topic_row_count: usize) -> bool {
+        let row_on = |topic| rows.get(&(topic, self.subject.as_str())).copied();
         match self.topic {
             _ if self.is_detail() => false,
             FactTopic::Failed => true,
@@ -360,48 +408,35 @@ impl OutcomeRow {
                     && !self.is_as_created
                     && self.cells.iter().all(|it| !it.usual().is_absent)
             }
-            FactTopic::Fewest => self
-                .cells
-                .iter()
-                .flat_map(OutcomeCell::frequent_bad_outcomes)
-                .any(|it| it.most > 0),
-            // Hide the row by zone if the service runs nowhere in some runs, and in at most one
-            // zone in the others. It would add nothing to the row by node.
-            FactTopic::Zones
-                if self.outcomes().all(|it| it.most <= 1)
-                    && self.outcomes().any(|it| it.most == 0) =>
-            {
-                false
-            }
-            FactTopic::Tasks if is_clear(self) => !self.is_as_created,
+            FactTopic::Fewest => self.has_frequent_partial_loss(),
+            FactTopic::Zones if self.is_in_one_zone_or_nowhere() => false,
+            FactTopic::Tasks if self.is_clear() => !self.is_as_created,
             FactTopic::Latency => {
-                is_clear(self)
-                    && self.is_in_all()
-                    && !all
-                        .get(&(FactTopic::Requests, ""))
-                        .is_some_and(|it| is_clear(it))
+                let requests = rows.get(&(FactTopic::Requests, "")).copied();
+                self.is_clear() && self.is_in_all() && !requests.is_some_and(Self::is_clear)
             }
             FactTopic::Nodes | FactTopic::Zones => {
-                (is_clear(self) && self.is_in_all()) || self.cause.is_some() && !self.differs
+                let has_shared_cause = self.cause.is_some() && !self.differs;
+                (self.is_clear() && self.is_in_all()) || has_shared_cause
             }
+            // A pitfall is only shown if no more important topic differs.
             FactTopic::Pitfall => {
-                is_clear(self) && !all.values().any(|it| is_clear(it) && it.topic < self.topic)
+                self.is_clear()
+                    && !rows
+                        .values()
+                        .any(|row| row.is_clear() && row.topic < self.topic)
             }
             FactTopic::Start => {
-                let times = || {
-                    self.cells
-                        .iter()
-                        .map(OutcomeCell::usual)
-                        .filter(|it| !it.is_absent)
-                        .map(|it| it.least)
-                };
-                !repeats_outage && times().max() > times().min().map(|it| it + START_GAP_MIN_NS)
+                let repeats_outage = self.cause.is_some()
+                    && row_on(FactTopic::Outage).is_some_and(|row| row.cause == self.cause);
+                !repeats_outage && self.do_start_times_differ()
             }
+            // The length of a shortage matters if the variants lose as many replicas, and recover.
             FactTopic::Shortage => {
-                is_clear(self)
-                    && other(FactTopic::Fewest)
-                        .is_some_and(|it| !is_clear(it) && it.is_informative(all, false))
-                    && !other(FactTopic::Tasks).is_some_and(Self::has_bad_outcome)
+                self.is_clear()
+                    && row_on(FactTopic::Fewest)
+                        .is_some_and(|row| !row.is_clear() && row.has_frequent_partial_loss())
+                    && !row_on(FactTopic::Tasks).is_some_and(Self::has_bad_outcome)
             }
             // If some variants lack the service, show its data or outage row only for a bad
             // outcome. The row of task counts already shows that the service is missing.
@@ -410,8 +445,38 @@ impl OutcomeRow {
                 self.has_bad_outcome()
                     || self.gap >= OutcomeGap::Small
                     || self.subject.is_empty()
-                    || is_one_of_few
+                    || topic_row_count <= EQUAL_COUNT_MAX
             }
         }
+    }
+
+    fn is_clear(&self) -> bool {
+        self.gap == OutcomeGap::Clear
+    }
+
+    /// Whether a row on the fewest replicas often has a loss of some replicas, but not of all.
+    fn has_frequent_partial_loss(&self) -> bool {
+        self.cells
+            .iter()
+            .flat_map(OutcomeCell::frequent_bad_outcomes)
+            .any(|outcome| outcome.most > 0)
+    }
+
+    /// Whether the service of a row by zone runs nowhere in some runs, and in at most one zone in
+    /// the others. Such a row adds nothing to the row by node.
+    fn is_in_one_zone_or_nowhere(&self) -> bool {
+        self.outcomes().all(|it| it.most <= 1) && self.outcomes().any(|it| it.most == 0)
+    }
+
+    fn do_start_times_differ(&self) -> bool {
+        let times_ns = self
+            .cells
+            .iter()
+            .map(OutcomeCell::usual)
+            .filter(|outcome| !outcome.is_absent)
+            .map(|outcome| outcome.least);
+        let shortest_ns = times_ns.clone().min().unwrap_or(0);
+        let longest_ns = times_ns.max().unwrap_or(0);
+        longest_ns > shortest_ns + START_GAP_MIN_NS
     }
 }

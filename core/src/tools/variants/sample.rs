@@ -23,6 +23,10 @@ const MEDIAN_RUN_COUNT_MIN: usize = 10;
 /// An outcome that only one of two variants has counts as a real difference if at least this many
 /// runs have it. Chance alone would put that many into the same variant about once in 32 times.
 const ONE_SIDED_COUNT_MIN: u128 = 6;
+/// Two frequencies differ if they are more than this many standard errors apart.
+const STANDARD_ERROR_COUNT: u128 = 3;
+/// The frequencies of this many of a variant's most common outcomes are compared.
+const COMPARED_OUTCOME_COUNT: usize = 3;
 
 /// How much the variants differ in a row.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -44,36 +48,48 @@ pub enum OutcomeGap {
 /// One result of a run, such as a service's downtime, or `None` if the run has no such result.
 pub(super) type MaybeFact<'f> = Option<&'f OutcomeFact>;
 
-/// The runs with the same kind of outcome, as pairs of run index and result, sorted by duration or
-/// count.
-pub(super) struct RunGroup<'f>(pub(super) Vec<(usize, MaybeFact<'f>)>);
+/// One result of one run of a variant.
+#[derive(Clone, Copy)]
+pub(super) struct SampledFact<'f> {
+    /// The index of the run.
+    pub(super) index: usize,
+    pub(super) fact: MaybeFact<'f>,
+}
 
+/// The runs with the same kind of outcome.
+pub(super) struct RunGroup<'f> {
+    /// At least one run, sorted by duration or count.
+    pub(super) runs: Vec<SampledFact<'f>>,
+}
+
+/// One result, such as a service's downtime, in all runs of a variant.
 pub(super) struct FactSample<'f> {
     /// The fact in the run with the scenario's own seed.
-    pub(super) own: MaybeFact<'f>,
-    /// The runs grouped by outcome, the most common first. Without other seeds, `own` forms the
-    /// only group.
+    pub(super) first_fact: MaybeFact<'f>,
+    /// The runs grouped by outcome, the most common first. Without other seeds, `first_fact` forms
+    /// the only group.
     pub(super) groups: Vec<RunGroup<'f>>,
     pub(super) has_seeds: bool,
 }
 
 impl<'f> RunGroup<'f> {
-    pub(super) fn median(&self) -> (usize, MaybeFact<'f>) {
-        self.0[self.0.len() / 2]
+    pub(super) fn median(&self) -> SampledFact<'f> {
+        self.runs[self.runs.len() / 2]
     }
 
     pub(super) fn fact(&self) -> MaybeFact<'f> {
-        self.median().1
+        self.median().fact
     }
 
     pub(super) fn facts(&self) -> impl DoubleEndedIterator<Item = &'f OutcomeFact> {
-        self.0.iter().filter_map(|(_, fact)| *fact)
+        self.runs.iter().filter_map(|run| run.fact)
     }
 
     /// Whether `fact` has this group's kind of outcome, and a duration or count within the group's
     /// range. The `margin` lowest and highest runs are left out of that range.
     fn spans(&self, fact: MaybeFact<'_>, margin: usize) -> bool {
-        let [least, most] = [margin, self.0.len() - 1 - margin].map(|it| self.0[it].1);
+        let least = self.runs[margin].fact;
+        let most = self.runs[self.runs.len() - 1 - margin].fact;
         let has_value = |run: MaybeFact<'_>| run.map(|it| &it.value) == fact.map(|it| &it.value);
         is_same_outcome_kind(least, fact)
             && (has_value(least)
@@ -86,37 +102,59 @@ impl<'f> RunGroup<'f> {
     pub(super) fn covers(&self, fact: MaybeFact<'_>) -> bool {
         self.spans(fact, 0)
     }
+
+    /// Compares this group's median with a group of the same kind of outcome. A clear difference
+    /// counts only outside the middle half of the other's runs, and a small one outside all.
+    fn median_gap_to(&self, other: &Self) -> OutcomeGap {
+        match gap(self.fact(), other.fact()) {
+            OutcomeGap::Clear if !other.spans(self.fact(), other.runs.len() / 4) => {
+                OutcomeGap::Clear
+            }
+            OutcomeGap::Small if !other.covers(self.fact()) => OutcomeGap::Small,
+            OutcomeGap::None if self.runs.len() == other.runs.len() => OutcomeGap::None,
+            _ => OutcomeGap::Chance,
+        }
+    }
+
+    fn has_reliable_median(&self) -> bool {
+        self.runs.len() >= MEDIAN_RUN_COUNT_MIN
+    }
 }
 
 impl<'f> FactSample<'f> {
-    pub(super) fn new(own: MaybeFact<'f>, sampled: &[MaybeFact<'f>]) -> Self {
+    pub(super) fn new(first_fact: MaybeFact<'f>, sampled: &[MaybeFact<'f>]) -> Self {
+        let has_seeds = !sampled.is_empty();
+        let facts = if has_seeds {
+            sampled
+        } else {
+            std::slice::from_ref(&first_fact)
+        };
+
         let mut groups: Vec<RunGroup<'f>> = Vec::new();
-        let runs = sampled
-            .iter()
-            .copied()
-            .chain(sampled.is_empty().then_some(own));
-        for (index, fact) in runs.enumerate() {
-            match groups
+        for (index, &fact) in facts.iter().enumerate() {
+            let run = SampledFact { index, fact };
+            let same_kind = groups
                 .iter_mut()
-                .find(|it| is_same_outcome_kind(it.fact(), fact))
-            {
-                Some(group) => group.0.push((index, fact)),
-                None => groups.push(RunGroup(vec![(index, fact)])),
+                .find(|group| is_same_outcome_kind(group.fact(), fact));
+            match same_kind {
+                Some(group) => group.runs.push(run),
+                None => groups.push(RunGroup { runs: vec![run] }),
             }
         }
+
         for group in &mut groups {
-            group.0.order_by_key(|(_, fact)| amount(*fact));
+            group.runs.order_by_key(|run| amount(run.fact));
         }
-        groups.order_by_key(|it| Reverse((it.0.len(), harm(it.fact()))));
+        groups.order_by_key(|group| Reverse((group.runs.len(), badness(group.fact()))));
         Self {
-            own,
+            first_fact,
             groups,
-            has_seeds: !sampled.is_empty(),
+            has_seeds,
         }
     }
 
     pub(super) fn run_count(&self) -> usize {
-        self.groups.iter().map(|it| it.0.len()).sum()
+        self.groups.iter().map(|it| it.runs.len()).sum()
     }
 
     /// Returns the fact of the median run among those with the most common outcome.
@@ -130,33 +168,42 @@ impl<'f> FactSample<'f> {
             .find(|it| is_same_outcome_kind(it.fact(), fact))
     }
 
-    fn count(&self, is_meant: &dyn Fn(MaybeFact<'_>) -> bool) -> usize {
+    fn count(&self, predicate: &dyn Fn(MaybeFact<'_>) -> bool) -> usize {
         self.groups
             .iter()
-            .flat_map(|it| &it.0)
-            .filter(|(_, fact)| is_meant(*fact))
+            .flat_map(|group| &group.runs)
+            .filter(|run| predicate(run.fact))
             .count()
     }
 
-    /// Whether the runs that `is_meant` selects are significantly more frequent in one of the two
+    /// Whether the runs that `predicate` selects are significantly more frequent in one of the two
     /// samples. They are if only one sample has them, in enough or all of its runs, or if their
     /// shares differ by more than three standard errors.
-    fn differs_in_frequency(&self, other: &Self, is_meant: &dyn Fn(MaybeFact<'_>) -> bool) -> bool {
-        let [own, own_all, others, others_all] = [
-            self.count(is_meant),
-            self.run_count(),
-            other.count(is_meant),
-            other.run_count(),
-        ]
-        .map(|it| it as u128);
-        let (gap, sum, all) = (
-            (own * others_all).abs_diff(others * own_all),
-            own + others,
-            own_all + others_all,
-        );
-        gap == own_all * others_all
-            || (own.min(others) == 0 && sum >= ONE_SIDED_COUNT_MIN && own_all == others_all)
-            || (gap * gap).saturating_mul(all) > 9 * sum * (all - sum) * own_all * others_all
+    fn differs_in_frequency(
+        &self,
+        other: &Self,
+        predicate: &dyn Fn(MaybeFact<'_>) -> bool,
+    ) -> bool {
+        let count = self.count(predicate) as u128;
+        let total = self.run_count() as u128;
+        let other_count = other.count(predicate) as u128;
+        let other_total = other.run_count() as u128;
+        let pooled_count = count + other_count;
+        let pooled_total = total + other_total;
+
+        // The difference between the two shares, multiplied by both totals.
+        let gap = (count * other_total).abs_diff(other_count * total);
+        let is_all_or_none = gap == total * other_total;
+        let is_one_sided = count.min(other_count) == 0
+            && pooled_count >= ONE_SIDED_COUNT_MIN
+            && total == other_total;
+        if is_all_or_none || is_one_sided {
+            return true;
+        }
+
+        // A z-test of two proportions, squared and without its denominators.
+        let variance = pooled_count * (pooled_total - pooled_count) * total * other_total;
+        (gap * gap).saturating_mul(pooled_total) > STANDARD_ERROR_COUNT.pow(2) * variance
     }
 
     /// Returns how much the runs of two variants differ.
@@ -165,77 +212,74 @@ impl<'f> FactSample<'f> {
     }
 
     fn gap_to(&self, other: &Self) -> OutcomeGap {
-        let usual = self.usual();
-        let is_placed_elsewhere = usual.is_some_and(|usual| {
-            usual.shape.is_some()
-                && self
-                    .differs_in_frequency(other, &|it| it.is_some_and(|it| it.has_value_of(usual)))
-        });
-        let Some(same) = other.group_of(usual) else {
+        let Some(usual_in_other) = other.group_of(self.usual()) else {
             return OutcomeGap::Clear;
         };
-        let is_more_often = |group: &RunGroup<'_>| {
-            self.differs_in_frequency(other, &|it| is_same_outcome_kind(it, group.fact()))
-        };
-        if is_placed_elsewhere
-            || self.differs_in_frequency(other, &is_bad)
-            || self.groups.iter().take(3).any(is_more_often)
-        {
+        if self.has_other_frequencies(other) {
             return OutcomeGap::Clear;
         }
+
         // Compare the medians of this variant's most common outcome, and of each other outcome that
         // is frequent in both variants.
-        let frequent = self
-            .groups
-            .iter()
-            .skip(1)
-            .filter(|it| it.0.len() >= MEDIAN_RUN_COUNT_MIN);
-        let pairs = frequent.filter_map(|it| {
-            Some((
-                it,
-                other
-                    .group_of(it.fact())
-                    .filter(|it| it.0.len() >= MEDIAN_RUN_COUNT_MIN)?,
-            ))
-        });
-        let gaps = pairs.chain([(&self.groups[0], same)]).map(|(own, same)| {
-            match gap(own.fact(), same.fact()) {
-                OutcomeGap::Clear if !same.spans(own.fact(), same.0.len() / 4) => OutcomeGap::Clear,
-                OutcomeGap::Small if !same.covers(own.fact()) => OutcomeGap::Small,
-                OutcomeGap::None if own.0.len() == same.0.len() => OutcomeGap::None,
-                _ => OutcomeGap::Chance,
+        let mut greatest = self.groups[0].median_gap_to(usual_in_other);
+        for group in &self.groups[1..] {
+            if group.has_reliable_median()
+                && let Some(other_group) = other.group_of(group.fact())
+                && other_group.has_reliable_median()
+            {
+                greatest = greatest.max(group.median_gap_to(other_group));
             }
-        });
-        gaps.max().unwrap_or(OutcomeGap::None)
+        }
+        greatest
+    }
+
+    /// Whether this sample's usual value, its bad outcomes or one of its most common outcomes has
+    /// another frequency in `other`.
+    fn has_other_frequencies(&self, other: &Self) -> bool {
+        // Facts of one shape are one kind of outcome, though they may name different nodes.
+        if let Some(usual) = self.usual()
+            && usual.shape.is_some()
+        {
+            let is_usual = |fact: MaybeFact<'_>| fact.is_some_and(|it| it.has_value_of(usual));
+            if self.differs_in_frequency(other, &is_usual) {
+                return true;
+            }
+        }
+
+        let mut most_common = self.groups.iter().take(COMPARED_OUTCOME_COUNT);
+        self.differs_in_frequency(other, &is_bad)
+            || most_common.any(|group| {
+                self.differs_in_frequency(other, &|fact| is_same_outcome_kind(fact, group.fact()))
+            })
     }
 }
 
 /// Returns the greatest difference between variants. A sweep has too many variants to compare all
 /// pairs, so each is compared only with the best and the worst.
 pub(super) fn greatest_gap(samples: &[FactSample<'_>]) -> OutcomeGap {
-    let rank = |it: &&FactSample<'_>| (it.count(&is_bad), harm(it.usual()));
-    let ends = samples
-        .iter()
-        .min_by_key(rank)
-        .into_iter()
-        .chain(samples.iter().max_by_key(rank));
-    let gaps = ends.flat_map(|end| samples.iter().map(move |it| it.gap_between(end)));
-    gaps.max().unwrap_or(OutcomeGap::None)
+    let rank = |sample: &&FactSample<'_>| (sample.count(&is_bad), badness(sample.usual()));
+    let best = samples.iter().min_by_key(rank);
+    let worst = samples.iter().max_by_key(rank);
+
+    best.into_iter()
+        .chain(worst)
+        .flat_map(|extreme| samples.iter().map(move |it| it.gap_between(extreme)))
+        .max()
+        .unwrap_or(OutcomeGap::None)
 }
 
 /// Returns how much one result, such as a service's downtime, differs between two runs: not at all,
 /// a little or clearly.
 pub(super) fn gap(a: MaybeFact<'_>, b: MaybeFact<'_>) -> OutcomeGap {
-    let (least, most) = (amount(a).min(amount(b)), amount(a).max(amount(b)));
-    let is_from_listed_state = a.is_some_and(|it| it.topic.is_from_listed_state());
-    let tolerance = (least / TOLERANCE_PART).clamp(
-        if is_from_listed_state {
-            0
-        } else {
-            TOLERANCE_MIN
-        },
-        TOLERANCE_MAX_NS,
-    );
+    let least = amount(a).min(amount(b));
+    let most = amount(a).max(amount(b));
+    let tolerance_min = if a.is_some_and(|it| it.topic.is_from_listed_state()) {
+        0
+    } else {
+        TOLERANCE_MIN
+    };
+    let tolerance = (least / TOLERANCE_PART).clamp(tolerance_min, TOLERANCE_MAX_NS);
+
     if !is_same_outcome_kind(a, b) {
         OutcomeGap::Clear
     } else if least == most || a.map(|it| &it.value) == b.map(|it| &it.value) {
@@ -254,26 +298,22 @@ pub(super) fn is_bad(fact: MaybeFact<'_>) -> bool {
 /// Returns the number or duration that the value of a fact states. Returns 0 if it states none, as
 /// for a service that stays down.
 pub(super) fn amount(fact: MaybeFact<'_>) -> u64 {
-    let states_it = |fact: &&OutcomeFact| {
+    let states_amount = |fact: &&OutcomeFact| {
         fact.value
             .args()
             .any(|(_, it)| matches!(it, Argument::Count(_) | Argument::Duration(_)))
     };
-    fact.filter(states_it).map_or(0, OutcomeFact::stated_amount)
+    fact.filter(states_amount)
+        .map_or(0, OutcomeFact::stated_amount)
 }
 
 /// Returns a key that orders facts from the best to the worst.
-pub(super) fn harm(fact: MaybeFact<'_>) -> (bool, u64) {
-    fact.map_or((false, 0), |it| {
-        (
-            it.is_bad,
-            if counts_tasks(it) {
-                u64::MAX - it.amount
-            } else {
-                it.amount
-            },
-        )
-    })
+pub(super) fn badness(fact: MaybeFact<'_>) -> (bool, u64) {
+    match fact {
+        Some(fact) if counts_tasks(fact) => (fact.is_bad, u64::MAX - fact.amount),
+        Some(fact) => (fact.is_bad, fact.amount),
+        None => (false, 0),
+    }
 }
 
 /// Whether a fact counts tasks, so that a smaller amount is worse.
@@ -283,13 +323,11 @@ const fn counts_tasks(fact: &OutcomeFact) -> bool {
 
 /// Whether a fact is compared without any tolerance.
 fn is_exact(fact: &OutcomeFact) -> bool {
-    counts_tasks(fact)
-        || fact.topic.is_from_listed_state()
-            && fact.shape.is_none()
-            && !matches!(
-                fact.topic,
-                FactTopic::Replaced | FactTopic::Removed | FactTopic::Failed | FactTopic::JobTime
-            )
+    match fact.topic {
+        _ if counts_tasks(fact) => true,
+        FactTopic::Replaced | FactTopic::Removed | FactTopic::Failed | FactTopic::JobTime => false,
+        topic => topic.is_from_listed_state() && fact.shape.is_none(),
+    }
 }
 
 /// Whether two facts describe the same kind of outcome. Durations, request counts and node names

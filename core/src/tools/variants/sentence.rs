@@ -8,44 +8,67 @@ use crate::state::message::{
     AnyOf, Argument, CommandLine, Message, NAME_COUNT_MAX, answer, compare, experiment as message,
 };
 
-/// Returns the sentence for `facts`, which are of one kind and not empty. `is_of_each` says whether
-/// it is true of all their subjects at once, and not only of one or another.
-pub(super) fn of(facts: &[&OutcomeFact], is_of_each: bool) -> Message {
+/// Whether a sentence is true of all its subjects at once, or only of one or another.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum SubjectScope {
+    Each,
+    Any,
+}
+
+/// The names that a sentence is about.
+struct SentenceSubject {
+    who: Message,
+    /// The number that decides the form of the verb: 1 for the singular, 2 for the plural.
+    count: u64,
+}
+
+impl SentenceSubject {
+    fn new<'n>(names: impl Iterator<Item = &'n str>, scope: SubjectScope) -> Self {
+        let distinct: FlatSet<&str> = names.collect();
+        let names: Vec<&str> = distinct.into_iter().collect();
+        let (who, count) = match &names[..] {
+            [only] => (compare::value(only), 1),
+            _ if scope == SubjectScope::Any => (answer::any_of(AnyOf::names(&names)), 1),
+            [first @ .., last] if names.len() <= NAME_COUNT_MAX => {
+                (answer::each_of(first, last), 2)
+            }
+            _ => (message::names(&names), 2),
+        };
+        Self { who, count }
+    }
+}
+
+/// Lists the distinct `names` for a sentence that is true of each of them.
+pub(super) fn each_of<'n>(names: impl Iterator<Item = &'n str>) -> Message {
+    SentenceSubject::new(names, SubjectScope::Each).who
+}
+
+pub(super) fn for_fact(fact: &OutcomeFact) -> Message {
+    for_facts(&[fact], SubjectScope::Each)
+}
+
+/// Returns the sentence for `facts`, which are of one kind and not empty.
+pub(super) fn for_facts(facts: &[&OutcomeFact], scope: SubjectScope) -> Message {
     use FactTopic as Topic;
+
     let mut facts = facts.to_vec();
     facts.order_by_key(|it| it.amount);
-    let (fact, value) = (facts[0], range(&facts));
-    let (who, count) = named(facts.iter().map(|it| it.subject.as_str()), is_of_each);
-    let is = |other: Message| fact.value.code() == other.code();
+    let fact = facts[0];
+    let value = range(&facts);
+    let subjects = facts.iter().map(|it| it.subject.as_str());
+    let SentenceSubject { who, count } = SentenceSubject::new(subjects, scope);
     let number = |name| count_in(fact, name).unwrap_or(0);
     let has_names = value.args().any(|(_, it)| matches!(it, Argument::Names(_)));
-    let has_finished = fact.exits_with_zero && fact.harm.is_none_or(|it| !it.is_lasting);
 
     match fact.topic {
-        Topic::Tasks if fact.is_loop() && fact.exits_with_zero => answer::keep_exiting(who),
-        Topic::Tasks if has_finished && fact.amount == 0 => answer::finish(who, count),
-        Topic::Outage if has_finished && (is(message::stays_up()) || is(message::stays_down())) => {
-            answer::finish(who, count)
-        }
-        Topic::Outage if is(message::stays_up()) => answer::stay_up(who, count),
-        Topic::Outage if is(message::stays_down()) => answer::stay_down(who, count),
-        Topic::Outage if is(message::stays_off()) => answer::stay_off(who, count),
-        Topic::Outage => answer::are(who, count, value),
-        Topic::Tasks if fact.is_loop() => answer::keep_failing(who),
-        Topic::Tasks if is(message::removed()) => answer::are(who, count, value),
-        Topic::Tasks if is(message::running(0, 0)) => {
-            answer::end_with(who, count, number("running"), number("wanted"))
-        }
-        Topic::Tasks if is(compare::count_of(0, 0)) => {
-            answer::complete(who, count, number("count"), number("all"))
-        }
-        Topic::Tasks => answer::end_at(who, count, value),
+        Topic::Outage => on_outage(fact, who, count, value),
+        Topic::Tasks => on_final_tasks(fact, who, count, value),
         Topic::Fewest if fact.is_bad => {
             answer::drop_to(who, count, number("available"), number("wanted"))
         }
         Topic::Fewest => answer::lose_none(who, count),
         Topic::Shortage => answer::lack_replicas(who, count, span(&facts)),
-        Topic::Copies if is(message::two_at_end()) => answer::end_twice(who, count),
+        Topic::Copies if says(fact, &message::two_at_end()) => answer::end_twice(who, count),
         Topic::Copies => answer::run_twice(who, count, span(&facts)),
         Topic::Data => answer::data_is(who, value),
         Topic::Update if fact.is_bad => answer::update_is(who, value),
@@ -60,8 +83,9 @@ pub(super) fn of(facts: &[&OutcomeFact], is_of_each: bool) -> Message {
         Topic::Image => answer::end_with_image(who, count, value),
         Topic::Ports => answer::publish(who, count, value),
         Topic::Failed => {
-            let (most, how) = (facts[facts.len() - 1], compare::value(""));
-            answer::tasks_fail(value, most.amount, who, most.cause.clone().unwrap_or(how))
+            let worst = facts[facts.len() - 1];
+            let how = worst.cause.clone().unwrap_or_else(|| compare::value(""));
+            answer::tasks_fail(value, worst.amount, who, how)
         }
         Topic::Replaced if has_names => answer::replaces(value),
         Topic::Replaced => answer::replaces_of(value, who),
@@ -69,35 +93,20 @@ pub(super) fn of(facts: &[&OutcomeFact], is_of_each: bool) -> Message {
         Topic::Removed => answer::removes_of(value, who),
         Topic::ListedReplicas => answer::docker_counts(who, value),
         Topic::ListedTasks => answer::docker_lists(who, value),
+
         Topic::Quorum => answer::quorum_is(value),
         Topic::Leader if fact.amount > 0 => answer::no_leader_for(span(&facts)),
         Topic::Leader => answer::leader_is(value),
-        Topic::LeadingNode => {
-            let nodes = facts.iter().filter_map(|it| match it.value.arg("value") {
-                Some(Argument::Text(node)) => Some(node.as_str()),
-                _ => None,
-            });
-            answer::leads(named(nodes, false).0)
-        }
+        Topic::LeadingNode => on_leading_node(&facts),
         Topic::Managers => answer::managers_are(value, fact.amount),
         Topic::Workers if fact.amount == 0 => answer::no_workers(),
         Topic::Workers => answer::workers_are(value, fact.amount),
-        Topic::NodeStatus if is(message::none_marked()) => answer::none_marked(),
+        Topic::NodeStatus if says(fact, &message::none_marked()) => answer::none_marked(),
         Topic::NodeStatus => value,
         Topic::Availability => answer::at_the_end(value),
         Topic::Container => answer::container_is(who, value),
-        Topic::Requests if fact.is_bad => {
-            let sent = || facts.iter().filter_map(|it| count_in(it, "sent"));
-            let [least, most] =
-                [sent().min(), sent().max()].map(|it| message::number(it.unwrap_or(0)));
-            let failed_max = facts.last().map_or(0, |it| it.amount);
-            answer::requests_fail(
-                span(&facts),
-                failed_max,
-                span_of(least, most),
-                fact.title.clone(),
-            )
-        }
+
+        Topic::Requests if fact.is_bad => on_failed_requests(&facts),
         Topic::Requests => answer::no_requests_fail(fact.title.clone()),
         Topic::Latency => answer::answers_within(who, span(&facts)),
         Topic::Command if !fact.is_bad => answer::command_accepted(fact.title.clone()),
@@ -111,22 +120,78 @@ pub(super) fn of(facts: &[&OutcomeFact], is_of_each: bool) -> Message {
     }
 }
 
+fn on_outage(fact: &OutcomeFact, who: Message, count: u64, value: Message) -> Message {
+    let stays_up = says(fact, &message::stays_up());
+    let stays_down = says(fact, &message::stays_down());
+
+    if has_finished(fact) && (stays_up || stays_down) {
+        answer::finish(who, count)
+    } else if stays_up {
+        answer::stay_up(who, count)
+    } else if stays_down {
+        answer::stay_down(who, count)
+    } else if says(fact, &message::stays_off()) {
+        answer::stay_off(who, count)
+    } else {
+        answer::are(who, count, value)
+    }
+}
+
+fn on_final_tasks(fact: &OutcomeFact, who: Message, count: u64, value: Message) -> Message {
+    let number = |name| count_in(fact, name).unwrap_or(0);
+
+    if fact.is_loop() && fact.exits_with_zero {
+        answer::keep_exiting(who)
+    } else if has_finished(fact) && fact.amount == 0 {
+        answer::finish(who, count)
+    } else if fact.is_loop() {
+        answer::keep_failing(who)
+    } else if says(fact, &message::removed()) {
+        answer::are(who, count, value)
+    } else if says(fact, &message::running(0, 0)) {
+        answer::end_with(who, count, number("running"), number("wanted"))
+    } else if says(fact, &compare::count_of(0, 0)) {
+        answer::complete(who, count, number("count"), number("all"))
+    } else {
+        answer::end_at(who, count, value)
+    }
+}
+
+fn on_leading_node(facts: &[&OutcomeFact]) -> Message {
+    let nodes = facts
+        .iter()
+        .filter_map(|fact| match fact.value.arg("value") {
+            Some(Argument::Text(node)) => Some(node.as_str()),
+            _ => None,
+        });
+    answer::leads(SentenceSubject::new(nodes, SubjectScope::Any).who)
+}
+
+/// Gives the ranges of the failed and of the sent requests. `facts` are sorted by the former.
+fn on_failed_requests(facts: &[&OutcomeFact]) -> Message {
+    let sent_counts = || facts.iter().filter_map(|fact| count_in(fact, "sent"));
+    let sent = span_of(
+        message::number(sent_counts().min().unwrap_or(0)),
+        message::number(sent_counts().max().unwrap_or(0)),
+    );
+    let failed_max = facts.last().map_or(0, |it| it.amount);
+    answer::requests_fail(span(facts), failed_max, sent, facts[0].title.clone())
+}
+
+/// Whether the value of a fact is the message `model`, whatever its arguments.
+fn says(fact: &OutcomeFact, model: &Message) -> bool {
+    fact.value.code() == model.code()
+}
+
+/// Whether the program of a service has ended by itself, and left no harm behind.
+fn has_finished(fact: &OutcomeFact) -> bool {
+    fact.exits_with_zero && fact.harm.is_none_or(|harm| !harm.is_lasting)
+}
+
+/// Returns the count that the value of a fact has as its argument `name`.
 pub(super) fn count_in(fact: &OutcomeFact, name: &str) -> Option<u64> {
     match fact.value.arg(name)? {
         Argument::Count(count) => Some(*count),
         _ => None,
-    }
-}
-
-/// Returns the distinct `names` as the subject of a sentence, and the number that decides between
-/// singular and plural.
-pub(super) fn named<'n>(names: impl Iterator<Item = &'n str>, is_of_each: bool) -> (Message, u64) {
-    let names: FlatSet<&str> = names.collect();
-    let names: Vec<&str> = names.into_iter().collect();
-    match &names[..] {
-        [only] => (compare::value(only), 1),
-        _ if !is_of_each => (answer::any_of(AnyOf::names(&names)), 1),
-        [first @ .., last] if names.len() <= NAME_COUNT_MAX => (answer::each_of(first, last), 2),
-        _ => (message::names(&names), 2),
     }
 }

@@ -9,153 +9,118 @@ use crate::base::collections::FlatMap;
 use crate::base::time::SimTime;
 use crate::run::availability::uptime::ServiceUptime;
 use crate::run::cause::{CauseChain, CauseFinder, DataFate, EffectKind};
-use crate::run::report::finding::{FindingKind, FindingSeverity};
+use crate::run::report::finding::{FindingKind, FindingSeverity, RatedFinding};
 use crate::run::report::outcome::Outcome;
-use crate::state::message::{compare, experiment as message};
+use crate::state::message::{Message, compare, experiment as message};
 use crate::state::model::{Service, TaskState};
 use crate::swarm::{ServiceStatus, Swarm};
+
+/// The findings that say that a service lacks tasks.
+const SHORTAGES: [FindingKind; 3] = [
+    FindingKind::Loop,
+    FindingKind::RestartsUsedUp,
+    FindingKind::Short,
+];
+const UPDATE_FAILURES: [FindingKind; 3] = [
+    FindingKind::UpdateStuck,
+    FindingKind::UpdatePaused,
+    FindingKind::RolledBack,
+];
 
 impl<'r> FactSource<'r> {
     /// Adds the comparable results of each service, such as its outages and task counts. A removed
     /// service only gets an entry that says so.
-    pub(super) fn services(&mut self, outcome: &'r Outcome, finder: &CauseFinder<'_>) {
-        let simulation = self.simulation;
-        let uptime: FlatMap<_, _> = outcome
+    pub(super) fn add_services(&mut self, outcome: &'r Outcome, finder: &CauseFinder<'_>) {
+        let store = &self.simulation.swarm().kernel.store;
+        let mut uptimes_by_name = FlatMap::<_, Vec<_>>::new();
+        for uptime in &outcome.verdict.uptime {
+            let name = uptime.service.as_str();
+            uptimes_by_name.entry(name).or_default().push(uptime);
+        }
+        let uptime_by_id: FlatMap<_, _> = outcome
             .verdict
             .uptime
             .iter()
-            .map(|it| (it.id, it))
+            .map(|uptime| (uptime.id, uptime))
             .collect();
-        let mut namesakes = FlatMap::<_, Vec<_>>::new();
-        for service in &outcome.verdict.uptime {
-            namesakes
-                .entry(service.service.as_str())
-                .or_default()
-                .push(service);
-        }
-        for service in simulation.swarm().kernel.store.services() {
-            let is_looping = self
-                .unreported
-                .contains_key(&(FindingKind::Loop, service.name()));
-            let first_fact = self.facts.len();
-            let mut is_lost = false;
-            if let Some(uptime) = uptime
-                .get(&service.id)
-                .filter(|it| it.desired_at_ns.is_some())
-            {
-                is_lost = self.outages(
-                    uptime,
-                    unavailable_ns(
-                        namesakes.get(&service.name()).map_or(&[], Vec::as_slice),
-                        outcome.ended_at_ns,
-                    ),
-                );
-                self.replicas(uptime);
-            }
-            self.end(service, uptime.get(&service.id).copied(), is_lost);
-            if exits_with_zero(simulation.swarm(), service, is_looping) {
-                for fact in &mut self.facts[first_fact..] {
-                    fact.exits_with_zero = true;
-                }
-            }
 
-            self.update(service);
-            self.data(service, finder);
+        for service in store.services() {
+            let uptime = uptime_by_id.get(&service.id).copied();
+            let unavailable_ns = match uptimes_by_name.get(&service.name()) {
+                Some(namesakes) => unavailable_ns(namesakes, outcome.ended_at_ns),
+                None => 0,
+            };
+            self.add_availability(service, uptime, unavailable_ns);
+            self.add_update(service);
+            self.add_data(service, finder);
+            self.add_copies(service, finder);
         }
-        let removed = namesakes
-            .keys()
-            .filter(|it| !simulation.swarm().kernel.store.has_service_named(it));
-        self.facts.extend(removed.map(|name| {
-            OutcomeFact::new(
-                FactTopic::Tasks,
-                name,
-                message::tasks_of(name),
-                message::removed(),
-            )
-        }));
+
+        for name in uptimes_by_name.keys() {
+            if !store.has_service_named(name) {
+                let title = message::tasks_of(name);
+                let fact = OutcomeFact::new(FactTopic::Tasks, name, title, message::removed());
+                self.facts.push(fact);
+            }
+        }
+    }
+
+    fn has_finding(&self, kind: FindingKind, service: &'r str) -> bool {
+        self.unreported.contains_key(&(kind, service))
+    }
+
+    fn late_start_chain(&self, service: &str) -> Option<Arc<CauseChain>> {
+        self.chains
+            .longest(service, &|chain| chain.effect == EffectKind::LateStart)
+    }
+
+    /// Adds the outages of a service, its replicas over time, and its tasks at the end.
+    fn add_availability(
+        &mut self,
+        service: &'r Service,
+        uptime: Option<&'r ServiceUptime>,
+        unavailable_ns: u64,
+    ) {
+        let is_looping = self.has_finding(FindingKind::Loop, service.name());
+        let first_fact = self.facts.len();
+
+        let mut is_lost = false;
+        if let Some(uptime) = uptime
+            && uptime.desired_at_ns.is_some()
+        {
+            is_lost = self.add_outages(uptime, unavailable_ns);
+            self.add_replicas(uptime);
+        }
+        self.add_final_tasks(service, uptime, is_lost);
+
+        if exits_with_zero(self.simulation.swarm(), service, is_looping) {
+            for fact in &mut self.facts[first_fact..] {
+                fact.exits_with_zero = true;
+            }
+        }
     }
 
     /// Adds the outages of a service. Returns whether it ends without any task, which this fact
     /// then stands for.
-    fn outages(&mut self, uptime: &'r ServiceUptime, unavailable_ns: u64) -> bool {
-        let (name, down_ns) = (uptime.service.as_str(), uptime.down_ns);
-        let fact = OutcomeFact::new(
-            FactTopic::Outage,
-            name,
-            compare::value(name),
-            message::stays_up(),
-        );
-        let outage = self.take(&[FindingKind::Outage], name);
+    fn add_outages(&mut self, uptime: &'r ServiceUptime, unavailable_ns: u64) -> bool {
+        let name = uptime.service.as_str();
+        let outage = self.take_finding(&[FindingKind::Outage], name);
         let shortage = SHORTAGES
             .iter()
-            .find_map(|&it| self.unreported.get(&(it, name)).copied());
-        let has = |kind| self.unreported.contains_key(&(kind, name));
-        let is_final = self.simulation.is_settled()
-            || has(FindingKind::Short)
-            || has(FindingKind::RestartsUsedUp)
-            // In a restart loop, a single outage means that no restart made a task available, so it
-            // counts as final.
-            || has(FindingKind::Loop) && uptime.outages.len() == 1;
-        let start = || {
-            self.chains
-                .longest(name, &|it| it.effect == EffectKind::LateStart)
-        };
-        let fact = match (uptime.startup_ns, uptime.outages.last()) {
-            (None, _) => {
-                let waited_ns = self
-                    .simulation
-                    .moment()
-                    .time
-                    .since(uptime.desired_at_ns.unwrap_or_default());
-                fact.bad(message::never_up(), waited_ns, None)
-                    .because(start())
-            }
-            (Some(startup_ns), None) if uptime.has_delayed_start => fact
-                .bad(
-                    message::up_after(rounded_duration(startup_ns)),
-                    startup_ns,
-                    None,
-                )
-                .because(start()),
-            (Some(_), None) if unavailable_ns > 0 => fact.bad(
-                if uptime.series.last().is_some_and(|it| it.desired == 0) {
-                    message::stays_off()
-                } else {
-                    message::off_for(rounded_duration(unavailable_ns))
-                },
-                unavailable_ns,
-                Some(message::switched_off(name)),
-            ),
-            (Some(_), None) => fact,
-            (Some(_), Some(last)) => {
-                let stays_down = last.until_ns.is_none() && is_final;
-                let value = match uptime.outages.len() {
-                    _ if stays_down => message::stays_down(),
-                    1 if last.until_ns.is_none() => message::down_at_end(rounded_duration(down_ns)),
-                    1 => message::down_for(rounded_duration(down_ns)),
-                    count if has(FindingKind::Loop) => {
-                        message::down_in_loop(count as u64, rounded_duration(down_ns))
-                    }
-                    count => message::down_often(count as u64, rounded_duration(down_ns)),
-                };
-                let is_meant = |it: &CauseChain| {
-                    it.effect == EffectKind::Outage && !(stays_down && it.is_over)
-                };
-                fact.bad(value, down_ns, None)
-                    .because(self.chains.longest(name, &is_meant))
-            }
-        };
+            .find_map(|&kind| self.unreported.get(&(kind, name)).copied());
+
+        let fact = self.outage_fact(uptime, unavailable_ns);
         let is_lost = [message::stays_down(), message::never_up()].contains(&fact.value);
         let harm = match (shortage, outage) {
             (Some(finding), _) if is_lost => Some(FactHarm::of(finding)),
             (_, Some(finding)) => Some(FactHarm::of(finding)),
             // The outages of a restart loop count as that loop.
-            _ if has(FindingKind::Loop) => None,
+            _ if self.has_finding(FindingKind::Loop, name) => None,
             // The observer has no finding for a late start, or for a service that is switched off.
-            _ => fact
-                .is_bad
-                .then(|| FactHarm::passing(FindingSeverity::of_outage(fact.amount))),
+            _ if fact.is_bad => Some(FactHarm::passing(FindingSeverity::of_outage(fact.amount))),
+            _ => None,
         };
+
         self.facts.push(OutcomeFact {
             obstacle: shortage.and_then(details::reason_of),
             ..fact.with_harm(harm)
@@ -163,234 +128,295 @@ impl<'r> FactSource<'r> {
         is_lost
     }
 
-    /// Adds how long a service took to start, and the fewest available tasks that it had
-    /// afterwards.
-    fn replicas(&mut self, uptime: &ServiceUptime) {
-        let (name, Some(startup_ns)) = (&uptime.service, uptime.startup_ns) else {
+    /// Says whether a service never came up, was down, started late, was switched off or stayed up.
+    fn outage_fact(&self, uptime: &'r ServiceUptime, unavailable_ns: u64) -> OutcomeFact {
+        let name = uptime.service.as_str();
+        let title = compare::value(name);
+        let fact = OutcomeFact::new(FactTopic::Outage, name, title, message::stays_up());
+
+        let Some(startup_ns) = uptime.startup_ns else {
+            let now = self.simulation.moment().time;
+            let waited_ns = now.since(uptime.desired_at_ns.unwrap_or_default());
+            return fact
+                .bad(message::never_up(), waited_ns, None)
+                .because(self.late_start_chain(name));
+        };
+
+        if !uptime.outages.is_empty() {
+            self.with_outages(fact, uptime)
+        } else if uptime.has_delayed_start {
+            let value = message::up_after(rounded_duration(startup_ns));
+            fact.bad(value, startup_ns, None)
+                .because(self.late_start_chain(name))
+        } else if unavailable_ns > 0 {
+            let value = if uptime.series.last().is_some_and(|it| it.desired == 0) {
+                message::stays_off()
+            } else {
+                message::off_for(rounded_duration(unavailable_ns))
+            };
+            fact.bad(value, unavailable_ns, Some(message::switched_off(name)))
+        } else {
+            fact
+        }
+    }
+
+    /// Puts the downtime of a service that has had outages into `fact`, with its cause.
+    fn with_outages(&self, fact: OutcomeFact, uptime: &'r ServiceUptime) -> OutcomeFact {
+        let name = uptime.service.as_str();
+        let count = uptime.outages.len() as u64;
+        let is_looping = self.has_finding(FindingKind::Loop, name);
+
+        // In a restart loop, a single outage means that no restart made a task available, so it
+        // counts as final.
+        let is_final = self.simulation.is_settled()
+            || self.has_finding(FindingKind::Short, name)
+            || self.has_finding(FindingKind::RestartsUsedUp, name)
+            || (is_looping && count == 1);
+        let is_down_at_end = uptime
+            .outages
+            .last()
+            .is_some_and(|it| it.until_ns.is_none());
+        let stays_down = is_down_at_end && is_final;
+
+        let downtime = rounded_duration(uptime.down_ns);
+        let value = match count {
+            _ if stays_down => message::stays_down(),
+            1 if is_down_at_end => message::down_at_end(downtime),
+            1 => message::down_for(downtime),
+            _ if is_looping => message::down_in_loop(count, downtime),
+            _ => message::down_often(count, downtime),
+        };
+
+        // Only the last outage explains why a service stays down.
+        let chain = self.chains.longest(name, &|chain| {
+            chain.effect == EffectKind::Outage && !(stays_down && chain.is_over)
+        });
+        fact.bad(value, uptime.down_ns, None).because(chain)
+    }
+
+    /// Adds how long a service took to start, the fewest available tasks that it had afterwards,
+    /// and how long it lacked any.
+    fn add_replicas(&mut self, uptime: &ServiceUptime) {
+        let Some(startup_ns) = uptime.startup_ns else {
             return;
         };
-        let start = OutcomeFact::new(
-            FactTopic::Start,
-            name,
-            message::start_of(name),
-            message::takes(rounded_duration(startup_ns)),
-        );
-        let chain = |effect| self.chains.longest(name, &|it| it.effect == effect);
-        let start = OutcomeFact {
-            amount: startup_ns,
-            ..start.because(chain(EffectKind::LateStart))
-        };
-        let mut fewest = OutcomeFact::new(
-            FactTopic::Fewest,
-            name,
-            message::fewest_of(name),
-            message::none_lost(),
-        );
-        if let Some(lowest) = uptime.lowest {
-            let is_lowest = |chain: &CauseChain| {
-                let mut points = uptime.series.iter();
-                matches!(chain.effect, EffectKind::Outage | EffectKind::Shortfall)
-                    && points
-                        .any(|it| (it.at_ns, it.available) == (chain.from_ns, lowest.available))
-            };
-            let value = message::available(lowest.available, lowest.target());
-            fewest = fewest
-                .bad(value, lowest.available, None)
-                .because(self.chains.longest(name, &is_lowest));
-        }
+        let name = &uptime.service;
+
+        let start_time = message::takes(rounded_duration(startup_ns));
+        let start = OutcomeFact::new(FactTopic::Start, name, message::start_of(name), start_time)
+            .with_amount(startup_ns)
+            .because(self.late_start_chain(name));
+        let fewest = self.fewest_fact(uptime);
         let shortage = OutcomeFact::new(
             FactTopic::Shortage,
             name,
             message::shortage_of(name),
             compare::duration(rounded_duration(uptime.short_ns)),
-        );
-        self.facts.extend([
-            start,
-            fewest,
-            OutcomeFact {
-                amount: uptime.short_ns,
-                ..shortage
-            },
-        ]);
+        )
+        .with_amount(uptime.short_ns);
+
+        self.facts.extend([start, fewest, shortage]);
     }
 
-    fn end(&mut self, service: &'r Service, uptime: Option<&ServiceUptime>, is_lost: bool) {
-        let (name, swarm) = (service.name(), self.simulation.swarm());
+    fn fewest_fact(&self, uptime: &ServiceUptime) -> OutcomeFact {
+        let name = &uptime.service;
+        let title = message::fewest_of(name);
+        let fact = OutcomeFact::new(FactTopic::Fewest, name, title, message::none_lost());
+        let Some(lowest) = uptime.lowest else {
+            return fact;
+        };
+
+        let begins_at_lowest = |chain: &CauseChain| {
+            let mut points = uptime.series.iter();
+            matches!(chain.effect, EffectKind::Outage | EffectKind::Shortfall)
+                && points.any(|it| it.at_ns == chain.from_ns && it.available == lowest.available)
+        };
+        let value = message::available(lowest.available, lowest.target());
+        fact.bad(value, lowest.available, None)
+            .because(self.chains.longest(name, &begins_at_lowest))
+    }
+
+    /// Adds how many tasks a service has at the end, and where. If the service `is_lost`, the fact
+    /// about its outage has the harm already.
+    fn add_final_tasks(
+        &mut self,
+        service: &'r Service,
+        uptime: Option<&ServiceUptime>,
+        is_lost: bool,
+    ) {
+        let name = service.name();
+        let swarm = self.simulation.swarm();
         let status = ServiceStatus::of(swarm, service);
         let count = if status.is_job {
             status.present().min(status.wanted)
         } else {
             status.present() + placement::unreported_count(swarm, service)
         };
-        let short = self.take(&SHORTAGES, name).filter(|it| {
-            it.kind != FindingKind::Short || count < status.wanted || count == status.present()
-        });
-        let value = if status.is_job {
-            compare::count_of
-        } else if count > status.wanted
-            && swarm
-                .kernel
-                .store
-                .tasks_of_service(service.id)
-                .any(|it| it.is_wanted() && it.spec != service.spec.task)
+
+        let value = describe_task_count(swarm, service, &status, count);
+        let mut fact = OutcomeFact::new(FactTopic::Tasks, name, message::tasks_of(name), value);
+        fact.amount = count;
+        fact.is_as_created = uptime.is_some_and(|it| has_always_desired(it, count));
+
+        // A service is not short if tasks that the managers do not know of make up for it.
+        let is_made_up_for = count >= status.wanted && count != status.present();
+        if let Some(shortage) = self.take_finding(&SHORTAGES, name)
+            && !(shortage.kind == FindingKind::Short && is_made_up_for)
         {
-            message::running_with_old
-        } else {
-            message::running
-        };
-        let fact = OutcomeFact::new(
-            FactTopic::Tasks,
-            name,
-            message::tasks_of(name),
-            value(count, status.wanted),
-        );
-        self.facts.push(
-            OutcomeFact {
-                amount: count,
-                is_bad: short.is_some(),
-                obstacle: short.and_then(details::reason_of),
-                harm: short.filter(|_| !is_lost).map(FactHarm::of),
-                is_as_created: uptime.is_some_and(|it| {
-                    it.series
-                        .iter()
-                        .skip_while(|it| it.desired == 0)
-                        .all(|it| it.desired == count)
-                }),
-                cause: short.map(details::of_finding),
-                ..fact
+            fact.is_bad = true;
+            fact.obstacle = details::reason_of(shortage);
+            fact.cause = Some(details::reason_or_message(shortage));
+            if !is_lost {
+                fact.harm = Some(FactHarm::of(shortage));
             }
-            .because(
-                short
-                    .filter(|it| it.kind != FindingKind::Loop)
-                    .and_then(|it| it.cause.clone()),
-            ),
-        );
+            if shortage.kind != FindingKind::Loop {
+                fact = fact.because(shortage.cause.clone());
+            }
+        }
+
+        self.facts.push(fact);
         if !status.is_job {
             self.facts.extend(placement::facts(swarm, service));
         }
     }
 
-    fn update(&mut self, service: &'r Service) {
+    /// Adds how the last update of a service has failed or how long it took, if there was one.
+    fn add_update(&mut self, service: &'r Service) {
         let name = service.name();
-        let fact = OutcomeFact::new(
-            FactTopic::Update,
-            name,
-            message::update_of(name),
-            compare::not_ended(),
-        );
-        let kinds = [
-            FindingKind::UpdateStuck,
-            FindingKind::UpdatePaused,
-            FindingKind::RolledBack,
-        ];
-        if let Some(found) = self.take(&kinds, name) {
-            let value = match found.kind {
-                FindingKind::UpdateStuck => message::stuck(),
-                FindingKind::UpdatePaused => message::paused(),
-                _ => message::rolled_back(),
-            };
-            let detail = details::of_finding(found);
-            let mut fact = fact
-                .bad(value, 0, Some(detail.clone()))
-                .with_harm(Some(FactHarm::of(found)))
-                .because(found.cause.clone());
-            if found.kind == FindingKind::UpdateStuck
-                && fact.chain.as_ref().is_some_and(|it| it.blames_node)
-            {
-                // The recorded causes only say what happened to the node. Append the finding's
-                // reason why the update does not recover.
-                fact.cause = fact.cause.map(|it| message::causes(it, detail));
-            }
-            return self.facts.push(fact);
+        let title = message::update_of(name);
+        let mut fact = OutcomeFact::new(FactTopic::Update, name, title, compare::not_ended());
+        if let Some(finding) = self.take_finding(&UPDATE_FAILURES, name) {
+            self.facts.push(failed_update(fact, finding));
+            return;
         }
-        let times = service
-            .update_status
-            .as_ref()
-            .and_then(|it| Some((it.started_at?, it.completed_at)));
-        let cause = || Some(details::of_update(self.simulation.swarm(), service));
-        let fact = match times {
-            Some((from, Some(to))) if to > from => OutcomeFact {
-                value: message::takes(rounded_duration(to.since(from))),
-                amount: to.since(from),
-                cause: cause(),
-                ..fact
-            },
-            Some((_, None)) => OutcomeFact {
-                cause: cause(),
-                ..fact
-            },
-            // Add nothing if there was no update, or if it took no time, like an imported one that
-            // ended before the run.
-            _ => return,
+
+        let Some(status) = &service.update_status else {
+            return;
         };
+        let Some(started_at) = status.started_at else {
+            return;
+        };
+        if let Some(completed_at) = status.completed_at {
+            // Skip an update that took no time, like an imported one that ended before the run.
+            if completed_at <= started_at {
+                return;
+            }
+            fact.amount = completed_at.since(started_at);
+            fact.value = message::takes(rounded_duration(fact.amount));
+        }
+
+        fact.cause = Some(details::update_settings(self.simulation.swarm(), service));
         self.facts.push(fact);
     }
 
-    fn data(&mut self, service: &'r Service, finder: &CauseFinder<'_>) {
+    /// Adds what has become of the local data of a service, if it has had any.
+    fn add_data(&mut self, service: &'r Service, finder: &CauseFinder<'_>) {
         let name = service.name();
-        let fact = OutcomeFact::new(
-            FactTopic::Data,
-            name,
-            message::data_of(name),
-            message::kept(),
-        );
-        let found = self
-            .take(&[FindingKind::DataLeftBehind], name)
-            .map(|it| it.message.clone());
-        let (fate, chain) = (
-            finder.data_fate(service),
-            finder
-                .explain_data_losses(service)
-                .into_iter()
-                .next()
-                .map(Arc::new),
-        );
-        let harm = Some(FactHarm {
-            is_lasting: true,
-            ..FactHarm::passing(FindingSeverity::Critical)
-        });
-        self.facts.extend(
-            fate.max(found.as_ref().map(|_| DataFate::LeftBehind))
-                .map(|fate| match fate {
-                    DataFate::Kept => fact,
-                    DataFate::Unused => OutcomeFact {
-                        value: message::unused(),
-                        ..fact
-                    },
-                    DataFate::LeftBehind => fact
-                        .bad(message::left_behind(), 0, found)
-                        .with_harm(harm)
-                        .because(chain),
-                    DataFate::Destroyed => fact
-                        .bad(message::lost(), 0, None)
-                        .with_harm(harm)
-                        .because(chain),
-                }),
-        );
-        if let Some(it) = self.take(&[FindingKind::TwoWriters, FindingKind::RunsTwice], name) {
-            let value = if it.is_over {
-                message::two_for(rounded_duration(it.lasting_ns))
-            } else {
-                message::two_at_end()
-            };
-            let fact = OutcomeFact::new(
-                FactTopic::Copies,
-                name,
-                message::copies_of(name),
-                value.clone(),
-            );
-            self.facts.push(
-                fact.bad(
-                    value,
-                    it.lasting_ns,
-                    finder
-                        .explain_duplicate(service)
-                        .or_else(|| Some(it.message.clone())),
-                )
-                .with_harm(Some(FactHarm::of(it))),
-            );
+        // The observer and the cause log can each know of a loss. The worse fate counts.
+        let finding = self.take_finding(&[FindingKind::DataLeftBehind], name);
+        let observed_fate = finding.map(|_| DataFate::LeftBehind);
+        let Some(fate) = finder.data_fate(service).max(observed_fate) else {
+            return;
+        };
+
+        let value = match fate {
+            DataFate::Kept => message::kept(),
+            DataFate::Unused => message::unused(),
+            DataFate::LeftBehind => message::left_behind(),
+            DataFate::Destroyed => message::lost(),
+        };
+        let mut fact = OutcomeFact::new(FactTopic::Data, name, message::data_of(name), value);
+
+        if fate == DataFate::LeftBehind {
+            fact.cause = finding.map(|it| it.message.clone());
         }
+        if matches!(fate, DataFate::LeftBehind | DataFate::Destroyed) {
+            fact.is_bad = true;
+            fact.harm = Some(FactHarm {
+                is_lasting: true,
+                ..FactHarm::passing(FindingSeverity::Critical)
+            });
+            let worst_loss = finder.explain_data_losses(service).into_iter().next();
+            fact = fact.because(worst_loss.map(Arc::new));
+        }
+        self.facts.push(fact);
     }
+
+    /// Adds for how long a replica ran twice, if one did.
+    fn add_copies(&mut self, service: &'r Service, finder: &CauseFinder<'_>) {
+        let name = service.name();
+        let kinds = [FindingKind::TwoWriters, FindingKind::RunsTwice];
+        let Some(finding) = self.take_finding(&kinds, name) else {
+            return;
+        };
+
+        let value = if finding.is_over {
+            message::two_for(rounded_duration(finding.lasting_ns))
+        } else {
+            message::two_at_end()
+        };
+        let cause = finder
+            .explain_duplicate(service)
+            .unwrap_or_else(|| finding.message.clone());
+        self.facts.push(OutcomeFact {
+            amount: finding.lasting_ns,
+            is_bad: true,
+            cause: Some(cause),
+            harm: Some(FactHarm::of(finding)),
+            ..OutcomeFact::new(FactTopic::Copies, name, message::copies_of(name), value)
+        });
+    }
+}
+
+fn describe_task_count(
+    swarm: &Swarm,
+    service: &Service,
+    status: &ServiceStatus,
+    count: u64,
+) -> Message {
+    let has_old_task = || {
+        let mut tasks = swarm.kernel.store.tasks_of_service(service.id);
+        tasks.any(|task| task.is_wanted() && task.spec != service.spec.task)
+    };
+
+    if status.is_job {
+        compare::count_of(count, status.wanted)
+    } else if count > status.wanted && has_old_task() {
+        message::running_with_old(count, status.wanted)
+    } else {
+        message::running(count, status.wanted)
+    }
+}
+
+/// Whether a service has desired `count` tasks ever since it first desired any.
+fn has_always_desired(uptime: &ServiceUptime, count: u64) -> bool {
+    uptime
+        .series
+        .iter()
+        .skip_while(|point| point.desired == 0)
+        .all(|point| point.desired == count)
+}
+
+/// Puts into the `fact` of an update that it is stuck or paused, or was rolled back.
+fn failed_update(fact: OutcomeFact, finding: &RatedFinding) -> OutcomeFact {
+    let value = match finding.kind {
+        FindingKind::UpdateStuck => message::stuck(),
+        FindingKind::UpdatePaused => message::paused(),
+        _ => message::rolled_back(),
+    };
+    let reason = details::reason_or_message(finding);
+    let mut fact = fact
+        .bad(value, 0, Some(reason.clone()))
+        .with_harm(Some(FactHarm::of(finding)))
+        .because(finding.cause.clone());
+
+    let blames_node = fact.chain.as_ref().is_some_and(|it| it.blames_node);
+    if finding.kind == FindingKind::UpdateStuck && blames_node {
+        // The recorded causes only say what happened to the node. Append the finding's reason why
+        // the update does not recover.
+        fact.cause = fact.cause.map(|cause| message::causes(cause, reason));
+    }
+    fact
 }
 
 /// Whether the program of a service ends by itself with the exit code 0, once or in a loop.
@@ -411,19 +437,19 @@ fn exits_with_zero(swarm: &Swarm, service: &Service, is_looping: bool) -> bool {
 /// task. `services` are those that had the name. Unlike their outages, this includes time after
 /// `docker service rm` or with 0 replicas.
 fn unavailable_ns(services: &[&ServiceUptime], now: SimTime) -> u64 {
-    let (mut covered, mut total_ns) = (None::<SimTime>, 0);
+    let mut available_until: Option<SimTime> = None;
+    let mut total_ns = 0;
     for series in services.iter().map(|it| &it.series) {
         let ends = series.iter().skip(1).map(|it| it.at_ns).chain([now]);
         for (point, end) in series.iter().zip(ends).filter(|(it, _)| it.available > 0) {
-            total_ns += covered.map_or(0, |until| point.at_ns.max(until).since(until));
-            covered = covered.max(Some(end));
+            if let Some(until) = available_until
+                && until < point.at_ns
+            {
+                total_ns += point.at_ns.since(until);
+            }
+            available_until = available_until.max(Some(end));
         }
     }
-    total_ns + covered.map_or(0, |until| now.since(until))
-}
 
-const SHORTAGES: [FindingKind; 3] = [
-    FindingKind::Loop,
-    FindingKind::RestartsUsedUp,
-    FindingKind::Short,
-];
+    total_ns + available_until.map_or(0, |until| now.since(until))
+}

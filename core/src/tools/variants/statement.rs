@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use super::answer::{NAME_COUNT_MAX, in_runs};
 use super::cell::is_frequent;
-use super::harms::{FactGrid, FactGroup, by_worst};
+use super::harms::{FactGrid, FactGroup, RunRows, by_worst};
 use super::label::AnswerLabel;
 use super::{FactTopic, OutcomeFact, sentence};
 use crate::base::collections::{FlatMap, StableSort as _};
@@ -21,7 +21,7 @@ pub(super) struct Statement<'f> {
     pub(super) group: FactGroup<'f>,
     pub(super) sentence: Message,
     pub(super) is_frequent: bool,
-    /// False if it is left to the table, because there is one like it for many services.
+    /// False if the statement is left to the table, because many services have one like it.
     pub(super) is_in_answer: bool,
 }
 
@@ -47,10 +47,15 @@ impl<'f> Statement<'f> {
     }
 
     pub(super) fn rows(&self) -> impl Iterator<Item = usize> {
-        self.group.runs.iter().flat_map(|(_, rows)| rows).copied()
+        self.group.runs.iter().flat_map(|run| &run.rows).copied()
     }
 
-    /// Whether it counts the few requests that any sudden failure costs.
+    /// Whether an answer may begin with the statement.
+    pub(super) fn can_be_outcome(&self) -> bool {
+        self.is_in_answer && self.is_frequent && !self.is_side_effect()
+    }
+
+    /// Whether the statement counts the few requests that any sudden failure costs.
     pub(super) fn is_side_effect(&self) -> bool {
         self.group
             .facts
@@ -76,14 +81,17 @@ pub(super) fn on_harms<'f>(grid: &FactGrid<'f>, run_count: usize) -> Vec<Stateme
 
     let mut statements = Vec::new();
     for rows in rows_by_label.values() {
+        // Once a statement has counted some of the runs, the later ones speak of other runs.
         let mut follows_count = false;
         for group in harm_groups(grid, rows, run_count) {
             let count = group.runs.len();
             let mut statement = Statement::new(group, run_count);
-            if count < run_count && std::mem::replace(&mut follows_count, true) {
+            let is_partial = count < run_count;
+            if is_partial && follows_count {
                 let sentence = answer::in_other_runs(statement.group.sentence(), count as u64);
                 statement.sentence = answer::harm(sentence);
             }
+            follows_count |= is_partial;
             statements.push(statement);
         }
     }
@@ -109,7 +117,7 @@ fn harm_groups<'f>(grid: &FactGrid<'f>, rows: &[usize], run_count: usize) -> Vec
     while groups.len() < HARM_COUNT_MAX
         && let Some(worst) = by_worst(grid, &constant, run_count).into_iter().next()
     {
-        let (_, stated_rows) = &worst.runs[0];
+        let stated_rows = &worst.runs[0].rows;
         constant.retain(|row| !stated_rows.contains(row));
         groups.push(worst);
     }
@@ -139,7 +147,12 @@ pub(super) fn on_services_up<'f>(grid: &FactGrid<'f>, run_count: usize) -> Optio
 
     let group = FactGroup {
         facts: up.iter().filter_map(|&row| facts(row).next()).collect(),
-        runs: (0..run_count).map(|run| (run, up.clone())).collect(),
+        runs: (0..run_count)
+            .map(|run| RunRows {
+                run,
+                rows: up.clone(),
+            })
+            .collect(),
     };
     let mut statement = Statement::new(group, run_count);
     if up.len() > NAME_COUNT_MAX {

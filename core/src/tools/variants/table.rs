@@ -9,6 +9,7 @@ use crate::run::report::document::{self, DocumentPart, Table};
 const LINE_COUNT_MAX: usize = 3;
 const CELL_WIDTH: usize = 32;
 const HEADING_WIDTH: usize = 40;
+const COLUMN_GAP: usize = 2;
 
 /// A cell of a table, line by line.
 type CellLines = Vec<String>;
@@ -20,45 +21,41 @@ impl OutcomeCell {
         if let [only] = &self.outcomes[..] {
             return vec![only.value.to_string()];
         }
-        let share = |runs| self.share(runs);
+
         let count = if self.outcomes.len() > LINE_COUNT_MAX {
             LINE_COUNT_MAX - 1
         } else {
             self.outcomes.len()
         };
         let (shown, rare) = self.outcomes.split_at(count);
-        let lines = shown.iter().enumerate().map(|(index, it)| {
-            format!(
-                "{}{} ({})",
-                if index == 0 { "" } else { "or " },
-                it.value,
-                share(it.runs)
-            )
-        });
-        let rest = (!rare.is_empty()).then(|| {
-            format!(
-                "or {} rarer outcomes ({})",
-                rare.len(),
-                share(rare.iter().map(|it| it.runs).sum())
-            )
-        });
-        lines.chain(rest).collect()
+
+        let mut lines = Vec::new();
+        for outcome in shown {
+            let prefix = if lines.is_empty() { "" } else { "or " };
+            let share = self.share(outcome.runs);
+            lines.push(format!("{prefix}{} ({share})", outcome.value));
+        }
+        if !rare.is_empty() {
+            let share = self.share(rare.iter().map(|it| it.runs).sum());
+            lines.push(format!("or {} rarer outcomes ({share})", rare.len()));
+        }
+        lines
     }
 
     /// Returns one line: the most common bad outcome, or else the usual outcome.
-    fn brief_lines(&self) -> Vec<String> {
+    pub(super) fn brief_lines(&self) -> Vec<String> {
         let bad = self.outcomes.iter().find(|it| it.is_bad);
-        let it = bad.unwrap_or_else(|| self.usual());
+        let outcome = bad.unwrap_or_else(|| self.usual());
         vec![match self.outcomes.len() {
-            1 => it.value.to_string(),
-            _ => format!("{} ({})", it.value, self.share(it.runs)),
+            1 => outcome.value.to_string(),
+            _ => format!("{} ({})", outcome.value, self.share(outcome.runs)),
         }]
     }
 
     fn share(&self, runs: usize) -> String {
         match self.run_count() {
             100 => format!("{runs}%"),
-            all => format!("{runs} of {all}"),
+            total => format!("{runs} of {total}"),
         }
     }
 }
@@ -67,12 +64,11 @@ impl OutcomeCell {
 fn wrapped(text: &str, width: usize) -> CellLines {
     let mut lines = vec![String::new()];
     for part in text.split_inclusive(", ") {
-        match lines
-            .last_mut()
-            .filter(|it| it.is_empty() || it.len() + part.len() <= width)
-        {
-            Some(line) => line.push_str(part),
-            None => lines.push(part.to_owned()),
+        match lines.last_mut() {
+            Some(line) if line.is_empty() || line.len() + part.len() <= width => {
+                line.push_str(part)
+            }
+            _ => lines.push(part.to_owned()),
         }
     }
     lines.iter().map(|it| it.trim_end().to_owned()).collect()
@@ -81,27 +77,24 @@ fn wrapped(text: &str, width: usize) -> CellLines {
 /// Splits `grid` into tables that fit `width`, each repeating the first `fixed` columns. Cells are
 /// wrapped at half the usual width if that takes fewer tables.
 fn fitted(grid: &[Vec<CellLines>], fixed: usize, width: usize) -> Vec<DocumentPart> {
-    let with_cells_of = |cell_width| {
-        let cell = |lines: &CellLines| {
-            lines
-                .iter()
-                .flat_map(|it| wrapped(it, cell_width))
-                .collect()
-        };
-        split(
-            &grid
-                .iter()
-                .map(|cells| cells.iter().map(cell).collect())
-                .collect::<Vec<_>>(),
-            fixed,
-            width,
-        )
-    };
-    let wide = with_cells_of(CELL_WIDTH);
-    (wide.len() > 1)
-        .then(|| with_cells_of(CELL_WIDTH / 2))
-        .filter(|it| it.len() < wide.len())
-        .unwrap_or(wide)
+    let wide = split(&with_wrapped_cells(grid, CELL_WIDTH), fixed, width);
+    if wide.len() <= 1 {
+        return wide;
+    }
+
+    let narrow = split(&with_wrapped_cells(grid, CELL_WIDTH / 2), fixed, width);
+    if narrow.len() < wide.len() {
+        narrow
+    } else {
+        wide
+    }
+}
+
+fn with_wrapped_cells(grid: &[Vec<CellLines>], cell_width: usize) -> Vec<Vec<CellLines>> {
+    let wrap = |cell: &CellLines| cell.iter().flat_map(|it| wrapped(it, cell_width)).collect();
+    grid.iter()
+        .map(|cells| cells.iter().map(wrap).collect())
+        .collect()
 }
 
 fn heading(text: &str) -> CellLines {
@@ -109,36 +102,41 @@ fn heading(text: &str) -> CellLines {
         .lines()
         .map(str::to_owned)
         .collect();
-    lines.resize(lines.len().max(1), String::new());
+    if lines.is_empty() {
+        lines.push(String::new());
+    }
     lines
 }
 
 fn title(row: &OutcomeRow) -> CellLines {
     let mut lines = heading(&row.title.to_string());
-    lines.extend((row.gap == OutcomeGap::Small).then(|| "(small difference)".to_owned()));
+    if row.gap == OutcomeGap::Small {
+        lines.push("(small difference)".to_owned());
+    }
     lines
 }
 
 /// Returns tables with a column for each variant, or with a line for each variant if that takes
-/// fewer tables. With `is_brief`, each cell has one outcome.
+/// fewer tables.
 pub(super) fn side_by_side(
     rows: &[OutcomeRow],
     names: &[String],
     width: usize,
-    is_brief: bool,
+    cell_lines: fn(&OutcomeCell) -> CellLines,
 ) -> Vec<DocumentPart> {
-    let cell = if is_brief {
-        OutcomeCell::brief_lines
-    } else {
-        OutcomeCell::lines
-    };
     let head = once(Vec::new()).chain(names.iter().map(|it| heading(it)));
-    let lines = rows
-        .iter()
-        .map(|row| once(title(row)).chain(row.cells.iter().map(cell)).collect());
+    let lines = rows.iter().map(|row| {
+        once(title(row))
+            .chain(row.cells.iter().map(cell_lines))
+            .collect()
+    });
     let grid: Vec<Vec<CellLines>> = once(head.collect()).chain(lines).collect();
-    let turned = (0..=names.len()).map(|column| grid.iter().map(|it| it[column].clone()).collect());
-    let [upright, turned] = [&grid, &turned.collect()].map(|it| fitted(it, 1, width));
+    let transposed: Vec<Vec<CellLines>> = (0..=names.len())
+        .map(|column| grid.iter().map(|cells| cells[column].clone()).collect())
+        .collect();
+
+    let upright = fitted(&grid, 1, width);
+    let turned = fitted(&transposed, 1, width);
     if turned.len() < upright.len() {
         turned
     } else {
@@ -154,34 +152,28 @@ pub(crate) fn by_line(
     width: usize,
 ) -> Vec<DocumentPart> {
     let fixed = labels.first().map_or(0, Vec::len);
-    let lines = labels.into_iter().enumerate().map(|(index, labels)| {
-        let cells = rows.iter().map(|row| {
-            index
-                .checked_sub(1)
-                .map_or_else(|| title(row), |it| row.cells[it].lines())
-        });
-        labels
-            .into_iter()
-            .map(|it| heading(&it))
-            .chain(cells)
-            .collect()
-    });
-    fitted(&lines.collect::<Vec<_>>(), fixed, width)
+
+    let mut grid = Vec::new();
+    for (index, line_labels) in labels.into_iter().enumerate() {
+        let mut cells: Vec<CellLines> = line_labels.iter().map(|it| heading(it)).collect();
+        if index == 0 {
+            cells.extend(rows.iter().map(title));
+        } else {
+            cells.extend(rows.iter().map(|row| row.cells[index - 1].lines()));
+        }
+        grid.push(cells);
+    }
+    fitted(&grid, fixed, width)
 }
 
 /// Splits `grid` into tables. Each repeats the first `fixed` columns, and has as many others as fit
 /// `width`, but at least one.
 fn split(grid: &[Vec<CellLines>], fixed: usize, width: usize) -> Vec<DocumentPart> {
     let count = grid.first().map_or(0, Vec::len);
-    let width_of = |column: usize| {
-        grid.iter()
-            .flat_map(|it| &it[column])
-            .map(|it| it.chars().count() + 2)
-            .max()
-            .unwrap_or(0)
-    };
-    let widths: Vec<usize> = (0..count).map(width_of).collect();
-    let (mut tables, mut first) = (Vec::new(), fixed);
+    let widths: Vec<usize> = (0..count).map(|it| column_width(grid, it)).collect();
+
+    let mut tables = Vec::new();
+    let mut first = fixed;
     while first < count {
         let columns = |end: usize| (0..fixed).chain(first..end);
         let fits = |&end: &usize| columns(end).map(|it| widths[it]).sum::<usize>() <= width;
@@ -189,20 +181,37 @@ fn split(grid: &[Vec<CellLines>], fixed: usize, width: usize) -> Vec<DocumentPar
             .take_while(fits)
             .last()
             .unwrap_or(first + 1);
-        let mut lines = grid.iter().flat_map(|cells| {
-            let height = columns(end).map(|it| cells[it].len()).max().unwrap_or(0);
-            (0..height).map(move |line| {
-                columns(end)
-                    .map(|it| cells[it].get(line).cloned().unwrap_or_default())
-                    .collect::<Vec<_>>()
-            })
-        });
-        let head = lines.next().unwrap_or_default();
-        tables.push(DocumentPart::Table(Table {
-            columns: head.into_iter().map(|it| (it, false)).collect(),
-            rows: lines.collect(),
-        }));
+
+        tables.push(table_of_columns(grid, &columns(end).collect::<Vec<_>>()));
         first = end;
     }
     tables
+}
+
+fn column_width(grid: &[Vec<CellLines>], column: usize) -> usize {
+    grid.iter()
+        .flat_map(|cells| &cells[column])
+        .map(|line| line.chars().count() + COLUMN_GAP)
+        .max()
+        .unwrap_or(0)
+}
+
+/// Returns a table with some columns of `grid`. Each line of a cell gets a row of its own.
+fn table_of_columns(grid: &[Vec<CellLines>], columns: &[usize]) -> DocumentPart {
+    let mut lines: Vec<Vec<String>> = Vec::new();
+    for row in grid {
+        let cells = || columns.iter().map(|&column| &row[column]);
+        let height = cells().map(Vec::len).max().unwrap_or(0);
+        for line in 0..height {
+            let texts = cells().map(|cell| cell.get(line).cloned().unwrap_or_default());
+            lines.push(texts.collect());
+        }
+    }
+
+    let mut lines = lines.into_iter();
+    let head = lines.next().unwrap_or_default();
+    DocumentPart::Table(Table {
+        columns: head.into_iter().map(|title| (title, false)).collect(),
+        rows: lines.collect(),
+    })
 }
