@@ -16,54 +16,75 @@ use crate::tools::rehearse::{ClientProfile, complete_entrances, open_entrances};
 /// The maximum number of times that a run is sampled to find when a published port or route starts
 /// to work.
 const POLL_COUNT_MAX: u64 = 300;
-/// The minimum and maximum time for which clients continue after the last step. Within this range,
-/// they stop when all variants are idle, apart from endless restart loops.
-const RUN_EXTENSION_NS: [u64; 2] = [MINUTE, 5 * MINUTE];
+/// The minimum time for which clients continue after the last step.
+const RUN_EXTENSION_MIN_NS: u64 = MINUTE;
+/// The maximum time for which clients continue after the last step. They stop earlier when all
+/// variants are idle, apart from endless restart loops.
+const RUN_EXTENSION_MAX_NS: u64 = 5 * MINUTE;
 /// Once a published port or route has worked for this long, it gets its client, even if its service
 /// still lacks tasks.
 const DEPLOYMENT_MAX_NS: u64 = 30 * SECOND;
 /// The maximum duration of an added client. Clients that ran for days would exhaust the budget of
 /// the run.
-const LASTING_MAX_NS: u64 = 30 * MINUTE;
+const CLIENT_DURATION_MAX_NS: u64 = 30 * MINUTE;
 
 /// Adds clients if no variant has any, and then applies the edits that need clients.
 pub(super) fn add(columns: &mut [ExperimentColumn], budget: Budget) -> Result<(), Invalid> {
     if columns.iter().all(|it| it.scenario.traffic.is_empty()) {
-        let starts = columns
-            .iter()
-            .map(|it| start(it, budget).map_err(|why| it.invalid(why)));
-        let starts: Vec<Simulation> = starts.collect::<Result<_, _>>()?;
-        let ends = columns.iter().zip(&starts).map(|(column, start)| {
-            let [least, most] = RUN_EXTENSION_NS.map(|it| column.scenario.last_step_at() + it);
-            let mut run = start.fork();
-            let may_end_early = column.may_end_early();
-            run.run_while(RunLimit::until(most), |it| {
-                !(it.is_quiet() || may_end_early && it.has_only_endless_loops())
-            });
-            SimTime(
-                run.moment()
-                    .time
-                    .clamp(least, most)
-                    .0
-                    .next_multiple_of(SECOND),
-            )
-        });
-        let until = ends.max().unwrap_or_default();
-        for (column, start) in columns.iter_mut().zip(starts) {
-            add_to(
-                column,
-                start,
-                column.scenario.until.map_or(until, |it| it.min(until)),
-            );
-        }
+        add_to_all(columns, budget)?;
     }
+
     for column in columns {
         for (edit, span) in &column.traffic_edits {
-            let made = column.scenario.change(edit);
-            made.map_err(|it| column.invalid(it.at(*span).into()))?;
+            column
+                .scenario
+                .change(edit)
+                .map_err(|error| column.invalid(error.at(*span).into()))?;
         }
     }
     Ok(())
+}
+
+/// Adds clients to each variant. They stop at the same time, unless a variant ends earlier.
+fn add_to_all(columns: &mut [ExperimentColumn], budget: Budget) -> Result<(), Invalid> {
+    let starts: Vec<Simulation> = columns
+        .iter()
+        .map(|column| start(column, budget).map_err(|errors| column.invalid(errors)))
+        .collect::<Result<_, _>>()?;
+    let common_end = columns
+        .iter()
+        .zip(&starts)
+        .map(|(column, start)| needed_end(column, start))
+        .max()
+        .unwrap_or_default();
+
+    for (column, mut run) in columns.iter_mut().zip(starts) {
+        let until = column.scenario.until.unwrap_or(common_end).min(common_end);
+        let from = SimTime(until.0.saturating_sub(CLIENT_DURATION_MAX_NS));
+        let served = add_to(column, &mut run, from, until);
+        note_unserved_entrances(column, run.swarm(), &served);
+        if !served.is_empty() {
+            note_times_without_clients(column, from, until);
+        }
+    }
+    Ok(())
+}
+
+/// Returns the whole second until which a variant needs clients.
+fn needed_end(column: &ExperimentColumn, start: &Simulation) -> SimTime {
+    let last_step_at = column.scenario.last_step_at();
+    let earliest = last_step_at + RUN_EXTENSION_MIN_NS;
+    let latest = last_step_at + RUN_EXTENSION_MAX_NS;
+    let may_end_early = column.may_end_early();
+
+    let mut run = start.fork();
+    run.run_while(RunLimit::until(latest), |run| {
+        let is_idle = run.is_quiet() || (may_end_early && run.has_only_endless_loops());
+        !is_idle
+    });
+
+    let end = run.moment().time.clamp(earliest, latest);
+    SimTime(end.0.next_multiple_of(SECOND))
 }
 
 fn start(column: &ExperimentColumn, budget: Budget) -> Result<Simulation, Diagnostics> {
@@ -76,25 +97,36 @@ fn start(column: &ExperimentColumn, budget: Budget) -> Result<Simulation, Diagno
 }
 
 /// Adds clients to one variant. Each starts once its services are deployed, so that the deployment
-/// causes no failed requests.
-fn add_to(column: &mut ExperimentColumn, mut run: Simulation, until: SimTime) {
-    let first = SimTime(until.0.saturating_sub(LASTING_MAX_NS));
-    let step_ns = (until.since(first) / POLL_COUNT_MAX)
+/// causes no failed requests. Returns the names of the ports and routes that got a client.
+fn add_to(
+    column: &mut ExperimentColumn,
+    run: &mut Simulation,
+    from: SimTime,
+    until: SimTime,
+) -> FlatSet<String> {
+    let step_ns = (until.since(from) / POLL_COUNT_MAX)
         .max(1)
         .next_multiple_of(SECOND);
-    let (mut now, mut served, mut seen) = (first, FlatSet::new(), None);
+    let mut served = FlatSet::new();
     let mut opened = FlatMap::new();
+    let mut last_event_count = None;
+
+    let mut now = from;
     while now + step_ns + SECOND < until {
         now = now + step_ns;
         run.run_until(now);
-        if seen.replace(run.moment().events) == Some(run.moment().events) {
+        let event_count = Some(run.moment().events);
+        if event_count == last_event_count {
             continue;
         }
+        last_event_count = event_count;
+
         let complete: FlatSet<String> = complete_entrances(run.swarm())
             .into_iter()
             .map(|it| it.name)
             .collect();
-        for entrance in open_entrances(run.swarm(), false).0 {
+        let (open, _) = open_entrances(run.swarm(), false);
+        for entrance in open {
             let opened_at = *opened.entry(entrance.name.clone()).or_insert(now);
             let is_deployed = complete.contains(&entrance.name)
                 || run.is_settled()
@@ -103,36 +135,42 @@ fn add_to(column: &mut ExperimentColumn, mut run: Simulation, until: SimTime) {
                 && served.len() < CLIENT_COUNT_MAX
                 && served.insert(entrance.name.clone())
             {
-                let from = (now + SECOND + warm_up_ns(&run, &entrance)).min(until);
-                column
-                    .scenario
-                    .traffic
-                    .push(ClientProfile::STRICT.client(&entrance, from, until));
+                let starts_at = (now + SECOND + warm_up_ns(run, &entrance)).min(until);
+                let client = ClientProfile::STRICT.client(&entrance, starts_at, until);
+                column.scenario.traffic.push(client);
                 column.added_clients.push(entrance.name);
             }
         }
     }
-    let others = run
-        .swarm()
+    served
+}
+
+fn note_unserved_entrances(column: &mut ExperimentColumn, swarm: &Swarm, served: &FlatSet<String>) {
+    let unserved: Vec<String> = swarm
         .entrances(true)
         .into_iter()
-        .filter(|it| !served.contains(&it.name));
-    let others: Vec<String> = others.map(|it| it.name).collect();
-    if !others.is_empty() {
-        let names = listed(&others);
+        .map(|entrance| entrance.name)
+        .filter(|name| !served.contains(name))
+        .collect();
+    if !unserved.is_empty() {
+        let names = listed(&unserved);
         column.unknown.push(format!(
             "no requests were sent to {names}. Add a client under `traffic` to test that"
         ));
     }
-    if column.scenario.until.is_some_and(|it| it > until + MINUTE) && !served.is_empty() {
+}
+
+/// Adds notes if the run lasts longer than its clients, which send between `from` and `until`.
+fn note_times_without_clients(column: &mut ExperimentColumn, from: SimTime, until: SimTime) {
+    if column.scenario.until.is_some_and(|it| it > until + MINUTE) {
         column.notes.push(format!(
             "the added clients stop at {}",
             format_duration(until.0)
         ));
     }
-    if first > SimTime::ZERO && !served.is_empty() {
+    if from > SimTime::ZERO {
         column.unknown.push(format!(
-            "no requests were sent before {first}, when the added clients start"
+            "no requests were sent before {from}, when the added clients start"
         ));
     }
 }
@@ -154,12 +192,12 @@ fn warm_up_ns(run: &Simulation, entrance: &Entrance) -> u64 {
 /// Returns the images that serve a published port or route and have no limit on their capacity.
 pub(super) fn unlimited_images(swarm: &Swarm) -> Vec<String> {
     let context = &swarm.kernel;
-    let specs = swarm.entrances(true).into_iter().filter_map(|it| {
-        let name = it.upstream.as_deref().unwrap_or(&it.service);
+    let specs = swarm.entrances(true).into_iter().filter_map(|entrance| {
+        let name = entrance.upstream.as_deref().unwrap_or(&entrance.service);
         Some(&context.store.service_by_name(name)?.spec.task)
     });
-    let unlimited = specs.filter(|it| {
-        image_of(&context.settings, it).is_none_or(|it| it.serving.capacity.is_none())
+    let unlimited = specs.filter(|spec| {
+        image_of(&context.settings, spec).is_none_or(|image| image.serving.capacity.is_none())
     });
     unlimited.map(|it| it.container.image.clone()).collect()
 }

@@ -3,7 +3,7 @@
 use crate::base::collections::FlatSet;
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, Span};
 use crate::base::mask::ValueMask;
-use crate::base::time::{SimTime, format_duration};
+use crate::base::time::format_duration;
 use crate::run::cause::EffectKind;
 use crate::run::report::outcome::Outcome;
 use crate::run::report::problems::Problem;
@@ -56,78 +56,89 @@ pub(super) struct ExperimentColumn {
 }
 
 impl ExperimentColumn {
-    fn of(scenario: &ParsedScenario, variant: &ScenarioVariant) -> Result<Self, Diagnostics> {
-        let edits = variant.edits.iter();
-        let steps = variant.steps.iter().map(|it| {
+    fn new(scenario: &ParsedScenario, variant: &ScenarioVariant) -> Result<Self, Diagnostics> {
+        let edits = variant
+            .edits
+            .iter()
+            .map(|edit| masked(&edit.setting, &scenario.mask));
+        let steps = variant.steps.iter().map(|step| {
             format!(
                 "`{}` at {}",
-                scenario.mask.text(&it.action.line()),
-                format_duration(it.at.0)
+                scenario.mask.text(&step.action.line()),
+                format_duration(step.at.0)
             )
         });
-        let waiting = edits.clone().filter(|it| it.needs_clients());
+        let traffic_edits = variant.edits.iter().filter(|it| it.needs_clients());
+
         Ok(Self {
             name: variant.name.clone(),
-            changes: edits
-                .map(|it| scenario.mask.text(&it.setting.to_string()).into_owned())
-                .chain(steps)
-                .collect(),
+            changes: edits.chain(steps).collect(),
             scenario: scenario
                 .with_variant(variant)
                 .map_err(|it| it.at(variant.span))?,
-            traffic_edits: waiting.map(|it| (it.clone(), variant.span)).collect(),
+            traffic_edits: traffic_edits.map(|it| (it.clone(), variant.span)).collect(),
             ..Self::default()
         })
     }
 
-    /// Adds the questions that this variant leaves open to `unknown`: data on removed nodes, and a
-    /// start delay that hit no task. `imported` has the tasks of the first variant, and `swarm` is
-    /// the final state of this variant's run.
-    pub(super) fn note_gaps(&mut self, imported: &[ExistingTask], swarm: &Swarm) {
-        let end = &swarm.kernel;
+    /// Adds the local data on the nodes that this variant removes to `unknown`. `imported` has the
+    /// tasks of the first variant, and `swarm` is the final state of this variant's run.
+    pub(super) fn note_lost_data(&mut self, imported: &[ExistingTask], swarm: &Swarm) {
         let nodes: FlatSet<&String> = self.scenario.nodes.iter().map(|it| &it.name).collect();
         let has_data = |name: &str| {
-            end.store
+            swarm
+                .kernel
+                .store
                 .service_by_name(name)
                 .is_some_and(|it| !it.spec.mode.is_of_nodes() && has_local_data(&it.spec.task))
         };
-        let lost = imported
+
+        let lost: FlatSet<String> = imported
             .iter()
-            .filter(|it| !nodes.contains(&it.node) && has_data(&it.service));
-        let lost: FlatSet<String> = lost
-            .map(|it| {
+            .filter(|task| !nodes.contains(&task.node) && has_data(&task.service))
+            .map(|task| {
                 format!(
                     "the data of {} on {} was not checked, because that node is removed. \
-                     Use `crash={1}` to let it fail instead",
-                    it.service, it.node
+                     Use `crash={1}` to let task fail instead",
+                    task.service, task.node
                 )
             })
             .collect();
         self.unknown.extend(lost);
+    }
+
+    /// Adds a start delay that hit no task to `unknown`. `swarm` is the final state of the run.
+    pub(super) fn note_unused_start_delay(&mut self, swarm: &Swarm) {
+        if swarm.kernel.overrides.start_delay_ns == 0 {
+            return;
+        }
+
         // Search the cause log, because a delayed task may have been deleted from the store.
-        let may_be_slow = |(_, entry): &(SimTime, CauseEntry)| matches!(entry, CauseEntry::TaskCreated(task) if end.is_first_task(task) != Some(true));
-        if end.overrides.start_delay_ns > 0 && !swarm.causes.entries().any(may_be_slow) {
-            self.unknown.push("a slow image was not tested, because no task starts after the first ones. Add an update or a failure".to_owned());
+        let may_have_delayed_task = swarm.causes.entries().any(|(_, entry)| match entry {
+            CauseEntry::TaskCreated(task) => swarm.kernel.is_first_task(task) != Some(true),
+            _ => false,
+        });
+        if !may_have_delayed_task {
+            self.unknown.push(
+                "a slow image was not tested, because no task starts after the first ones. Add an \
+                 update or a failure"
+                    .to_owned(),
+            );
         }
     }
 
     /// Adds notes on the changes and failures that had no effect in `run`.
     pub(super) fn note_idle_changes(&mut self, run: &Simulation) {
-        let (name, mask) = (&self.name, &self.scenario.mask);
-        let unchanged = run
-            .swarm()
-            .kernel
-            .overrides
-            .specs
-            .iter()
-            .filter(|it| it.effect == OverrideEffect::Unchanged && !it.is_removal);
-        self.spec_notes.extend(unchanged.map(|it| {
-            format!(
+        let specs = run.swarm().kernel.overrides.specs.iter();
+        for spec in specs.filter(|it| it.effect == OverrideEffect::Unchanged && !it.is_removal) {
+            self.spec_notes.push(format!(
                 "`{}` changes nothing in the spec of {}",
-                mask.text(&it.written),
-                it.service
-            )
-        }));
+                self.scenario.mask.text(&spec.written),
+                spec.service
+            ));
+        }
+
+        let name = &self.name;
         for idle in run.idle_faults().iter().take(IDLE_COUNT_MAX) {
             let at = format_duration(idle.at_ns.0);
             self.notes.push(format!(
@@ -137,18 +148,18 @@ impl ExperimentColumn {
         }
     }
 
-    /// Adds notes on the values of `--set` that the variant's edits in `own` replace.
-    fn note_replaced(&mut self, input: &BatchInput, own: &[ScenarioEdit]) {
+    /// Adds notes on the values of `--set` that the variant's `edits` replace.
+    fn note_replaced(&mut self, input: &BatchInput, edits: &[ScenarioEdit]) {
         for given in given_changes(input) {
-            let edit = given.as_edit(&self.scenario);
-            if let Some(own) = edit.and_then(|edit| own.iter().rfind(|it| it.overrules(&edit)))
-                && own.setting != *given
+            if let Some(given_edit) = given.as_edit(&self.scenario)
+                && let Some(replacement) = edits.iter().rfind(|it| it.overrules(&given_edit))
+                && replacement.setting != *given
             {
-                let [own_text, given_text] = [&own.setting, given]
-                    .map(|it| self.scenario.mask.text(&it.to_string()).into_owned());
                 self.notes.push(format!(
-                    "the variant `{}` has `{own_text}` in place of `{given_text}`",
-                    self.name
+                    "the variant `{}` has `{}` in place of `{}`",
+                    self.name,
+                    masked(&replacement.setting, &self.scenario.mask),
+                    masked(given, &self.scenario.mask)
                 ));
                 self.replaced.push(given.clone());
             }
@@ -181,17 +192,19 @@ impl ExperimentColumn {
             let Problem::Line(line) = problem else {
                 return false;
             };
-            line.failure.is_some()
-                && self.scenario.steps.iter().any(|it| {
-                    it.at == line.at_ns
-                        && line.line.is_none_or(|own| own == it.span.line)
-                        && it.deploys_stack()
-                })
-                && !outcome
-                    .verdict
-                    .causes
-                    .iter()
-                    .any(|it| it.effect == EffectKind::Command && it.from_ns == line.at_ns)
+            if line.failure.is_none() {
+                return false;
+            }
+
+            let is_stack_deploy = self.scenario.steps.iter().any(|step| {
+                step.at == line.at_ns
+                    && line.line.is_none_or(|number| number == step.span.line)
+                    && step.deploys_stack()
+            });
+            // A command whose failure has a cause did not meet a working swarm.
+            let mut causes = outcome.verdict.causes.iter();
+            is_stack_deploy
+                && !causes.any(|it| it.effect == EffectKind::Command && it.from_ns == line.at_ns)
         })
     }
 
@@ -205,22 +218,9 @@ impl ExperimentColumn {
     /// Lists the machines that only this variant has as `+name`, and the ones that only `other` has
     /// as `-name`.
     pub(super) fn machines_beside(&self, other: &Self) -> Vec<String> {
-        let only = |sign, a: &Self, b: &Self| -> Vec<String> {
-            let known: FlatSet<&str> = b.scenario.nodes.iter().map(|it| it.name.as_str()).collect();
-            let own = a
-                .scenario
-                .nodes
-                .iter()
-                .filter(|it| !known.contains(&it.name.as_str()));
-            own.map(|node| {
-                let zones = node.labels.iter().filter(|(key, _)| is_zone_name(key));
-                zones.fold(format!("{sign}{}", node.name), |text, (key, value)| {
-                    format!("{text} ({key}={value})")
-                })
-            })
-            .collect()
-        };
-        [only('+', self, other), only('-', other, self)].concat()
+        let added = unmatched_machines('+', &self.scenario, &other.scenario);
+        let removed = unmatched_machines('-', &other.scenario, &self.scenario);
+        [added, removed].concat()
     }
 
     pub(super) fn invalid(&self, diagnostics: Diagnostics) -> Invalid {
@@ -231,27 +231,58 @@ impl ExperimentColumn {
     }
 }
 
-pub(super) fn of_file(scenario: &ParsedScenario) -> Result<Vec<ExperimentColumn>, Diagnostics> {
-    let only = [ScenarioVariant {
-        name: UNCHANGED.to_owned(),
-        ..ScenarioVariant::default()
-    }];
-    let all = if scenario.variants.is_empty() {
-        &only[..]
-    } else {
-        &scenario.variants
-    };
-    all.iter()
-        .map(|it| ExperimentColumn::of(scenario, it))
+fn masked(setting: &Setting, mask: &ValueMask) -> String {
+    mask.text(&setting.to_string()).into_owned()
+}
+
+/// Lists the machines of `scenario` that `other` lacks, as in `+worker3 (zone=a)`.
+fn unmatched_machines(
+    sign: char,
+    scenario: &ParsedScenario,
+    other: &ParsedScenario,
+) -> Vec<String> {
+    let other_names: FlatSet<&str> = other.nodes.iter().map(|it| it.name.as_str()).collect();
+    scenario
+        .nodes
+        .iter()
+        .filter(|node| !other_names.contains(&node.name.as_str()))
+        .map(|node| {
+            let zones = node.labels.iter().filter(|(key, _)| is_zone_name(key));
+            zones.fold(format!("{sign}{}", node.name), |text, (key, value)| {
+                format!("{text} ({key}={value})")
+            })
+        })
         .collect()
 }
 
+/// Returns the variants of a scenario file, or a single unchanged one if it has none.
+pub(super) fn of_file(scenario: &ParsedScenario) -> Result<Vec<ExperimentColumn>, Diagnostics> {
+    if scenario.variants.is_empty() {
+        let unchanged = ScenarioVariant {
+            name: UNCHANGED.to_owned(),
+            ..ScenarioVariant::default()
+        };
+        return Ok(vec![ExperimentColumn::new(scenario, &unchanged)?]);
+    }
+
+    scenario
+        .variants
+        .iter()
+        .map(|variant| ExperimentColumn::new(scenario, variant))
+        .collect()
+}
+
+/// Returns the variants of `--what-if`.
 pub(super) fn amended(scenario: &ParsedScenario) -> Vec<ExperimentColumn> {
-    let all = AMENDMENTS.iter().map(|&(name, amendment)| {
+    let columns = AMENDMENTS.iter().map(|&(name, amendment)| {
         let is_trial = amendment != Amendment::default();
         ExperimentColumn {
             name: name.to_owned(),
-            changes: is_trial.then(|| name.to_owned()).into_iter().collect(),
+            changes: if is_trial {
+                vec![name.to_owned()]
+            } else {
+                Vec::new()
+            },
             // Drop the expectations, because the ordinary run of the scenario has already evaluated
             // them.
             scenario: scenario.edited(|it| it.expectations.clear()),
@@ -260,7 +291,7 @@ pub(super) fn amended(scenario: &ParsedScenario) -> Vec<ExperimentColumn> {
             ..ExperimentColumn::default()
         }
     });
-    all.collect()
+    columns.collect()
 }
 
 /// Combines each variant of the file with each combination of the values of `--vary`.
@@ -270,86 +301,150 @@ pub(super) fn varied(
     options: &RunOptions,
     mask: &ValueMask,
 ) -> Result<Vec<ExperimentColumn>, Invalid> {
-    let end = Setting::place(&input.text);
-    let too_many = || {
-        let message = format!("an experiment has 1 to {VARIANT_COUNT_MAX} variants");
-        let values = variations.iter().map(|it| Setting {
-            name: it.name.clone(),
-            value: "…".to_owned(),
-        });
-        Invalid {
-            settings: values.collect(),
-            diagnostics: Diagnostic::new(Code::Limit, end, message)
-                .help("`swarmlab sweep` takes more")
-                .into(),
-        }
-    };
-    let mut columns = Vec::new();
-    let combinations = combinations(variations).ok_or_else(too_many)?;
+    let combinations =
+        combinations(variations).ok_or_else(|| too_many_variants(input, variations))?;
     let alternatives = all_settings(variations);
     let parse = |settings: &[Setting]| input.parse_among(settings, &alternatives);
 
     // `--set` may name a node that only the variants have.
     let unchanged = parse(&[]).ok().map(|it| it.with_options(options));
     let reference = unchanged.clone().or_else(|| parse(&combinations[0]).ok());
-    let overruled = reference.as_ref().and_then(|it| overruled(it, variations));
+    let grid = VariationGrid {
+        input,
+        variations,
+        alternatives: &alternatives,
+        options,
+        mask,
+        unchanged,
+        overruled: reference.as_ref().and_then(|it| overruled(it, variations)),
+    };
 
+    let mut columns = Vec::new();
     for settings in combinations {
-        let invalid = |diagnostics| Invalid {
-            settings: settings.clone(),
-            diagnostics,
-        };
-        let waiting: Vec<_> = settings
-            .iter()
-            .filter_map(ScenarioEdit::of_clients)
-            .collect();
-        let at_once = settings
-            .iter()
-            .filter(|&it| waiting.iter().all(|edit| edit.setting != *it));
-        let mut scenario = parse(&at_once.cloned().collect::<Vec<_>>()).map_err(invalid)?;
-        scenario.set_mask(mask.clone());
-        if overruled.is_some() {
-            scenario = scenario.without_variants();
-        }
-        let own = of_file(&scenario.with_options(options)).map_err(invalid)?;
-        for (index, mut column) in own.into_iter().enumerate() {
-            let headings = headings(&settings, variations, mask);
-            if !headings.is_empty() {
-                let own = (!scenario.variants.is_empty()).then_some(column.name);
-                let names: Vec<String> = own.into_iter().chain(headings).collect();
-                column.name = names.join(", ");
-                column
-                    .changes
-                    .extend(settings.iter().map(|it| shown(it, mask).to_string()));
-                column
-                    .traffic_edits
-                    .extend(waiting.iter().map(|it| (it.clone(), end)));
-                column.settings.clone_from(&settings);
+        match grid.columns_with(&settings) {
+            Ok(more) => columns.extend(more),
+            Err(diagnostics) => {
+                return Err(Invalid {
+                    settings,
+                    diagnostics,
+                });
             }
-            let of_variant = scenario.variants.get(index).into_iter();
-            let edits = of_variant.flat_map(|it| it.edits.iter().cloned());
-            let edits = edits.chain(settings.iter().filter_map(|it| it.as_edit(&scenario)));
-            column.note_replaced(input, &edits.collect::<Vec<_>>());
-            column.is_trial =
-                !variations.is_empty() && given_changes(input).count() + settings.len() > 0;
-            column.notes.extend(overruled.map(|name| {
-                format!("the variants of the file are left out, because they set `{name}` too")
-            }));
-            if let Some(unchanged) = &unchanged {
-                column.note_if_same(unchanged);
-            }
-            columns.push(column);
         }
         if columns.len() > VARIANT_COUNT_MAX {
-            return Err(too_many());
+            return Err(too_many_variants(input, variations));
         }
     }
+
     if !variations.is_empty()
         && let Some(reference) = reference
     {
         end_together(&mut columns, &reference, variations);
     }
     Ok(columns)
+}
+
+fn too_many_variants(input: &BatchInput, variations: &[Variation]) -> Invalid {
+    let message = format!("an experiment has 1 to {VARIANT_COUNT_MAX} variants");
+    let settings = variations.iter().map(|variation| Setting {
+        name: variation.name.clone(),
+        value: "…".to_owned(),
+    });
+    Invalid {
+        settings: settings.collect(),
+        diagnostics: Diagnostic::new(Code::Limit, Setting::place(&input.text), message)
+            .help("`swarmlab sweep` takes more")
+            .into(),
+    }
+}
+
+/// What all combinations of the values of `--vary` have in common.
+struct VariationGrid<'g> {
+    input: &'g BatchInput,
+    variations: &'g [Variation],
+    /// Every value of every parameter.
+    alternatives: &'g [Setting],
+    options: &'g RunOptions,
+    mask: &'g ValueMask,
+    /// The scenario without any varied value, if it is valid.
+    unchanged: Option<ParsedScenario>,
+    /// A parameter that the variants of the file set too. They are then left out.
+    overruled: Option<&'g str>,
+}
+
+impl VariationGrid<'_> {
+    /// Returns each variant of the file with one combination of values.
+    fn columns_with(&self, settings: &[Setting]) -> Result<Vec<ExperimentColumn>, Diagnostics> {
+        // The edits of clients wait until the variants have clients.
+        let traffic_edits: Vec<_> = settings
+            .iter()
+            .filter_map(ScenarioEdit::of_clients)
+            .collect();
+        let immediate: Vec<_> = settings
+            .iter()
+            .filter(|&setting| traffic_edits.iter().all(|edit| edit.setting != *setting))
+            .cloned()
+            .collect();
+
+        let mut scenario = self.input.parse_among(&immediate, self.alternatives)?;
+        scenario.set_mask(self.mask.clone());
+        if self.overruled.is_some() {
+            scenario = scenario.without_variants();
+        }
+
+        let has_outside_changes =
+            !settings.is_empty() || given_changes(self.input).next().is_some();
+        let mut columns = of_file(&scenario.with_options(self.options))?;
+        for (index, column) in columns.iter_mut().enumerate() {
+            let file_variant = scenario.variants.get(index);
+            self.add_settings(column, file_variant, settings, &traffic_edits);
+            column.is_trial = !self.variations.is_empty() && has_outside_changes;
+
+            let mut edits = file_variant.map(|it| it.edits.clone()).unwrap_or_default();
+            edits.extend(settings.iter().filter_map(|it| it.as_edit(&scenario)));
+            self.add_notes(column, &edits);
+        }
+        Ok(columns)
+    }
+
+    /// Names a column after its varied values, and lists them among its changes.
+    fn add_settings(
+        &self,
+        column: &mut ExperimentColumn,
+        file_variant: Option<&ScenarioVariant>,
+        settings: &[Setting],
+        traffic_edits: &[ScenarioEdit],
+    ) {
+        let mut name_parts = headings(settings, self.variations, self.mask);
+        if name_parts.is_empty() {
+            return;
+        }
+        if let Some(variant) = file_variant {
+            name_parts.insert(0, variant.name.clone());
+        }
+        column.name = name_parts.join(", ");
+
+        column.settings = settings.to_vec();
+        for setting in settings {
+            column.changes.push(shown(setting, self.mask).to_string());
+        }
+        for edit in traffic_edits {
+            let span = Setting::place(&self.input.text);
+            column.traffic_edits.push((edit.clone(), span));
+        }
+    }
+
+    /// Adds notes on what a column with these `edits` replaces, leaves out or does not change.
+    fn add_notes(&self, column: &mut ExperimentColumn, edits: &[ScenarioEdit]) {
+        column.note_replaced(self.input, edits);
+        if let Some(name) = self.overruled {
+            column.notes.push(format!(
+                "the variants of the file are left out, because they set `{name}` too"
+            ));
+        }
+        if let Some(unchanged) = &self.unchanged {
+            column.note_if_same(unchanged);
+        }
+    }
 }
 
 /// Returns every value of every parameter.
@@ -378,33 +473,30 @@ fn end_together(
     unchanged: &ParsedScenario,
     variations: &[Variation],
 ) {
-    let edits = unchanged
+    let edited_names = unchanged
         .variants
         .iter()
         .flat_map(|it| &it.edits)
         .map(|it| &it.setting.name);
-    if variations
-        .iter()
-        .map(|it| &it.name)
-        .chain(edits)
-        .any(|it| it.rsplit('.').next() == Some("until"))
-    {
+    let mut names = variations.iter().map(|it| &it.name).chain(edited_names);
+    if names.any(|name| last_segment(name) == "until") {
         return;
     }
+
     let until = columns.iter().filter_map(|it| it.scenario.until).max();
     for column in &mut *columns {
         column.scenario.until = until;
     }
+
     for index in 0..unchanged.traffic.len() {
         let until = columns
             .iter()
             .filter_map(|it| Some(it.scenario.traffic.get(index)?.until))
             .max();
-        for client in columns
-            .iter_mut()
-            .filter_map(|it| it.scenario.traffic.get_mut(index))
-        {
-            client.until = until.unwrap_or(client.until);
+        for column in &mut *columns {
+            if let Some(client) = column.scenario.traffic.get_mut(index) {
+                client.until = until.unwrap_or(client.until);
+            }
         }
     }
 }
@@ -412,40 +504,45 @@ fn end_together(
 /// Returns the name of the first `--vary` parameter that a variant in the scenario file would
 /// override.
 fn overruled<'v>(scenario: &ParsedScenario, variations: &'v [Variation]) -> Option<&'v str> {
-    let found = variations.iter().find(|variation| {
-        let mut own = variation
+    let is_overruled = |edit: ScenarioEdit| {
+        let mut file_edits = scenario.variants.iter().flat_map(|variant| &variant.edits);
+        file_edits.any(|file_edit| file_edit.overrules(&edit))
+    };
+    let variation = variations.iter().find(|variation| {
+        variation
             .settings()
             .take(VARIANT_COUNT_MAX)
-            .filter_map(|it| it.as_edit(scenario));
-        own.any(|own| {
-            scenario
-                .variants
-                .iter()
-                .flat_map(|it| &it.edits)
-                .any(|it| it.overrules(&own))
-        })
-    });
-    found.map(|it| it.name.as_str())
+            .filter_map(|setting| setting.as_edit(scenario))
+            .any(is_overruled)
+    })?;
+    Some(&variation.name)
 }
 
 /// Returns all combinations of the values, or `None` if there are none or more than
 /// `VARIANT_COUNT_MAX`. A parameter with a single value is combined both with and without that
 /// value, and so are lines of the shell.
 fn combinations(variations: &[Variation]) -> Option<Vec<Vec<Setting>>> {
-    variations
-        .iter()
-        .try_fold(vec![Vec::new()], |known, variation| {
-            let without =
-                (variation.values.len() == 1 || variation.name == LINE_EDIT).then_some(None);
-            let options = without.into_iter().chain(variation.settings().map(Some));
-            let all = options.flat_map(|setting| {
-                known
-                    .iter()
-                    .map(move |it| it.iter().cloned().chain(setting.clone()).collect())
-            });
-            let all: Vec<_> = all.take(VARIANT_COUNT_MAX + 1).collect();
-            (1..=VARIANT_COUNT_MAX).contains(&all.len()).then_some(all)
-        })
+    let mut combinations: Vec<Vec<Setting>> = vec![Vec::new()];
+    for variation in variations {
+        let is_optional = variation.values.len() == 1 || variation.name == LINE_EDIT;
+        let mut extended = if is_optional {
+            combinations.clone()
+        } else {
+            Vec::new()
+        };
+
+        for setting in variation.settings() {
+            for mut combination in combinations.iter().cloned() {
+                combination.push(setting.clone());
+                extended.push(combination);
+            }
+            if extended.len() > VARIANT_COUNT_MAX {
+                return None;
+            }
+        }
+        combinations = extended;
+    }
+    (!combinations.is_empty()).then_some(combinations)
 }
 
 /// Returns a setting for a report. A varied value names its variant, but a line may have passwords.
@@ -479,13 +576,17 @@ fn headings(settings: &[Setting], variations: &[Variation], mask: &ValueMask) ->
 /// Shortens a setting for a column heading if that is unambiguous: `shop_web.replicas=3` becomes
 /// `replicas=3`. The title of the experiment has the full name.
 fn heading(setting: &Setting, variations: &[Variation]) -> String {
-    let last = |name: &str| name.rsplit('.').next().unwrap_or_default().to_owned();
-    let name = last(&setting.name);
-    if variations
+    let name = last_segment(&setting.name);
+    let is_ambiguous = variations
         .iter()
-        .any(|it| it.name != setting.name && last(&it.name) == name)
-    {
+        .any(|it| it.name != setting.name && last_segment(&it.name) == name);
+    if is_ambiguous {
         return setting.to_string();
     }
     format!("{name}={}", setting.value)
+}
+
+/// Returns what follows the last dot in the name of a setting.
+fn last_segment(name: &str) -> &str {
+    name.rsplit('.').next().unwrap_or_default()
 }

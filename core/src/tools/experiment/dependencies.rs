@@ -2,6 +2,7 @@
 //! `depends_on`.
 
 use crate::base::collections::{FlatMap, FlatSet};
+use crate::base::time::SimTime;
 use crate::run::availability::uptime::ServiceUptime;
 use crate::run::report::finding::OUTAGE_MIN_NS;
 use crate::run::report::verdict::{Assumption, AssumptionKind};
@@ -13,31 +14,26 @@ use crate::swarm::Swarm;
 pub(super) fn assumption(swarm: &Swarm, uptime: &[ServiceUptime]) -> Option<Assumption> {
     let by_name: FlatMap<&str, &ServiceUptime> =
         uptime.iter().map(|it| (it.service.as_str(), it)).collect();
-    let started_at = |it: &ServiceUptime| Some(it.desired_at_ns? + it.startup_ns?);
     let callers: FlatSet<&str> = swarm.proxies.callers().collect();
-    let (mut subjects, mut setting) = (Vec::new(), None);
+
+    let mut subjects = Vec::new();
+    let mut setting = None;
     for (service, needed) in swarm.kernel.dependencies.iter() {
-        let own = by_name
-            .get(service.as_str())
-            .filter(|_| !callers.contains(service.as_str()));
-        let Some(own_start) = own.and_then(|it| started_at(it)) else {
+        if callers.contains(service.as_str()) {
+            continue;
+        }
+        let Some(start) = by_name.get(service.as_str()).and_then(|it| started_at(it)) else {
             continue;
         };
-        let is_missed = |it: &&ServiceUptime| {
-            !it.outages.is_empty()
-                || it.desired_at_ns.is_some()
-                    && started_at(it).is_none_or(|at| own_start + OUTAGE_MIN_NS < at)
-        };
-        if needed
-            .iter()
-            .filter_map(|it| by_name.get(it.as_str()))
-            .any(is_missed)
-        {
+
+        let mut dependencies = needed.iter().filter_map(|name| by_name.get(name.as_str()));
+        if dependencies.any(|dependency| is_down_or_late(dependency, start)) {
             subjects.push(service.clone());
             setting
                 .get_or_insert_with(|| format!("`--set calls={service},{}@0s`", needed.join(",")));
         }
     }
+
     let kind = AssumptionKind::Calls;
     Some(Assumption {
         kind: kind.as_str().to_owned(),
@@ -45,4 +41,17 @@ pub(super) fn assumption(swarm: &Swarm, uptime: &[ServiceUptime]) -> Option<Assu
         subjects,
         remedy: setting?,
     })
+}
+
+fn started_at(uptime: &ServiceUptime) -> Option<SimTime> {
+    Some(uptime.desired_at_ns? + uptime.startup_ns?)
+}
+
+/// Whether a dependency has an outage, or should run but has not started soon after `needed_at`.
+fn is_down_or_late(dependency: &ServiceUptime, needed_at: SimTime) -> bool {
+    if !dependency.outages.is_empty() {
+        return true;
+    }
+    dependency.desired_at_ns.is_some()
+        && started_at(dependency).is_none_or(|at| needed_at + OUTAGE_MIN_NS < at)
 }

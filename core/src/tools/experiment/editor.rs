@@ -94,16 +94,16 @@ fn columns_of(scenario: &ParsedScenario) -> Result<Vec<ExperimentColumn>, Diagno
     if scenario.variants.is_empty() {
         return Ok(Vec::new());
     }
-    let mut all = columns::of_file(scenario)?;
-    clients::add(&mut all, Budget::RUN).map_err(|it| it.diagnostics)?;
-    Ok(all)
+    let mut variants = columns::of_file(scenario)?;
+    clients::add(&mut variants, Budget::RUN).map_err(|it| it.diagnostics)?;
+    Ok(variants)
 }
 
 impl ExperimentEdit {
     /// The scenario with this change, or why it cannot be made.
     pub fn apply(self, mut scenario: ParsedScenario) -> Result<ParsedScenario, String> {
-        let missing = |index| format!("the experiment has no variant {index}");
-        pin(&mut scenario)?;
+        pin_event_times(&mut scenario)?;
+
         match self {
             Self::Sessions(sessions) => add_sessions(&mut scenario, &sessions)?,
             Self::Add {
@@ -111,38 +111,19 @@ impl ExperimentEdit {
                 set,
                 like,
                 first_name,
-            } => {
-                if scenario.variants.is_empty() {
-                    scenario.lesson = None;
-                    scenario.add_variant(&first_name, &[], ScenarioVariant::default())?;
-                }
-                let model = like.map(|it| {
-                    scenario
-                        .variants
-                        .get(it)
-                        .cloned()
-                        .ok_or_else(|| missing(it))
-                });
-                let mut variant = model.transpose()?.unwrap_or_default();
-                variant.expectations.clear();
-                move_expectations_to_variants(&mut scenario);
-                let set: Vec<&str> = set.iter().map(String::as_str).collect();
-                scenario.add_variant(&name, &set, variant)?;
-                prolong(&mut scenario)?;
-            }
+            } => add_variant(&mut scenario, &name, &set, like, &first_name)?,
             Self::Remove(index) | Self::Rename(index, _) if index >= scenario.variants.len() => {
-                return Err(missing(index));
+                return Err(no_such_variant(index));
             }
             Self::Remove(index) => {
                 scenario.variants.remove(index);
                 if scenario.variants.len() == 1 {
-                    scenario = columns_of(&scenario)
-                        .map_err(|it| brief(&it))?
-                        .remove(0)
-                        .scenario;
+                    let mut variants = columns_of(&scenario).map_err(|it| first_error(&it))?;
+                    scenario = variants.remove(0).scenario;
                 }
             }
             Self::Rename(index, name) => {
+                // The variant's old name must not count as taken.
                 scenario.variants[index].name.clear();
                 scenario.variants[index].name = scenario.free_variant_name(&name)?;
             }
@@ -155,18 +136,55 @@ impl ExperimentEdit {
                 prolong(&mut scenario)?;
             }
         }
-        columns_of(&scenario).map_err(|it| brief(&it))?;
+
+        // Refuse a change that makes a variant invalid.
+        columns_of(&scenario).map_err(|it| first_error(&it))?;
         Ok(scenario)
     }
 }
 
+fn no_such_variant(index: usize) -> String {
+    format!("the experiment has no variant {index}")
+}
+
+/// Carries out [`ExperimentEdit::Add`], whose fields are the parameters.
+fn add_variant(
+    scenario: &mut ParsedScenario,
+    name: &str,
+    set: &[String],
+    like: Option<usize>,
+    first_name: &str,
+) -> Result<(), String> {
+    if scenario.variants.is_empty() {
+        scenario.lesson = None;
+        scenario.add_variant(first_name, &[], ScenarioVariant::default())?;
+    }
+
+    let mut variant = match like {
+        Some(index) => {
+            let original = scenario.variants.get(index);
+            original.cloned().ok_or_else(|| no_such_variant(index))?
+        }
+        None => ScenarioVariant::default(),
+    };
+    variant.expectations.clear();
+    move_expectations_to_variants(scenario);
+
+    let set: Vec<&str> = set.iter().map(String::as_str).collect();
+    scenario.add_variant(name, &set, variant)?;
+    prolong(scenario)
+}
+
 /// Returns the first error without its position, because the user has not written this file.
-fn brief(errors: &Diagnostics) -> String {
-    let parts = errors
-        .iter()
-        .take(1)
-        .flat_map(|it| [Some(&*it.message), it.help.as_deref()]);
-    parts.flatten().collect::<Vec<_>>().join(": ")
+fn first_error(errors: &Diagnostics) -> String {
+    let Some(error) = errors.iter().next() else {
+        return String::new();
+    };
+    let message: &str = &error.message;
+    match &error.help {
+        Some(help) => format!("{message}: {help}"),
+        None => message.to_owned(),
+    }
 }
 
 /// Moves the shared expectations into the existing variants, so that they do not apply to a variant
@@ -180,10 +198,10 @@ pub(super) fn move_expectations_to_variants(scenario: &mut ParsedScenario) {
 
 /// Fixes the times of the variants' events that are relative to the last step or the last update,
 /// because new steps would move these events.
-fn pin(scenario: &mut ParsedScenario) -> Result<(), String> {
-    let story = scenario.without_variants();
+fn pin_event_times(scenario: &mut ParsedScenario) -> Result<(), String> {
+    let shared = scenario.without_variants();
     for variant in &mut scenario.variants {
-        let mut changed = story.clone();
+        let mut changed = shared.clone();
         for edit in variant.edits.iter_mut().filter(|it| !it.needs_clients()) {
             changed.pin(edit)?;
             changed.change(edit)?;
@@ -195,8 +213,8 @@ fn pin(scenario: &mut ParsedScenario) -> Result<(), String> {
 /// Extends a scenario with a fixed end to `RUN_EXTENSION_NS` after its last step. A saved session
 /// ends when it was saved, which is before its last step has had its effect.
 fn prolong(scenario: &mut ParsedScenario) -> Result<(), String> {
-    let all = columns::of_file(scenario).map_err(|it| brief(&it))?;
-    let ends = all
+    let variants = columns::of_file(scenario).map_err(|it| first_error(&it))?;
+    let ends = variants
         .iter()
         .map(|it| it.scenario.last_step_at() + RUN_EXTENSION_NS);
     if let Some(old) = scenario.until {
@@ -209,89 +227,100 @@ fn prolong(scenario: &mut ParsedScenario) -> Result<(), String> {
     Ok(())
 }
 
+/// Carries out [`ExperimentEdit::Sessions`].
 fn add_sessions(scenario: &mut ParsedScenario, sessions: &[String]) -> Result<(), String> {
     if sessions.len() != scenario.variants.len() || sessions.is_empty() {
         return Err("each variant needs one session".to_owned());
     }
+
+    // The typed steps of a session are those that its variant did not have before.
+    let variants = columns::of_file(scenario).map_err(|it| first_error(&it))?;
     let mut typed = Vec::new();
-    for (text, column) in sessions
-        .iter()
-        .zip(columns::of_file(scenario).map_err(|it| brief(&it))?)
-    {
-        let (mut session, _) = ParsedScenario::parse(text).map_err(|it| brief(&it))?;
+    for (text, column) in sessions.iter().zip(variants) {
+        let (mut session, _) = ParsedScenario::parse(text).map_err(|it| first_error(&it))?;
         for step in &column.scenario.steps {
-            take(&mut session.steps, step);
+            remove_step(&mut session.steps, step);
         }
-        share_setting(scenario, &column.scenario, &session);
+        share_settings(scenario, &column.scenario, &session);
         typed.push(session.scenario.steps);
     }
     if typed.iter().all(Vec::is_empty) {
         return Ok(());
     }
-    for step in typed[0].clone() {
-        let on = if let Action::Run { on, .. } = &step.action {
-            vec![on.clone()]
-        } else {
-            step.action.nodes()
-        };
-        let has_nodes = on
-            .iter()
-            .all(|name| scenario.nodes.iter().any(|it| it.name == *name));
-        // A step that fails in only some variants is not shared, because its `fails` differs
-        // between them.
-        let is_in = |all: &Vec<Step>| {
-            all.iter()
-                .any(|it| is_same(it, &step) && it.fails == step.fails)
-        };
-        if has_nodes && typed.iter().all(is_in) {
-            for all in &mut typed {
-                take(all, &step);
-            }
-            scenario.steps.push(step);
-        }
-    }
-    scenario.steps.order_by_key(|it| it.at);
-    for (variant, own) in scenario.variants.iter_mut().zip(typed) {
-        variant.steps.extend(own);
+
+    share_common_steps(scenario, &mut typed);
+    for (variant, steps) in scenario.variants.iter_mut().zip(typed) {
+        variant.steps.extend(steps);
         variant.steps.order_by_key(|it| it.at);
     }
     prolong(scenario)
 }
 
+/// Moves the steps that were typed in every session to the shared scenario, if it has their nodes.
+fn share_common_steps(scenario: &mut ParsedScenario, typed: &mut [Vec<Step>]) {
+    for step in typed[0].clone() {
+        let node_names = match &step.action {
+            Action::Run { on, .. } => vec![on.clone()],
+            action => action.nodes(),
+        };
+        let has_nodes = node_names.iter().all(|name| has_node(scenario, name));
+        // A step that fails in only some variants is not shared, because its `fails` differs
+        // between them.
+        let has_step = |steps: &Vec<Step>| {
+            steps
+                .iter()
+                .any(|it| is_same(it, &step) && it.fails == step.fails)
+        };
+
+        if has_nodes && typed.iter().all(has_step) {
+            for steps in &mut *typed {
+                remove_step(steps, &step);
+            }
+            scenario.steps.push(step);
+        }
+    }
+    scenario.steps.order_by_key(|it| it.at);
+}
+
 /// Copies the seed, fixed ties and timing, end time and unjoined machines of `session` to the
-/// shared scenario `story` where they have changed, because all variants have these in common.
-/// `began` is the scenario that the session started from.
-fn share_setting(story: &mut ParsedScenario, began: &ParsedScenario, session: &ParsedScenario) {
-    if (session.seed, session.tie_rule()) != (began.seed, began.tie_rule()) {
-        story.seed = session.seed;
-        story.set_tie_rule(session.tie_rule());
+/// `shared` scenario where they have changed, because all variants have these in common.
+/// `initial` is the scenario that the session started from.
+fn share_settings(shared: &mut ParsedScenario, initial: &ParsedScenario, session: &ParsedScenario) {
+    if (session.seed, session.tie_rule()) != (initial.seed, initial.tie_rule()) {
+        shared.seed = session.seed;
+        shared.set_tie_rule(session.tie_rule());
     }
-    if session.choices.entries().len() > began.choices.entries().len() {
-        story.choices = session.choices.clone();
+    if session.choices.entries().len() > initial.choices.entries().len() {
+        shared.choices = session.choices.clone();
     }
-    story.until = story.until.map(|it| it.max(session.until.unwrap_or(it)));
-    for client in &mut story.traffic {
+
+    if let Some(until) = &mut shared.until
+        && let Some(session_until) = session.until
+    {
+        *until = session_until.max(*until);
+    }
+    for client in &mut shared.traffic {
         let same = session.traffic.iter().filter(|it| it.name == client.name);
         client.until = same.map(|it| it.until).fold(client.until, Ord::max);
     }
+
     for node in session.nodes.iter().filter(|it| !it.joined) {
-        if began
-            .nodes
-            .iter()
-            .chain(&story.nodes)
-            .all(|it| it.name != node.name)
-        {
-            story.add_node(node.clone(), session.engine_version(&node.name));
+        if !has_node(initial, &node.name) && !has_node(shared, &node.name) {
+            shared.add_node(node.clone(), session.engine_version(&node.name));
         }
     }
+}
+
+fn has_node(scenario: &ParsedScenario, name: &str) -> bool {
+    scenario.nodes.iter().any(|node| node.name == name)
 }
 
 fn is_same(a: &Step, b: &Step) -> bool {
     a.at == b.at && a.action == b.action
 }
 
-fn take(all: &mut Vec<Step>, step: &Step) {
-    if let Some(place) = all.iter().position(|it| is_same(it, step)) {
-        all.remove(place);
+fn remove_step(steps: &mut Vec<Step>, step: &Step) {
+    if let Some(index) = steps.iter().position(|it| is_same(it, step)) {
+        steps.remove(index);
     }
 }

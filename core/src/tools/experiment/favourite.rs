@@ -14,12 +14,10 @@ const TASK_COUNT_MAX: usize = 4;
 impl Experiment {
     /// Returns a note if chance decides which tasks an event strikes, and its odds are uneven.
     pub(super) fn note_on_favourite(&self, played: &[VariantOutcome]) -> Option<String> {
-        (0..self.columns.len()).find_map(|index| {
-            let runs = played
-                .iter()
-                .skip(index)
-                .step_by(self.columns.len())
-                .skip(1);
+        let variant_count = self.variants.len();
+        (0..variant_count).find_map(|index| {
+            // The first run of a variant has the scenario's own seed, and is left out.
+            let runs = played.iter().skip(index).step_by(variant_count).skip(1);
             let fates: Vec<&RunFates> = runs.filter_map(|it| it.fates.as_ref()).collect();
             let service = struck_by_chance(&fates)?;
             let node = self.favourite_node(index, service)?;
@@ -30,14 +28,16 @@ impl Experiment {
         })
     }
 
+    /// Returns the node that wins most ties for `service` before the first event of a variant.
     fn favourite_node(&self, index: usize, service: &str) -> Option<String> {
-        let (column, _) = &self.columns[index];
+        let column = &self.variants[index].column;
         let options = self.options_with_seed(column, column.scenario.seed);
         if options.tie_rule_of(&column.scenario) != TieRule::Realistic {
             return None;
         }
 
-        let before_event = SimTime(self.premises[index].event_times.first()?.0.checked_sub(1)?);
+        let first_event_at = self.premises[index].event_times.first()?;
+        let before_event = SimTime(first_event_at.0.checked_sub(1)?);
         let run = self.recorded_run(index, before_event)?;
         let store = &run.swarm().kernel.store;
         let tasks: Vec<_> = store
@@ -82,7 +82,9 @@ fn shares(run: &RunFates) -> FlatMap<&str, InitialShare<'_>> {
     for slot in &run.slots {
         let share = shares.entry(&slot.service).or_default();
         *share.by_node.entry(slot.old_node.as_deref()).or_default() += 1;
-        share.kept_count += usize::from(slot.fate == TaskFate::Kept);
+        if slot.fate == TaskFate::Kept {
+            share.kept_count += 1;
+        }
     }
     shares
 }

@@ -10,23 +10,24 @@ use crate::run::scenario::LINE_EDIT;
 const NAME_LENGTH_MAX: usize = 36;
 
 /// Returns a label for each variant. No two are equal, and none is the name of another variant.
-pub(super) fn of(columns: &[ExperimentColumn]) -> Vec<String> {
+pub(super) fn unique_labels(columns: &[ExperimentColumn]) -> Vec<String> {
     let commands: Vec<&str> = columns.iter().filter_map(command).collect();
     let mut taken: FlatSet<String> = columns.iter().map(|it| it.name.clone()).collect();
     let mut letters = ('A'..='Z').chain('a'..='z').map(String::from);
+
     let labels = columns.iter().map(|column| {
-        let label = command(column).map_or_else(
-            || column.name.clone(),
-            |it| distinguishing_words(it, &commands),
-        );
-        let fits = (2..=NAME_LENGTH_MAX).contains(&label.chars().count());
-        if column.name.chars().count() <= NAME_LENGTH_MAX && label == column.name
-            || fits && taken.insert(label.clone())
-        {
-            label
-        } else {
-            letters.find(|it| taken.insert(it.clone())).unwrap_or(label)
+        let label = match command(column) {
+            Some(command) => distinguishing_words(command, &commands),
+            None => column.name.clone(),
+        };
+        let length = label.chars().count();
+        if label == column.name && length <= NAME_LENGTH_MAX {
+            return label;
         }
+        if (2..=NAME_LENGTH_MAX).contains(&length) && taken.insert(label.clone()) {
+            return label;
+        }
+        letters.find(|it| taken.insert(it.clone())).unwrap_or(label)
     });
     labels.collect()
 }
@@ -47,12 +48,15 @@ fn command(column: &ExperimentColumn) -> Option<&str> {
 /// Returns the words of `command` that some other one of `commands` lacks, or else its short form.
 /// The question of the experiment has all commands in full.
 fn distinguishing_words(command: &str, commands: &[&str]) -> String {
-    let is_own = |word: &&str| {
+    let is_distinguishing = |word: &&str| {
         commands
             .iter()
-            .any(|it| it.split_whitespace().all(|it| it != *word))
+            .any(|other| other.split_whitespace().all(|it| it != *word))
     };
-    let words: Vec<&str> = command.split_whitespace().filter(is_own).collect();
+    let words: Vec<&str> = command
+        .split_whitespace()
+        .filter(is_distinguishing)
+        .collect();
     if words.is_empty() {
         shortened(command)
     } else {

@@ -3,11 +3,11 @@
 //! All runs that are stopped early get the same end, which is after that of the other variants.
 //! Otherwise their downtimes and their counts of failed tasks could not be compared.
 
+use super::ExperimentRun;
 use super::columns::ExperimentColumn;
 use crate::base::time::{SECOND, SimTime, format_duration};
-use crate::run::report::outcome::Outcome;
 use crate::run::scenario::When;
-use crate::run::simulation::{Budget, End, OVERTIME_NS, RunOptions, Simulation};
+use crate::run::simulation::{Budget, End, OVERTIME_NS, RunOptions};
 
 /// Leaves time for the runs with other seeds, in which a loop may begin later.
 const MARGIN_NS: u64 = 30 * SECOND;
@@ -15,9 +15,9 @@ const MARGIN_NS: u64 = 30 * SECOND;
 impl ExperimentColumn {
     /// Whether the user has neither set the end of the run nor expects anything up to it.
     pub(super) fn may_end_early(&self) -> bool {
-        let needs_end = self.scenario.expectations.iter().any(|it| {
+        let needs_end = self.scenario.expectations.iter().any(|expectation| {
             matches!(
-                it.when,
+                expectation.when,
                 When::End | When::Always { to: None, .. } | When::Within { to: None, .. }
             )
         });
@@ -34,16 +34,16 @@ impl ExperimentColumn {
 }
 
 /// Returns the end for all runs, given one run of each variant that has ended as early as it could.
-pub(super) fn common_end(runs: &[(Outcome, Simulation)]) -> SimTime {
-    let ends = runs.iter().map(|(outcome, _)| outcome.ended_at_ns);
+pub(super) fn common_end(runs: &[ExperimentRun]) -> SimTime {
+    let ends = runs.iter().map(|run| run.outcome.ended_at_ns);
     let end = ends.max().unwrap_or_default() + MARGIN_NS;
     SimTime(end.0 / SECOND * SECOND)
 }
 
 /// Whether `swarmlab run` would have gone on where this run has ended.
-pub(super) fn was_stopped((outcome, simulation): &(Outcome, Simulation)) -> bool {
-    let usual_end = simulation.last_moment() + OVERTIME_NS;
-    outcome.end == End::Overtime && simulation.next_at().is_some_and(|it| it <= usual_end)
+pub(super) fn was_stopped(run: &ExperimentRun) -> bool {
+    let usual_end = run.simulation.last_moment() + OVERTIME_NS;
+    run.outcome.end == End::Overtime && run.simulation.next_at().is_some_and(|it| it <= usual_end)
 }
 
 pub(super) fn note(end: SimTime) -> String {

@@ -50,15 +50,17 @@ pub use crate::tools::variants::{
 
 use self::columns::ExperimentColumn;
 use self::premises::VariantPremises;
+use self::story::PlayedVariant;
 use crate::base::diagnostic::Diagnostics;
 use crate::base::mask::ValueMask;
 use crate::base::time::SimTime;
 use crate::run::report::outcome::Outcome;
 use crate::run::report::problems::Problem;
-use crate::run::report::verdict::AssumptionKind;
+use crate::run::report::verdict::{AssumptionKind, Verdict};
 use crate::run::report::what_if::{AMENDMENTS, Cases, WhatIfCase};
 use crate::run::scenario::{ParsedScenario, VARIANT_COUNT_MAX};
 use crate::run::simulation::{Budget, Prepared, RunOptions, Simulation};
+use crate::swarm::Swarm;
 use crate::tools::batch::{BatchInput, Invalid};
 use crate::tools::sweep::Variation;
 
@@ -72,6 +74,51 @@ const REQUESTS_PER_EVENT: u64 = 8;
 /// The work of setting up and evaluating one task in a run, expressed as a number of events.
 const TASK_WORK: u64 = 10;
 
+/// A variant with what all of its runs start from.
+#[derive(Debug)]
+struct PreparedColumn {
+    column: ExperimentColumn,
+    prepared: Prepared,
+}
+
+impl PreparedColumn {
+    fn new(column: ExperimentColumn) -> Self {
+        let prepared = Prepared::new(&column.scenario);
+        Self { column, prepared }
+    }
+
+    fn run(&self, options: &RunOptions) -> Result<ExperimentRun, Diagnostics> {
+        let (outcome, simulation) =
+            Outcome::with_simulation(&self.column.scenario, &self.prepared, options)?;
+        Ok(ExperimentRun {
+            outcome,
+            simulation,
+        })
+    }
+
+    /// Runs the variant with the scenario's own seed.
+    fn first_run(&self, loops_until: SimTime, budget: Budget) -> Result<ExperimentRun, Invalid> {
+        let options = self.column.options_with_loops_until(loops_until, budget);
+        self.run(&options).map_err(|it| self.column.invalid(it))
+    }
+}
+
+/// A finished run of a variant.
+#[derive(Debug)]
+struct ExperimentRun {
+    outcome: Outcome,
+    simulation: Simulation,
+}
+
+impl ExperimentRun {
+    /// Estimates what the run has cost, as a number of events.
+    fn work(&self) -> u64 {
+        let requests: u64 = self.outcome.traffic.iter().map(|it| it.counts.sent).sum();
+        let tasks = self.simulation.swarm().kernel.store.task_count() as u64;
+        self.outcome.events + requests / REQUESTS_PER_EVENT + tasks * TASK_WORK
+    }
+}
+
 /// The runs of an experiment. Each variant runs first with the scenario's own seed, and then with
 /// further seeds that show how likely each outcome is.
 #[derive(Debug)]
@@ -79,11 +126,11 @@ pub struct Experiment {
     question: Option<String>,
     /// The description of the scenario, unless the question is not the scenario's own.
     description: Option<String>,
-    columns: Vec<(ExperimentColumn, Prepared)>,
+    variants: Vec<PreparedColumn>,
     labels: Vec<String>,
     /// The run of each variant with the scenario's own seed, which shows that the variant can run
     /// and what a run costs.
-    first_runs: Vec<(Outcome, Simulation)>,
+    first_runs: Vec<ExperimentRun>,
     premises: Vec<VariantPremises>,
     budget: Budget,
     /// The time until which endless restart loops are played.
@@ -129,6 +176,7 @@ impl Experiment {
         let question = columns
             .first()
             .and_then(|it| question::ask(input, variations, &it.scenario, mask));
+
         Ok(Self {
             shared_changes: columns::shared_changes(input, &columns)
                 .map(|it| mask.text(&it.to_string()).into_owned())
@@ -154,52 +202,48 @@ impl Experiment {
         budget: Budget,
     ) -> Result<Self, Invalid> {
         clients::add(&mut columns, budget)?;
-        let labels = labels::of(&columns);
-        let asked = columns.first().filter(|it| it.scenario.title == question);
-        let description = asked.and_then(|it| it.scenario.description.clone());
-        let first = columns
-            .first()
-            .and_then(|it| it.scenario.existing.tasks.clone())
+        let labels = labels::unique_labels(&columns);
+        let first_scenario = columns.first().map(|column| &column.scenario);
+        let description = first_scenario
+            .filter(|scenario| scenario.title == question)
+            .and_then(|scenario| scenario.description.clone());
+        let imported_tasks = first_scenario
+            .and_then(|scenario| scenario.existing.tasks.clone())
             .unwrap_or_default();
 
-        let play = |column: &ExperimentColumn, prepared: &Prepared, loops_until| {
-            let options = column.options_with_loops_until(loops_until, budget);
-            Outcome::with_simulation(&column.scenario, prepared, &options)
-                .map_err(|it| column.invalid(it))
-        };
+        // Run each variant, and stop endless restart loops as early as possible.
         let mut first_runs = Vec::new();
-        let mut ready = Vec::new();
+        let mut variants = Vec::new();
         for column in columns {
-            let prepared = Prepared::new(&column.scenario);
-            first_runs.push(play(&column, &prepared, SimTime::ZERO)?);
-            ready.push((column, prepared));
+            let variant = PreparedColumn::new(column);
+            first_runs.push(variant.first_run(SimTime::ZERO, budget)?);
+            variants.push(variant);
         }
 
+        // Repeat the stopped runs with a common end, so that they can be compared.
         let loops_until = loops::common_end(&first_runs);
-        let mut work = 1;
-        for ((column, prepared), run) in ready.iter_mut().zip(&mut first_runs) {
+        for (variant, run) in variants.iter_mut().zip(&mut first_runs) {
             if loops::was_stopped(run) {
-                *run = play(column, prepared, loops_until)?;
+                *run = variant.first_run(loops_until, budget)?;
             }
-            // Another variant may have taken so long that this one has now had its hour too.
+
+            let column = &mut variant.column;
+            // Another variant may have taken so long that this one has now reached its usual end.
             if loops::was_stopped(run) {
                 column.notes.push(loops::note(loops_until));
             }
-
-            let (outcome, simulation) = &*run;
-            column.note_gaps(&first, simulation.swarm());
-            column.note_idle_changes(simulation);
-            let requests: u64 = outcome.traffic.iter().map(|it| it.counts.sent).sum();
-            let tasks = simulation.swarm().kernel.store.task_count() as u64;
-            work += outcome.events + requests / REQUESTS_PER_EVENT + tasks * TASK_WORK;
+            column.note_lost_data(&imported_tasks, run.simulation.swarm());
+            column.note_unused_start_delay(run.simulation.swarm());
+            column.note_idle_changes(&run.simulation);
         }
 
+        let work = 1 + first_runs.iter().map(ExperimentRun::work).sum::<u64>();
         Ok(Self {
             question,
             description,
             labels,
-            premises: premises::find(&ready, &first_runs),
-            columns: ready,
+            premises: premises::find(&variants, &first_runs),
+            variants,
             first_runs,
             budget,
             loops_until,
@@ -226,9 +270,12 @@ impl Experiment {
 
     /// Returns the name of each variant, and the standalone scenario that results from its changes.
     pub fn variants(&self) -> impl Iterator<Item = (&str, &ParsedScenario)> {
-        self.columns
-            .iter()
-            .map(|(it, _)| (it.name.as_str(), &it.scenario))
+        self.columns()
+            .map(|column| (column.name.as_str(), &column.scenario))
+    }
+
+    fn columns(&self) -> impl Iterator<Item = &ExperimentColumn> {
+        self.variants.iter().map(|variant| &variant.column)
     }
 
     /// Returns the scenario and the options that repeat a run of a variant, with `seed` or else the
@@ -237,17 +284,19 @@ impl Experiment {
     /// short name that the report gives it. Returns `None` for an unknown one. A run that was
     /// stopped in an endless restart loop keeps its end too.
     pub fn replay(&self, variant: &str, seed: Option<u64>) -> Option<(ParsedScenario, RunOptions)> {
-        let mut columns = self.columns.iter().zip(&self.labels);
-        let ((column, prepared), _) =
-            columns.find(|((it, _), label)| it.name == variant || *label == variant)?;
-        let mut options = seed.map_or_else(
-            || column.options_with_loops_until(self.loops_until, self.budget),
-            |seed| self.options_with_seed(column, seed),
-        );
+        let index = self
+            .columns()
+            .zip(&self.labels)
+            .position(|(column, label)| column.name == variant || label == variant)?;
+        let column = &self.variants[index].column;
+        let mut options = match seed {
+            Some(seed) => self.options_with_seed(column, seed),
+            None => column.options_with_loops_until(self.loops_until, self.budget),
+        };
 
         let mut scenario = column.scenario.clone();
-        if let Ok(run) = Outcome::with_simulation(&scenario, prepared, &options) {
-            let (outcome, _) = &run;
+        if let Ok(run) = self.variants[index].run(&options) {
+            let outcome = &run.outcome;
             let drops_expectations =
                 (seed.is_some() || column.is_trial) && outcome.failed().next().is_some();
             if drops_expectations {
@@ -257,6 +306,7 @@ impl Experiment {
                 scenario.until = Some(outcome.ended_at_ns);
             }
         }
+
         options.loops_until = None;
         Some((scenario, options))
     }
@@ -278,70 +328,128 @@ impl Experiment {
     /// Returns the requests and updates of each variant of [`Self::of_usual_changes`], with the
     /// scenario's own seed. Clients that the experiment has added are left out.
     pub fn usual_cases(&self) -> Cases {
-        let runs = AMENDMENTS.iter().zip(&self.columns).zip(&self.first_runs);
-        let cases = runs.map(|(((change, _), (column, _)), (outcome, _))| WhatIfCase {
-            change,
-            traffic: if column.added_clients.is_empty() {
-                outcome.traffic.clone()
-            } else {
-                Vec::new()
-            },
-            updates: outcome.updates.clone(),
-        });
+        let runs = self.columns().zip(&self.first_runs);
+        let cases = AMENDMENTS
+            .iter()
+            .zip(runs)
+            .map(|((change, _), (column, run))| WhatIfCase {
+                change,
+                traffic: if column.added_clients.is_empty() {
+                    run.outcome.traffic.clone()
+                } else {
+                    Vec::new()
+                },
+                updates: run.outcome.updates.clone(),
+            });
         Cases(cases.collect())
     }
 
     /// Returns the total number of runs: one for each variant and seed.
     pub const fn run_count(&self) -> usize {
-        self.columns.len() * (1 + self.seed_count)
+        self.variants.len() * (1 + self.seed_count)
     }
 
     /// Performs the run with the given number. The runs do not depend on each other.
     pub fn play(&self, number: usize) -> VariantOutcome {
-        let (round, index) = (number / self.columns.len(), number % self.columns.len());
-        let (column, prepared) = &self.columns[index];
+        let round = number / self.variants.len();
+        let index = number % self.variants.len();
+
+        // Round 0 has the scenario's own seed, and was run when the experiment was created.
+        if round == 0 {
+            let run = &self.first_runs[index];
+            let mut outcome = self.variant_outcome(index, run);
+            outcome.explain_placements(&run.simulation, &|| {
+                self.recorded_run(index, run.outcome.ended_at_ns)
+            });
+            return outcome;
+        }
+
+        let variant = &self.variants[index];
+        let seed = variant.column.scenario.seed.wrapping_add(round as u64 - 1);
+        let options = self.options_with_seed(&variant.column, seed);
+        let run = variant
+            .run(&options)
+            .expect("it has started with another seed");
+        self.variant_outcome(index, &run)
+    }
+
+    /// Reduces a run of the variant at `index` to what the result needs.
+    fn variant_outcome(&self, index: usize, run: &ExperimentRun) -> VariantOutcome {
+        let ExperimentRun {
+            outcome,
+            simulation,
+        } = run;
+        let column = &self.variants[index].column;
         let scenario = &column.scenario;
-        let drawn = round.checked_sub(1).map(|offset| {
-            let options = self.options_with_seed(column, scenario.seed.wrapping_add(offset as u64));
-            Outcome::with_simulation(scenario, prepared, &options)
-                .expect("it has started with another seed")
-        });
-        let (outcome, simulation) = drawn.as_ref().unwrap_or(&self.first_runs[index]);
+        let premises = &self.premises[index];
+
+        let mut verdict = self.verdict(column, outcome);
+        self.add_assumptions(&mut verdict, index, outcome, simulation.swarm());
+
+        let mut untried = premises.untried.clone();
+        untried.extend(untried::idle_steps(simulation));
+
+        VariantOutcome {
+            untried,
+            changes: column.changes.clone(),
+            machines: column.machines_beside(&self.variants[0].column),
+            label: self.labels[index].clone(),
+            is_baseline: [columns::UNCHANGED, columns::WITHOUT_LINE]
+                .contains(&column.name.as_str()),
+            ..VariantOutcome::of(&column.name, (scenario, simulation), outcome, &verdict)
+        }
+        .with_end_state(scenario, simulation, &premises.event_times)
+    }
+
+    /// Decides whether a run of a variant passes.
+    fn verdict(&self, column: &ExperimentColumn, outcome: &Outcome) -> Verdict {
         let mut verdict = outcome.verdict_for(self.is_strict);
-        if column.is_trial && !self.is_strict {
+        if self.is_strict {
+            return verdict;
+        }
+
+        if column.is_trial {
             // Let only invalid commands fail this variant. Its changes come from outside the file,
             // so the file's expectations, including `fails: true`, were not written for it.
             verdict = verdict.without_failures();
-            let is_mistake = |it: &&Problem| {
-                it.is_mistake() && matches!(it, Problem::Line(line) if line.failure.is_some())
+            let is_invalid_command = |problem: &&Problem| {
+                problem.is_mistake()
+                    && matches!(problem, Problem::Line(line) if line.failure.is_some())
             };
-            verdict.add_problems(outcome.problems.iter().filter(is_mistake));
+            verdict.add_problems(outcome.problems.iter().filter(is_invalid_command));
         }
+
         // Report a stack that is rejected in every variant, because the variants would otherwise
         // just look equal.
-        if self
-            .columns
-            .iter()
+        let is_stack_always_refused = self
+            .columns()
             .zip(&self.first_runs)
-            .all(|((it, _), (outcome, _))| it.refused_stack(outcome).is_some())
-            && !self.is_strict
-        {
+            .all(|(other, run)| other.refused_stack(&run.outcome).is_some());
+        if is_stack_always_refused {
             verdict.add_problems(column.refused_stack(outcome).filter(|it| !it.is_mistake()));
         }
+        verdict
+    }
+
+    /// Adds what a run of the variant at `index` assumes, and what it leaves open.
+    fn add_assumptions(
+        &self,
+        verdict: &mut Verdict,
+        index: usize,
+        outcome: &Outcome,
+        swarm: &Swarm,
+    ) {
+        let column = &self.variants[index].column;
         verdict.assume(
             AssumptionKind::Clients,
             column.added_clients.iter().cloned(),
         );
         if !column.traffic_edits.is_empty() {
-            verdict.assume(
-                AssumptionKind::Capacity,
-                clients::unlimited_images(simulation.swarm()),
-            );
+            verdict.assume(AssumptionKind::Capacity, clients::unlimited_images(swarm));
         }
-        verdict.assumed.extend(dependencies::assumption(
-            simulation.swarm(),
-            &outcome.verdict.uptime,
-        ));
+        verdict
+            .assumed
+            .extend(dependencies::assumption(swarm, &outcome.verdict.uptime));
         verdict.cut_short.extend(column.unknown.iter().cloned());
 
         let premises = &self.premises[index];
@@ -349,30 +457,11 @@ impl Experiment {
             AssumptionKind::UnknownTag,
             premises.unknown_tags.iter().cloned(),
         );
-        let mut untried = premises.untried.clone();
-        untried.extend(untried::idle_steps(simulation));
-
-        let mut variant = VariantOutcome {
-            untried,
-            changes: column.changes.clone(),
-            machines: column.machines_beside(&self.columns[0].0),
-            label: self.labels[index].clone(),
-            is_baseline: [columns::UNCHANGED, columns::WITHOUT_LINE]
-                .contains(&column.name.as_str()),
-            ..VariantOutcome::of(&column.name, (scenario, simulation), outcome, &verdict)
-        }
-        .with_end_state(scenario, simulation, &premises.event_times);
-        if round == 0 {
-            variant.explain_placements(simulation, &|| {
-                self.recorded_run(index, outcome.ended_at_ns)
-            });
-        }
-        variant
     }
 
     /// Repeats the first run of a variant up to a moment, and keeps the records that explain it.
     fn recorded_run(&self, index: usize, until: SimTime) -> Option<Simulation> {
-        let (column, prepared) = &self.columns[index];
+        let PreparedColumn { column, prepared } = &self.variants[index];
         let options = column.options(self.budget);
         let mut run = Simulation::prepared(&column.scenario, prepared, &options).ok()?;
         run.run_until(until);
@@ -382,26 +471,30 @@ impl Experiment {
     /// Combines the outcomes of runs into a result. `played` has the runs in order from number 0,
     /// and may lack the last ones.
     pub fn result(&self, played: &[VariantOutcome]) -> ExperimentResult {
-        let mut result = ExperimentResult::of(self.question.clone(), played, self.columns.len());
+        let mut result = ExperimentResult::of(self.question.clone(), played, self.variants.len());
         result.shared_changes.clone_from(&self.shared_changes);
         result.description.clone_from(&self.description);
-        let columns = || self.columns.iter().map(|(it, _)| it);
-        result.story = story::of(
-            &columns()
-                .map(|it| &it.scenario)
-                .zip(&self.first_runs)
-                .collect::<Vec<_>>(),
-            &self.shared_changes,
-        );
-        for column in columns() {
-            let of_specs = column.spec_notes.iter().map(|note| {
-                if columns().all(|it| it.spec_notes.contains(note)) {
+
+        let variants: Vec<_> = self
+            .columns()
+            .zip(&self.first_runs)
+            .map(|(column, run)| PlayedVariant {
+                scenario: &column.scenario,
+                run,
+            })
+            .collect();
+        result.story = story::sentences(&variants, &self.shared_changes);
+
+        for column in self.columns() {
+            // A note on a spec names its variant, unless all variants have it.
+            let spec_notes = column.spec_notes.iter().map(|note| {
+                if self.columns().all(|it| it.spec_notes.contains(note)) {
                     note.clone()
                 } else {
                     format!("{}: {note}", column.name)
                 }
             });
-            for note in column.notes.iter().cloned().chain(of_specs) {
+            for note in column.notes.iter().cloned().chain(spec_notes) {
                 if !result.notes.contains(&note) {
                     result.notes.push(note);
                 }

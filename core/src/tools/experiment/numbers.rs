@@ -26,6 +26,31 @@ const AMOUNTS: [(&str, u32); 13] = [
     ("stop-grace-period", 60),
 ];
 
+/// The parts of an amount such as `+30s`.
+struct WrittenAmount<'t> {
+    sign: &'t str,
+    value: u32,
+    unit: &'t str,
+}
+
+impl<'t> WrittenAmount<'t> {
+    /// Parses the value of a change, without the moment that may follow an `@`.
+    fn parse(text: &'t str) -> Option<Self> {
+        let amount = text.split('@').next()?.trim();
+        let (sign, unsigned) = if amount.starts_with(['+', '-']) {
+            amount.split_at(1)
+        } else {
+            ("", amount)
+        };
+        let digits = unsigned.trim_end_matches(char::is_alphabetic);
+        Some(Self {
+            sign,
+            value: digits.parse().ok()?,
+            unit: &unsigned[digits.len()..],
+        })
+    }
+}
+
 /// A number that a variant sets.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -54,12 +79,15 @@ pub struct VariantNumber {
 impl VariantNumber {
     /// Returns the numbers that the variants of a scenario set.
     pub fn all(scenario: &ParsedScenario) -> Vec<Self> {
-        let mut all = Vec::new();
+        let mut numbers = Vec::new();
         for (index, variant) in scenario.variants.iter().enumerate() {
-            let own = (0..variant.edits.len()).filter_map(|it| Self::of(variant, index, it));
-            all.extend(own.map(|it| it.narrowed(scenario)));
+            for change in 0..variant.edits.len() {
+                if let Some(number) = Self::from_change(variant, index, change) {
+                    numbers.push(number.narrowed(scenario));
+                }
+            }
         }
-        all
+        numbers
     }
 
     /// Returns the scenario with another `value` for the number that a variant's `change` sets. The
@@ -73,34 +101,44 @@ impl VariantNumber {
         let number = scenario
             .variants
             .get(variant)
-            .and_then(|it| Self::of(it, variant, change));
-        let changed = number
-            .ok_or("the variant sets no such number")?
-            .variant_with(&scenario, value)?;
+            .and_then(|it| Self::from_change(it, variant, change))
+            .ok_or("the variant sets no such number")?;
+        let changed = number.variant_with(&scenario, value)?;
+
         move_expectations_to_variants(&mut scenario);
         scenario.variants[variant] = changed;
         Ok(scenario)
     }
 
-    fn of(variant: &ScenarioVariant, index: usize, change: usize) -> Option<Self> {
-        let (edits, edit) = (&variant.edits, variant.edits.get(change)?);
+    /// Returns the number that a change of the variant at `index` sets. Returns `None` if a later
+    /// change overrules it, or if it repeats an earlier `add-worker`.
+    fn from_change(variant: &ScenarioVariant, index: usize, change: usize) -> Option<Self> {
+        let edits = &variant.edits;
+        let edit = edits.get(change)?;
         let name = edit.setting.name.as_str();
         let (service, key) = name.rsplit_once('.').unwrap_or(("", name));
-        let &(_, most) = AMOUNTS.iter().find(|it| it.0 == key)?;
-        let (changes, sign, value, unit) = if key == ADD_WORKER {
-            let same: Vec<usize> = (0..edits.len())
+        let &(_, most) = AMOUNTS.iter().find(|(name, _)| *name == key)?;
+
+        let (changes, amount) = if key == ADD_WORKER {
+            let repeats: Vec<usize> = (0..edits.len())
                 .filter(|&it| edits[it].setting == edit.setting)
                 .collect();
-            let count = u32::try_from(same.len()).ok()?;
-            (same, "+", count, "")
+            let amount = WrittenAmount {
+                sign: "+",
+                value: u32::try_from(repeats.len()).ok()?,
+                unit: "",
+            };
+            (repeats, amount)
         } else {
-            let text = edit.setting.value.split('@').next()?.trim();
-            let (sign, rest) = text.split_at(usize::from(text.starts_with(['+', '-'])));
-            let (digits, unit) = rest.split_at(rest.trim_end_matches(char::is_alphabetic).len());
-            (vec![change], sign, digits.parse().ok()?, unit)
+            (vec![change], WrittenAmount::parse(&edit.setting.value)?)
         };
         let is_overruled = edits[change + 1..].iter().any(|it| it.overrules(edit));
-        (changes[0] == change && !is_overruled).then(|| Self {
+        if changes[0] != change || is_overruled {
+            return None;
+        }
+
+        let WrittenAmount { sign, value, unit } = amount;
+        Some(Self {
             variant: index,
             changes,
             key: key.to_owned(),
@@ -118,12 +156,14 @@ impl VariantNumber {
         if !matches!(self.key.as_str(), "managers" | "workers" | ADD_WORKER) {
             return self;
         }
-        let story = scenario.edited(|it| it.expectations.clear());
+
+        let shared = scenario.edited(|it| it.expectations.clear());
         let is_valid = |&value: &u32| {
-            let variant = self.variant_with(&story, value).ok();
-            let plain = variant.and_then(|it| story.with_variant(&it).ok());
+            let variant = self.variant_with(&shared, value).ok();
+            let plain = variant.and_then(|it| shared.with_variant(&it).ok());
             plain.is_some_and(|it| ParsedScenario::parse(&it.to_yaml()).is_ok())
         };
+
         if self.sign == "-" {
             self.most = (self.value..=self.most)
                 .rfind(is_valid)
@@ -136,24 +176,29 @@ impl VariantNumber {
         self
     }
 
+    /// Returns the variant with `value` in place of this number, and without expectations.
     fn variant_with(
         &self,
         scenario: &ParsedScenario,
         value: u32,
     ) -> Result<ScenarioVariant, String> {
-        let (mut variant, first) = (scenario.variants[self.variant].clone(), self.changes[0]);
+        let mut variant = scenario.variants[self.variant].clone();
+        let first = self.changes[0];
         let edit = variant.edits[first].clone();
+
         if self.key == ADD_WORKER {
             variant.edits.retain(|it| it.setting != edit.setting);
             for _ in 0..value.min(self.most) {
                 variant.edits.insert(first, edit.clone());
             }
         } else {
-            let (name, old) = (&edit.setting.name, &edit.setting.value);
+            let name = &edit.setting.name;
+            let old = &edit.setting.value;
             let moment = old.find('@').map_or("", |it| &old[it..]);
             let text = format!("{name}={}{value}{}{moment}", self.sign, self.unit);
             variant.edits[first] = ScenarioEdit::of_variant(&text, scenario)?;
         }
+
         variant.expectations.clear();
         Ok(variant)
     }

@@ -1,13 +1,11 @@
 //! What holds for all runs of a variant: when its events begin, and what it does not try.
 
 use super::columns::ExperimentColumn;
-use super::untried;
+use super::{ExperimentRun, PreparedColumn, untried};
 use crate::base::collections::FlatSet;
 use crate::base::time::SimTime;
-use crate::run::report::outcome::Outcome;
 use crate::run::report::steps::sets_up;
 use crate::run::scenario::{Action, Step};
-use crate::run::simulation::{Prepared, Simulation};
 use crate::state::message::Message;
 use crate::swarm::cause_log::CauseEntry;
 
@@ -23,11 +21,8 @@ pub(super) struct VariantPremises {
 }
 
 /// Returns the premises of each variant, given one run of each.
-pub(super) fn find(
-    columns: &[(ExperimentColumn, Prepared)],
-    runs: &[(Outcome, Simulation)],
-) -> Vec<VariantPremises> {
-    let variants = || columns.iter().map(|(column, _)| column).zip(runs);
+pub(super) fn find(columns: &[PreparedColumn], runs: &[ExperimentRun]) -> Vec<VariantPremises> {
+    let variants = || columns.iter().map(|it| &it.column).zip(runs);
     let is_shared = |step: &Step| {
         variants().all(|(column, _)| column.scenario.steps.iter().any(|it| it.at == step.at))
     };
@@ -38,12 +33,12 @@ pub(super) fn find(
     let has_events = events_by_variant.iter().any(|it| !it.is_empty());
     let unused: Vec<_> = runs
         .iter()
-        .map(|(_, run)| untried::unused_settings(run.swarm(), has_events))
+        .map(|run| untried::unused_settings(run.simulation.swarm(), has_events))
         .collect();
     let baseline = variants().find(|(column, _)| column.changes.is_empty());
 
     let mut premises = Vec::new();
-    for (index, (column, (_, run))) in variants().enumerate() {
+    for (index, (column, run)) in variants().enumerate() {
         // A setting that all variants have is not what the experiment asks about.
         let mut untried: Vec<Message> = unused[index]
             .iter()
@@ -54,30 +49,36 @@ pub(super) fn find(
             .collect();
         if untried.is_empty()
             && column.is_trial
-            && let Some((_, (_, baseline))) = baseline
+            && let Some((_, baseline)) = baseline
         {
-            untried.extend(untried::idle_change(column, run, baseline));
+            untried.extend(untried::idle_change(
+                column,
+                &run.simulation,
+                &baseline.simulation,
+            ));
         }
 
         premises.push(VariantPremises {
             event_times: events_by_variant[index].clone(),
             untried,
-            unknown_tags: untried::unknown_tags(run.swarm()),
+            unknown_tags: untried::unknown_tags(run.simulation.swarm()),
         });
     }
     premises
 }
 
+/// Returns the times of a variant's events. A step that sets a service up counts as one unless it
+/// `is_shared` by all variants.
 fn event_times(
     column: &ExperimentColumn,
-    run: &(Outcome, Simulation),
+    run: &ExperimentRun,
     is_shared: &dyn Fn(&Step) -> bool,
 ) -> Vec<SimTime> {
-    let (outcome, simulation) = run;
-    let swarm = simulation.swarm();
+    let swarm = run.simulation.swarm();
 
     // A service that was removed is only known from its uptime.
-    let removed = outcome
+    let removed = run
+        .outcome
         .verdict
         .uptime
         .iter()
@@ -91,11 +92,17 @@ fn event_times(
             readings.insert((step.at, command.trim()));
         }
     }
-    let only_reads = |step: &Step| matches!(&step.action, Action::Run { line, .. } if readings.contains(&(step.at, line.trim())));
+    let only_reads = |step: &Step| match &step.action {
+        Action::Run { line, .. } => readings.contains(&(step.at, line.trim())),
+        _ => false,
+    };
+    let is_shared_set_up = |step: &Step| sets_up(step, &created) && is_shared(step);
 
-    let steps = column.scenario.steps.iter();
-    steps
-        .filter(|step| !(only_reads(step) || sets_up(step, &created) && is_shared(step)))
+    column
+        .scenario
+        .steps
+        .iter()
+        .filter(|step| !only_reads(step) && !is_shared_set_up(step))
         .map(|step| step.at)
         .collect()
 }

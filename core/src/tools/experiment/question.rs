@@ -37,7 +37,7 @@ pub(super) fn ask(
             // The time of an event depends on the steps before it.
             let before = input.parse_among(&earlier, &all_settings(variations)).ok();
             earlier.push(first.clone());
-            before.and_then(|before| tell_events(&before, variation, mask))
+            before.and_then(|before| describe_events(&before, variation, mask))
         } else {
             first.as_edit(variant).map(|edit| edit.clause(&values))
         };
@@ -46,6 +46,7 @@ pub(super) fn ask(
     (!clauses.is_empty()).then(|| format!("What if {}?", clauses.join(", and ")))
 }
 
+/// Lists values as in `3, 4 or 5`.
 fn alternatives(values: &[String]) -> String {
     match values {
         [others @ .., last] if !others.is_empty() => format!("{} or {last}", others.join(", ")),
@@ -53,8 +54,12 @@ fn alternatives(values: &[String]) -> String {
     }
 }
 
-/// Tells the steps that each value adds to a scenario.
-fn tell_events(before: &ParsedScenario, variation: &Variation, mask: &ValueMask) -> Option<String> {
+/// Describes the steps that each value adds to a scenario.
+fn describe_events(
+    before: &ParsedScenario,
+    variation: &Variation,
+    mask: &ValueMask,
+) -> Option<String> {
     let mut stories = Vec::new();
     for setting in variation.settings() {
         let edit = setting.as_edit(before)?;

@@ -1,13 +1,12 @@
 //! Tells in a sentence or two what all variants of an experiment share: the cluster, the services
 //! and the steps.
 
+use super::ExperimentRun;
 use crate::base::collections::FlatSet;
 use crate::base::time::{SimTime, format_duration};
-use crate::run::report::outcome::Outcome;
 use crate::run::report::steps::{NodePhrase, event, sets_up, whole_event};
 use crate::run::scenario::{Action, NodeSetup, ParsedScenario, SHUTDOWN_NS, Setting, Step};
-use crate::run::simulation::Simulation;
-use crate::state::model::{Availability, NodeRole};
+use crate::state::model::{Availability, NodeRole, Service};
 use crate::swarm::cause_log::CauseEntry;
 
 /// The story names at most this many moments. Later steps are only counted.
@@ -15,11 +14,14 @@ const MOMENT_COUNT_MAX: usize = 4;
 /// The story gives the replicas of at most this many services.
 const SERVICE_COUNT_MAX: usize = 2;
 
-/// A variant with its own run.
-pub(super) type PlayedVariant<'v> = (&'v ParsedScenario, &'v (Outcome, Simulation));
+/// A variant with its first run.
+pub(super) struct PlayedVariant<'v> {
+    pub(super) scenario: &'v ParsedScenario,
+    pub(super) run: &'v ExperimentRun,
+}
 
 /// Returns the sentences of the story. `shared_changes` has the values of `--set`, already masked.
-pub(super) fn of(variants: &[PlayedVariant<'_>], shared_changes: &[String]) -> Vec<String> {
+pub(super) fn sentences(variants: &[PlayedVariant<'_>], shared_changes: &[String]) -> Vec<String> {
     let set_up = set_up(variants);
     let settings = settings(variants, shared_changes);
     [set_up, settings, steps(variants)]
@@ -30,7 +32,7 @@ pub(super) fn of(variants: &[PlayedVariant<'_>], shared_changes: &[String]) -> V
 
 /// Returns a sentence on the shared changes that hold from the start.
 fn settings(variants: &[PlayedVariant<'_>], shared_changes: &[String]) -> Option<String> {
-    let (scenario, _) = variants.first()?;
+    let scenario = variants.first()?.scenario;
     let clauses = shared_changes.iter().filter_map(|text| {
         let setting: Setting = text.parse().ok()?;
         match setting.as_edit(scenario) {
@@ -58,12 +60,12 @@ fn counted(count: u64, word: &str) -> String {
 
 /// Returns the range of a count over the variants, such as `3 to 5 managers`, or `None` if it is
 /// always 0.
-fn spanned(
+fn count_range(
     variants: &[PlayedVariant<'_>],
     word: &str,
-    of: &dyn Fn(&PlayedVariant<'_>) -> Option<u64>,
+    count_in: &dyn Fn(&PlayedVariant<'_>) -> Option<u64>,
 ) -> Option<String> {
-    let counts: FlatSet<u64> = variants.iter().filter_map(of).collect();
+    let counts: FlatSet<u64> = variants.iter().filter_map(count_in).collect();
     match counts.into_iter().collect::<Vec<_>>()[..] {
         [] | [0] => None,
         [only] => Some(counted(only, word)),
@@ -74,115 +76,124 @@ fn spanned(
 
 /// Returns a sentence such as `The swarm has 1 manager, 2 workers and 3 replicas of web.`
 fn set_up(variants: &[PlayedVariant<'_>]) -> Option<String> {
-    let roles =
-        [(NodeRole::Manager, "manager"), (NodeRole::Worker, "worker")].map(|(role, word)| {
-            let is_meant = |it: &&NodeSetup| it.joined && it.role == role;
-            let mut all = variants
-                .iter()
-                .flat_map(|(it, _)| &it.nodes)
-                .filter(is_meant);
-            let drained = if all.all(|it| it.availability == Availability::Drain) {
-                "drained "
-            } else {
-                ""
-            };
-            spanned(variants, &format!("{drained}{word}"), &|(it, _)| {
-                Some(it.nodes.iter().filter(is_meant).count() as u64)
-            })
-        });
-    let mut has: Vec<String> = roles.into_iter().flatten().collect();
-    let (_, (_, first)) = variants.first()?;
-    let services: Vec<_> = first.swarm().kernel.store.services().collect();
+    let mut parts = Vec::new();
+    parts.extend(describe_nodes(variants, NodeRole::Manager, "manager"));
+    parts.extend(describe_nodes(variants, NodeRole::Worker, "worker"));
+
+    let swarm = variants.first()?.run.simulation.swarm();
+    let services: Vec<_> = swarm.kernel.store.services().collect();
     if services.len() > SERVICE_COUNT_MAX {
-        has.push(counted(services.len() as u64, "service"));
+        parts.push(counted(services.len() as u64, "service"));
     } else {
-        has.extend(services.iter().map(|service| {
-            let (name, mode) = (service.name(), service.spec.mode);
-            let replicas = spanned(variants, "replica", &|(_, (outcome, _))| {
-                let service = outcome
-                    .verdict
-                    .uptime
-                    .iter()
-                    .find(|it| it.service == name)?;
-                service
-                    .series
-                    .iter()
-                    .map(|it| it.desired)
-                    .find(|it| *it > 0)
-            });
-            match replicas {
-                _ if mode.is_job() => format!("the job {name}"),
-                _ if mode.is_of_nodes() => format!("the global service {name}"),
-                Some(replicas) => format!("{replicas} of {name}"),
-                None => format!("the service {name}"),
-            }
-        }));
+        parts.extend(services.iter().map(|it| describe_service(variants, it)));
     }
-    let last = has.pop()?;
-    Some(if has.is_empty() {
+
+    let last = parts.pop()?;
+    Some(if parts.is_empty() {
         format!("The swarm has {last}.")
     } else {
-        format!("The swarm has {} and {last}.", has.join(", "))
+        format!("The swarm has {} and {last}.", parts.join(", "))
     })
+}
+
+/// Returns a phrase such as `3 or 5 drained managers`, or `None` if no node has the role.
+fn describe_nodes(variants: &[PlayedVariant<'_>], role: NodeRole, noun: &str) -> Option<String> {
+    let has_role = |node: &&NodeSetup| node.joined && node.role == role;
+    let are_all_drained = variants
+        .iter()
+        .flat_map(|variant| &variant.scenario.nodes)
+        .filter(has_role)
+        .all(|node| node.availability == Availability::Drain);
+    let drained = if are_all_drained { "drained " } else { "" };
+
+    count_range(variants, &format!("{drained}{noun}"), &|variant| {
+        Some(variant.scenario.nodes.iter().filter(has_role).count() as u64)
+    })
+}
+
+/// Returns a phrase such as `3 replicas of web`, with the replicas that the service starts with.
+fn describe_service(variants: &[PlayedVariant<'_>], service: &Service) -> String {
+    let name = service.name();
+    if service.spec.mode.is_job() {
+        return format!("the job {name}");
+    }
+    if service.spec.mode.is_of_nodes() {
+        return format!("the global service {name}");
+    }
+
+    let replicas = count_range(variants, "replica", &|variant| {
+        let uptimes = &variant.run.outcome.verdict.uptime;
+        let uptime = uptimes.iter().find(|it| it.service == name)?;
+        uptime.series.iter().map(|it| it.desired).find(|it| *it > 0)
+    });
+    match replicas {
+        Some(replicas) => format!("{replicas} of {name}"),
+        None => format!("the service {name}"),
+    }
 }
 
 /// Returns a sentence on the steps that all variants have. It leaves out the first commands, which
 /// set the services up, and those that only read.
 fn steps(variants: &[PlayedVariant<'_>]) -> Option<String> {
-    let (scenario, (outcome, simulation)) = variants.first()?;
-    let created = simulation
-        .swarm()
-        .kernel
-        .store
-        .services()
-        .map(|it| it.meta.created_at);
-    let created: Vec<SimTime> = created
-        .chain(
-            outcome
-                .verdict
-                .uptime
-                .iter()
-                .filter_map(|it| it.desired_at_ns),
-        )
+    let PlayedVariant { scenario, run } = variants.first()?;
+    let created = service_creation_times(run);
+    let readings = reading_steps(run);
+    let only_reads = |step: &Step| {
+        matches!(step.action, Action::Run { .. }) && readings.contains(&(step.at, step.span.line))
+    };
+    let shared: Vec<&Step> = scenario
+        .steps
+        .iter()
+        .skip_while(|step| sets_up(step, &created))
+        .filter(|step| !only_reads(step) && variants.iter().all(|it| has_step(it.scenario, step)))
         .collect();
-    let readings = simulation
+
+    // What the user has just asked for is never left out.
+    let count_max = match shared.iter().rposition(|step| is_from_change(step)) {
+        Some(last_change) => MOMENT_COUNT_MAX.max(last_change + 1),
+        None => MOMENT_COUNT_MAX,
+    };
+    let clauses = timed_clauses(scenario, &shared, count_max)?;
+    Some(format!("Then {clauses}."))
+}
+
+fn service_creation_times(run: &ExperimentRun) -> Vec<SimTime> {
+    let services = run.simulation.swarm().kernel.store.services();
+    let uptimes = run.outcome.verdict.uptime.iter();
+    services
+        .map(|service| service.meta.created_at)
+        .chain(uptimes.filter_map(|uptime| uptime.desired_at_ns))
+        .collect()
+}
+
+/// Returns the time and the line of each step whose command only reads.
+fn reading_steps(run: &ExperimentRun) -> FlatSet<(SimTime, u32)> {
+    run.simulation
         .swarm()
         .causes
         .entries()
         .filter_map(|(_, entry)| match entry {
             CauseEntry::Read { step, .. } => Some((step.at, step.line)),
             _ => None,
-        });
-    let readings: FlatSet<(SimTime, u32)> = readings.collect();
-    let is_told = |step: &&Step| {
-        // The steps of changes have no line in the file.
-        let is_same = |other: &Step| {
-            (other.at, other.span.line) == (step.at, step.span.line)
-                && (step.span.line > 0 || other.action == step.action)
-        };
-        let is_command = matches!(step.action, Action::Run { .. });
-        !(is_command && readings.contains(&(step.at, step.span.line)))
-            && variants.iter().all(|(it, _)| it.steps.iter().any(is_same))
-    };
-    let told: Vec<&Step> = scenario
-        .steps
-        .iter()
-        .skip_while(|it| sets_up(it, &created))
-        .filter(is_told)
-        .collect();
-
-    // What the user has just asked for is never left out.
-    let last_change = told.iter().rposition(|step| step.span.line == 0);
-    let count_max = last_change
-        .map_or(0, |index| index + 1)
-        .max(MOMENT_COUNT_MAX);
-    Some(format!(
-        "Then {}.",
-        timed_clauses(scenario, &told, count_max)?
-    ))
+        })
+        .collect()
 }
 
-/// Tells steps with their times: `worker1 loses power at 30s, and is back at 2m`. The steps after
+/// Whether a change such as `--set` has added the step, which then has no line in the file.
+const fn is_from_change(step: &Step) -> bool {
+    step.span.line == 0
+}
+
+/// Whether a scenario has a step of another variant.
+fn has_step(scenario: &ParsedScenario, step: &Step) -> bool {
+    scenario.steps.iter().any(|other| {
+        other.at == step.at
+            && other.span.line == step.span.line
+            && (!is_from_change(step) || other.action == step.action)
+    })
+}
+
+/// Describes steps with their times: `worker1 loses power at 30s, and is back at 2m`. The steps after
 /// `count_max` moments are only counted.
 pub(super) fn timed_clauses(
     scenario: &ParsedScenario,
@@ -229,7 +240,7 @@ fn are_shutdown(first: &Step, second: &Step) -> bool {
     }
 }
 
-/// Tells the steps of one moment. It leaves out a subject that the `previous` moment has named.
+/// Describes the steps of one moment, without a subject that the `previous` moment has named.
 fn clause(scenario: &ParsedScenario, moment: &[&Step], previous: &[&Step]) -> String {
     let action = &moment[0].action;
     if let Some((nodes, availability)) = action.availability_change() {
@@ -250,13 +261,15 @@ fn clause(scenario: &ParsedScenario, moment: &[&Step], previous: &[&Step]) -> St
         && previous
             .iter()
             .all(|step| step.action.node_words() == words);
+
     match action {
         Action::Recover { .. } if follows_its_crash => nodes.verb("is back", "are back").to_owned(),
+        // The second step of a shutdown cuts the power.
         Action::StopEngine { .. } if moment.len() == 2 => {
             format!("{nodes} {} down", nodes.verb("shuts", "shut"))
         }
         // No file has the command of a change, and variants may differ in its middle.
-        _ if moment[0].span.line == 0 => whole_event(scenario, moment),
+        _ if is_from_change(moment[0]) => whole_event(scenario, moment),
         _ => event(scenario, moment),
     }
 }

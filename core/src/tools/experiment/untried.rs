@@ -16,9 +16,9 @@ use crate::swarm::cause_log::{CauseEntry, TaskEvent};
 /// A setting that a run has stored, but never acted on.
 pub(super) struct UnusedSetting {
     pub(super) reason: Message,
-    /// Only serves to compare the variants.
+    /// The value as text, which only serves to compare the variants.
     value: String,
-    /// Whether it is only listed if it is set. The others are listed with their defaults too.
+    /// Whether the setting is only listed if it is set. Others are listed with their defaults too.
     is_optional: bool,
 }
 
@@ -107,8 +107,9 @@ pub(super) fn idle_change(
     let context = &run.swarm().kernel;
     let is_in_spec = |change: &String| {
         context.overrides.specs.iter().any(|spec| {
-            let is_meant = spec.written == *change || context.mask.text(&spec.written) == *change;
-            is_meant && spec.effect == OverrideEffect::Unchanged && !spec.is_removal
+            let is_this_change =
+                spec.written == *change || context.mask.text(&spec.written) == *change;
+            is_this_change && spec.effect == OverrideEffect::Unchanged && !spec.is_removal
         })
     };
 
@@ -135,6 +136,7 @@ pub(super) fn unknown_tags(swarm: &Swarm) -> Vec<String> {
     let (scenario, _) =
         ParsedScenario::parse(beginning(1, 0).as_str()).expect("the shell's scenario is valid");
     let shell = Simulation::start(&scenario, &RunOptions::default()).expect("the shell starts");
+
     images
         .into_iter()
         .filter(|image| is_missing(&shell.swarm().kernel.settings, image))
