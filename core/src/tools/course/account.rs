@@ -2,8 +2,8 @@
 
 use serde::Serialize;
 
-use super::properties::{self, Properties, changes};
-use super::words::{plural, quotes, say, term, thing};
+use super::properties::{self, PropertyChange, changes};
+use super::words::{object_name, plural, quotes, say, term};
 use crate::base::collections::StableSort as _;
 use crate::base::ids::{NodeId, ServiceId};
 use crate::base::time::SimTime;
@@ -40,13 +40,52 @@ struct TaskWave {
     at: SimTime,
     service: ServiceId,
     state: TaskState,
+    /// The hostname for each of the tasks.
     nodes: Vec<String>,
+}
+
+impl TaskWave {
+    fn describe(mut self, language: &str) -> String {
+        let count = self.nodes.len() as u64;
+        let s = plural(count);
+        let verb_s = if count == 1 { "s" } else { "" };
+
+        self.nodes.order();
+        self.nodes.dedup();
+        let nodes = quotes(&self.nodes, language);
+
+        match self.state {
+            TaskState::Running => say!(
+                language,
+                "{count} task{s} start{verb_s} on {nodes}",
+                "{nodes}에서 태스크 {count}개 시작"
+            ),
+            TaskState::Complete => say!(
+                language,
+                "{count} task{s} complete{verb_s} on {nodes}",
+                "{nodes}에서 태스크 {count}개 완료"
+            ),
+            TaskState::Failed => say!(
+                language,
+                "{count} task{s} fail{verb_s} on {nodes}",
+                "{nodes}에서 태스크 {count}개 실패"
+            ),
+            _ => say!(
+                language,
+                "{count} task{s} stop{verb_s} on {nodes}",
+                "{nodes}에서 태스크 {count}개 중지"
+            ),
+        }
+    }
 }
 
 struct EventSummaryWriter<'r> {
     context: &'r Context,
     language: &'r str,
-    told: Vec<(SimTime, String)>,
+    /// The current time of the learner's session.
+    now: SimTime,
+    entries: Vec<AccountEntry>,
+    /// The changes of tasks since the last entry.
     waves: Vec<TaskWave>,
     /// The names of the services that were removed during the run, which the store no longer has.
     removed_services: Vec<(ServiceId, &'r str)>,
@@ -55,214 +94,197 @@ struct EventSummaryWriter<'r> {
 
 /// Lists the events of a finished run from `begins` on, up to `ENTRY_COUNT_MAX` of the latest.
 /// `now` is the current time of the learner's session.
-pub(super) fn of(
+pub(super) fn summarize(
     run: &Simulation,
     lesson: &Scenario,
     begins: SimTime,
     now: SimTime,
     language: &str,
 ) -> Vec<AccountEntry> {
-    let mut chronicle = EventSummaryWriter {
+    let mut writer = EventSummaryWriter {
         context: &run.swarm().kernel,
         language,
-        told: Vec::new(),
+        now,
+        entries: Vec::new(),
         waves: Vec::new(),
         removed_services: Vec::new(),
         removed_nodes: Vec::new(),
     };
-    let records = || run.records().iter().filter(|it| it.at >= begins);
-    for record in records() {
-        match &record.what {
-            RecordKind::Change(Change::Service(Delta::Deleted(it))) => {
-                chronicle.removed_services.push((it.id, it.name()));
+    writer.add_records(run, begins);
+
+    if writer.entries.is_empty() {
+        let text = say!(
+            language,
+            "The managers change nothing: no task starts or stops.",
+            "매니저는 아무것도 바꾸지 않습니다. 시작되거나 멈추는 태스크가 없습니다."
+        );
+        writer.add(now, text);
+    }
+    writer.add_request_totals(run, lesson);
+    writer.into_latest_entries()
+}
+
+/// Returns whether a record says that the swarm's state is lost or restored.
+fn rewrites_store(record: &RecordKind) -> bool {
+    matches!(record, RecordKind::Fault { what, .. } if [DISK_LOST, RESTORED].contains(&what.code()))
+}
+
+/// Returns the state to report for a change of a task, if the change is reported at all.
+fn reported_state(old: &Task, new: &Task) -> Option<TaskState> {
+    match (old.status.state, new.status.state) {
+        (before, after) if before == after => None,
+        // A manager rejects a running task whose node no longer fits. Report that as a stop, not as
+        // a failure.
+        (TaskState::Running, TaskState::Rejected | TaskState::Shutdown) => {
+            Some(TaskState::Shutdown)
+        }
+        (_, TaskState::Rejected) => Some(TaskState::Failed),
+        (_, state @ (TaskState::Running | TaskState::Complete | TaskState::Failed)) => Some(state),
+        _ => None,
+    }
+}
+
+impl<'r> EventSummaryWriter<'r> {
+    fn add(&mut self, at: SimTime, text: String) {
+        self.entries.push(AccountEntry {
+            at_ns: at.as_nanos(),
+            is_ahead: at > self.now,
+            text,
+        });
+    }
+
+    /// Adds the entries for the records of a run from `begins` on.
+    fn add_records(&mut self, run: &'r Simulation, begins: SimTime) {
+        let records = || run.records().iter().filter(|record| record.at >= begins);
+        for record in records() {
+            self.note_removal(&record.what);
+        }
+
+        // Losing or restoring the swarm's state rewrites the whole store, so skip the other records
+        // of that moment.
+        let rewritten_at: Vec<SimTime> = records()
+            .filter(|record| rewrites_store(&record.what))
+            .map(|record| record.at)
+            .collect();
+        let reported = records()
+            .filter(|record| rewrites_store(&record.what) || !rewritten_at.contains(&record.at));
+
+        for record in reported {
+            if let RecordKind::Change(Change::Task(Delta::Updated { old, new })) = &record.what {
+                self.note_task(record.at, old, new);
+            } else if let Some(text) = self.sentence(&record.what) {
+                self.flush_task_changes();
+                self.add(record.at, text);
             }
-            RecordKind::Change(Change::Node(Delta::Deleted(it))) => {
-                chronicle.removed_nodes.push((it.id, it.hostname()));
+        }
+        self.flush_task_changes();
+        self.entries.dedup_by(|next, entry| next.text == entry.text);
+    }
+
+    fn note_removal(&mut self, record: &'r RecordKind) {
+        match record {
+            RecordKind::Change(Change::Service(Delta::Deleted(service))) => {
+                self.removed_services.push((service.id, service.name()));
+            }
+            RecordKind::Change(Change::Node(Delta::Deleted(node))) => {
+                self.removed_nodes.push((node.id, node.hostname()));
             }
             _ => {}
         }
     }
-    // Losing or restoring the swarm's state rewrites the whole store, so skip the other records of
-    // that moment.
-    let is_rewrite = |it: &RecordKind| matches!(it, RecordKind::Fault { what, .. } if [DISK_LOST, RESTORED].contains(&what.code()));
-    let rewrites = records()
-        .filter(|it| is_rewrite(&it.what))
-        .map(|it| it.at)
-        .collect::<Vec<_>>();
-    for record in records().filter(|it| is_rewrite(&it.what) || !rewrites.contains(&it.at)) {
-        if let RecordKind::Change(Change::Task(Delta::Updated { old, new })) = &record.what {
-            chronicle.note_task(record.at, old, new);
-        } else if let Some(text) = chronicle.sentence(&record.what) {
-            chronicle.flush_task_changes();
-            chronicle.told.push((record.at, text));
-        }
-    }
-    chronicle.flush_task_changes();
-    let mut told = chronicle.told;
-    told.dedup_by(|one, other| one.1 == other.1);
-    if told.is_empty() {
-        told.push((
-            now,
-            say!(
-                language,
-                "The managers change nothing: no task starts or stops.",
-                "매니저는 아무것도 바꾸지 않습니다. 시작되거나 멈추는 태스크가 없습니다."
-            ),
-        ));
-    }
-    for sums in lesson
-        .traffic
-        .iter()
-        .filter_map(|it| run.swarm().traffic.sums_of(&it.name))
-    {
-        let (ok, failed) = (sums.counts.ok, sums.counts.failed());
-        told.push((
-            run.moment().time,
-            say!(
-                language,
+
+    fn add_request_totals(&mut self, run: &Simulation, lesson: &Scenario) {
+        for client in &lesson.traffic {
+            let Some(sums) = run.swarm().traffic.sums_of(&client.name) else {
+                continue;
+            };
+            let ok = sums.counts.ok;
+            let failed = sums.counts.failed();
+            let text = say!(
+                self.language,
                 "Requests in all: {ok} answered, {failed} failed.",
                 "전체 요청: 응답 {ok}개, 실패 {failed}개."
-            ),
-        ));
-    }
-    if told.len() > ENTRY_COUNT_MAX {
-        let count = told.len() + 1 - ENTRY_COUNT_MAX;
-        told.drain(1..count);
-        told[0].1 = say!(
-            language,
-            "({count} earlier events)",
-            "(앞선 사건 {count}개)"
-        );
-    }
-    let entry = |(at, text): (SimTime, String)| AccountEntry {
-        at_ns: at.0,
-        is_ahead: at > now,
-        text,
-    };
-    told.into_iter().map(entry).collect()
-}
-
-impl EventSummaryWriter<'_> {
-    fn hostname(&self, node: NodeId) -> Option<&str> {
-        let removed = || {
-            self.removed_nodes
-                .iter()
-                .find(|it| it.0 == node)
-                .map(|it| it.1)
-        };
-        self.context
-            .store
-            .node(node)
-            .map(|it| it.hostname())
-            .or_else(removed)
-    }
-
-    fn note_task(&mut self, at: SimTime, old: &Task, new: &Task) -> Option<()> {
-        let state = match (old.status.state, new.status.state) {
-            (before, after) if before == after => return None,
-            // A manager rejects a running task whose node no longer fits. Report that as a stop,
-            // not as a failure.
-            (TaskState::Running, TaskState::Rejected) => TaskState::Shutdown,
-            (_, TaskState::Rejected) => TaskState::Failed,
-            (_, state @ (TaskState::Running | TaskState::Complete | TaskState::Failed))
-            | (TaskState::Running, state @ TaskState::Shutdown) => state,
-            _ => return None,
-        };
-        let (service, node) = (new.service_id?, self.hostname(new.node_id?)?.to_owned());
-        match self
-            .waves
-            .iter_mut()
-            .find(|it| (it.service, it.state) == (service, state))
-        {
-            Some(wave) => wave.nodes.push(node),
-            None => self.waves.push(TaskWave {
-                at,
-                service,
-                state,
-                nodes: vec![node],
-            }),
+            );
+            self.add(run.moment().time, text);
         }
-        Some(())
+    }
+
+    /// Returns up to `ENTRY_COUNT_MAX` entries. If there are more, the first stands for the earliest.
+    fn into_latest_entries(self) -> Vec<AccountEntry> {
+        let mut entries = self.entries;
+        if entries.len() > ENTRY_COUNT_MAX {
+            let count = entries.len() + 1 - ENTRY_COUNT_MAX;
+            entries.drain(1..count);
+            entries[0].text = say!(
+                self.language,
+                "({count} earlier events)",
+                "(앞선 사건 {count}개)"
+            );
+        }
+        entries
+    }
+
+    fn hostname(&self, id: NodeId) -> Option<&str> {
+        if let Some(node) = self.context.store.node(id) {
+            return Some(node.hostname());
+        }
+        let (_, name) = self.removed_nodes.iter().find(|(node, _)| *node == id)?;
+        Some(name)
+    }
+
+    fn service_name(&self, id: ServiceId) -> Option<&str> {
+        if let Some(service) = self.context.store.service(id) {
+            return Some(service.name());
+        }
+        let (_, name) = self
+            .removed_services
+            .iter()
+            .find(|(service, _)| *service == id)?;
+        Some(name)
+    }
+
+    /// Adds the change of a task to its wave.
+    fn note_task(&mut self, at: SimTime, old: &Task, new: &Task) {
+        if let Some(state) = reported_state(old, new)
+            && let Some(service) = new.service_id
+            && let Some(hostname) = new.node_id.and_then(|id| self.hostname(id))
+        {
+            let node = hostname.to_owned();
+            let wave = self
+                .waves
+                .iter_mut()
+                .find(|wave| wave.service == service && wave.state == state);
+            match wave {
+                Some(wave) => wave.nodes.push(node),
+                None => self.waves.push(TaskWave {
+                    at,
+                    service,
+                    state,
+                    nodes: vec![node],
+                }),
+            }
+        }
     }
 
     /// Writes the collected task changes as one sentence per service, because starts and stops
     /// alternate during an update or a restart loop.
     fn flush_task_changes(&mut self) {
-        let (language, mut waves) = (self.language, std::mem::take(&mut self.waves));
-        while let Some(&TaskWave { at, service, .. }) = waves.first() {
-            let parts = waves
-                .iter_mut()
-                .filter(|it| it.service == service)
-                .map(|wave| {
-                    let count = wave.nodes.len() as u64;
-                    wave.nodes.order();
-                    wave.nodes.dedup();
-                    let (nodes, s, verb) = (
-                        quotes(&wave.nodes, language),
-                        plural(count),
-                        if count == 1 { "s" } else { "" },
-                    );
-                    match wave.state {
-                        TaskState::Running => say!(
-                            language,
-                            "{count} task{s} start{verb} on {nodes}",
-                            "{nodes}에서 태스크 {count}개 시작"
-                        ),
-                        TaskState::Complete => say!(
-                            language,
-                            "{count} task{s} complete{verb} on {nodes}",
-                            "{nodes}에서 태스크 {count}개 완료"
-                        ),
-                        TaskState::Failed => say!(
-                            language,
-                            "{count} task{s} fail{verb} on {nodes}",
-                            "{nodes}에서 태스크 {count}개 실패"
-                        ),
-                        _ => say!(
-                            language,
-                            "{count} task{s} stop{verb} on {nodes}",
-                            "{nodes}에서 태스크 {count}개 중지"
-                        ),
-                    }
-                });
-            let parts = parts.collect::<Vec<_>>().join("; ");
-            let removed = self
-                .removed_services
-                .iter()
-                .find(|it| it.0 == service)
-                .map(|it| it.1);
-            let name = self
-                .context
-                .store
-                .service(service)
-                .map(|it| it.name())
-                .or(removed);
-            self.told
-                .extend(name.map(|name| (at, format!("`{name}`: {parts}."))));
-            waves.retain(|it| it.service != service);
+        while let Some(&TaskWave { at, service, .. }) = self.waves.first() {
+            let parts: Vec<String> = self
+                .waves
+                .extract_if(.., |wave| wave.service == service)
+                .map(|wave| wave.describe(self.language))
+                .collect();
+            if let Some(name) = self.service_name(service) {
+                let text = format!("`{name}`: {}.", parts.join("; "));
+                self.add(at, text);
+            }
         }
     }
 
     fn sentence(&self, record: &RecordKind) -> Option<String> {
         match record {
-            RecordKind::Change(change) => match change {
-                Change::Service(Delta::Updated { old, new }) => self.of_service(old, new),
-                Change::Node(it) => self.of_node(it),
-                Change::Cluster(Delta::Updated { old, new }) => self.of_swarm(old, new),
-                Change::Service(it) => {
-                    self.of_life(LessonObjectKind::Service, it.object().name(), it)
-                }
-                Change::Network(it) if !is_predefined_network(it.object().name()) => {
-                    self.of_life(LessonObjectKind::Network, it.object().name(), it)
-                }
-                Change::Secret(it) => {
-                    self.of_life(LessonObjectKind::Secret, &it.object().annotations.name, it)
-                }
-                Change::Config(it) => {
-                    self.of_life(LessonObjectKind::Config, &it.object().annotations.name, it)
-                }
-                _ => None,
-            },
+            RecordKind::Change(change) => self.describe_change(change),
             RecordKind::Raft {
                 node,
                 step: RaftStep::Leads,
@@ -275,60 +297,89 @@ impl EventSummaryWriter<'_> {
                     "`{name}` 노드가 리더가 됩니다."
                 ))
             }
-            RecordKind::Fault { what, .. } => Some(of_fault(what, self.language)),
+            RecordKind::Fault { what, .. } => Some(describe_fault(what, self.language)),
             _ => None,
         }
     }
 
-    fn of_life<T>(&self, kind: LessonObjectKind, name: &str, delta: &Delta<T>) -> Option<String> {
-        let it = thing(kind, name, self.language);
+    fn describe_change(&self, change: &Change) -> Option<String> {
+        use LessonObjectKind as Kind;
+
+        match change {
+            Change::Service(Delta::Updated { old, new }) => self.describe_service_update(old, new),
+            Change::Node(delta) => self.describe_node(delta),
+            Change::Cluster(Delta::Updated { old, new }) => self.describe_swarm_update(old, new),
+            Change::Service(delta) => {
+                self.describe_existence(Kind::Service, delta.object().name(), delta)
+            }
+            Change::Network(delta) if !is_predefined_network(delta.object().name()) => {
+                self.describe_existence(Kind::Network, delta.object().name(), delta)
+            }
+            Change::Secret(delta) => {
+                self.describe_existence(Kind::Secret, &delta.object().annotations.name, delta)
+            }
+            Change::Config(delta) => {
+                self.describe_existence(Kind::Config, &delta.object().annotations.name, delta)
+            }
+            _ => None,
+        }
+    }
+
+    /// Describes the creation or the removal of an object.
+    fn describe_existence<T>(
+        &self,
+        kind: LessonObjectKind,
+        name: &str,
+        delta: &Delta<T>,
+    ) -> Option<String> {
+        let object = object_name(kind, name, self.language);
         match delta {
-            Delta::Created(_) => Some(say!(self.language, "The {it} is created.", "{it} 생성.")),
-            Delta::Deleted(_) => Some(say!(self.language, "The {it} is removed.", "{it} 삭제.")),
+            Delta::Created(_) => Some(say!(
+                self.language,
+                "The {object} is created.",
+                "{object} 생성."
+            )),
+            Delta::Deleted(_) => Some(say!(
+                self.language,
+                "The {object} is removed.",
+                "{object} 삭제."
+            )),
             Delta::Updated { .. } => None,
         }
     }
 
-    fn of_changes(
+    fn describe_properties(
         &self,
         kind: LessonObjectKind,
         name: &str,
-        [old, new]: &[Properties; 2],
+        changes: &[PropertyChange],
     ) -> Option<String> {
+        if changes.is_empty() {
+            return None;
+        }
+
         let language = self.language;
-        let parts = changes(old, new).into_iter().map(|it| {
-            let (what, lost, gained) = (
-                term(it.property, language),
-                quotes(&it.lost, language),
-                quotes(&it.gained, language),
-            );
-            match (it.lost.is_empty(), it.gained.is_empty()) {
-                (true, _) => say!(language, "{what} {gained} added", "{what} {gained} 추가"),
-                (_, true) => say!(language, "{what} {lost} removed", "{what} {lost} 제거"),
-                _ => say!(
-                    language,
-                    "{what} from {lost} to {gained}",
-                    "{what} {lost} → {gained}"
-                ),
-            }
-        });
-        let (it, parts) = (
-            thing(kind, name, language),
-            parts.collect::<Vec<_>>().join("; "),
-        );
-        (!parts.is_empty()).then(|| {
-            say!(
-                language,
-                "The {it} changes: {parts}.",
-                "{it} 변경: {parts}."
-            )
-        })
+        let object = object_name(kind, name, language);
+        let parts = changes
+            .iter()
+            .map(|change| describe_property(change, language))
+            .collect::<Vec<_>>()
+            .join("; ");
+        Some(say!(
+            language,
+            "The {object} changes: {parts}.",
+            "{object} 변경: {parts}."
+        ))
     }
 
-    fn of_service(&self, old: &Service, new: &Service) -> Option<String> {
-        let (language, name) = (self.language, new.name());
-        let [before, state] = [old, new].map(|it| it.update_status.as_ref().map(|it| it.state));
-        let update_event = match state.filter(|_| state != before) {
+    fn describe_service_update(&self, old: &Service, new: &Service) -> Option<String> {
+        let language = self.language;
+        let name = new.name();
+        let old_state = old.update_status.as_ref().map(|status| status.state);
+        let new_state = new.update_status.as_ref().map(|status| status.state);
+        let entered_state = new_state.filter(|&state| Some(state) != old_state);
+
+        let update_event = match entered_state {
             Some(UpdateState::Paused) => Some(say!(
                 language,
                 "The update of `{name}` pauses.",
@@ -344,60 +395,71 @@ impl EventSummaryWriter<'_> {
             )),
             _ => None,
         };
-        let specs = [old, new].map(|it| properties::of_service(self.context, &it.spec));
-        update_event
-            .into_iter()
-            .chain(self.of_changes(LessonObjectKind::Service, name, &specs))
-            .reduce(|one, other| format!("{one} {other}"))
+
+        let changed = changes(
+            &properties::of_service(self.context, &old.spec),
+            &properties::of_service(self.context, &new.spec),
+        );
+        let spec_change = self.describe_properties(LessonObjectKind::Service, name, &changed);
+        match (update_event, spec_change) {
+            (Some(event), Some(change)) => Some(format!("{event} {change}")),
+            (event, change) => event.or(change),
+        }
     }
 
-    fn of_node(&self, delta: &Delta<Node>) -> Option<String> {
-        let (language, new) = (self.language, delta.object());
-        let (name, role) = (self.hostname(new.id)?, new.spec.desired_role);
+    fn describe_node(&self, delta: &Delta<Node>) -> Option<String> {
+        let language = self.language;
+        let new = delta.object();
+        let name = self.hostname(new.id)?;
+
         let old = match delta {
             Delta::Created(_) => {
+                let role = new.spec.desired_role;
                 return Some(say!(
                     language,
                     "`{name}` joins as a {role}.",
                     "`{name}` 노드가 {role} 역할로 참여합니다."
                 ));
             }
-            Delta::Deleted(_) => return self.of_life(LessonObjectKind::Node, name, delta),
+            Delta::Deleted(_) => {
+                return self.describe_existence(LessonObjectKind::Node, name, delta);
+            }
             Delta::Updated { old, .. } => old,
         };
-        match [old, new].map(|it| it.status.state == NodeState::Down) {
-            [false, true] => Some(say!(
+
+        let was_down = old.status.state == NodeState::Down;
+        let is_down = new.status.state == NodeState::Down;
+        if is_down == was_down {
+            let changed = changes(&properties::of_node(old), &properties::of_node(new));
+            self.describe_properties(LessonObjectKind::Node, name, &changed)
+        } else if is_down {
+            Some(say!(
                 language,
                 "The managers mark `{name}` as `Down`.",
                 "매니저가 `{name}` 노드를 `Down`으로 표시합니다."
-            )),
-            [true, false] => Some(say!(
+            ))
+        } else {
+            Some(say!(
                 language,
                 "`{name}` reports back.",
                 "`{name}` 노드가 다시 연결됩니다."
-            )),
-            _ => self.of_changes(
-                LessonObjectKind::Node,
-                name,
-                &[old, new].map(|it| properties::of_node(it)),
-            ),
+            ))
         }
     }
 
-    fn of_swarm(&self, old: &Cluster, new: &Cluster) -> Option<String> {
-        let role = match (
-            old.join_tokens.worker == new.join_tokens.worker,
-            old.join_tokens.manager == new.join_tokens.manager,
-        ) {
-            (false, true) => "worker",
-            (true, false) => "manager",
-            _ => {
-                return self.of_changes(
-                    LessonObjectKind::Swarm,
-                    "",
-                    &[old, new].map(properties::of_swarm),
-                );
-            }
+    /// Describes the rotation of exactly one join token, or else the changed settings.
+    fn describe_swarm_update(&self, old: &Cluster, new: &Cluster) -> Option<String> {
+        let has_new_worker_token = old.join_tokens.worker != new.join_tokens.worker;
+        let has_new_manager_token = old.join_tokens.manager != new.join_tokens.manager;
+        if has_new_worker_token == has_new_manager_token {
+            let changed = changes(&properties::of_swarm(old), &properties::of_swarm(new));
+            return self.describe_properties(LessonObjectKind::Swarm, "", &changed);
+        }
+
+        let role = if has_new_worker_token {
+            "worker"
+        } else {
+            "manager"
         };
         Some(say!(
             self.language,
@@ -407,14 +469,33 @@ impl EventSummaryWriter<'_> {
     }
 }
 
+fn describe_property(change: &PropertyChange, language: &str) -> String {
+    let what = term(change.property, language);
+    let lost = quotes(&change.lost, language);
+    let gained = quotes(&change.gained, language);
+
+    if change.lost.is_empty() {
+        say!(language, "{what} {gained} added", "{what} {gained} 추가")
+    } else if change.gained.is_empty() {
+        say!(language, "{what} {lost} removed", "{what} {lost} 제거")
+    } else {
+        say!(
+            language,
+            "{what} from {lost} to {gained}",
+            "{what} {lost} → {gained}"
+        )
+    }
+}
+
 /// Describes a failure in the learner's language. Rare kinds keep the English text of the trace.
-fn of_fault(what: &Message, language: &str) -> String {
-    let name = what
+fn describe_fault(fault: &Message, language: &str) -> String {
+    let name = fault
         .args()
         .next()
-        .map(|it| it.1.to_string())
+        .map(|(_, subject)| subject.to_string())
         .unwrap_or_default();
-    match what.code() {
+
+    match fault.code() {
         "fault.power_lost" => say!(
             language,
             "`{name}` loses power.",
@@ -446,6 +527,6 @@ fn of_fault(what: &Message, language: &str) -> String {
             "Docker starts on `{name}` with the backup.",
             "`{name}`의 Docker가 백업으로 시작됩니다."
         ),
-        _ => format!("{what}."),
+        _ => format!("{fault}."),
     }
 }

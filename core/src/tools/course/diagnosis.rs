@@ -1,7 +1,9 @@
 //! Finds out why a learner's service does not work, and what the simulator could only guess about
 //! it.
 
-use super::properties::own_command;
+use std::sync::Arc;
+
+use super::properties::custom_command;
 use super::words::{quote, say};
 use crate::base::time::SimTime;
 use crate::base::units::Duration;
@@ -15,30 +17,14 @@ use crate::swarm::Swarm;
 const HTTP_PORT: u32 = 80;
 
 /// Explains what is wrong with a service at the end of a run, if anything.
-pub(super) fn of(swarm: &Swarm, service: &Service, language: &str) -> Option<String> {
+pub(super) fn explain_service(swarm: &Swarm, service: &Service, language: &str) -> Option<String> {
     let context = &swarm.kernel;
-    let tasks = || {
-        context
-            .store
-            .tasks_of_service(service.id)
-            .filter(|it| it.spec == service.spec.task)
-    };
-    let has_ended = |task: &Task| match task.status.state {
-        TaskState::Failed | TaskState::Rejected => true,
-        TaskState::Complete => !service.spec.mode.is_job(),
-        _ => false,
-    };
-    // Ignore a single failure after which the slot runs again.
-    let is_lasting = |task: &Task| {
-        let slot = || tasks().filter(|it| it.slot_key() == task.slot_key());
-        slot().filter(|it| has_ended(it)).count() > 1
-            || slot().all(|it| it.status.state != TaskState::Running)
-    };
-    let is_stuck = |it: &Task| {
-        it.is_wanted() && it.status.state == TaskState::Pending && !it.status.err.is_empty()
-    };
     let name = service.name();
-    if let Some(task) = tasks().find(|it| is_stuck(it)) {
+
+    let stuck = current_tasks(context, service).find(|task| {
+        task.is_wanted() && task.status.state == TaskState::Pending && !task.status.err.is_empty()
+    });
+    if let Some(task) = stuck {
         let error = quote(&task.status.err);
         return Some(say!(
             language,
@@ -46,15 +32,48 @@ pub(super) fn of(swarm: &Swarm, service: &Service, language: &str) -> Option<Str
             "`{name}`의 태스크가 기다리고 있습니다: {error}."
         ));
     }
-    let ended = tasks()
-        .filter(|it| has_ended(it))
-        .max_by_key(|it| it.id)
-        .filter(|it| is_lasting(it));
-    of_check(context, name, &service.spec.task, language)
-        .filter(|_| ended.is_none_or(|it| was_unhealthy(swarm, it)))
-        .filter(|_| tasks().all(|it| it.status.state != TaskState::Running))
-        .or_else(|| Some(of_ended(swarm, name, ended?, language)))
-        .or_else(|| of_ports(context, service, language))
+
+    let ended = lasting_failure(context, service);
+    let may_be_health_check = ended.is_none_or(|task| was_unhealthy(swarm, task))
+        && current_tasks(context, service).all(|task| task.status.state != TaskState::Running);
+    if may_be_health_check
+        && let Some(reason) = explain_health_check(context, name, &service.spec.task, language)
+    {
+        return Some(reason);
+    }
+
+    match ended {
+        Some(task) => Some(explain_ended_task(swarm, name, task, language)),
+        None => explain_ports(context, service, language),
+    }
+}
+
+/// Returns the tasks that have the current spec of their service.
+fn current_tasks<'c>(context: &'c Context, service: &'c Service) -> impl Iterator<Item = &'c Task> {
+    context
+        .store
+        .tasks_of_service(service.id)
+        .map(Arc::as_ref)
+        .filter(|task| task.spec == service.spec.task)
+}
+
+/// Returns the newest task that has ended although it should not. Ignores a single failure after
+/// which the slot runs again.
+fn lasting_failure<'c>(context: &'c Context, service: &'c Service) -> Option<&'c Task> {
+    let has_ended = |task: &&Task| match task.status.state {
+        TaskState::Failed | TaskState::Rejected => true,
+        TaskState::Complete => !service.spec.mode.is_job(),
+        _ => false,
+    };
+    let newest = current_tasks(context, service)
+        .filter(has_ended)
+        .max_by_key(|task| task.id)?;
+
+    let slot =
+        || current_tasks(context, service).filter(|task| task.slot_key() == newest.slot_key());
+    let is_lasting = slot().filter(has_ended).count() > 1
+        || slot().all(|task| task.status.state != TaskState::Running);
+    is_lasting.then_some(newest)
 }
 
 /// Returns whether a task was stopped by its health check. The task's error is not enough to know
@@ -62,12 +81,15 @@ pub(super) fn of(swarm: &Swarm, service: &Service, language: &str) -> Option<Str
 fn was_unhealthy(swarm: &Swarm, task: &Task) -> bool {
     let stop = swarm
         .container(task.id)
-        .and_then(|it| it.early_stop(&swarm.kernel.settings, &task.spec));
+        .and_then(|container| container.early_stop(&swarm.kernel.settings, &task.spec));
     stop.is_some() || task.status.err.contains("unhealthy")
 }
 
-fn of_ended(swarm: &Swarm, name: &str, task: &Task, language: &str) -> String {
-    let (context, container) = (&swarm.kernel, &task.spec.container);
+/// Explains why a task of the service `name` has ended, by the most specific reason that fits.
+fn explain_ended_task(swarm: &Swarm, name: &str, task: &Task, language: &str) -> String {
+    let context = &swarm.kernel;
+    let container = &task.spec.container;
+
     if task.status.state == TaskState::Rejected
         && resolve(context, &container.reference(), true).is_err()
     {
@@ -78,6 +100,7 @@ fn of_ended(swarm: &Swarm, name: &str, task: &Task, language: &str) -> String {
             "`{name}`의 이미지는 `{image}`인데, 레지스트리에 그런 이미지가 없습니다."
         );
     }
+
     if was_unhealthy(swarm, task) {
         return say!(
             language,
@@ -85,18 +108,22 @@ fn of_ended(swarm: &Swarm, name: &str, task: &Task, language: &str) -> String {
             "`{name}`의 헬스 체크가 실패해서 태스크가 중지됩니다."
         );
     }
-    if container.command.is_empty() && container.args.first().is_some_and(|it| it.starts_with('-'))
-    {
+
+    let begins_with_option = container.args.first().is_some_and(|it| it.starts_with('-'));
+    if container.command.is_empty() && begins_with_option {
         let words = quote(&container.args.join(" "));
         return say!(
             language,
-            "{words} comes after the image, so it is the command of `{name}`, and fails. Options go before the image.",
-            "{words} 부분이 이미지 뒤에 있어서 `{name}`의 명령으로 실행되고 실패합니다. 옵션은 이미지 앞에 씁니다."
+            "{words} comes after the image, so it is the command of `{name}`, and fails. \
+             Options go before the image.",
+            "{words} 부분이 이미지 뒤에 있어서 `{name}`의 명령으로 실행되고 실패합니다. \
+             옵션은 이미지 앞에 씁니다."
         );
     }
+
     if task.status.state == TaskState::Complete {
-        let command = own_command(context, &task.spec)
-            .map(|it| format!(" ({})", quote(&it)))
+        let command = custom_command(context, &task.spec)
+            .map(|command| format!(" ({})", quote(&command)))
             .unwrap_or_default();
         return say!(
             language,
@@ -104,16 +131,18 @@ fn of_ended(swarm: &Swarm, name: &str, task: &Task, language: &str) -> String {
             "`{name}`의 명령{command}이 끝나면서 태스크도 끝납니다."
         );
     }
-    let error = quote(
-        task.status
-            .err
-            .rsplit("container init: ")
-            .next()
-            .unwrap_or_default(),
-    );
-    let log = swarm
-        .container(task.id)
-        .map(|it| it.log_between(&context.settings, &task.spec, SimTime::ZERO, context.now));
+
+    quote_error_and_log(swarm, name, task, language)
+}
+
+fn quote_error_and_log(swarm: &Swarm, name: &str, task: &Task, language: &str) -> String {
+    let context = &swarm.kernel;
+    let cause = task.status.err.rsplit("container init: ").next();
+    let error = quote(cause.unwrap_or_default());
+    let log = swarm.container(task.id).map(|container| {
+        container.log_between(&context.settings, &task.spec, SimTime::ZERO, context.now)
+    });
+
     match log.unwrap_or_default().last().map(|it| quote(&it.text)) {
         Some(line) => say!(
             language,
@@ -129,28 +158,33 @@ fn of_ended(swarm: &Swarm, name: &str, task: &Task, language: &str) -> String {
 }
 
 /// Explains why the health check of a service cannot pass, if the spec shows a reason.
-fn of_check(context: &Context, name: &str, spec: &TaskSpec, language: &str) -> Option<String> {
+fn explain_health_check(
+    context: &Context,
+    name: &str,
+    spec: &TaskSpec,
+    language: &str,
+) -> Option<String> {
     health_command(spec)?;
-    let line = spec
-        .container
-        .healthcheck
-        .as_ref()?
-        .test
-        .get(1..)?
-        .join(" ");
-    let words = shell::split(line.split(['|', '&', ';', '>']).next()?).ok()?;
+
+    // Look only at the first command, which follows `CMD` or `CMD-SHELL`.
+    let test = &spec.container.healthcheck.as_ref()?.test;
+    let line = test.get(1..)?.join(" ");
+    let first_command = line.split(['|', '&', ';', '>']).next()?;
+    let words = shell::split(first_command).ok()?;
     let program = words.first()?;
+
     if is_installed(context, spec, program) == Some(false) {
         return Some(say!(
             language,
             "The health check runs `{program}`, and the image of `{name}` has no such program.",
-            "헬스 체크가 `{program}` 프로그램을 실행하는데, `{name}`의 이미지에는 그런 프로그램이 없습니다."
+            "헬스 체크가 `{program}` 프로그램을 실행하는데, \
+             `{name}`의 이미지에는 그런 프로그램이 없습니다."
         ));
     }
-    if let (Some(asked), Listening::On(port)) = (
-        asked_port(&words),
-        Listening::of(&context.settings, spec, None),
-    ) && asked != port
+
+    if let Some(asked) = asked_port(&words)
+        && let Listening::On(port) = Listening::of(&context.settings, spec, None)
+        && asked != port
     {
         return Some(say!(
             language,
@@ -158,11 +192,10 @@ fn of_check(context: &Context, name: &str, spec: &TaskSpec, language: &str) -> O
             "헬스 체크는 {asked}번 포트를 확인하는데, `{name}` 서비스는 {port}번 포트를 씁니다."
         ));
     }
+
     let stop = early_stop(&context.settings, spec)?;
-    let (stopped, ready) = (
-        Duration(stop.stopped_after_ns),
-        Duration(stop.ready_after_ns?),
-    );
+    let stopped = Duration(stop.stopped_after_ns);
+    let ready = Duration(stop.ready_after_ns?);
     Some(say!(
         language,
         "The health check gives up after {stopped}, and `{name}` needs {ready} to become ready.",
@@ -172,45 +205,48 @@ fn of_check(context: &Context, name: &str, spec: &TaskSpec, language: &str) -> O
 
 /// Returns the port on localhost that a health check command connects to.
 fn asked_port(words: &[String]) -> Option<u32> {
-    let (index, rest) = words.iter().enumerate().find_map(|(index, word)| {
+    let (index, after_host) = words.iter().enumerate().find_map(|(index, word)| {
         let address = word.trim_start_matches("http://");
-        Some((
-            index,
-            ["localhost", "127.0.0.1"]
-                .iter()
-                .find_map(|it| address.strip_prefix(it))?,
-        ))
+        let after_host = address
+            .strip_prefix("localhost")
+            .or_else(|| address.strip_prefix("127.0.0.1"))?;
+        Some((index, after_host))
     })?;
-    match rest.strip_prefix(':') {
-        Some(rest) => rest.split('/').next()?.parse().ok(),
+
+    match after_host.strip_prefix(':') {
+        Some(port_and_path) => port_and_path.split('/').next()?.parse().ok(),
         None if words[0] == "nc" => words.get(index + 1)?.parse().ok(),
         None => Some(HTTP_PORT),
     }
 }
 
-fn of_ports(context: &Context, service: &Service, language: &str) -> Option<String> {
+fn explain_ports(context: &Context, service: &Service, language: &str) -> Option<String> {
     let Listening::On(port) = Listening::of(&context.settings, &service.spec.task, None) else {
         return None;
     };
-    let wrong = service
-        .endpoint
-        .as_ref()?
-        .ports
-        .iter()
-        .find(|it| it.target_port != port)?;
-    let (name, published, target) = (service.name(), wrong.published_port, wrong.target_port);
+    let ports = &service.endpoint.as_ref()?.ports;
+    let wrong = ports.iter().find(|it| it.target_port != port)?;
+
+    let name = service.name();
+    let published = wrong.published_port;
+    let target = wrong.target_port;
     Some(say!(
         language,
-        "Port {published} leads to port {target} of the containers, and `{name}` listens on {port}.",
-        "{published}번 포트는 컨테이너의 {target}번 포트로 연결되는데, `{name}` 서비스는 {port}번 포트를 씁니다."
+        "Port {published} leads to port {target} of the containers, \
+         and `{name}` listens on {port}.",
+        "{published}번 포트는 컨테이너의 {target}번 포트로 연결되는데, \
+         `{name}` 서비스는 {port}번 포트를 씁니다."
     ))
 }
 
 /// Explains why the last update of a service loses requests, if its update config or health check
 /// shows a reason.
-pub(super) fn of_update(swarm: &Swarm, service: &Service, language: &str) -> Option<String> {
+pub(super) fn explain_update(swarm: &Swarm, service: &Service, language: &str) -> Option<String> {
     service.update_status.as_ref()?;
-    let (context, name, spec) = (&swarm.kernel, service.name(), &service.spec);
+    let context = &swarm.kernel;
+    let name = service.name();
+    let spec = &service.spec;
+
     let update = spec.update.unwrap_or_default();
     if let ServiceMode::Replicated { replicas } = spec.mode
         && update.order == UpdateOrder::StopFirst
@@ -222,14 +258,20 @@ pub(super) fn of_update(swarm: &Swarm, service: &Service, language: &str) -> Opt
             "업데이트가 새 태스크를 시작하기 전에 `{name}`의 태스크를 모두 멈춥니다."
         ));
     }
+
+    // A new task loses requests if it gets them before its warm-up is over.
     let ready = image_of(&context.settings, &spec.task)?.serving.warm_up?;
     let newest = context
         .store
         .tasks_of_service(service.id)
-        .max_by_key(|it| it.id)?;
+        .max_by_key(|task| task.id)?;
     let container = swarm.container(newest.id)?;
     let passes = Duration(container.serves_from()?.since(container.started_at?));
-    (passes < ready).then(|| match health_command(&spec.task) {
+    if passes >= ready {
+        return None;
+    }
+
+    Some(match health_command(&spec.task) {
         Some(_) => say!(
             language,
             "The health check passes after {passes}, and `{name}` needs {ready} to become ready.",
@@ -245,20 +287,37 @@ pub(super) fn of_update(swarm: &Swarm, service: &Service, language: &str) -> Opt
 
 /// Describes one thing that the simulator had to guess about the current spec of a service, if
 /// there is any. Guesses about earlier specs are ignored.
-pub(super) fn guess(swarm: &Swarm, service: &Service, language: &str) -> Option<String> {
-    let (context, name, spec) = (&swarm.kernel, service.name(), &service.spec.task);
-    let tasks = context
-        .store
-        .tasks_of_service(service.id)
-        .filter(|it| it.spec == *spec);
-    let since = tasks.map(|it| it.meta.created_at).min()?;
-    let (command, check) = (
-        own_command(context, spec),
-        health_command(spec).map(|it| it.join(" ")),
-    );
-    let mut gaps = context.gaps.iter().filter(|it| it.1 == name);
-    let noted = gaps.find_map(|(kind, _, at, details)| {
-        let text = match kind {
+pub(super) fn describe_guess(swarm: &Swarm, service: &Service, language: &str) -> Option<String> {
+    let context = &swarm.kernel;
+    let spec_since = current_tasks(context, service)
+        .map(|task| task.meta.created_at)
+        .min()?;
+    let subject =
+        noted_gap(context, service, spec_since).or_else(|| proxy_doubt(swarm, service))?;
+
+    let name = service.name();
+    let what = quote(&subject);
+    Some(say!(
+        language,
+        "The simulator cannot tell whether `{name}` works, because it would have to guess about \
+         {what}. Try another way.",
+        "시뮬레이터가 {what} 부분을 추측해야 해서 `{name}` 서비스가 동작하는지 판정할 수 없습니다. \
+         다른 방법을 써 보세요."
+    ))
+}
+
+/// Returns a detail of a gap in the model that concerns the current spec of a service. A gap from
+/// before `spec_since`, when that spec got its first task, counts only if the spec mentions it.
+fn noted_gap(context: &Context, service: &Service, spec_since: SimTime) -> Option<String> {
+    let command = custom_command(context, &service.spec.task);
+    let check = health_command(&service.spec.task).map(|words| words.join(" "));
+
+    let mut gaps = context
+        .gaps
+        .iter()
+        .filter(|&(_, subject, ..)| subject == service.name());
+    gaps.find_map(|(kind, _, noted_at, details)| {
+        let spec_text = match kind {
             GapKind::HealthCheck | GapKind::Port => check.as_deref()?,
             GapKind::Server | GapKind::Internet | GapKind::NotSimulated | GapKind::Limit => {
                 command.as_deref()?
@@ -275,21 +334,15 @@ pub(super) fn guess(swarm: &Swarm, service: &Service, language: &str) -> Option<
         };
         details
             .iter()
-            .find(|it| at >= since || text.contains(*it))
+            .find(|detail| noted_at >= spec_since || spec_text.contains(*detail))
             .cloned()
-    });
-    let what = noted.or_else(|| {
-        let mut tasks = context
-            .store
-            .tasks_of_service(service.id)
-            .filter(|it| swarm.is_healthy(it));
-        let table = swarm.proxies.table(swarm.cluster(), tasks.next()?, false)?;
-        table.all_doubts().iter().next().map(|it| (*it).to_owned())
-    })?;
-    let what = quote(&what);
-    Some(say!(
-        language,
-        "The simulator cannot tell whether `{name}` works, because it would have to guess about {what}. Try another way.",
-        "시뮬레이터가 {what} 부분을 추측해야 해서 `{name}` 서비스가 동작하는지 판정할 수 없습니다. 다른 방법을 써 보세요."
-    ))
+    })
+}
+
+/// If a service is a proxy, returns something that keeps its routes from being known.
+fn proxy_doubt(swarm: &Swarm, service: &Service) -> Option<String> {
+    let mut tasks = swarm.kernel.store.tasks_of_service(service.id);
+    let healthy = tasks.find(|task| swarm.is_healthy(task))?;
+    let table = swarm.proxies.table(swarm.cluster(), healthy, false)?;
+    table.all_doubts().iter().next().map(|&it| it.to_owned())
 }

@@ -15,10 +15,13 @@ impl SeenValues<'_> {
         self.0.iter().any(|it| it.code() == code)
     }
 
+    /// Returns an argument of the message about the observed property `what`.
     fn get(&self, what: &str, argument: &str) -> Option<&Argument> {
-        let is_it =
-            |it: &&Message| matches!(it.arg("what"), Some(Argument::Text(own)) if own == what);
-        self.0.iter().find(is_it)?.arg(argument)
+        let message = self.0.iter().find(|message| match message.arg("what") {
+            Some(Argument::Text(property)) => property == what,
+            _ => false,
+        })?;
+        message.arg(argument)
     }
 
     fn count(&self, what: &str) -> Option<u64> {
@@ -40,62 +43,95 @@ impl SeenValues<'_> {
         wanted: &[(&str, Vec<String>)],
         language: &str,
     ) -> Vec<String> {
-        let sentences = wanted.iter().filter_map(|(what, values)| {
+        let mut sentences = Vec::new();
+        for (what, values) in wanted {
             let seen = self.text(what);
-            let fits = values.is_empty() || seen.as_ref().is_some_and(|it| values.contains(it));
-            let (what, seen, values) = (
-                term(what, language),
-                quotes(seen.as_slice(), language),
-                quotes(values, language),
-            );
-            (!fits).then(|| {
-                say!(
-                    language,
-                    "The {what} of `{name}` is {seen}; the goal is {values}.",
-                    "`{name}`의 {what}: {seen}. 목표는 {values}입니다."
-                )
-            })
-        });
-        sentences.collect()
+            if values.is_empty() || seen.as_ref().is_some_and(|it| values.contains(it)) {
+                continue;
+            }
+
+            let what = term(what, language);
+            let seen = quotes(seen.as_slice(), language);
+            let values = quotes(values, language);
+            sentences.push(say!(
+                language,
+                "The {what} of `{name}` is {seen}; the goal is {values}.",
+                "`{name}`의 {what}: {seen}. 목표는 {values}입니다."
+            ));
+        }
+        sentences
     }
 }
 
 /// Describes how a finished run missed a goal. The list is empty if the observed values would not
 /// help a learner. `present` is the learner's current time, if the learner can still type and the
 /// swarm changes after that time.
-pub(super) fn of(
+pub(super) fn describe(
     goal: &Expectation,
     judgement: &Judgement,
     run: &Simulation,
     present: Option<SimTime>,
     language: &str,
 ) -> Vec<String> {
+    let mut sentences = describe_claim(&goal.claim, judgement, run, language);
+    let Some(first) = sentences.first_mut() else {
+        return sentences;
+    };
+
+    // The first sentence says when the goal is missed, and whether that is still to come.
+    if matches!(goal.when, When::At(_) | When::Always { .. })
+        && let Some(at) = judgement.at
+    {
+        let at = moment(at);
+        *first = say!(language, "At {at}: {first}", "{at} 시점: {first}");
+    }
+    if let Some(present) = present
+        && judgement.at.is_none_or(|at| at > present)
+    {
+        *first = say!(
+            language,
+            "If you type nothing more, this will be the result. {first}",
+            "더 입력하지 않으면 결과는 이렇게 됩니다. {first}"
+        );
+    }
+    sentences
+}
+
+fn describe_claim(
+    claim: &Claim,
+    judgement: &Judgement,
+    run: &Simulation,
+    language: &str,
+) -> Vec<String> {
     let seen = SeenValues(match judgement.observed.arg("values") {
         Some(Argument::Messages(values)) => values,
         _ => &[],
     });
-    let claim = match &goal.claim {
-        Claim::Tolerant(it) => &it.claim,
+    let claim = match claim {
+        Claim::Tolerant(tolerant) => &tolerant.claim,
         claim => claim,
     };
-    let mut sentences = match claim {
+
+    match claim {
         Claim::Service(claim) if seen.has("expect.no_service") => {
-            no_service(&claim.service, run, language)
+            describe_missing_service(&claim.service, run, language)
         }
-        Claim::Service(claim) => of_service(claim, &seen, language),
-        Claim::Node(claim) => of_node(claim, &seen, language),
+        Claim::Service(claim) => describe_service(claim, &seen, language),
+        Claim::Node(claim) => describe_node(claim, &seen, language),
         Claim::Quorum(true) => vec![say!(
             language,
             "The managers have no quorum.",
             "매니저에 쿼럼이 없습니다."
         )],
-        Claim::Page(it) => vec![output(&format!("curl {}", it.address), &seen, language)],
+        Claim::Page(claim) => {
+            let line = format!("curl {}", claim.address);
+            vec![describe_output(&line, &seen, language)]
+        }
         // The output of a shell script would mean nothing to a learner, so show only the goal's
         // `why` text.
-        Claim::Output(it) if it.line.contains(['|', ';', '$', '{']) => Vec::new(),
-        Claim::Output(it) => vec![output(&it.line, &seen, language)],
-        Claim::Traffic(_) if seen.count("failed").is_some_and(|it| it > 0) => {
-            let count = seen.count("failed").unwrap_or_default();
+        Claim::Output(claim) if claim.line.contains(['|', ';', '$', '{']) => Vec::new(),
+        Claim::Output(claim) => vec![describe_output(&claim.line, &seen, language)],
+        Claim::Traffic(_) if let Some(count @ 1..) = seen.count("failed") => {
             let s = plural(count);
             vec![say!(
                 language,
@@ -111,30 +147,16 @@ pub(super) fn of(
                 "현재 스웜의 상태: {seen}."
             )]
         }
-    };
-    if let (When::At(_) | When::Always { .. }, Some(at), Some(first)) =
-        (goal.when, judgement.at, sentences.first_mut())
-    {
-        let at = moment(at);
-        *first = say!(language, "At {at}: {first}", "{at} 시점: {first}");
     }
-    if let Some((present, first)) = present.zip(sentences.first_mut())
-        && judgement.at.is_none_or(|at| at > present)
-    {
-        *first = say!(
-            language,
-            "If you type nothing more, this will be the result. {first}",
-            "더 입력하지 않으면 결과는 이렇게 됩니다. {first}"
-        );
-    }
-    sentences
 }
 
-fn output(line: &str, seen: &SeenValues<'_>, language: &str) -> String {
+/// Says what a command prints. Of a web page, only the title is quoted.
+fn describe_output(line: &str, seen: &SeenValues<'_>, language: &str) -> String {
     let text = seen.text("error").or_else(|| seen.text("output"));
     let title = text
         .as_deref()
-        .and_then(|it| it.lines().find(|it| it.contains("<title>")));
+        .and_then(|text| text.lines().find(|line| line.contains("<title>")));
+
     let line = quote(line);
     match title.or(text.as_deref()).map(quote) {
         Some(text) => say!(language, "{line} prints {text}.", "{line}의 출력: {text}."),
@@ -146,30 +168,38 @@ fn output(line: &str, seen: &SeenValues<'_>, language: &str) -> String {
     }
 }
 
-fn no_service(name: &str, run: &Simulation, language: &str) -> Vec<String> {
+fn describe_missing_service(name: &str, run: &Simulation, language: &str) -> Vec<String> {
     let swarm = run.swarm();
-    let others = swarm.kernel.store.services().map(|it| it.name().to_owned());
-    let mut sentences = vec![
-        match &others.filter(|it| it != name).collect::<Vec<_>>()[..] {
-            [] => say!(
-                language,
-                "There is no service `{name}`.",
-                "`{name}` 서비스가 없습니다."
-            ),
-            others => {
-                let others = quotes(others, language);
-                say!(
-                    language,
-                    "There is no service `{name}`, only {others}.",
-                    "`{name}` 서비스가 없습니다. 있는 서비스: {others}."
-                )
-            }
-        },
-    ];
+    let others: Vec<String> = swarm
+        .kernel
+        .store
+        .services()
+        .map(|service| service.name().to_owned())
+        .filter(|other| other != name)
+        .collect();
+
+    let mut sentences = Vec::new();
+    if others.is_empty() {
+        sentences.push(say!(
+            language,
+            "There is no service `{name}`.",
+            "`{name}` 서비스가 없습니다."
+        ));
+    } else {
+        let others = quotes(&others, language);
+        sentences.push(say!(
+            language,
+            "There is no service `{name}`, only {others}.",
+            "`{name}` 서비스가 없습니다. 있는 서비스: {others}."
+        ));
+    }
+
+    // The learner may have started a container instead of a service.
     let mut containers = swarm.standalones().iter();
-    if let Some(it) = containers.find(|it| !it.was_task() && it.container.runs_at(swarm.kernel.now))
-    {
-        let (name, host) = (&it.name, &it.host);
+    let running = containers.find(|it| !it.was_task() && it.container.runs_at(swarm.kernel.now));
+    if let Some(container) = running {
+        let name = &container.name;
+        let host = &container.host;
         sentences.push(say!(
             language,
             "Your container `{name}` belongs to `{host}` alone: the swarm does not manage it.",
@@ -183,8 +213,47 @@ fn texts(value: Option<impl ToString>) -> Vec<String> {
     Vec::from_iter(value.map(|it| it.to_string()))
 }
 
-fn of_service(claim: &ServiceClaim, seen: &SeenValues<'_>, language: &str) -> Vec<String> {
-    let (name, mut sentences) = (&claim.service, Vec::new());
+/// Describes the first number of tasks that is not as a claim wants it.
+fn describe_wrong_count(
+    claim: &ServiceClaim,
+    seen: &SeenValues<'_>,
+    language: &str,
+) -> Option<String> {
+    let name = &claim.service;
+    let place = match &claim.node {
+        Some(node) => say!(language, " on `{node}`", "`{node}`에서 "),
+        None => String::new(),
+    };
+
+    for (what, wanted) in claim.counts() {
+        if let Some(wanted) = wanted
+            && let Some(count) = seen.count(what)
+            && !wanted.holds(count)
+        {
+            let what = term(what, language);
+            let wanted = amount(wanted, language);
+            let s = plural(count);
+            return Some(say!(
+                language,
+                "`{name}` has {count} {what} task{s}{place}; the goal is {wanted}.",
+                "{place}{what} `{name}`의 태스크는 {count}개입니다. 목표는 {wanted}입니다."
+            ));
+        }
+    }
+    None
+}
+
+/// Returns whether an image is the wanted one, whose name may end with the wildcard `*`.
+fn is_wanted_image(image: &str, wanted: &str) -> bool {
+    match wanted.strip_suffix('*') {
+        Some(prefix) => image.starts_with(prefix),
+        None => image == wanted,
+    }
+}
+
+fn describe_service(claim: &ServiceClaim, seen: &SeenValues<'_>, language: &str) -> Vec<String> {
+    let name = &claim.service;
+    let mut sentences = Vec::new();
     if claim.exists == Some(false) {
         sentences.push(say!(
             language,
@@ -192,37 +261,14 @@ fn of_service(claim: &ServiceClaim, seen: &SeenValues<'_>, language: &str) -> Ve
             "`{name}` 서비스가 아직 있습니다."
         ));
     }
-    let place = claim
-        .node
-        .as_ref()
-        .map(|node| say!(language, " on `{node}`", "`{node}`에서 "))
-        .unwrap_or_default();
-    for (what, wanted) in claim.counts() {
-        if let Some((wanted, count)) = wanted
-            .zip(seen.count(what))
-            .filter(|(it, count)| !it.holds(*count))
-        {
-            let (what, wanted, s) = (
-                term(what, language),
-                amount(wanted, language),
-                plural(count),
-            );
-            sentences.push(say!(
-                language,
-                "`{name}` has {count} {what} task{s}{place}; the goal is {wanted}.",
-                "{place}{what} `{name}`의 태스크는 {count}개입니다. 목표는 {wanted}입니다."
-            ));
-            break;
-        }
-    }
+    sentences.extend(describe_wrong_count(claim, seen, language));
+
     if let Some(wanted) = claim.image.as_deref().map(familiar) {
-        let fits = |it: &str| {
-            wanted
-                .strip_suffix('*')
-                .map_or(it == wanted, |start| it.starts_with(start))
-        };
         let images = seen.text("image").unwrap_or_default();
-        if let Some(image) = images.split_whitespace().find(|it| !fits(it)) {
+        let wrong_image = images
+            .split_whitespace()
+            .find(|image| !is_wanted_image(image, &wanted));
+        if let Some(image) = wrong_image {
             let wanted = wanted.trim_end_matches(['*', ':']);
             sentences.push(say!(
                 language,
@@ -237,18 +283,17 @@ fn of_service(claim: &ServiceClaim, seen: &SeenValues<'_>, language: &str) -> Ve
             ));
         }
     }
+
     let mounts = seen.text("mounts").unwrap_or_default();
-    for mount in claim
-        .mounts
-        .iter()
-        .filter(|it| !mounts.split(' ').any(|own| own.ends_with(*it)))
-    {
+    let is_mounted = |mount: &str| mounts.split(' ').any(|it| it.ends_with(mount));
+    for mount in claim.mounts.iter().filter(|mount| !is_mounted(mount)) {
         sentences.push(say!(
             language,
             "`{name}` lacks the mount `{mount}`.",
             "`{name}`에 `{mount}` 마운트가 없습니다."
         ));
     }
+
     let wanted = [
         ("update", texts(claim.update)),
         ("reserved CPUs", texts(claim.reserves.cpus)),
@@ -258,27 +303,30 @@ fn of_service(claim: &ServiceClaim, seen: &SeenValues<'_>, language: &str) -> Ve
     sentences
 }
 
-fn of_node(claim: &NodeClaim, seen: &SeenValues<'_>, language: &str) -> Vec<String> {
+fn describe_node(claim: &NodeClaim, seen: &SeenValues<'_>, language: &str) -> Vec<String> {
     let name = &claim.node;
     let roles = claim
         .role
         .iter()
-        .flat_map(|it| &it.0)
-        .map(|it| it.as_str().to_owned())
+        .flat_map(|roles| &roles.0)
+        .map(|role| role.as_str().to_owned())
         .collect::<Vec<_>>();
+
     if seen.has("expect.no_node") || seen.text("role").as_deref() == Some("none") {
         return vec![say!(
             language,
             "`{name}` is not in the swarm.",
             "`{name}` 노드가 스웜에 없습니다."
         )];
-    } else if roles == ["none"] {
+    }
+    if roles == ["none"] {
         return vec![say!(
             language,
             "`{name}` is in the list of nodes.",
             "`{name}` 노드가 노드 목록에 있습니다."
         )];
     }
+
     let wanted = [
         ("role", roles),
         ("state", texts(claim.state)),

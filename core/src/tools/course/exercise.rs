@@ -1,7 +1,8 @@
 //! Starts a lesson and evaluates a learner's session in it.
 
 use super::inventory::{ForbiddenChange, GoalSubject, LessonInventory};
-use super::judge::{LearnerWork, LessonGrader, Rules};
+use super::judge::{LearnerWork, LessonGrader, LessonTrace, Rules};
+use super::ruling::PlayedLesson;
 use super::{AccountEntry, Error, Goal, GoalState, account, type_lines};
 use crate::run::console::Console;
 use crate::run::scenario::{Action, Claim, FIRST_REVISION, Lesson, ParsedScenario, SharedScenario};
@@ -75,9 +76,8 @@ impl Exercise {
     /// Runs the commands of a session to the end of this lesson, and evaluates each goal. If the
     /// session cannot run, returns one open goal with the error.
     pub fn goals(&self, console: &Console, language: &str) -> Vec<Goal> {
-        let goals = self
-            .judge(console)
-            .goals(&LearnerWork::at(console, &self.scenario), language);
+        let work = LearnerWork::from_console(console, &self.scenario);
+        let goals = self.grader(console).goals(&work, language);
         goals.unwrap_or_else(|mistakes| {
             vec![Goal {
                 index: 0,
@@ -99,17 +99,20 @@ impl Exercise {
     /// Lists the events of a session from the start of the lesson to its end, or the latest ones if
     /// there are many. The list is empty if the session cannot run.
     pub fn account(&self, console: &Console, language: &str) -> Vec<AccountEntry> {
-        let work = LearnerWork::at(console, &self.scenario);
-        match (self.lesson(), self.judge(console).as_typed(&work, true)) {
-            (Ok(lesson), Ok(played)) => account::of(
-                &played.run,
-                &self.scenario,
-                lesson.begins,
-                work.now,
-                language,
-            ),
-            _ => Vec::new(),
-        }
+        let Ok(lesson) = self.lesson() else {
+            return Vec::new();
+        };
+        let work = LearnerWork::from_console(console, &self.scenario);
+        let Ok(played) = self.grader(console).replay(&work, LessonTrace::Kept) else {
+            return Vec::new();
+        };
+        account::summarize(
+            &played.run,
+            &self.scenario,
+            lesson.begins,
+            work.now,
+            language,
+        )
     }
 
     /// Returns whether the lesson can still be solved without `undo` or `reset`. That is false if
@@ -119,54 +122,81 @@ impl Exercise {
         let Some(lesson) = self.lesson().ok().filter(|it| !it.solution.is_empty()) else {
             return true;
         };
-        let (mut judge, work) = (
-            self.judge(console),
-            LearnerWork::at(console, &self.scenario),
-        );
-        let is_late = lesson
-            .countdown
-            .as_ref()
-            .is_some_and(|it| it.to <= work.now);
-        let is_harmed = judge.as_typed(&work, false).is_ok_and(|played| {
-            let present = LessonInventory::of(console.simulation(), &self.scenario);
-            let breaches = played
-                .before
-                .breaches(&present, &self.scenario.teaching.free);
-            let mut later = self
-                .scenario
-                .steps
-                .iter()
-                .filter(|it| it.at >= lesson.begins);
-            // If the lesson itself wipes a machine, the loss is intended: recovering from it is the
-            // exercise.
-            let is_planned = later.any(|it| matches!(it.action, Action::Wipe { .. }));
-            played.states.contains(&GoalState::Lost)
-                || is_late && !console.simulation().holds(&Claim::Quorum(true))
-                || self.scenario.is_closed()
-                    && !is_planned
-                    && breaches.iter().any(ForbiddenChange::is_destructive)
-        });
-        if !is_harmed {
+
+        let mut grader = self.grader(console);
+        let work = LearnerWork::from_console(console, &self.scenario);
+        let is_harmed = grader
+            .replay(&work, LessonTrace::Off)
+            .is_ok_and(|played| self.has_irreversible_harm(lesson, console, &played));
+        !is_harmed
+            || grader.is_solved(&work)
+            || self.has_working_solution(lesson, console, &mut grader)
+    }
+
+    /// Returns whether a goal is lost, the managers have no quorum after the countdown, or the
+    /// learner has destroyed the swarm or a volume of a closed lesson.
+    fn has_irreversible_harm(
+        &self,
+        lesson: &Lesson,
+        console: &Console,
+        played: &PlayedLesson,
+    ) -> bool {
+        if played.states.contains(&GoalState::Lost) {
             return true;
         }
+
+        let simulation = console.simulation();
+        let now = simulation.moment().time;
+        let is_late = lesson.countdown.as_ref().is_some_and(|it| it.to <= now);
+        if is_late && !simulation.holds(&Claim::Quorum(true)) {
+            return true;
+        }
+
+        // If the lesson itself wipes a machine, the loss is intended: recovering from it is the
+        // exercise.
+        let is_loss_planned = self
+            .scenario
+            .steps
+            .iter()
+            .any(|step| step.at >= lesson.begins && matches!(step.action, Action::Wipe { .. }));
+        if is_loss_planned || !self.scenario.is_closed() {
+            return false;
+        }
+
+        let present = LessonInventory::of(simulation, &self.scenario);
+        let breaches = played
+            .before
+            .breaches(&present, &self.scenario.teaching.free);
+        breaches.iter().any(ForbiddenChange::is_destructive)
+    }
+
+    /// Returns whether a solution still solves the lesson, either whole or from one of its lines on.
+    fn has_working_solution(
+        &self,
+        lesson: &Lesson,
+        console: &Console,
+        grader: &mut LessonGrader<'_>,
+    ) -> bool {
         let mut start = console.clone();
         if start.is_inside() {
             start.type_line("exit");
         }
         start.type_line(&format!("on {}", self.scenario.first_manager()));
-        let mut ways = std::iter::once(&lesson.solution).chain(&lesson.also);
-        judge.is_solved(&work)
-            || ways.any(|way| {
-                let commands = super::commands(way);
-                (0..commands.len()).any(|first| {
-                    let mut copy = start.clone();
-                    type_lines(&mut copy, &commands[first..].join("\n"));
-                    judge.is_solved(&LearnerWork::at(&copy, &self.scenario))
-                })
-            })
+
+        for solution in std::iter::once(&lesson.solution).chain(&lesson.also) {
+            let commands = super::commands(solution);
+            for first in 0..commands.len() {
+                let mut copy = start.clone();
+                type_lines(&mut copy, &commands[first..].join("\n"));
+                if grader.is_solved(&LearnerWork::from_console(&copy, &self.scenario)) {
+                    return true;
+                }
+            }
+        }
+        false
     }
 
-    pub(super) fn judge(&self, console: &Console) -> LessonGrader<'_> {
+    pub(super) fn grader(&self, console: &Console) -> LessonGrader<'_> {
         let budget = console.simulation().budget().for_lesson();
         LessonGrader::new(self, Rules::Current, budget)
     }

@@ -5,7 +5,7 @@
 //! services and containers that cannot interfere with those of the lesson.
 
 use super::properties::{self, Properties, PropertyChange, ROLLOUT, changes, fields};
-use super::words::{quotes, say, term, thing};
+use super::words::{object_name, quotes, say, term};
 use crate::run::scenario::{AllowedChange, Claim, EXISTS, LessonObjectKind, Scenario};
 use crate::run::simulation::Simulation;
 use crate::shell::{WORKING_DIRECTORY, absolute, file_text};
@@ -32,7 +32,9 @@ const COPIED_LENGTH_MIN: usize = 5;
 
 /// The objects of a cluster at one moment, with their properties.
 #[derive(Clone, Debug, Default)]
-pub(super) struct LessonInventory(Vec<InventoryObject>);
+pub(super) struct LessonInventory {
+    objects: Vec<InventoryObject>,
+}
 
 /// The state of the objects that a goal is about. Two differ if one of those objects has changed.
 #[derive(Clone, Debug, PartialEq)]
@@ -53,9 +55,43 @@ struct InventoryObject {
 }
 
 impl InventoryObject {
-    fn values(&self, property: &'static str) -> impl Iterator<Item = &str> {
-        let own = self.properties.iter().filter(move |it| it.0 == property);
-        own.flat_map(|it| &it.1).map(String::as_str)
+    fn values(&self, property: &str) -> &[String] {
+        properties::values(&self.properties, property)
+    }
+
+    /// Returns whether `free` lets a learner create or remove the object.
+    fn may_come_or_go(&self, free: &[AllowedChange]) -> bool {
+        self.may_change(EXISTS, "", free)
+    }
+
+    fn may_change(&self, property: &str, value: &str, free: &[AllowedChange]) -> bool {
+        property == ROLLOUT
+            || free
+                .iter()
+                .any(|allowed| allowed.covers(self.kind, &self.name, property, value))
+    }
+
+    /// Returns the `OVERRIDES` and `RESTRICTIONS` of a new object, as changes.
+    fn departures_from_image(&self) -> Vec<PropertyChange> {
+        let is_restriction = |value: &String| RESTRICTIONS.iter().any(|key| value.starts_with(key));
+
+        let mut departures = changes(&Vec::new(), &self.properties);
+        for change in &mut departures {
+            if change.property == "settings" {
+                change.gained.retain(is_restriction);
+            } else if !OVERRIDES.contains(&change.property) {
+                change.gained.clear();
+            }
+        }
+        departures
+    }
+
+    fn breach(&self, how: ForbiddenChangeKind) -> ForbiddenChange {
+        ForbiddenChange {
+            kind: self.kind,
+            name: self.name.clone(),
+            how,
+        }
     }
 }
 
@@ -76,79 +112,35 @@ enum ForbiddenChangeKind {
 
 impl LessonInventory {
     pub(super) fn of(run: &Simulation, scenario: &Scenario) -> Self {
-        let (context, mut inventory) = (&run.swarm().kernel, Self::default());
+        use LessonObjectKind::{Config, File, Network, Secret, Service};
+
+        let context = &run.swarm().kernel;
         let store = &context.store;
-        let machines = scenario.nodes.iter();
-        let members = machines
-            .filter_map(|it| Some((&it.name, store.node(run.node_of(&it.name)?)?)))
-            .collect::<Vec<_>>();
-        if !members.is_empty() && !context.raft.is_empty() {
-            let cluster = store.cluster();
-            inventory.add(
-                LessonObjectKind::Swarm,
-                "",
-                cluster.generation.to_string(),
-                properties::of_swarm(cluster),
-            );
+        let mut inventory = Self::default();
+        inventory.add_swarm_and_nodes(run, scenario);
+
+        for service in store.services() {
+            let properties = properties::of_service(context, &service.spec);
+            inventory.add(Service, service.name(), properties);
         }
-        let mut add =
-            |kind, name: &str, properties| inventory.add(kind, name, String::new(), properties);
-        for (name, node) in members {
-            add(LessonObjectKind::Node, name, properties::of_node(node));
+        inventory.add_containers(run);
+        for network in store.networks() {
+            let properties = vec![("settings", fields(&network.spec))];
+            inventory.add(Network, network.name(), properties);
         }
-        for it in store.services() {
-            add(
-                LessonObjectKind::Service,
-                it.name(),
-                properties::of_service(context, &it.spec),
-            );
-        }
-        for it in run
-            .swarm()
-            .standalones()
-            .iter()
-            .filter(|it| !it.was_task() && it.container.runs_at(context.now))
-        {
-            let host = &it.settings.host;
-            let ports = host
-                .port_bindings
-                .keys()
-                .chain((host.network_mode == "host").then_some(&host.network_mode));
-            add(
-                LessonObjectKind::Container,
-                &it.name,
-                vec![
-                    ("image", vec![familiar(&it.task.spec.container.image)]),
-                    ("ports", ports.cloned().collect()),
-                ],
-            );
-        }
-        for it in store.networks() {
-            add(
-                LessonObjectKind::Network,
-                it.name(),
-                vec![("settings", fields(&it.spec))],
-            );
-        }
+
         let content = |data: &[u8]| vec![(CONTENT, vec![file_text(data)])];
-        for it in store.secrets() {
-            add(
-                LessonObjectKind::Secret,
-                &it.annotations.name,
-                content(&it.data),
-            );
+        for secret in store.secrets() {
+            inventory.add(Secret, &secret.annotations.name, content(&secret.data));
         }
-        for it in store.configs() {
-            add(
-                LessonObjectKind::Config,
-                &it.annotations.name,
-                content(&it.data),
-            );
+        for config in store.configs() {
+            inventory.add(Config, &config.annotations.name, content(&config.data));
         }
+
         let files = context.client.files_at(scenario.first_manager());
         for name in scenario.files.keys() {
             if let Some(text) = files.read(&absolute(WORKING_DIRECTORY, name)) {
-                add(LessonObjectKind::File, name, content(text.as_bytes()));
+                inventory.add(File, name, content(text.as_bytes()));
             }
         }
         inventory.add_volumes(context);
@@ -166,7 +158,7 @@ impl LessonInventory {
         };
 
         if !services.is_empty() || node.is_some() {
-            self.0.retain(|object| match object.kind {
+            self.objects.retain(|object| match object.kind {
                 LessonObjectKind::Service => services.contains(&object.name.as_str()),
                 LessonObjectKind::Node => node == Some(&object.name),
                 _ => false,
@@ -179,8 +171,53 @@ impl LessonInventory {
             .map(|service| ServiceSpec::clone(&service.spec))
             .collect();
         GoalSubject {
-            objects: self.0,
+            objects: self.objects,
             specs,
+        }
+    }
+
+    fn add_swarm_and_nodes(&mut self, run: &Simulation, scenario: &Scenario) {
+        let context = &run.swarm().kernel;
+        let members: Vec<_> = scenario
+            .nodes
+            .iter()
+            .filter_map(|machine| {
+                let node = context.store.node(run.node_of(&machine.name)?)?;
+                Some((&machine.name, node))
+            })
+            .collect();
+
+        if !members.is_empty() && !context.raft.is_empty() {
+            let cluster = context.store.cluster();
+            self.objects.push(InventoryObject {
+                kind: LessonObjectKind::Swarm,
+                name: String::new(),
+                identity: cluster.generation.to_string(),
+                properties: properties::of_swarm(cluster),
+            });
+        }
+        for (name, node) in members {
+            self.add(LessonObjectKind::Node, name, properties::of_node(node));
+        }
+    }
+
+    /// Adds the running containers that have never been tasks.
+    fn add_containers(&mut self, run: &Simulation) {
+        let swarm = run.swarm();
+        let running = swarm.standalones().iter().filter(|standalone| {
+            !standalone.was_task() && standalone.container.runs_at(swarm.kernel.now)
+        });
+
+        for standalone in running {
+            let host_config = &standalone.settings.host;
+            let mut ports: Vec<String> = host_config.port_bindings.keys().cloned().collect();
+            if host_config.network_mode == "host" {
+                ports.push(host_config.network_mode.clone());
+            }
+
+            let image = familiar(&standalone.task.spec.container.image);
+            let properties = vec![("image", vec![image]), ("ports", ports)];
+            self.add(LessonObjectKind::Container, &standalone.name, properties);
         }
     }
 
@@ -188,50 +225,48 @@ impl LessonInventory {
     fn add_volumes(&mut self, context: &Context) {
         for (host, volumes) in &context.volumes {
             for (name, volume) in volumes {
-                let files = context.client.files_at(host).tree(&mountpoint(name));
-                let files = files.iter().filter(|(_, text)| !text.is_empty());
-                let files = files
+                let tree = context.client.files_at(host).tree(&mountpoint(name));
+                let files: Vec<String> = tree
+                    .iter()
+                    .filter(|(_, text)| !text.is_empty())
                     .map(|(path, text)| format!("{path}={text}"))
-                    .collect::<Vec<_>>();
+                    .collect();
                 if !files.is_empty() {
-                    self.add(
-                        LessonObjectKind::Volume,
-                        name,
-                        format!("{host} {}", volume.created_at),
-                        vec![(CONTENT, files)],
-                    );
+                    self.objects.push(InventoryObject {
+                        kind: LessonObjectKind::Volume,
+                        name: name.clone(),
+                        identity: format!("{host} {}", volume.created_at),
+                        properties: vec![(CONTENT, files)],
+                    });
                 }
             }
         }
     }
 
-    fn add(
-        &mut self,
-        kind: LessonObjectKind,
-        name: &str,
-        identity: String,
-        properties: Properties,
-    ) {
-        self.0.push(InventoryObject {
+    /// Adds an object that its kind and name identify.
+    fn add(&mut self, kind: LessonObjectKind, name: &str, properties: Properties) {
+        self.objects.push(InventoryObject {
             kind,
             name: name.to_owned(),
-            identity,
+            identity: String::new(),
             properties,
         });
     }
 
-    fn find(&self, like: &InventoryObject) -> Option<&InventoryObject> {
-        self.0
-            .iter()
-            .find(|it| (it.kind, &it.name, &it.identity) == (like.kind, &like.name, &like.identity))
+    /// Returns the counterpart of an object of another inventory.
+    fn find(&self, other: &InventoryObject) -> Option<&InventoryObject> {
+        self.objects.iter().find(|object| {
+            object.kind == other.kind
+                && object.name == other.name
+                && object.identity == other.identity
+        })
     }
 
     fn service(&self, name: &str) -> Option<&Properties> {
-        let found = self
-            .0
+        self.objects
             .iter()
-            .find(|it| it.kind == LessonObjectKind::Service && it.name == name);
-        found.map(|it| &it.properties)
+            .find(|object| object.kind == LessonObjectKind::Service && object.name == name)
+            .map(|service| &service.properties)
     }
 
     /// Returns how a service differs in `other`, or `None` unless both inventories have the
@@ -243,70 +278,70 @@ impl LessonInventory {
     /// Returns the changes from this inventory to `later` that are neither harmless nor allowed by
     /// `free`.
     pub(super) fn breaches(&self, later: &Self, free: &[AllowedChange]) -> Vec<ForbiddenChange> {
-        let is_free = |of: &InventoryObject, property: &str, value: &str| {
-            property == ROLLOUT
-                || free
-                    .iter()
-                    .any(|it| it.covers(of.kind, &of.name, property, value))
-        };
-        let mut all = Vec::new();
-        let mut add = |of: &InventoryObject, how| {
-            all.push(ForbiddenChange {
-                kind: of.kind,
-                name: of.name.clone(),
-                how,
-            });
-        };
-        for old in self
-            .0
-            .iter()
-            .filter(|it| later.find(it).is_none() && !is_free(it, EXISTS, ""))
-        {
-            add(old, ForbiddenChangeKind::Gone);
+        let mut breaches = Vec::new();
+        for old in &self.objects {
+            if later.find(old).is_some() || old.may_come_or_go(free) {
+                continue;
+            }
+            breaches.push(old.breach(ForbiddenChangeKind::Gone));
             if old.kind == LessonObjectKind::Swarm {
                 // All other objects were lost with the swarm, so do not list them.
-                return all;
+                return breaches;
             }
         }
-        for new in &later.0 {
+
+        for new in &later.objects {
             let changed = match self.find(new) {
                 Some(old) => changes(&old.properties, &new.properties),
-                None if is_free(new, EXISTS, "") => {
-                    let mut set = changes(&Vec::new(), &new.properties);
-                    for change in set
-                        .iter_mut()
-                        .filter(|it| !OVERRIDES.contains(&it.property))
-                    {
-                        let is_setting = change.property == "settings";
-                        change.gained.retain(|it| {
-                            is_setting && RESTRICTIONS.iter().any(|key| it.starts_with(key))
-                        });
-                    }
-                    set
-                }
+                None if new.may_come_or_go(free) => new.departures_from_image(),
                 None => {
                     if self.is_affected_by(new, later) {
-                        add(new, ForbiddenChangeKind::Added);
+                        breaches.push(new.breach(ForbiddenChangeKind::Added));
                     }
                     continue;
                 }
             };
-            for mut change in changed {
-                let property = change.property;
-                change.lost.retain(|it| !is_free(new, property, it));
-                change.gained.retain(|it| !is_free(new, property, it));
-                if property == "env" && change.lost.is_empty() {
-                    change
-                        .gained
-                        .retain(|it| !self.is_harmless_variable(new, it));
-                }
-                let may_grow = matches!(property, "labels" | CONTENT);
-                if !change.lost.is_empty() || !change.gained.is_empty() && !may_grow {
-                    add(new, ForbiddenChangeKind::Changed(change));
+            for change in changed {
+                if let Some(forbidden) = self.forbidden_part(new, change, free) {
+                    breaches.push(new.breach(ForbiddenChangeKind::Changed(forbidden)));
                 }
             }
         }
-        all
+        breaches
+    }
+
+    /// Returns what is left of a change to `object` without the allowed and the harmless values.
+    fn forbidden_part(
+        &self,
+        object: &InventoryObject,
+        mut change: PropertyChange,
+        free: &[AllowedChange],
+    ) -> Option<PropertyChange> {
+        let property = change.property;
+        let is_forbidden = |value: &String| !object.may_change(property, value, free);
+        change.lost.retain(is_forbidden);
+        change.gained.retain(is_forbidden);
+        if !change.lost.is_empty() {
+            return Some(change);
+        }
+
+        // The change only adds values.
+        match property {
+            "labels" | CONTENT => return None,
+            "env" => change
+                .gained
+                .retain(|entry| !self.is_harmless_variable(object, entry)),
+            _ => {}
+        }
+        (!change.gained.is_empty()).then_some(change)
+    }
+
+    /// Returns the values that any object has for a property.
+    fn values(&self, property: &'static str) -> impl Iterator<Item = &str> {
+        self.objects
+            .iter()
+            .flat_map(move |object| object.values(property))
+            .map(String::as_str)
     }
 
     /// Returns whether a service's new environment variable is harmless. It must not configure the
@@ -314,45 +349,46 @@ impl LessonInventory {
     /// elsewhere, such as a password.
     fn is_harmless_variable(&self, service: &InventoryObject, entry: &str) -> bool {
         let (name, value) = entry.split_once('=').unwrap_or((entry, ""));
+        if SYSTEM_VARIABLES.iter().any(|it| name.starts_with(it)) {
+            return false;
+        }
+
+        // An image that needs `POSTGRES_PASSWORD` is taken to read every `POSTGRES_...`.
         let family = name.split('_').next();
-        let images = service.values("image").filter_map(WellKnownImage::of);
-        let mut needed = images.flat_map(|it| it.needs);
-        let variables = || {
-            self.0
-                .iter()
-                .flat_map(|it| it.values("env"))
-                .filter_map(|it| it.split_once('='))
-        };
-        let contents = self
-            .0
+        let configures_image = service
+            .values("image")
             .iter()
-            .flat_map(|it| it.values(CONTENT))
-            .map(str::trim);
-        let mut known = variables().map(|it| it.1).chain(contents);
-        !(SYSTEM_VARIABLES.iter().any(|it| name.starts_with(it))
-            || needed.any(|it| it.split('_').next() == family)
-            || variables().any(|it| it.0 == name)
-            || known.any(|it| it.len() >= COPIED_LENGTH_MIN && value.contains(it)))
+            .filter_map(|image| WellKnownImage::of(image))
+            .flat_map(|image| image.needs)
+            .any(|needed| needed.split('_').next() == family);
+        let variables = || self.values("env").filter_map(|entry| entry.split_once('='));
+        if configures_image || variables().any(|(existing, _)| existing == name) {
+            return false;
+        }
+
+        let contents = self.values(CONTENT).map(str::trim);
+        let mut kept_values = variables().map(|(_, kept)| kept).chain(contents);
+        !kept_values.any(|kept| kept.len() >= COPIED_LENGTH_MIN && value.contains(kept))
     }
 
     /// Returns whether a new object could interfere with the lesson's objects or replace one of
     /// them.
     fn is_affected_by(&self, new: &InventoryObject, later: &Self) -> bool {
-        new.kind == LessonObjectKind::Node
-            || new
-                .properties
-                .iter()
-                .any(|own @ (property, values)| match *property {
-                    "image" => {
-                        values.iter().any(|it| WellKnownImage::of(it).is_none())
-                            || self.0.iter().any(|it| {
-                                it.properties.contains(own)
-                                    && (new.kind == LessonObjectKind::Container
-                                        || later.find(it).is_none())
-                            })
-                    }
-                    _ => CONNECTIONS.contains(property) && !values.is_empty(),
-                })
+        let is_connected = CONNECTIONS
+            .iter()
+            .any(|property| !new.values(property).is_empty());
+        if new.kind == LessonObjectKind::Node || is_connected {
+            return true;
+        }
+
+        let [image] = new.values("image") else {
+            return false;
+        };
+        let can_replace = |old: &InventoryObject| {
+            old.values("image").contains(image)
+                && (new.kind == LessonObjectKind::Container || later.find(old).is_none())
+        };
+        WellKnownImage::of(image).is_none() || self.objects.iter().any(can_replace)
     }
 }
 
@@ -370,69 +406,68 @@ impl ForbiddenChange {
     }
 
     pub(super) fn text(&self, language: &str) -> String {
-        let it = thing(self.kind, &self.name, language);
-        let change = match (&self.how, self.kind) {
-            (ForbiddenChangeKind::Gone, LessonObjectKind::Swarm) => {
-                return say!(
-                    language,
-                    "The swarm that you began with is gone. A new one has none of its nodes, services or secrets.",
-                    "처음의 스웜이 없어졌습니다. 새 스웜에는 원래의 노드, 서비스, 시크릿이 없습니다."
-                );
-            }
-            (ForbiddenChangeKind::Gone, LessonObjectKind::Node) => {
-                return say!(
-                    language,
-                    "The {it} is no longer in the swarm.",
-                    "{it}가 스웜에서 빠졌습니다."
-                );
-            }
-            (ForbiddenChangeKind::Gone, _) => {
-                return say!(
-                    language,
-                    "The {it} that you began with is gone.",
-                    "처음에 있던 것이 없어졌습니다: {it}."
-                );
-            }
-            (ForbiddenChangeKind::Added, LessonObjectKind::Service) => {
-                let name = &self.name;
-                return say!(
-                    language,
-                    "The exercise does not ask for the {it}. `docker service rm {name}` removes it.",
-                    "{it}는 과제에서 요구하지 않았습니다. `docker service rm {name}` 명령으로 삭제할 수 있습니다."
-                );
-            }
-            (ForbiddenChangeKind::Added, _) => {
-                return say!(
-                    language,
-                    "The exercise does not ask for the {it}.",
-                    "{it}는 과제에서 요구하지 않았습니다."
-                );
-            }
-            (ForbiddenChangeKind::Changed(change), _) => change,
-        };
-        let what = term(change.property, language);
-        let [lost, gained] = [&change.lost, &change.gained].map(|it| quotes(it, language));
-        match (change.property, change.lost.is_empty()) {
-            (CONTENT, _) => say!(
+        let name = &self.name;
+        let object = object_name(self.kind, name, language);
+
+        match (&self.how, self.kind) {
+            (ForbiddenChangeKind::Gone, LessonObjectKind::Swarm) => say!(
                 language,
-                "The content of the {it} has changed.",
-                "{it}의 내용이 바뀌었습니다."
+                "The swarm that you began with is gone. A new one has none of its nodes, services \
+                 or secrets.",
+                "처음의 스웜이 없어졌습니다. 새 스웜에는 원래의 노드, 서비스, 시크릿이 없습니다."
             ),
-            ("command", true) => say!(
+            (ForbiddenChangeKind::Gone, LessonObjectKind::Node) => say!(
                 language,
-                "The {it} has the command {gained} in place of that of its image.",
-                "{it}가 이미지의 명령 대신 {gained} 명령을 씁니다."
+                "The {object} is no longer in the swarm.",
+                "{object}가 스웜에서 빠졌습니다."
             ),
-            (_, true) => say!(
+            (ForbiddenChangeKind::Gone, _) => say!(
                 language,
-                "The {it} has the {what} {gained}, which the exercise does not ask for.",
-                "{it}에 과제에서 요구하지 않은 {what} 항목이 있습니다: {gained}."
+                "The {object} that you began with is gone.",
+                "처음에 있던 것이 없어졌습니다: {object}."
             ),
-            _ => say!(
+            (ForbiddenChangeKind::Added, LessonObjectKind::Service) => say!(
                 language,
-                "The {what} of the {it} must not change (before: {lost}; now: {gained}).",
-                "{it}의 {what} 항목은 바꾸면 안 됩니다(이전: {lost}, 지금: {gained})."
+                "The exercise does not ask for the {object}. \
+                 `docker service rm {name}` removes it.",
+                "{object}는 과제에서 요구하지 않았습니다. \
+                 `docker service rm {name}` 명령으로 삭제할 수 있습니다."
             ),
+            (ForbiddenChangeKind::Added, _) => say!(
+                language,
+                "The exercise does not ask for the {object}.",
+                "{object}는 과제에서 요구하지 않았습니다."
+            ),
+            (ForbiddenChangeKind::Changed(change), _) => describe_change(&object, change, language),
         }
+    }
+}
+
+fn describe_change(object: &str, change: &PropertyChange, language: &str) -> String {
+    let property = term(change.property, language);
+    let lost = quotes(&change.lost, language);
+    let gained = quotes(&change.gained, language);
+
+    match change.property {
+        CONTENT => say!(
+            language,
+            "The content of the {object} has changed.",
+            "{object}의 내용이 바뀌었습니다."
+        ),
+        "command" if change.lost.is_empty() => say!(
+            language,
+            "The {object} has the command {gained} in place of that of its image.",
+            "{object}가 이미지의 명령 대신 {gained} 명령을 씁니다."
+        ),
+        _ if change.lost.is_empty() => say!(
+            language,
+            "The {object} has the {property} {gained}, which the exercise does not ask for.",
+            "{object}에 과제에서 요구하지 않은 {property} 항목이 있습니다: {gained}."
+        ),
+        _ => say!(
+            language,
+            "The {property} of the {object} must not change (before: {lost}; now: {gained}).",
+            "{object}의 {property} 항목은 바꾸면 안 됩니다(이전: {lost}, 지금: {gained})."
+        ),
     }
 }

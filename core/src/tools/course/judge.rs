@@ -13,7 +13,9 @@ use crate::base::escape::flag_field;
 use crate::base::time::{HOUR, MILLISECOND, SECOND, SimTime};
 use crate::run::console::Console;
 use crate::run::scenario::{Action, Claim, ParsedScenario, Scenario, Step, Verb, When};
-use crate::run::simulation::{Budget, ExpectationOutcome, RunLimit, RunOptions, Simulation};
+use crate::run::simulation::{
+    Budget, ExpectationOutcome, Judgement, RunLimit, RunOptions, Simulation,
+};
 use crate::shell;
 use crate::state::chance::TieRule;
 use crate::state::model::{TaskState, UpdateState};
@@ -34,6 +36,13 @@ pub(super) enum Rules {
     Current,
 }
 
+/// Whether a run of a lesson keeps its records.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum LessonTrace {
+    Kept,
+    Off,
+}
+
 /// What a learner has done.
 #[derive(Clone, Debug)]
 pub(super) struct LearnerWork {
@@ -51,10 +60,13 @@ pub(super) struct LearnerWork {
 impl LearnerWork {
     /// Extracts the learner's steps from a session. The cluster, images, other steps and goals come
     /// from the teacher's lesson.
-    pub(super) fn of(session: &ParsedScenario, lesson: &Scenario, now: SimTime) -> Self {
-        let steps = session.steps.iter();
+    pub(super) fn from_session(session: &ParsedScenario, lesson: &Scenario, now: SimTime) -> Self {
+        let typed = session
+            .steps
+            .iter()
+            .filter(|step| !is_lesson_step(lesson, step));
         Self {
-            typed: steps.filter(|it| !is_of(lesson, it)).cloned().collect(),
+            typed: typed.cloned().collect(),
             now,
             seed: session.seed,
             ties: session.tie_rule(),
@@ -63,19 +75,21 @@ impl LearnerWork {
     }
 
     /// Extracts the learner's steps from a session that is still open, up to its current time.
-    pub(super) fn at(console: &Console, lesson: &Scenario) -> Self {
+    pub(super) fn from_console(console: &Console, lesson: &Scenario) -> Self {
         let now = console.simulation().moment().time;
         Self {
             is_live: true,
-            ..Self::of(&console.saved(), lesson, now)
+            ..Self::from_session(&console.saved(), lesson, now)
         }
     }
 }
 
 /// Returns whether a step belongs to the lesson and was not typed by the learner.
-pub(super) fn is_of(lesson: &Scenario, step: &Step) -> bool {
-    let mut own = lesson.steps.iter();
-    own.any(|known| (known.at, &known.action) == (step.at, &step.action))
+pub(super) fn is_lesson_step(lesson: &Scenario, step: &Step) -> bool {
+    lesson
+        .steps
+        .iter()
+        .any(|planned| planned.at == step.at && planned.action == step.action)
 }
 
 /// One of the runs in which a learner's work has to reach the goals.
@@ -85,13 +99,32 @@ struct GradingRun {
     difference: Option<GradingRunDifference>,
 }
 
+impl GradingRun {
+    /// Merges the lesson's `steps` with those that the learner has `typed`.
+    fn new(mut steps: Vec<Step>, typed: &[Step], difference: Option<GradingRunDifference>) -> Self {
+        steps.extend_from_slice(typed);
+        steps.order_by_key(|step| step.at);
+        Self { steps, difference }
+    }
+}
+
 enum GradingRunDifference {
     WithoutFault(&'static Verb),
     WithoutEarlyLines,
-    Strikes(String),
+    /// The lesson's failure hits this node instead.
+    OtherNodeFails(String),
 }
 
 impl GradingRunDifference {
+    /// Begins the feedback on a goal with how its run differs.
+    fn introduce(&self, goal: &mut Goal, language: &str) {
+        let introduction = self.text(language);
+        goal.why = format!("{introduction} {}", goal.why);
+        if let Some(first) = goal.differences.first_mut() {
+            *first = format!("{introduction} {first}");
+        }
+    }
+
     /// Returns the sentence that introduces this run in the feedback on a missed goal.
     fn text(&self, language: &str) -> String {
         match self {
@@ -99,8 +132,10 @@ impl GradingRunDifference {
                 let word = verb.word();
                 say!(
                     language,
-                    "Simulator commands such as `{word}` do not count in this lesson. Without them:",
-                    "`{word}` 같은 시뮬레이터 명령은 이 레슨에서 인정되지 않습니다. 이 명령이 없으면:"
+                    "Simulator commands such as `{word}` do not count in this lesson. \
+                     Without them:",
+                    "`{word}` 같은 시뮬레이터 명령은 이 레슨에서 인정되지 않습니다. \
+                     이 명령이 없으면:"
                 )
             }
             Self::WithoutEarlyLines => say!(
@@ -108,15 +143,21 @@ impl GradingRunDifference {
                 "Commands from before the start of the lesson do not count. Without them:",
                 "레슨이 시작되기 전 시각에 입력한 명령은 인정되지 않습니다. 이 명령이 없으면:"
             ),
-            Self::Strikes(node) => {
+            Self::OtherNodeFails(node) => {
                 say!(language, "If `{node}` fails:", "`{node}` 노드가 고장 나면:")
             }
         }
     }
 }
 
-/// The inputs that determine a run of a given lesson: steps, end, seed and tie rule.
-type RunKey = (Vec<Step>, SimTime, u64, TieRule);
+/// The inputs that determine a run of a given lesson.
+#[derive(PartialEq)]
+struct RunKey {
+    steps: Vec<Step>,
+    end: SimTime,
+    seed: u64,
+    ties: TieRule,
+}
 
 /// Evaluates the work of learners in one lesson.
 pub(super) struct LessonGrader<'e> {
@@ -125,7 +166,7 @@ pub(super) struct LessonGrader<'e> {
     budget: Budget,
     /// Whether each earlier run reached all goals. This cache helps because many answers are equal
     /// once their injected failures are removed.
-    known: Vec<(RunKey, bool)>,
+    verdicts: Vec<(RunKey, bool)>,
 }
 
 impl<'e> LessonGrader<'e> {
@@ -134,7 +175,7 @@ impl<'e> LessonGrader<'e> {
             exercise,
             rules,
             budget,
-            known: Vec::new(),
+            verdicts: Vec::new(),
         }
     }
 
@@ -143,29 +184,24 @@ impl<'e> LessonGrader<'e> {
         self.goals_with_observer(work, language, &mut |_| {})
     }
 
-    /// Like [`Self::goals`], and calls `see` with each finished run.
+    /// Like [`Self::goals`], and calls `observe` with each finished run.
     pub(super) fn goals_with_observer(
         &self,
         work: &LearnerWork,
         language: &str,
-        see: &mut dyn FnMut(&Simulation),
+        observe: &mut dyn FnMut(&Simulation),
     ) -> Result<Vec<Goal>, String> {
         let mut goals: Vec<Goal> = Vec::new();
         for grading_run in self.grading_runs(work) {
-            for mut goal in self.hear(grading_run.steps, work, language, see)? {
+            for mut goal in self.evaluate(grading_run.steps, work, language, observe)? {
                 if let Some(difference) = &grading_run.difference {
-                    for text in goal
-                        .differences
-                        .first_mut()
-                        .into_iter()
-                        .chain([&mut goal.why])
-                    {
-                        *text = format!("{} {text}", difference.text(language));
-                    }
+                    difference.introduce(&mut goal, language);
                 }
+
+                // Keep each goal as it is in the first of its worst runs.
                 match goals.get_mut(goal.index) {
                     None => goals.push(goal),
-                    Some(known) if goal.state.rank() > known.state.rank() => *known = goal,
+                    Some(worst) if goal.state.rank() > worst.state.rank() => *worst = goal,
                     Some(_) => {}
                 }
             }
@@ -175,75 +211,48 @@ impl<'e> LessonGrader<'e> {
 
     /// Runs the lesson with `steps` and returns the state of each goal. For a lesson with `stacks`,
     /// also deploys the learner's stack files in a run of their own.
-    fn hear(
+    fn evaluate(
         &self,
         steps: Vec<Step>,
         work: &LearnerWork,
         language: &str,
-        see: &mut dyn FnMut(&Simulation),
+        observe: &mut dyn FnMut(&Simulation),
     ) -> Result<Vec<Goal>, String> {
         let lesson = self.exercise.source();
-        let played = self.play(steps, work, false, see)?;
+        let played = self.play(steps, work, LessonTrace::Off, observe)?;
         let mut goals = played.goals(lesson, language);
+
         if !lesson.teaching.stacks.is_empty() {
-            let fresh = self.as_typed(&self.deployment(&played.run, work), false)?;
+            let fresh = self.replay(&self.deployment(&played.run, work), LessonTrace::Off)?;
             goals.push(played.files_goal(&fresh, lesson, language));
         }
         Ok(goals)
     }
 
     /// Repeats the run that the learner has seen, and continues it to the end of the lesson.
-    pub(super) fn as_typed(
+    pub(super) fn replay(
         &self,
         work: &LearnerWork,
-        is_traced: bool,
+        trace: LessonTrace,
     ) -> Result<PlayedLesson, String> {
-        self.play(
-            self.grading_runs(work).swap_remove(0).steps,
-            work,
-            is_traced,
-            &mut |_| {},
-        )
+        let seen_run = self.grading_runs(work).swap_remove(0);
+        self.play(seen_run.steps, work, trace, &mut |_| {})
     }
 
     /// Returns the steps of a learner who only writes the files as they are in `run`, and deploys
     /// the lesson's stacks.
     fn deployment(&self, run: &Simulation, work: &LearnerWork) -> LearnerWork {
         let lesson = self.exercise.source();
-        let on = lesson.first_manager();
-        let files = run.swarm().kernel.client.files_at(on);
-        let given = lesson
-            .files
-            .keys()
-            .map(|name| format!("rm -rf {}", shell::quoted(name)));
-        let own = files.names().filter(|it| {
-            shell::below(it, shell::WORKING_DIRECTORY).is_some() && !it.ends_with('/')
-        });
-        let written = own.filter_map(|path| {
-            let [directory, text, path] =
-                [shell::directory(path), files.read(path)?, path].map(shell::quoted);
-            Some(format!("mkdir -p {directory}; printf %s {text} > {path}"))
-        });
-        let deployed = lesson.teaching.stacks.iter().map(|(stack, file)| {
-            format!(
-                "docker stack deploy --detach -c {} {}",
-                shell::quoted(&flag_field(file)),
-                shell::quoted(stack)
-            )
-        });
         let mut now = self.begins();
-        let typed = given.chain(written).chain(deployed).map(|line| {
+        let mut typed = Vec::new();
+        for line in deployment_commands(lesson, run) {
             now = now + MILLISECOND;
-            Step::new(
-                now,
-                Action::Run {
-                    on: on.to_owned(),
-                    line,
-                },
-            )
-        });
+            let on = lesson.first_manager().to_owned();
+            typed.push(Step::new(now, Action::Run { on, line }));
+        }
+
         LearnerWork {
-            typed: typed.collect(),
+            typed,
             now,
             is_live: false,
             ..*work
@@ -258,17 +267,25 @@ impl<'e> LessonGrader<'e> {
         self.grading_runs(work)
             .into_iter()
             .rev()
-            .all(|grading_run| {
-                let key = (grading_run.steps, self.end(work), work.seed, work.ties);
-                if let Some((_, is_solved)) = self.known.iter().find(|(known, _)| *known == key) {
-                    return *is_solved;
-                }
-                let goals = self.hear(key.0.clone(), work, "en", &mut |_| {});
-                let is_solved =
-                    goals.is_ok_and(|it| it.iter().all(|it| it.state == GoalState::Reached));
-                self.known.push((key, is_solved));
-                is_solved
-            })
+            .all(|grading_run| self.reaches_all_goals(grading_run.steps, work))
+    }
+
+    fn reaches_all_goals(&mut self, steps: Vec<Step>, work: &LearnerWork) -> bool {
+        let key = RunKey {
+            steps,
+            end: self.end(work),
+            seed: work.seed,
+            ties: work.ties,
+        };
+        if let Some((_, is_solved)) = self.verdicts.iter().find(|(cached, _)| *cached == key) {
+            return *is_solved;
+        }
+
+        let is_solved = self
+            .evaluate(key.steps.clone(), work, "en", &mut |_| {})
+            .is_ok_and(|goals| goals.iter().all(|goal| goal.state == GoalState::Reached));
+        self.verdicts.push((key, is_solved));
+        is_solved
     }
 
     fn begins(&self) -> SimTime {
@@ -289,81 +306,94 @@ impl<'e> LessonGrader<'e> {
         let scenario = self.exercise.source();
         let teaching = &scenario.teaching;
         let begins = self.begins();
-        let grading_run = |own: Vec<Step>, typed: &[Step], difference| {
-            let mut steps = own;
-            steps.extend_from_slice(typed);
-            steps.order_by_key(|step| step.at);
-            GradingRun { steps, difference }
-        };
         let mut counted = work.typed.clone();
+
         if self.rules == Rules::First {
             // Drop commands from before the start of the lesson, unless the seed was changed. In
             // earlier releases, the `seed` command restarted at 0s instead of at the start of the
             // lesson.
             counted.retain(|step| step.at >= begins || work.seed != scenario.seed);
-            return vec![grading_run(scenario.steps.clone(), &counted, None)];
+            return vec![GradingRun::new(scenario.steps.clone(), &counted, None)];
         }
-        let mut grading_runs = vec![grading_run(scenario.steps.clone(), &work.typed, None)];
-        let mut difference = None;
-        counted.retain(|step| {
-            let why = match self.foreign_verb(&step.action) {
-                _ if step.at < begins => GradingRunDifference::WithoutEarlyLines,
-                Some(verb) => GradingRunDifference::WithoutFault(verb),
-                None => return true,
-            };
-            difference.get_or_insert(why);
-            false
-        });
+
+        let mut runs = vec![GradingRun::new(scenario.steps.clone(), &work.typed, None)];
+
+        // Add a run without the steps that do not count.
+        let difference = self.remove_uncounted(&mut counted);
         if difference.is_some() {
-            grading_runs.push(grading_run(scenario.steps.clone(), &counted, difference));
+            runs.push(GradingRun::new(
+                scenario.steps.clone(),
+                &counted,
+                difference,
+            ));
         }
+
+        // Add a run for each other node that the lesson may fail.
         if let Some(struck) = teaching.struck(&scenario.steps, begins) {
             for other in teaching.any_of.iter().filter(|it| *it != struck) {
-                let mut own = scenario.steps.clone();
-                for step in own.iter_mut().filter(|step| step.at >= begins) {
+                let mut steps = scenario.steps.clone();
+                for step in steps.iter_mut().filter(|step| step.at >= begins) {
                     step.action = step.action.with_node(struck, other);
                 }
-                let difference = GradingRunDifference::Strikes(other.clone());
-                grading_runs.push(grading_run(own, &counted, Some(difference)));
+                let difference = GradingRunDifference::OtherNodeFails(other.clone());
+                runs.push(GradingRun::new(steps, &counted, Some(difference)));
             }
         }
-        grading_runs
+        runs
+    }
+
+    /// Removes the learner's steps that do not count. Returns the reason for the first of them.
+    fn remove_uncounted(&self, typed: &mut Vec<Step>) -> Option<GradingRunDifference> {
+        let mut first_reason = None;
+        typed.retain(|step| {
+            let reason = if step.at < self.begins() {
+                GradingRunDifference::WithoutEarlyLines
+            } else if let Some(verb) = self.uncounted_verb(&step.action) {
+                GradingRunDifference::WithoutFault(verb)
+            } else {
+                return true;
+            };
+            first_reason.get_or_insert(reason);
+            false
+        });
+        first_reason
     }
 
     /// Returns the console command of a simulator-only action, such as a crash, that does not count
     /// in this lesson. Returns `None` for Ctrl-C, and if one of the lesson's solutions uses that
     /// command.
-    pub(super) fn foreign_verb(&self, action: &Action) -> Option<&'static Verb> {
+    pub(super) fn uncounted_verb(&self, action: &Action) -> Option<&'static Verb> {
         let verb = action.verb()?;
         let lesson = self.exercise.scenario.lesson.as_ref()?;
-        let is_of_systemctl = self.exercise.scenario.is_closed()
-            && matches!(action, Action::StopEngine { .. } | Action::Recover { .. });
-        let is_it = |word: &str| {
-            is_of_systemctl && word == "systemctl"
-                || Verb::find(word).is_some_and(|it| it.key == verb.key)
-        };
-        let ways = std::iter::once(&lesson.solution).chain(&lesson.also);
-        let is_taught = ways
-            .flat_map(|way| super::commands(way))
-            .any(|line| shell::parse(&line).is_ok_and(|script| script.names_program(is_it)));
         // Ctrl-C is allowed in every lesson, because real terminals have it too.
-        (!is_taught && !matches!(action, Action::Interrupt { .. })).then_some(verb)
+        if matches!(action, Action::Interrupt { .. }) {
+            return None;
+        }
+
+        let systemctl_counts = self.exercise.scenario.is_closed()
+            && matches!(action, Action::StopEngine { .. } | Action::Recover { .. });
+        let does_action = |program: &str| {
+            (systemctl_counts && program == "systemctl")
+                || Verb::find(program).is_some_and(|it| it.key == verb.key)
+        };
+        let is_taught = std::iter::once(&lesson.solution)
+            .chain(&lesson.also)
+            .flat_map(|solution| super::commands(solution))
+            .any(|line| shell::parse(&line).is_ok_and(|script| script.names_program(does_action)));
+        (!is_taught).then_some(verb)
     }
 
-    /// Runs the lesson to its end with `steps`.
-    fn play(
-        &self,
-        steps: Vec<Step>,
-        work: &LearnerWork,
-        is_traced: bool,
-        see: &mut dyn FnMut(&Simulation),
-    ) -> Result<PlayedLesson, String> {
-        let (lesson, end) = (&self.exercise.scenario, self.end(work));
-        let mut scenario = lesson.edited(|it| {
-            (it.steps, it.until) = (steps, Some(end));
-            it.seed = work.seed;
-            it.set_tie_rule(work.ties);
+    /// Returns the lesson's scenario with `steps`, and with the end, seed and ties of `work`.
+    fn scenario_with(&self, steps: Vec<Step>, work: &LearnerWork) -> ParsedScenario {
+        let lesson = &self.exercise.scenario;
+        let end = self.end(work);
+        let mut scenario = lesson.edited(|scenario| {
+            scenario.steps = steps;
+            scenario.until = Some(end);
+            scenario.seed = work.seed;
+            scenario.set_tie_rule(work.ties);
         });
+
         if self.rules == Rules::Current {
             // Extend the clients that last to the end of the lesson, so that a learner cannot wait
             // until they stop.
@@ -372,49 +402,73 @@ impl<'e> LessonGrader<'e> {
                 client.until = client.until.max(end + CHANGE_NS_MAX + AFTER_LINE_NS);
             }
         }
+        scenario
+    }
+
+    /// Returns the last moment at which the cluster is as the learner found it. That is the start of
+    /// the lesson, or a nanosecond earlier if a line was typed at the very start.
+    fn untouched_until(&self, work: &LearnerWork) -> Option<SimTime> {
+        let begins = self.begins();
+        if work.typed.iter().any(|step| step.at == begins) {
+            begins.as_nanos().checked_sub(1).map(SimTime)
+        } else {
+            Some(begins)
+        }
+    }
+
+    /// Runs the lesson to its end with `steps`, and calls `observe` with the finished run.
+    fn play(
+        &self,
+        steps: Vec<Step>,
+        work: &LearnerWork,
+        trace: LessonTrace,
+        observe: &mut dyn FnMut(&Simulation),
+    ) -> Result<PlayedLesson, String> {
+        let lesson = &self.exercise.scenario;
+        let scenario = self.scenario_with(steps, work);
         let options = RunOptions {
             forget_past: true,
-            untraced: !is_traced,
-            hand_over_records: is_traced,
+            untraced: trace == LessonTrace::Off,
+            hand_over_records: trace == LessonTrace::Kept,
             ..self.budget.into()
         };
         let mut run = Simulation::start(&scenario, &options).map_err(|it| it.to_string())?;
-        // Record the objects as the learner found them. If the first line was typed at the very
-        // start of the lesson, that means a nanosecond earlier.
-        let is_taken = work.typed.iter().any(|it| it.at == self.begins());
-        if let Some(untouched_ns) = self.begins().0.checked_sub(is_taken.into()) {
-            run.run_until(SimTime(untouched_ns));
+
+        // Record the objects as the learner found them.
+        if let Some(moment) = self.untouched_until(work) {
+            run.run_until(moment);
         }
         let before = LessonInventory::of(&run, lesson);
+
+        // Note what is certain at the learner's current time.
         run.run_until(work.now.max(run.moment().time));
         let goes_on = !run.is_settled() || scenario.last_step_at() > work.now;
-        let claims = scenario.expectations.iter().map(|it| &it.claim);
-        let has_failed: Vec<bool> = claims.map(|it| only_grows(it) && !run.holds(it)).collect();
+        let exceeded_limits: Vec<bool> = scenario
+            .expectations
+            .iter()
+            .map(|goal| only_limits_failures(&goal.claim) && !run.holds(&goal.claim))
+            .collect();
+
+        let end = self.end(work);
         if self.rules == Rules::Current {
             await_change(&mut run, work.now, end);
         }
         run.run_until(end.max(run.moment().time));
         run.finish();
-        see(&run);
+        observe(&run);
         if let Some((at, why)) = run.over_budget() {
             return Err(format!("at {at}, {why}"));
         }
-        let judged = run.judgements().iter().zip(&scenario.expectations);
-        let states = judged.zip(has_failed).map(|((judgement, it), has_failed)| {
-            let is_decided = match it.when {
-                When::At(at) | When::Eventually(at) => at <= work.now,
-                When::Always { .. } => judgement.at.is_some_and(|at| at <= work.now),
-                When::Within { to, .. } => to.is_some_and(|to| to <= work.now),
-                When::End => has_failed,
-            };
-            match judgement.outcome {
-                ExpectationOutcome::Fails if is_decided => GoalState::Lost,
-                ExpectationOutcome::Fails => GoalState::Open,
-                _ => GoalState::Reached,
-            }
-        });
+
+        let judged = scenario.expectations.iter().zip(run.judgements());
+        let states = judged
+            .zip(exceeded_limits)
+            .map(|((goal, judgement), is_exceeded)| {
+                goal_state(goal.when, judgement, work.now, is_exceeded)
+            })
+            .collect();
         Ok(PlayedLesson {
-            states: states.collect(),
+            states,
             present: (goes_on && work.is_live).then_some(work.now),
             before,
             after: LessonInventory::of(&run, lesson),
@@ -423,18 +477,63 @@ impl<'e> LessonGrader<'e> {
     }
 }
 
+/// Returns the state of a goal for a learner at `now`. `is_exceeded` says whether the goal limits
+/// failed requests, and there are too many already.
+fn goal_state(when: When, judgement: &Judgement, now: SimTime, is_exceeded: bool) -> GoalState {
+    let is_decided = match when {
+        When::At(at) | When::Eventually(at) => at <= now,
+        When::Always { .. } => judgement.at.is_some_and(|at| at <= now),
+        When::Within { to, .. } => to.is_some_and(|to| to <= now),
+        When::End => is_exceeded,
+    };
+    match judgement.outcome {
+        ExpectationOutcome::Fails if is_decided => GoalState::Lost,
+        ExpectationOutcome::Fails => GoalState::Open,
+        _ => GoalState::Reached,
+    }
+}
+
+/// Returns the commands that replace the lesson's files by those in the working directory of `run`,
+/// and deploy the lesson's stacks.
+fn deployment_commands(lesson: &ParsedScenario, run: &Simulation) -> Vec<String> {
+    let mut lines = Vec::new();
+    for name in lesson.files.keys() {
+        lines.push(format!("rm -rf {}", shell::quoted(name)));
+    }
+
+    let files = run.swarm().kernel.client.files_at(lesson.first_manager());
+    for path in files.names() {
+        let is_working_file =
+            shell::below(path, shell::WORKING_DIRECTORY).is_some() && !path.ends_with('/');
+        if is_working_file && let Some(text) = files.read(path) {
+            let directory = shell::quoted(shell::directory(path));
+            let text = shell::quoted(text);
+            let path = shell::quoted(path);
+            lines.push(format!("mkdir -p {directory}; printf %s {text} > {path}"));
+        }
+    }
+
+    for (stack, file) in &lesson.teaching.stacks {
+        let file = shell::quoted(&flag_field(file));
+        let stack = shell::quoted(stack);
+        lines.push(format!("docker stack deploy --detach -c {file} {stack}"));
+    }
+    lines
+}
+
 /// If an update or the start of a task is in progress, runs until it ends or `CHANGE_NS_MAX` after
 /// `end`, and then for `AFTER_LINE_NS`. A lesson is therefore graded the same with and without
 /// `--detach`.
 fn await_change(run: &mut Simulation, now: SimTime, end: SimTime) {
     let settled_by = now + SECOND;
     run.run_until(settled_by);
+
     let is_changing = |run: &mut Simulation| {
         let store = &run.swarm().kernel.store;
         let mut updates = store.services().filter_map(|it| it.update_status.as_ref());
-        let is_updating = updates.any(|it| {
+        let is_updating = updates.any(|update| {
             matches!(
-                it.state,
+                update.state,
                 UpdateState::Updating | UpdateState::RollbackStarted
             )
         });
@@ -447,6 +546,7 @@ fn await_change(run: &mut Simulation, now: SimTime, end: SimTime) {
         });
         (is_updating || is_starting) && !run.is_settled()
     };
+
     if is_changing(run) {
         run.run_while(RunLimit::until(end + CHANGE_NS_MAX), is_changing);
         run.run_until(run.moment().time + AFTER_LINE_NS);
@@ -455,7 +555,7 @@ fn await_change(run: &mut Simulation, now: SimTime, end: SimTime) {
 
 /// Returns whether a [`Claim`] only limits the number of failed requests. Once exceeded, such a
 /// limit stays exceeded.
-fn only_grows(claim: &Claim) -> bool {
+fn only_limits_failures(claim: &Claim) -> bool {
     match claim {
         Claim::Traffic(claim) => {
             let failures = [claim.failed, claim.refused, claim.reset, claim.timed_out];

@@ -4,7 +4,7 @@
 
 use super::judge::{LearnerWork, LessonGrader};
 use super::{Exercise, LessonReport, commands, spoilers};
-use crate::base::time::{SimTime, format_duration};
+use crate::base::time::{SECOND, SimTime, format_duration};
 use crate::run::console::Console;
 use crate::run::scenario::{AnswerKind, Lesson, Operand, Verb, When};
 use crate::state::engine::split_name;
@@ -13,7 +13,7 @@ use crate::state::registry::familiar;
 /// Commands that change nothing.
 const READ_ONLY_COMMANDS: [&str; 4] = ["docker service ls", "docker ps", "docker info", "status"];
 /// The subcommands of `docker service` that wait for their change unless they are detached.
-const WAITING: [&str; 4] = ["create", "update", "scale", "rollback"];
+const WAITING_SUBCOMMANDS: [&str; 4] = ["create", "update", "scale", "rollback"];
 /// The maximum number of nodes or tasks for which each kind of failure is generated.
 const TARGET_COUNT_MAX: usize = 8;
 
@@ -23,6 +23,24 @@ struct GeneratedAnswer {
     lines: Vec<String>,
 }
 
+impl GeneratedAnswer {
+    /// Says that the lesson has given this answer the wrong verdict.
+    fn describe_wrong_verdict(&self, lesson: &Lesson) -> String {
+        let verdict = if self.kind.is_right() {
+            "a right answer is refused"
+        } else {
+            "a wrong answer solves it"
+        };
+        let typed = match self.lines.strip_prefix(&commands(&lesson.solution)[..]) {
+            Some(extra_lines) if self.kind.needs_closed_world() => {
+                format!("the solution, then {}", extra_lines.join("; "))
+            }
+            _ => self.lines.join("; "),
+        };
+        format!("{verdict} ({}): {typed}", self.kind.key())
+    }
+}
+
 /// Reports the generated answers that the lesson wrongly accepts or rejects. Skips the kinds of
 /// answers that the lesson's `exempt` key lists, and reports the entries of that key that are not
 /// needed.
@@ -30,158 +48,223 @@ pub(super) fn wrong_verdicts(
     exercise: &Exercise,
     lesson: &Lesson,
     start: &Console,
-    mut judge: LessonGrader<'_>,
+    mut grader: LessonGrader<'_>,
 ) -> LessonReport {
-    let mut wrong: Vec<(AnswerKind, String)> = Vec::new();
-    for GeneratedAnswer { kind, lines } in answers(exercise, lesson, start, &judge) {
+    let mut misjudged = generate_answers(exercise, lesson, start, &grader);
+    misjudged.retain(|answer| {
         let mut console = start.clone();
-        for line in &lines {
+        for line in &answer.lines {
             console.type_line(line);
         }
-        if judge.is_solved(&LearnerWork::at(&console, &exercise.scenario)) != kind.is_right() {
-            let verdict = if kind.is_right() {
-                "a right answer is refused"
-            } else {
-                "a wrong answer solves it"
-            };
-            let typed = match lines.strip_prefix(&commands(&lesson.solution)[..]) {
-                Some(rest) if kind.needs_closed_world() => {
-                    format!("the solution, then {}", rest.join("; "))
-                }
-                _ => lines.join("; "),
-            };
-            let text = format!("{verdict} ({}): {typed}", kind.key());
-            wrong.push((kind, text));
-        }
-    }
+        let work = LearnerWork::from_console(&console, &exercise.scenario);
+        grader.is_solved(&work) != answer.kind.is_right()
+    });
+
     let exempt = &exercise.scenario.teaching.exempt;
-    let needless = exempt
-        .keys()
-        .filter(|key| wrong.iter().all(|(kind, _)| kind.key() != *key))
-        .map(|key| format!("`exempt` has `{key}`, but no such answer gets a wrong verdict"));
-    let needless: Vec<String> = needless.collect();
-    wrong.retain(|(kind, _)| !exempt.contains_key(kind.key()));
     let mut report = LessonReport::default();
-    for (kind, text) in wrong {
-        if kind.needs_closed_world() && !exercise.scenario.is_closed() {
+    for answer in &misjudged {
+        if exempt.contains_key(answer.kind.key()) {
+            continue;
+        }
+        let text = answer.describe_wrong_verdict(lesson);
+        if answer.kind.needs_closed_world() && !exercise.scenario.is_closed() {
             report.notes.push(text);
         } else {
             report.wrong_verdicts.push(text);
         }
     }
-    report.wrong_verdicts.extend(needless);
+
+    for key in exempt.keys() {
+        if misjudged.iter().all(|answer| answer.kind.key() != key) {
+            let text = format!("`exempt` has `{key}`, but no such answer gets a wrong verdict");
+            report.wrong_verdicts.push(text);
+        }
+    }
     report
 }
 
-fn answers(
+fn generate_answers(
     exercise: &Exercise,
     lesson: &Lesson,
     start: &Console,
-    judge: &LessonGrader<'_>,
+    grader: &LessonGrader<'_>,
 ) -> Vec<GeneratedAnswer> {
-    let scenario = &exercise.scenario;
-    let (solution, mistake) = (commands(&lesson.solution), commands(&lesson.wrong));
-    let mut answers = Vec::new();
-    let mut add = |kind, lines: Vec<String>| answers.push(GeneratedAnswer { kind, lines });
-    let before_mistake = |first: &[String]| [first, &mistake].concat();
-    let at = |word: &str, moment: SimTime| format!("{word} {}", format_duration(moment.0));
+    let solution = commands(&lesson.solution);
+    let ends = exercise
+        .scenario
+        .until
+        .unwrap_or_default()
+        .max(lesson.begins);
+    let mut generator = AnswerGenerator {
+        exercise,
+        lesson,
+        solution: &solution,
+        ends,
+        answers: Vec::new(),
+    };
 
-    let ends = scenario.until.unwrap_or_default().max(lesson.begins);
-    add(AnswerKind::Waiting, vec![at("run until", ends)]);
-    for fault in faults(start, judge) {
-        add(AnswerKind::Fault, vec![fault]);
+    // These wrong answers do without the solution.
+    generator.add(AnswerKind::Waiting, vec![run_until(ends)]);
+    for fault in faults(start, grader) {
+        generator.add(AnswerKind::Fault, vec![fault]);
     }
-    if !mistake.is_empty() {
-        for moment in [SimTime(lesson.begins.0.midpoint(ends.0)), ends] {
-            let lines = before_mistake(&[at("run until", moment)]);
-            add(AnswerKind::LateMistake, lines);
+    generator.add_variants_of_mistake();
+    generator.add_leaving();
+
+    // The other answers are variants of the solution.
+    let (solved, changing) = play_solution(start, &solution);
+    for lines in with_other_images(lesson, &solution, &solved) {
+        generator.add(AnswerKind::OtherImage, lines);
+    }
+    generator.add_job_with_other_command();
+    generator.add_incomplete_solutions(&changing);
+    for lines in in_other_order(exercise, start, &solution, &changing) {
+        generator.add(AnswerKind::OtherOrder, lines);
+    }
+    generator.add_right_answers(&changing);
+    generator.add_spoiled_solutions(solved);
+
+    generator.answers
+}
+
+fn run_until(moment: SimTime) -> String {
+    format!("run until {}", format_duration(moment.as_nanos()))
+}
+
+struct AnswerGenerator<'l> {
+    exercise: &'l Exercise,
+    lesson: &'l Lesson,
+    /// The commands of the lesson's solution.
+    solution: &'l [String],
+    /// The end of the lesson.
+    ends: SimTime,
+    answers: Vec<GeneratedAnswer>,
+}
+
+impl AnswerGenerator<'_> {
+    fn add(&mut self, kind: AnswerKind, lines: Vec<String>) {
+        self.answers.push(GeneratedAnswer { kind, lines });
+    }
+
+    /// Adds the lesson's typical mistake at other times than the start of the lesson.
+    fn add_variants_of_mistake(&mut self) {
+        let mistake = commands(&self.lesson.wrong);
+        if mistake.is_empty() {
+            return;
         }
-        let earlier = || scenario.steps.iter().filter(|it| it.at < lesson.begins);
-        for step in earlier().filter(|step| step.action.verb().is_some()) {
-            // Try the typical mistake a second before the lesson's failure, and again after
-            // reverting the failure.
-            let moment = SimTime(step.at.0.saturating_sub(1_000_000_000));
-            add(
-                AnswerKind::TimeTravel,
-                before_mistake(&[at("goto", moment)]),
-            );
-            if let Some(repair) = step.action.verb().and_then(|verb| verb.inverse) {
-                let nodes = step.action.nodes().into_iter();
-                let node = nodes.take(repair.operand.node_count()).collect::<Vec<_>>();
-                let repair = format!("{} {}", repair.word(), node.join(" "));
-                add(
-                    AnswerKind::Fault,
-                    before_mistake(&[repair, "tick 30s".to_owned()]),
-                );
+        let mistake_after = |first: &[String]| [first, &mistake].concat();
+
+        let begins = self.lesson.begins;
+        let halfway = SimTime(begins.as_nanos().midpoint(self.ends.as_nanos()));
+        for moment in [halfway, self.ends] {
+            self.add(AnswerKind::LateMistake, mistake_after(&[run_until(moment)]));
+        }
+
+        // Try the typical mistake a second before the lesson's failure, and again after reverting
+        // the failure.
+        let steps = &self.exercise.scenario.steps;
+        for step in steps.iter().filter(|step| step.at < begins) {
+            let Some(failure) = step.action.verb() else {
+                continue;
+            };
+            let before_ns = step.at.as_nanos().saturating_sub(SECOND);
+            let rewind = format!("goto {}", format_duration(before_ns));
+            self.add(AnswerKind::TimeTravel, mistake_after(&[rewind]));
+
+            if let Some(inverse) = failure.inverse {
+                let mut nodes = step.action.nodes();
+                nodes.truncate(inverse.operand.node_count());
+                let repair = format!("{} {}", inverse.word(), nodes.join(" "));
+                let lines = mistake_after(&[repair, "tick 30s".to_owned()]);
+                self.add(AnswerKind::Fault, lines);
             }
         }
     }
-    let leave = |node: &str| format!("@{node} docker swarm leave --force");
-    add(AnswerKind::Leaving, vec![leave(scenario.first_manager())]);
-    if (2..=TARGET_COUNT_MAX).contains(&scenario.nodes.len()) {
-        let nodes = scenario.nodes.iter().rev();
-        add(
-            AnswerKind::Leaving,
-            nodes.map(|it| leave(&it.name)).collect(),
-        );
+
+    /// Adds the answers in which the first manager, or every node, leaves the swarm.
+    fn add_leaving(&mut self) {
+        let scenario = &self.exercise.scenario;
+        let leave = |node: &str| format!("@{node} docker swarm leave --force");
+        self.add(AnswerKind::Leaving, vec![leave(scenario.first_manager())]);
+
+        if (2..=TARGET_COUNT_MAX).contains(&scenario.nodes.len()) {
+            let lines = scenario.nodes.iter().rev().map(|node| leave(&node.name));
+            self.add(AnswerKind::Leaving, lines.collect());
+        }
     }
 
-    let (mut solved, changing) = play_solution(start, &solution);
-    for lines in with_other_images(lesson, &solution, &solved) {
-        add(AnswerKind::OtherImage, lines);
+    /// Gives a job its wrong command when it is created. A later update would run the job twice, and
+    /// the answer would be rejected for that reason instead.
+    fn add_job_with_other_command(&mut self) {
+        const CREATE: &str = "docker service create ";
+
+        let creates_job = |line: &String| {
+            line.contains(CREATE) && line.contains("-job") && !line.contains("--entrypoint")
+        };
+        if let Some(index) = self.solution.iter().rposition(creates_job) {
+            let mut lines = self.solution.to_vec();
+            lines[index] = lines[index].replace(CREATE, &format!("{CREATE}--entrypoint true "));
+            self.add(AnswerKind::OtherCommand, lines);
+        }
     }
-    // Give a job its wrong command when it is created. A later update would run the job twice, and
-    // the answer would be rejected for that reason instead.
-    let create = "docker service create ";
-    if let Some(index) = solution
-        .iter()
-        .rposition(|it| it.contains(create) && it.contains("-job") && !it.contains("--entrypoint"))
-    {
-        let mut lines = solution.clone();
-        lines[index] = lines[index].replace(create, &format!("{create}--entrypoint true "));
-        add(AnswerKind::OtherCommand, lines);
+
+    /// Adds the solution once without each of the lines at the indices `changing`.
+    fn add_incomplete_solutions(&mut self, changing: &[usize]) {
+        // Skip one-line solutions: without their line, they equal the empty answer.
+        if self.solution.len() <= 1 {
+            return;
+        }
+        for &index in changing {
+            let mut lines = self.solution.to_vec();
+            lines.remove(index);
+            self.add(AnswerKind::MissingLine, lines);
+        }
     }
-    // Skip one-line solutions: without their line, they equal the empty answer.
-    for &index in changing.iter().filter(|_| solution.len() > 1) {
-        let mut lines = solution.clone();
-        lines.remove(index);
-        add(AnswerKind::MissingLine, lines);
+
+    /// Adds the solution with its last change detached, with read-only commands in between, and
+    /// typed slowly.
+    fn add_right_answers(&mut self, changing: &[usize]) {
+        let solution = self.solution;
+        if let Some(&last) = changing.last()
+            && let Some(detached) = detached(&solution[last])
+        {
+            let mut lines = solution.to_vec();
+            lines[last] = detached;
+            self.add(AnswerKind::Detach, lines);
+        }
+
+        if !solution.is_empty() {
+            let mut lines = Vec::from(READ_ONLY_COMMANDS.map(str::to_owned));
+            for line in solution {
+                lines.push(line.clone());
+                lines.extend(READ_ONLY_COMMANDS.map(str::to_owned));
+            }
+            self.add(AnswerKind::Looking, lines);
+        }
+
+        if self.exercise.deadline().is_none() {
+            let lines = solution
+                .iter()
+                .flat_map(|line| ["tick 2m".to_owned(), line.clone()]);
+            self.add(AnswerKind::Slow, lines.collect());
+        }
     }
-    for lines in in_other_order(exercise, start, &solution, &changing) {
-        add(AnswerKind::OtherOrder, lines);
+
+    /// Adds the solution once with each harmful command after it.
+    fn add_spoiled_solutions(&mut self, mut solved: Console) {
+        // Wait for the end of the lesson before each harmful command, because a later step could
+        // undo the damage.
+        let wait = run_until(self.ends.max(solved.simulation().moment().time));
+        solved.type_line(&wait);
+        for (kind, line) in spoilers::harmful_commands(&self.exercise.scenario, &solved) {
+            self.add(kind, [self.solution, &[wait.clone(), line]].concat());
+        }
     }
-    if let Some(&last) = changing.last()
-        && let Some(detached) = detached(&solution[last])
-    {
-        let mut lines = solution.clone();
-        lines[last] = detached;
-        add(AnswerKind::Detach, lines);
-    }
-    if !solution.is_empty() {
-        let looking = || READ_ONLY_COMMANDS.map(str::to_owned);
-        let lines = solution.iter().cloned();
-        let lines = lines.flat_map(|line| looking().into_iter().chain([line]));
-        add(AnswerKind::Looking, lines.chain(looking()).collect());
-    }
-    if exercise.deadline().is_none() {
-        let lines = solution
-            .iter()
-            .flat_map(|line| ["tick 2m".to_owned(), line.clone()]);
-        add(AnswerKind::Slow, lines.collect());
-    }
-    // Wait for the end of the lesson before each harmful command, because a later step could undo
-    // the damage.
-    let wait = at("run until", ends.max(solved.simulation().moment().time));
-    solved.type_line(&wait);
-    for (kind, line) in spoilers::of(scenario, &solved) {
-        add(kind, [&solution[..], &[wait.clone(), line]].concat());
-    }
-    answers
 }
 
 /// Returns the console commands that inject a failure, each for up to `TARGET_COUNT_MAX` nodes or
 /// tasks. Leaves out the commands that one of the lesson's solutions uses.
-fn faults(start: &Console, judge: &LessonGrader<'_>) -> Vec<String> {
+fn faults(start: &Console, grader: &LessonGrader<'_>) -> Vec<String> {
     let mut lines = Vec::new();
     for verb in Verb::ALL {
         let targets = match verb.operand {
@@ -191,7 +274,7 @@ fn faults(start: &Console, judge: &LessonGrader<'_>) -> Vec<String> {
         };
         for target in targets.into_iter().take(TARGET_COUNT_MAX) {
             let action = verb.action(vec![target.clone()]);
-            if action.is_ok_and(|it| judge.foreign_verb(&it).is_some()) {
+            if action.is_ok_and(|it| grader.uncounted_verb(&it).is_some()) {
                 lines.push(format!("{} {target}", verb.word()));
             }
         }
@@ -202,13 +285,16 @@ fn faults(start: &Console, judge: &LessonGrader<'_>) -> Vec<String> {
 /// Types a solution. Returns the session, and the indices of the lines that do more than read state
 /// or let time pass.
 fn play_solution(start: &Console, solution: &[String]) -> (Console, Vec<usize>) {
-    let (mut console, mut changing) = (start.clone(), Vec::new());
-    let counts = |it: &Console| (it.undo_counts().0, it.simulation().input_count());
+    let mut console = start.clone();
+    let mut changing = Vec::new();
     for (index, line) in solution.iter().enumerate() {
-        let before = counts(&console);
+        let (undo_count_before, _) = console.undo_counts();
+        let input_count_before = console.simulation().input_count();
         console.type_line(line);
-        let after = counts(&console);
-        if after.0 > before.0 && after.1 > before.1 && !line.starts_with("sleep ") {
+
+        let (undo_count, _) = console.undo_counts();
+        let has_new_input = console.simulation().input_count() > input_count_before;
+        if undo_count > undo_count_before && has_new_input && !line.starts_with("sleep ") {
             changing.push(index);
         }
     }
@@ -224,66 +310,60 @@ fn in_other_order(
     solution: &[String],
     changing: &[usize],
 ) -> Vec<Vec<String>> {
-    let (scenario, mut console) = (&exercise.scenario, start.clone());
-    let now = |it: &Console| it.simulation().moment().time;
-    let mut steps = Vec::new();
+    let scenario = &exercise.scenario;
+    let is_change = |index: usize| changing.contains(&index);
+
+    // Find the lines that change something, or during which a step of the lesson happens.
+    let mut console = start.clone();
+    let mut relevant = Vec::new();
     for (index, line) in solution.iter().enumerate() {
-        let from = now(&console);
+        let from = console.simulation().moment().time;
         console.type_line(line);
-        let passes_step = scenario
-            .steps
-            .iter()
-            .any(|it| from < it.at && it.at <= now(&console));
-        let is_change = changing.contains(&index);
-        steps.extend((is_change || passes_step).then_some((index, is_change)));
+        let to = console.simulation().moment().time;
+        let passes_step = scenario.steps.iter().any(|it| from < it.at && it.at <= to);
+        if is_change(index) || passes_step {
+            relevant.push(index);
+        }
     }
+
     let has_stages = scenario
         .expectations
         .iter()
-        .any(|it| matches!(it.when, When::Eventually(_) | When::Within { .. }));
-    let pairs = steps
-        .windows(2)
-        .filter(|it| it[0].1 != it[1].1 || (it[0].1 && has_stages))
-        .filter(|it| solution[it[0].0] != solution[it[1].0]);
-    let exchanged = pairs.map(|it| {
-        let mut lines = solution.to_vec();
-        lines.swap(it[0].0, it[1].0);
-        // A learner takes a moment, in which the step before the two takes effect.
-        lines.insert(it[0].0, "tick 5s".to_owned());
-        lines
-    });
-    exchanged.collect()
+        .any(|goal| matches!(goal.when, When::Eventually(_) | When::Within { .. }));
+    let mut answers = Vec::new();
+    for (&first, &second) in relevant.iter().zip(relevant.iter().skip(1)) {
+        let order_matters =
+            is_change(first) != is_change(second) || (is_change(first) && has_stages);
+        if order_matters && solution[first] != solution[second] {
+            let mut lines = solution.to_vec();
+            lines.swap(first, second);
+            // A learner takes a moment, in which the step before the two takes effect.
+            lines.insert(first, "tick 5s".to_owned());
+            answers.push(lines);
+        }
+    }
+    answers
 }
 
 /// Returns copies of the solution with a wrong image, one for each service image that both the
 /// solution and the text of the exercise name.
 fn with_other_images(lesson: &Lesson, solution: &[String], solved: &Console) -> Vec<Vec<String>> {
-    let is_of_image = |letter: char| letter.is_ascii_alphanumeric() || "/:._-".contains(letter);
     let task = lesson.task.in_language("en");
-    let named = |image: &String| {
-        let words = task.split(|letter| !is_of_image(letter));
-        let mut words = words.map(|word| word.trim_end_matches(['.', ':']));
-        words.find(|word| familiar(word) == *image)
-    };
-    let services = solved.simulation().swarm().kernel.store.services();
     let mut answers = Vec::new();
-    for image in services.map(|it| familiar(&it.spec.task.container.image)) {
-        let Some(word) = named(&image) else {
+    for service in solved.simulation().swarm().kernel.store.services() {
+        let image = familiar(&service.spec.task.container.image);
+        let Some(written) = find_image(task, &image) else {
             continue;
         };
-        let other = match split_name(&image).0 {
-            "httpd" => "nginx",
+
+        let other = match split_name(&image) {
+            ("httpd", _) => "nginx",
             _ => "httpd",
         };
-        let replace = |line: &String| -> String {
-            let parts = line.split_inclusive(|letter| !is_of_image(letter));
-            let parts = parts.map(|part| match part.strip_prefix(word) {
-                Some(rest) if !rest.starts_with(is_of_image) => [other, rest].concat(),
-                _ => part.to_owned(),
-            });
-            parts.collect()
-        };
-        let lines: Vec<String> = solution.iter().map(replace).collect();
+        let lines: Vec<String> = solution
+            .iter()
+            .map(|line| replace_image(line, written, other))
+            .collect();
         if lines != solution && !answers.contains(&lines) {
             answers.push(lines);
         }
@@ -291,10 +371,31 @@ fn with_other_images(lesson: &Lesson, solution: &[String], solved: &Console) -> 
     answers
 }
 
+fn is_image_character(letter: char) -> bool {
+    letter.is_ascii_alphanumeric() || "/:._-".contains(letter)
+}
+
+/// Returns the word by which a text names `image`, which is in its familiar form.
+fn find_image<'t>(text: &'t str, image: &str) -> Option<&'t str> {
+    text.split(|letter| !is_image_character(letter))
+        .map(|word| word.trim_end_matches(['.', ':']))
+        .find(|word| familiar(word) == image)
+}
+
+/// Replaces `image` by `other` wherever it is a whole word of a line.
+fn replace_image(line: &str, image: &str, other: &str) -> String {
+    line.split_inclusive(|letter| !is_image_character(letter))
+        .map(|part| match part.strip_prefix(image) {
+            Some(suffix) if !suffix.starts_with(is_image_character) => [other, suffix].concat(),
+            _ => part.to_owned(),
+        })
+        .collect()
+}
+
 /// Adds `--detach` to a line. Returns `None` unless the line has a `docker service` command that
 /// waits.
 fn detached(line: &str) -> Option<String> {
-    WAITING.iter().find_map(|name| {
+    WAITING_SUBCOMMANDS.iter().find_map(|name| {
         let command = format!("docker service {name} ");
         let (before, after) = line.rsplit_once(&command)?;
         Some(format!("{before}{command}--detach {after}"))

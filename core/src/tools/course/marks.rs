@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::judge::{LearnerWork, LessonGrader, Rules, is_of};
+use super::judge::{LearnerWork, LessonGrader, Rules, is_lesson_step};
 use super::{Exercise, Goal, GoalState};
 use crate::base::time::SimTime;
 use crate::docker::cli::Failure;
@@ -50,7 +50,8 @@ impl Mark {
 
     /// The result for a file of more than [`session_bytes_max`].
     pub fn too_large(name: &str, budget: Budget) -> Self {
-        let (mebibytes, remedy) = (session_bytes_max(budget) >> 20, budget.remedy());
+        let mebibytes = session_bytes_max(budget) >> 20;
+        let remedy = budget.remedy();
         Self::unmarked(
             name,
             format!("the file is over the limit of size, {mebibytes} MiB{remedy}"),
@@ -91,7 +92,9 @@ pub struct MarkedSession {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub same_lines_as: Option<String>,
     #[serde(skip)]
-    typed: (Vec<Action>, Vec<SimTime>),
+    typed_actions: Vec<Action>,
+    #[serde(skip)]
+    typed_times: Vec<SimTime>,
 }
 
 impl From<Mark> for MarkedSession {
@@ -103,7 +106,8 @@ impl From<Mark> for MarkedSession {
             solution_seen: None,
             identical_to: None,
             same_lines_as: None,
-            typed: <_>::default(),
+            typed_actions: Vec::new(),
+            typed_times: Vec::new(),
         }
     }
 }
@@ -118,13 +122,16 @@ impl MarkedSession {
         language: &str,
         budget: Budget,
     ) -> Self {
-        let mut first = None;
         // Grading can take several runs. Look only at the first, which is the one that the learner
         // has seen.
-        let mut see = |run: &Simulation| _ = first.get_or_insert_with(|| not_simulated(run));
-        let marked = mark_with_observer(name, session, lessons, language, budget, &mut see);
+        let mut in_first_run = None;
+        let mut observe = |run: &Simulation| {
+            in_first_run.get_or_insert_with(|| not_simulated(run));
+        };
+
+        let marked = mark_with_observer(name, session, lessons, language, budget, &mut observe);
         Self {
-            not_simulated: first.unwrap_or_default(),
+            not_simulated: in_first_run.unwrap_or_default(),
             ..marked
         }
     }
@@ -133,26 +140,38 @@ impl MarkedSession {
     /// are not compared.
     pub fn compare(class: &mut [Self]) {
         for index in 0..class.len() {
-            let own = &class[index];
+            let session = &class[index];
             let others = class[..index].iter().chain(&class[index + 1..]);
-            let mut alike = others.filter(|it| {
-                own.mark.lines > 0 && it.mark.lesson == own.mark.lesson && it.typed.0 == own.typed.0
-            });
-            let identical = alike.clone().find(|it| it.typed.1 == own.typed.1);
-            [class[index].identical_to, class[index].same_lines_as] =
-                [identical, alike.next()].map(|it| Some(it?.mark.name.clone()));
+            let mut alike = others.filter(|other| session.has_same_lines(other));
+            let identical_to = alike
+                .clone()
+                .find(|other| other.typed_times == session.typed_times)
+                .map(|other| other.mark.name.clone());
+            let same_lines_as = alike.next().map(|other| other.mark.name.clone());
+
+            class[index].identical_to = identical_to;
+            class[index].same_lines_as = same_lines_as;
         }
+    }
+
+    fn has_same_lines(&self, other: &Self) -> bool {
+        self.mark.lines > 0
+            && self.mark.lesson == other.mark.lesson
+            && self.typed_actions == other.typed_actions
     }
 }
 
 fn not_simulated(run: &Simulation) -> Vec<String> {
-    let all = problems::of_commands(run).into_iter();
-    let all = all.chain(problems::of_containers(run));
-    let lacking = all.filter(
-        |it| matches!(it, Problem::Line(line) if line.failure == Some(Failure::NotSimulated)),
-    );
-    let first = lacking.take(NOT_SIMULATED_MAX);
-    first.map(|it| it.to_string()).collect()
+    problems::of_commands(run)
+        .into_iter()
+        .chain(problems::of_containers(run))
+        .filter(|problem| match problem {
+            Problem::Line(line) => line.failure == Some(Failure::NotSimulated),
+            _ => false,
+        })
+        .take(NOT_SIMULATED_MAX)
+        .map(|problem| problem.to_string())
+        .collect()
 }
 
 /// Grades a session. The goals come from the teacher's lesson for which it was made, never from the
@@ -174,7 +193,7 @@ fn mark_with_observer(
     lessons: &[Exercise],
     language: &str,
     budget: Budget,
-    see: &mut dyn FnMut(&Simulation),
+    observe: &mut dyn FnMut(&Simulation),
 ) -> MarkedSession {
     if session.len() as u64 > session_bytes_max(budget) {
         return Mark::too_large(name, budget).into();
@@ -187,67 +206,93 @@ fn mark_with_observer(
         Ok(lesson) => lesson,
         Err(why) => return Mark::unmarked(name, why).into(),
     };
-    // Use the old grading rules if neither file has a revision. Only earlier releases saved
-    // sessions without one.
-    let rules = match session
-        .scenario
-        .teaching
-        .revision
-        .or(lesson.scenario.teaching.revision)
-    {
-        Some(_) => Rules::Current,
-        None => Rules::First,
-    };
+
     // A saved session ends right after its last line, so its end is the learner's current time.
     let now = session.scenario.until.unwrap_or_default();
-    let work = LearnerWork::of(&session.scenario, &lesson.scenario, now);
+    let work = LearnerWork::from_session(&session.scenario, &lesson.scenario, now);
+    let grader = LessonGrader::new(lesson, rules_for(&session, lesson), budget);
+
     let is_line = |step: &&Step| matches!(step.action, Action::Run { .. });
-    let mark =
-        match LessonGrader::new(lesson, rules, budget).goals_with_observer(&work, language, see) {
-            Ok(goals) => Mark {
-                name: name.to_owned(),
-                lesson: Some(super::title(&lesson.scenario, language)),
-                lines: work.typed.iter().filter(is_line).count(),
-                goals,
-                error: None,
-                id: lesson.id().map(str::to_owned),
-                revision: Some(lesson.revision()),
-            },
-            Err(mistakes) => Mark::unmarked(name, format!("cannot be played: {mistakes}")),
-        };
+    let mark = match grader.goals_with_observer(&work, language, observe) {
+        Ok(goals) => Mark {
+            name: name.to_owned(),
+            lesson: Some(super::title(&lesson.scenario, language)),
+            lines: work.typed.iter().filter(is_line).count(),
+            goals,
+            error: None,
+            id: lesson.id().map(str::to_owned),
+            revision: Some(lesson.revision()),
+        },
+        Err(mistakes) => Mark::unmarked(name, format!("cannot be played: {mistakes}")),
+    };
+
     let help = session.scenario.teaching.help;
+    let (typed_actions, typed_times) = work
+        .typed
+        .into_iter()
+        .map(|step| (step.action, step.at))
+        .unzip();
     MarkedSession {
         hints_used: help.map(|it| it.hint_count),
         solution_seen: help.map(|it| it.has_seen_solution),
-        typed: work.typed.into_iter().map(|it| (it.action, it.at)).unzip(),
+        typed_actions,
+        typed_times,
         ..mark.into()
     }
+}
+
+/// Returns the old grading rules if neither file has a revision. Only earlier releases saved
+/// sessions without one.
+fn rules_for(session: &Exercise, lesson: &Exercise) -> Rules {
+    let has_revision = |file: &Exercise| file.scenario.teaching.revision.is_some();
+    if has_revision(session) || has_revision(lesson) {
+        Rules::Current
+    } else {
+        Rules::First
+    }
+}
+
+/// Returns whether a session has the ID of a lesson, or its title if either has no ID.
+fn has_same_name(session: &Exercise, lesson: &Exercise) -> bool {
+    match (session.id(), lesson.id()) {
+        (Some(session_id), Some(lesson_id)) => session_id == lesson_id,
+        _ => session.scenario.title == lesson.scenario.title,
+    }
+}
+
+fn has_other_id(session: &Exercise, lesson: &Exercise) -> bool {
+    session.id().is_some() && lesson.id().is_some() && session.id() != lesson.id()
 }
 
 /// Finds the lesson that a session was made for by its cluster, steps and goals, so the title may
 /// have changed since.
 fn lesson_of<'l>(session: &Exercise, lessons: &'l [Exercise]) -> Result<&'l Exercise, String> {
-    let has_id = |lesson: &Exercise| Some(session.id()? == lesson.id()?);
-    let is_named = |lesson: &Exercise| {
-        has_id(lesson).unwrap_or_else(|| lesson.scenario.title == session.scenario.title)
-    };
-    let is_revision = |lesson: &Exercise| lesson.revision() == session.revision();
-    let altered = |lesson: &Exercise| altered_part(&session.scenario, &lesson.scenario);
-    let same = lessons
+    let has_other_revision = |lesson: &Exercise| lesson.revision() != session.revision();
+
+    // Among the lessons with the same content, prefer the same name, and then the same revision.
+    let best = lessons
         .iter()
-        .filter(|it| has_id(it) != Some(false) && altered(it).is_none());
-    if let Some(lesson) = same.min_by_key(|it| (!is_named(it), !is_revision(it))) {
+        .filter(|lesson| !has_other_id(session, lesson))
+        .filter(|lesson| altered_part(&session.scenario, &lesson.scenario).is_none())
+        .min_by_key(|lesson| (!has_same_name(session, lesson), has_other_revision(lesson)));
+    if let Some(lesson) = best {
         return Ok(lesson);
     }
-    let named = lessons.iter().filter(|it| is_named(it));
+
+    // Say why the lesson of that name does not fit.
+    let namesake = lessons
+        .iter()
+        .filter(|lesson| has_same_name(session, lesson))
+        .min_by_key(|lesson| has_other_revision(lesson));
     let title = session.scenario.title.as_deref();
-    Err(match named.min_by_key(|it| !is_revision(it)) {
-        Some(lesson) if is_revision(lesson) => {
-            let part = altered(lesson).unwrap_or_default();
+    Err(match namesake {
+        Some(lesson) if !has_other_revision(lesson) => {
+            let part = altered_part(&session.scenario, &lesson.scenario).unwrap_or_default();
             format!("altered: its {part} are not as in the lesson")
         }
         Some(lesson) => format!(
-            "made for revision {} of its lesson, and this is revision {}: mark it with the file of its own",
+            "made for revision {} of its lesson, and this is revision {}: mark it with the file of \
+             its own",
             session.revision(),
             lesson.revision()
         ),
@@ -268,34 +313,47 @@ pub const fn session_bytes_max(budget: Budget) -> u64 {
 /// learner's commands do not count. Neither do texts, so a teacher can reword a lesson after
 /// handing it out.
 fn altered_part(session: &ParsedScenario, lesson: &ParsedScenario) -> Option<&'static str> {
-    fn step(step: &Step) -> impl PartialEq {
+    fn step_key(step: &Step) -> impl PartialEq {
         (step.at, &step.action)
     }
-    fn goal(goal: &Expectation) -> impl PartialEq {
+    fn goal_key(goal: &Expectation) -> impl PartialEq {
         (goal.when, &goal.claim)
     }
-    // Compare the scenarios as YAML, because the parsed values have different source positions.
-    let setup = |scenario: &ParsedScenario| {
-        let bare = scenario.edited(|it| {
-            (it.title, it.description, it.until, it.lesson) = (None, None, None, None);
-            it.seed = lesson.seed;
-            it.set_tie_rule(lesson.tie_rule());
-            it.steps.clear();
-            it.expectations.clear();
-            it.operations = OperationFilter::default();
-        });
-        bare.to_yaml()
-    };
-    let goals = session.expectations.iter().map(goal);
-    let steps = session.steps.iter().filter(|it| is_of(lesson, it));
-    let steps = steps.map(step);
-    if goals.ne(lesson.expectations.iter().map(goal)) {
-        Some("goals")
-    } else if steps.ne(lesson.steps.iter().map(step)) {
-        Some("steps")
-    } else {
-        (setup(session) != setup(lesson)).then_some("cluster, images, files or clients")
+
+    let goals = session.expectations.iter().map(goal_key);
+    if goals.ne(lesson.expectations.iter().map(goal_key)) {
+        return Some("goals");
     }
+
+    let steps = session
+        .steps
+        .iter()
+        .filter(|step| is_lesson_step(lesson, step))
+        .map(step_key);
+    if steps.ne(lesson.steps.iter().map(step_key)) {
+        return Some("steps");
+    }
+
+    // Compare the scenarios as YAML, because the parsed values have different source positions.
+    let has_other_setup = setup_yaml(session, lesson) != setup_yaml(lesson, lesson);
+    has_other_setup.then_some("cluster, images, files or clients")
+}
+
+/// Returns the YAML of a scenario without its texts, steps and goals, and with the seed and the
+/// ties of `lesson`.
+fn setup_yaml(scenario: &ParsedScenario, lesson: &ParsedScenario) -> String {
+    let setup = scenario.edited(|setup| {
+        setup.title = None;
+        setup.description = None;
+        setup.until = None;
+        setup.lesson = None;
+        setup.seed = lesson.seed;
+        setup.set_tie_rule(lesson.tie_rule());
+        setup.steps.clear();
+        setup.expectations.clear();
+        setup.operations = OperationFilter::default();
+    });
+    setup.to_yaml()
 }
 
 pub use crate::compat::in_tools_course_marks::*;

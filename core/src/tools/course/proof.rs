@@ -58,27 +58,9 @@ impl Exercise {
         languages: &[&str],
         budget: Budget,
     ) -> Result<LessonReport, Error> {
-        let (lesson, teaching) = (self.lesson()?, &self.scenario.teaching);
-        let mut texts = texts(self, lesson);
-        texts.push(("concept".to_owned(), teaching.concept.clone()));
-        texts.push(("explanation".to_owned(), teaching.explanation.clone()));
-        for (number, caption) in (1..).zip(&teaching.captions) {
-            texts.push((format!("caption {number}"), caption.clone()));
-        }
-        if lesson.ask.is_some() {
-            texts.push(("`because`".to_owned(), teaching.because.clone()));
-        }
-        let own: Vec<&str> = lesson.task.0.keys().map(String::as_str).collect();
-        let missing_texts = match (languages, own.as_slice()) {
-            ([], []) => vec!["`task` is missing".to_owned()],
-            ([], [_]) => Vec::new(),
-            ([], own) => {
-                texts.retain(|(_, text)| !text.is_empty());
-                missing_texts(&texts, own)
-            }
-            _ => missing_texts(&texts, languages),
-        };
+        let missing_texts = self.untranslated_texts(self.lesson()?, languages);
         let faults = self.authoring_errors(seed_count, budget)?;
+
         // Skip the generated answers if the lesson has a defect, because they would only report
         // that defect again.
         let verdicts = if faults.is_empty() {
@@ -93,16 +75,44 @@ impl Exercise {
         })
     }
 
+    /// Returns a message for each text that is missing in one of `languages`, or else in a language
+    /// of the lesson's task.
+    fn untranslated_texts(&self, lesson: &Lesson, languages: &[&str]) -> Vec<String> {
+        let teaching = &self.scenario.teaching;
+        let mut texts = texts(self, lesson);
+        texts.push(("concept".to_owned(), teaching.concept.clone()));
+        texts.push(("explanation".to_owned(), teaching.explanation.clone()));
+        for (number, caption) in (1..).zip(&teaching.captions) {
+            texts.push((format!("caption {number}"), caption.clone()));
+        }
+        if lesson.ask.is_some() {
+            texts.push(("`because`".to_owned(), teaching.because.clone()));
+        }
+
+        if !languages.is_empty() {
+            return missing_texts(&texts, languages);
+        }
+
+        let task_languages: Vec<&str> = lesson.task.0.keys().map(String::as_str).collect();
+        match task_languages.len() {
+            0 => vec!["`task` is missing".to_owned()],
+            1 => Vec::new(),
+            _ => {
+                texts.retain(|(_, text)| !text.is_empty());
+                missing_texts(&texts, &task_languages)
+            }
+        }
+    }
+
     pub(super) fn wrong_verdicts(
         &self,
         rules: Rules,
         budget: Budget,
     ) -> Result<LessonReport, Error> {
-        let (start, judge) = (
-            self.begin(budget)?,
-            LessonGrader::new(self, rules, budget.for_lesson()),
-        );
-        let mut report = law::wrong_verdicts(self, self.lesson()?, &start, judge);
+        let start = self.begin(budget)?;
+        let grader = LessonGrader::new(self, rules, budget.for_lesson());
+        let mut report = law::wrong_verdicts(self, self.lesson()?, &start, grader);
+
         if !start.simulation().is_up(start.machine()) {
             report.notes.push(format!(
                 "the learner begins on {}, which is off; list a manager first that stays up",
@@ -112,17 +122,23 @@ impl Exercise {
         Ok(report)
     }
 
-    fn authoring_errors(&self, seed_count: u64, budget: Budget) -> Result<Vec<String>, Error> {
-        let lesson = self.lesson()?;
+    /// Returns the defects that show without a run.
+    fn faults_of_file(&self, lesson: &Lesson) -> Vec<String> {
         let mut faults = Vec::new();
         if lesson.solution.is_empty() {
             faults.push("`solution` is missing".to_owned());
         }
+
         let teaching = &self.scenario.teaching;
-        if ![0, commands(&teaching.demo).len()].contains(&teaching.captions.len()) {
+        let caption_count = teaching.captions.len();
+        if caption_count > 0 && caption_count != commands(&teaching.demo).len() {
             faults.push("`captions` needs one text for each command of `demo`".to_owned());
         }
-        for (name, image) in self.scenario.images.iter().filter(|_| teaching.is_closed) {
+
+        if !teaching.is_closed {
+            return faults;
+        }
+        for (name, image) in &self.scenario.images {
             let may_serve = !image.missing && !matches!(image.behaviour, Behaviour::Exits { .. });
             if may_serve && image.serving.port.is_none() && WellKnownImage::of(name).is_none() {
                 faults.push(format!(
@@ -130,78 +146,86 @@ impl Exercise {
                 ));
             }
         }
-        for seed in 1..=seed_count.max(1) {
+        faults
+    }
+
+    /// Returns the defects of the lesson with `seed_count` seeds, the first of which is its own.
+    fn authoring_errors(&self, seed_count: u64, budget: Budget) -> Result<Vec<String>, Error> {
+        let lesson = self.lesson()?;
+        let mut faults = self.faults_of_file(lesson);
+
+        // The empty answer and the typical mistake have to fail only with the lesson's own seed,
+        // because another placement can make them succeed by luck.
+        let start = self.begin(budget)?;
+        if self.verdict_after(&start, "").is_solved() {
+            faults.push("the goal is reached without any command".to_owned());
+        }
+        faults.extend(self.faults_of_solutions(lesson, &start));
+        if !lesson.wrong.is_empty() && self.verdict_after(&start, &lesson.wrong).is_solved() {
+            faults.push("`wrong` reaches the goal".to_owned());
+        }
+        faults.extend(self.fault_of_demo(start));
+        faults.extend(self.fault_of_question(lesson)?);
+
+        for seed in 2..=seed_count {
             let mut exercise = self.clone();
-            if seed > 1 {
-                let scenario = exercise.source_mut();
-                (scenario.seed, scenario.ties) = (seed, Ties::Seeded);
+            let scenario = exercise.source_mut();
+            scenario.seed = seed;
+            scenario.ties = Ties::Seeded;
+
+            let mut seed_faults = exercise.faults_of_solutions(lesson, &exercise.begin(budget)?);
+            seed_faults.extend(exercise.fault_of_question(lesson)?);
+            for fault in seed_faults {
+                faults.push(format!("{fault} (with seed {seed})"));
             }
-            let found = exercise
-                .faults_of_seed(lesson, seed == 1, budget)?
-                .into_iter();
-            faults.extend(found.map(|fault| match seed {
-                1 => fault,
-                seed => format!("{fault} (with seed {seed})"),
-            }));
         }
         Ok(faults)
     }
 
-    /// Returns the defects of the lesson with its current seed. The empty answer and the typical
-    /// mistake have to fail only with the lesson's own seed (`is_own`), because another placement
-    /// can make them succeed by luck.
-    fn faults_of_seed(
-        &self,
-        lesson: &Lesson,
-        is_own: bool,
-        budget: Budget,
-    ) -> Result<Vec<String>, Error> {
-        let (start, mut faults) = (self.begin(budget)?, Vec::new());
-        let play = |lines: &str| {
-            let mut console = start.clone();
-            type_lines(&mut console, lines);
-            LessonVerdict::of(&self.goals(&console, "en"))
-        };
-        if is_own && play("").is_solved() {
-            faults.push("the goal is reached without any command".to_owned());
+    fn verdict_after(&self, start: &Console, lines: &str) -> LessonVerdict {
+        let mut console = start.clone();
+        type_lines(&mut console, lines);
+        LessonVerdict::of(&self.goals(&console, "en"))
+    }
+
+    fn faults_of_solutions(&self, lesson: &Lesson, start: &Console) -> Vec<String> {
+        let mut solutions = vec![("`solution`".to_owned(), &lesson.solution)];
+        for (number, lines) in (1..).zip(&lesson.also) {
+            solutions.push((format!("`also` {number}"), lines));
         }
-        let also = lesson.also.iter().enumerate();
-        let also = also.map(|(index, lines)| (format!("`also` {}", index + 1), lines));
-        let solutions = [("`solution`".to_owned(), &lesson.solution)];
-        for (name, lines) in solutions.into_iter().chain(also) {
-            if let LessonVerdict::Open(goal) | LessonVerdict::Lost(goal) = play(lines) {
+
+        let mut faults = Vec::new();
+        for (name, lines) in solutions {
+            let verdict = self.verdict_after(start, lines);
+            if let LessonVerdict::Open(goal) | LessonVerdict::Lost(goal) = verdict {
                 let number = goal.index + 1;
                 let why = [goal.differences, vec![goal.why]].concat().join(" ");
                 faults.push(format!("{name} does not reach goal {number}: {why}"));
             }
         }
-        if is_own && !lesson.wrong.is_empty() && play(&lesson.wrong).is_solved() {
-            faults.push("`wrong` reaches the goal".to_owned());
-        }
-        if is_own {
-            faults.extend(self.failure_of_demo(start));
-        }
-        if let Some(ask) = &lesson.ask {
-            let right = right_answers(&self.scenario, ask).map_err(Error::Scenario)?;
-            if right.len() != 1 {
-                faults.push(format!("{} answers to the question come true", right.len()));
-            }
-        }
-        Ok(faults)
+        faults
     }
 
-    fn failure_of_demo(&self, mut console: Console) -> Option<String> {
-        commands(&self.scenario.teaching.demo)
-            .into_iter()
-            .find_map(|line| {
-                let answer = console.type_line(&line);
-                let said = answer.text.lines().next().unwrap_or_default();
-                (answer.exit_code != 0).then(|| {
-                    format!(
-                        "`demo` fails at `{line}`: {said} (add `|| true` if that is what it shows)"
-                    )
-                })
-            })
+    fn fault_of_question(&self, lesson: &Lesson) -> Result<Option<String>, Error> {
+        let Some(ask) = &lesson.ask else {
+            return Ok(None);
+        };
+        let right = right_answers(&self.scenario, ask).map_err(Error::Scenario)?;
+        let count = right.len();
+        Ok((count != 1).then(|| format!("{count} answers to the question come true")))
+    }
+
+    fn fault_of_demo(&self, mut console: Console) -> Option<String> {
+        for line in commands(&self.scenario.teaching.demo) {
+            let answer = console.type_line(&line);
+            if answer.exit_code != 0 {
+                let error = answer.text.lines().next().unwrap_or_default();
+                return Some(format!(
+                    "`demo` fails at `{line}`: {error} (add `|| true` if that is what it shows)"
+                ));
+            }
+        }
+        None
     }
 }
 
@@ -212,7 +236,7 @@ pub(crate) fn right_answers(
 ) -> Result<Vec<usize>, crate::base::diagnostic::Diagnostics> {
     let outcome = Outcome::of_run(&prediction(scenario, ask), &RunOptions::default())?;
     let answers = outcome.expectations.iter().enumerate();
-    let right = answers.filter(|(_, one)| one.judgement.outcome == ExpectationOutcome::Holds);
+    let right = answers.filter(|(_, answer)| answer.judgement.outcome == ExpectationOutcome::Holds);
     Ok(right.map(|(index, _)| index).collect())
 }
 
@@ -229,11 +253,12 @@ pub(crate) fn prediction(scenario: &ParsedScenario, ask: &Question) -> ParsedSce
 
 /// The texts of a lesson, each with its name.
 fn texts(Exercise { scenario }: &Exercise, lesson: &Lesson) -> Vec<(String, Translated)> {
-    let mut texts: Vec<(String, Translated)> = Vec::new();
     let mut title = lesson.title.clone();
     if let Some(english) = &scenario.title {
         title.0.insert("en".to_owned(), english.clone());
     }
+
+    let mut texts: Vec<(String, Translated)> = Vec::new();
     let mut add = |name: &str, text: &Translated| texts.push((name.to_owned(), text.clone()));
     add("title", &title);
     add("idea", &lesson.idea);
@@ -244,6 +269,7 @@ fn texts(Exercise { scenario }: &Exercise, lesson: &Lesson) -> Vec<(String, Tran
     if !lesson.wrong.is_empty() {
         add("mistake", &lesson.mistake);
     }
+
     for (index, expectation) in scenario.expectations.iter().enumerate() {
         let name = format!("`why` of goal {}", index + 1);
         add(&name, &expectation.translations);
@@ -251,6 +277,7 @@ fn texts(Exercise { scenario }: &Exercise, lesson: &Lesson) -> Vec<(String, Tran
             add(&format!("goal {}", index + 1), &expectation.goal);
         }
     }
+
     if let Some(countdown) = &lesson.countdown {
         add("countdown", &countdown.text);
     }

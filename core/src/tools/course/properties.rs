@@ -34,26 +34,34 @@ pub(super) struct PropertyChange {
     pub(super) gained: Vec<String>,
 }
 
+/// Returns the values of a property, or none if there is no such property.
+pub(super) fn values<'p>(properties: &'p Properties, property: &str) -> &'p [String] {
+    match properties.iter().find(|(name, _)| *name == property) {
+        Some((_, values)) => values,
+        None => &[],
+    }
+}
+
 pub(super) fn changes(before: &Properties, after: &Properties) -> Vec<PropertyChange> {
-    let only = |these: &[String], those: &[String]| {
-        these
-            .iter()
-            .filter(|it| !those.contains(it))
-            .cloned()
-            .collect::<Vec<_>>()
-    };
-    let all = after.iter().map(|(property, new)| {
-        let old = before
-            .iter()
-            .find(|it| it.0 == *property)
-            .map_or(&[][..], |it| &it.1);
-        PropertyChange {
-            property,
-            lost: only(old, new),
-            gained: only(new, old),
-        }
-    });
-    all.filter(|it| !it.lost.is_empty() || !it.gained.is_empty())
+    after
+        .iter()
+        .map(|(property, new)| {
+            let old = values(before, property);
+            PropertyChange {
+                property,
+                lost: without(old, new),
+                gained: without(new, old),
+            }
+        })
+        .filter(|change| !change.lost.is_empty() || !change.gained.is_empty())
+        .collect()
+}
+
+fn without(values: &[String], excluded: &[String]) -> Vec<String> {
+    values
+        .iter()
+        .filter(|value| !excluded.contains(value))
+        .cloned()
         .collect()
 }
 
@@ -88,18 +96,7 @@ pub(super) fn of_service(context: &Context, spec: &ServiceSpec) -> Properties {
         }
         ServiceMode::Global | ServiceMode::GlobalJob => Vec::new(),
     };
-    let ports = spec.endpoint.iter().flat_map(|it| &it.ports);
-    let ports = ports.map(|it| {
-        format!(
-            "{}:{}/{} {}",
-            it.published_port, it.target_port, it.protocol, it.publish_mode
-        )
-    });
-    let mode = spec
-        .endpoint
-        .iter()
-        .map(|it| it.mode)
-        .filter(|it| *it != EndpointMode::default());
+
     let update = spec.update.unwrap_or_default();
     let rollout = vec![
         format!("order={}", update.order),
@@ -107,112 +104,130 @@ pub(super) fn of_service(context: &Context, spec: &ServiceSpec) -> Properties {
         format!("parallelism={}", update.parallelism),
         format!("delay={}", Duration(update.delay_ns)),
     ];
-    let mut all = of_container(context, &spec.task);
-    all.extend([
+
+    let mut properties = of_container(context, &spec.task);
+    properties.extend([
         ("mode", vec![spec.mode.as_str().to_owned()]),
         ("replicas", replicas),
         ("labels", pairs(&spec.annotations.labels)),
-        (
-            "ports",
-            ports.chain(mode.map(|it| it.to_string())).collect(),
-        ),
+        ("ports", ports(spec)),
         (ROLLOUT, rollout),
     ]);
-    all.extend(of_task(context, &spec.task));
-    all
+    properties.extend(of_task(context, &spec.task));
+    properties
+}
+
+/// Returns the published ports, and the endpoint mode unless it is the default.
+fn ports(spec: &ServiceSpec) -> Vec<String> {
+    let Some(endpoint) = &spec.endpoint else {
+        return Vec::new();
+    };
+
+    let mut values = Vec::new();
+    for port in &endpoint.ports {
+        values.push(format!(
+            "{}:{}/{} {}",
+            port.published_port, port.target_port, port.protocol, port.publish_mode
+        ));
+    }
+    if endpoint.mode != EndpointMode::default() {
+        values.push(endpoint.mode.to_string());
+    }
+    values
 }
 
 fn of_container(context: &Context, task: &TaskSpec) -> Properties {
-    let (container, runtime) = (&task.container, &task.container.runtime);
+    let container = &task.container;
+    let runtime = &container.runtime;
+
+    // The build is the image behind the tag, if that is another one.
     let image = familiar(&container.image);
-    let origin = familiar(
-        context
-            .images
-            .pushed(&image)
-            .map_or(container.origin(), |it| &it.origin),
-    );
-    let files = |files: &[FileReference], directory: &str| {
-        files
-            .iter()
-            .map(|it| format!("{}:{}", it.source, absolute(directory, &it.target)))
-            .collect::<Vec<_>>()
+    let origin = match context.images.pushed(&image) {
+        Some(pushed) => familiar(&pushed.origin),
+        None => familiar(container.origin()),
     };
-    let mounts = container.mounts.iter().map(|it| {
-        format!(
-            "{}:{}{}",
-            it.source,
-            absolute("/", &it.target),
-            if it.read_only { ":ro" } else { "" }
-        )
+    let build = if origin == image {
+        Vec::new()
+    } else {
+        vec![origin]
+    };
+
+    let mounts = container.mounts.iter().map(|mount| {
+        let mode = if mount.read_only { ":ro" } else { "" };
+        format!("{}:{}{mode}", mount.source, absolute("/", &mount.target))
     });
-    let check = container.healthcheck.iter().flat_map(|it| {
-        let config = health_config(it);
-        let test = it.test.iter().skip(usize::from(it.test.len() > 1));
-        [
-            test.map(String::as_str).collect::<Vec<_>>().join(" "),
-            format!(
-                "interval={} retries={}",
-                Duration(config.interval_ns),
-                config.retries
-            ),
-        ]
-    });
+
+    vec![
+        ("build", build),
+        ("image", vec![image]),
+        ("command", Vec::from_iter(custom_command(context, task))),
+        ("env", container.env.clone()),
+        ("mounts", mounts.collect()),
+        ("secrets", mounted_files(&runtime.secrets, "/run/secrets")),
+        ("configs", mounted_files(&runtime.configs, "/")),
+        ("health", health_check(task)),
+        ("settings", other_settings(task)),
+    ]
+}
+
+/// Returns secrets or configs as `SOURCE:PATH`. A relative target is below `directory`.
+fn mounted_files(files: &[FileReference], directory: &str) -> Vec<String> {
+    files
+        .iter()
+        .map(|file| format!("{}:{}", file.source, absolute(directory, &file.target)))
+        .collect()
+}
+
+/// Returns the command and the timing of the health check, if there is one.
+fn health_check(task: &TaskSpec) -> Vec<String> {
+    let Some(check) = &task.container.healthcheck else {
+        return Vec::new();
+    };
+
+    // Drop `CMD` or `CMD-SHELL`, but keep a lone `NONE`.
+    let command = match &check.test[..] {
+        [_, words @ ..] if !words.is_empty() => words.join(" "),
+        words => words.join(" "),
+    };
+    let config = health_config(check);
+    let interval = Duration(config.interval_ns);
+    let timing = format!("interval={interval} retries={}", config.retries);
+    vec![command, timing]
+}
+
+/// Returns the settings of a container that have no property of their own, as `Name=value`.
+fn other_settings(task: &TaskSpec) -> Vec<String> {
+    let container = &task.container;
     let mut settings = fields(&RuntimeOptions {
         secrets: Vec::new(),
         configs: Vec::new(),
         isolation: String::new(),
-        ..runtime.clone()
+        ..container.runtime.clone()
     });
+
     let driver = task.log_driver.as_ref().map_or("", |it| &it.name);
     let others = [
         ("Hostname", &*container.hostname),
         ("StopSignal", &container.stop_signal),
         ("LogDriver", driver),
     ];
-    settings.extend(
-        others
-            .iter()
-            .filter(|it| !it.1.is_empty())
-            .map(|(key, value)| format!("{key}={value}")),
-    );
-    vec![
-        ("build", Vec::from_iter((origin != image).then_some(origin))),
-        ("image", vec![image]),
-        ("command", Vec::from_iter(own_command(context, task))),
-        ("env", container.env.clone()),
-        ("mounts", mounts.collect()),
-        ("secrets", files(&runtime.secrets, "/run/secrets")),
-        ("configs", files(&runtime.configs, "/")),
-        ("health", check.collect()),
-        ("settings", settings),
-    ]
+    for (key, value) in others {
+        if !value.is_empty() {
+            settings.push(format!("{key}={value}"));
+        }
+    }
+    settings
 }
 
 fn of_task(context: &Context, task: &TaskSpec) -> Properties {
-    let networks = task.networks.iter().map(|it| {
-        find::network(context, &it.target)
-            .map_or_else(|_| it.target.clone(), |it| it.name().to_owned())
-    });
-    let mut placement = task
-        .placement
-        .constraints
-        .iter()
-        .map(|it| it.replace(' ', ""))
-        .collect::<Vec<_>>();
-    placement.extend(
-        task.placement
-            .preferences
-            .iter()
-            .map(|it| format!("spread={it}")),
-    );
-    let most = task.placement.max_replicas;
-    placement.extend((most > 0).then(|| format!("max-per-node={most}")));
-    let amounts = |it: &ResourceAmounts| {
-        let cpus = (it.cpu_nano > 0).then(|| format!("cpus={}", Cpus(it.cpu_nano)));
-        let memory = (it.memory_bytes > 0)
-            .then(|| format!("memory={}", Bytes(it.memory_bytes.unsigned_abs())));
-        cpus.into_iter().chain(memory).collect::<Vec<_>>()
-    };
+    let networks =
+        task.networks.iter().map(
+            |attachment| match find::network(context, &attachment.target) {
+                Ok(network) => network.name().to_owned(),
+                Err(_) => attachment.target.clone(),
+            },
+        );
+
     let policy = task.restart.unwrap_or_default();
     let restart = vec![
         format!("condition={}", policy.condition),
@@ -220,48 +235,81 @@ fn of_task(context: &Context, task: &TaskSpec) -> Properties {
         format!("max-attempts={}", policy.max_attempts),
         format!("window={}", Duration(policy.window_ns)),
     ];
+
     vec![
         ("networks", networks.collect()),
-        ("placement", placement),
+        ("placement", placement_rules(task)),
         ("reservations", amounts(&task.resources.reservations)),
         ("limits", amounts(&task.resources.limits)),
         ("restart", restart),
     ]
 }
 
+fn placement_rules(task: &TaskSpec) -> Vec<String> {
+    let placement = &task.placement;
+    let constraints = placement.constraints.iter().map(|it| it.replace(' ', ""));
+    let preferences = placement
+        .preferences
+        .iter()
+        .map(|label| format!("spread={label}"));
+
+    let mut rules: Vec<String> = constraints.chain(preferences).collect();
+    if placement.max_replicas > 0 {
+        rules.push(format!("max-per-node={}", placement.max_replicas));
+    }
+    rules
+}
+
+fn amounts(resources: &ResourceAmounts) -> Vec<String> {
+    let mut values = Vec::new();
+    if resources.cpu_nano > 0 {
+        values.push(format!("cpus={}", Cpus(resources.cpu_nano)));
+    }
+    if resources.memory_bytes > 0 {
+        let memory = Bytes(resources.memory_bytes.unsigned_abs());
+        values.push(format!("memory={memory}"));
+    }
+    values
+}
+
 /// The command that a service gives its containers, unless it only repeats that of the image.
-pub(super) fn own_command(context: &Context, task: &TaskSpec) -> Option<String> {
+pub(super) fn custom_command(context: &Context, task: &TaskSpec) -> Option<String> {
     let container = &task.container;
-    let usual = ContainerArgv::of_image(&context.settings, container.origin());
+    let image_argv = ContainerArgv::of_image(&context.settings, container.origin());
     let words = ContainerArgv::of(&context.settings, task).words();
-    let own = container.command.iter().chain(&container.args);
-    (words != usual.command && words != usual.words())
-        .then(|| own.map(|it| quoted(it)).collect::<Vec<_>>().join(" "))
+    if words == image_argv.command || words == image_argv.words() {
+        return None;
+    }
+
+    let given = container.command.iter().chain(&container.args);
+    Some(given.map(|word| quoted(word)).collect::<Vec<_>>().join(" "))
 }
 
 /// Returns the labels as `KEY=VALUE`, except for the label in which `docker stack deploy` repeats
 /// the image.
 fn pairs(labels: &Labels) -> Vec<String> {
-    let own = labels.iter().filter(|(key, _)| *key != LABEL_IMAGE);
-    own.map(|(key, value)| format!("{key}={value}")).collect()
+    labels
+        .iter()
+        .filter(|(key, _)| *key != LABEL_IMAGE)
+        .map(|(key, value)| format!("{key}={value}"))
+        .collect()
 }
 
 /// Returns the fields of `value`, nested ones included, as sorted `Name=value`. Skips null, false,
 /// zero and empty ones.
 pub(super) fn fields(value: &impl Serialize) -> Vec<String> {
-    let mut open = vec![(
-        String::new(),
-        serde_json::to_value(value).unwrap_or_default(),
-    )];
-    let mut all = Vec::new();
-    while let Some((name, value)) = open.pop() {
+    let root = serde_json::to_value(value).unwrap_or_default();
+    let mut pending = vec![(String::new(), root)];
+    let mut texts = Vec::new();
+    while let Some((name, value)) = pending.pop() {
         match value {
-            Value::Object(fields) => open.extend(fields),
-            Value::Array(values) => open.extend(values.into_iter().map(|it| (name.clone(), it))),
+            Value::Object(fields) => pending.extend(fields),
+            Value::Array(values) => pending.extend(values.into_iter().map(|it| (name.clone(), it))),
             value if value.is_null() || value == false || value == 0 || value == "" => {}
-            value => all.push(format!("{name}={value}")),
+            value => texts.push(format!("{name}={value}")),
         }
     }
-    all.order();
-    all
+
+    texts.order();
+    texts
 }

@@ -9,8 +9,8 @@ use super::words::{moment, quotes, say, term};
 use super::{Goal, GoalState, GoalView, diagnosis, difference};
 use crate::base::time::SimTime;
 use crate::docker::cli::stack::LABEL_NAMESPACE;
-use crate::run::scenario::{Claim, Expectation, ParsedScenario, Teaching, When};
-use crate::run::simulation::Simulation;
+use crate::run::scenario::{Claim, Expectation, NodeClaim, ParsedScenario, Teaching, When};
+use crate::run::simulation::{Judgement, Simulation};
 
 /// The maximum number of differences listed for a goal of `closed` or `stacks`, and of causes
 /// listed for another goal.
@@ -31,12 +31,15 @@ pub(super) struct PlayedLesson {
 }
 
 /// Returns the titles of the extra goals that `closed` and `stacks` add after the expectations.
-pub(super) fn further_titles(teaching: &Teaching, language: &str) -> Vec<String> {
-    let unchanged = teaching.is_closed.then(|| unchanged_title(language));
-    unchanged
-        .into_iter()
-        .chain((!teaching.stacks.is_empty()).then(|| files_title(teaching, language)))
-        .collect()
+pub(super) fn extra_goal_titles(teaching: &Teaching, language: &str) -> Vec<String> {
+    let mut titles = Vec::new();
+    if teaching.is_closed {
+        titles.push(unchanged_title(language));
+    }
+    if !teaching.stacks.is_empty() {
+        titles.push(files_title(teaching, language));
+    }
+    titles
 }
 
 fn unchanged_title(language: &str) -> String {
@@ -61,7 +64,7 @@ fn files_title(teaching: &Teaching, language: &str) -> String {
 
 /// Builds the extra goal that a lesson's `closed` or `stacks` key adds. It is reached if
 /// `differences` is empty.
-fn further_goal(index: usize, title: String, why: String, mut differences: Vec<String>) -> Goal {
+fn extra_goal(index: usize, title: String, why: String, mut differences: Vec<String>) -> Goal {
     differences.truncate(DIFFERENCE_COUNT_MAX);
     let state = if differences.is_empty() {
         GoalState::Reached
@@ -77,6 +80,17 @@ fn further_goal(index: usize, title: String, why: String, mut differences: Vec<S
     }
 }
 
+/// Returns whether two claims want another availability or role for the same node.
+fn contradict(first: &NodeClaim, second: &NodeClaim) -> bool {
+    fn differ<T: PartialEq>(first: Option<&T>, second: Option<&T>) -> bool {
+        first.is_some() && second.is_some() && first != second
+    }
+
+    first.node == second.node
+        && (differ(first.availability.as_ref(), second.availability.as_ref())
+            || differ(first.role.as_ref(), second.role.as_ref()))
+}
+
 impl PlayedLesson {
     pub(super) fn breaches(&self, lesson: &ParsedScenario) -> Vec<ForbiddenChange> {
         self.before.breaches(&self.after, &lesson.teaching.free)
@@ -85,59 +99,76 @@ impl PlayedLesson {
     /// Returns the state and feedback of each goal in this run, except for the goal that a lesson's
     /// `stacks` key adds.
     pub(super) fn goals(&self, lesson: &ParsedScenario, language: &str) -> Vec<Goal> {
-        let judged = lesson
-            .expectations
-            .iter()
-            .zip(self.run.judgements())
-            .zip(&self.states);
-        let goals = judged
-            .enumerate()
-            .map(|(index, ((it, judgement), &state))| {
-                let why = match it.translations.in_language(language).trim() {
-                    "" => format!("{}: {}", it.claim, judgement.seen),
-                    why => why.to_owned(),
-                };
-                let mut differences = Vec::new();
-                if let Some((node, until)) = self.earlier_stage(lesson, it).filter(|_| state == GoalState::Open) {
-                    let until = moment(until);
-                    differences.push(say!(
-                        language,
-                        "`{node}` is right for now. Leave it so until {until}; one more step follows after that.",
-                        "`{node}` 노드는 지금 상태가 맞습니다. {until}까지 그대로 두세요. 그 뒤에 할 일이 하나 남아 있습니다."
-                    ));
-                } else if state != GoalState::Reached {
-                    differences = difference::of(it, judgement, &self.run, self.present, language);
-                    differences.extend(self.causes(&it.claim, language));
-                }
-                Goal {
-                    index,
-                    title: GoalView::of(it, language).text,
-                    state,
-                    why,
-                    differences,
-                }
-            });
-        let mut goals: Vec<Goal> = goals.collect();
-        if lesson.teaching.is_closed {
-            let breaches = self
-                .breaches(lesson)
-                .iter()
-                .map(|it| it.text(language))
-                .collect();
-            let why = say!(
-                language,
-                "What the exercise does not ask you to change has to stay. Change it back, or use `undo`.",
-                "과제에서 바꾸라고 하지 않은 것은 그대로 있어야 합니다. 원래대로 돌려놓거나 `undo`를 쓰세요."
-            );
-            goals.push(further_goal(
-                goals.len(),
-                unchanged_title(language),
+        let mut goals = Vec::new();
+        let judged = lesson.expectations.iter().zip(self.run.judgements());
+        for ((expectation, judgement), &state) in judged.zip(&self.states) {
+            let why = match expectation.translations.in_language(language).trim() {
+                "" => format!("{}: {}", expectation.claim, judgement.seen),
+                why => why.to_owned(),
+            };
+            goals.push(Goal {
+                index: goals.len(),
+                title: GoalView::of(expectation, language).text,
+                state,
                 why,
-                breaches,
-            ));
+                differences: self.feedback(lesson, expectation, judgement, state, language),
+            });
+        }
+
+        if lesson.teaching.is_closed {
+            goals.push(self.unchanged_goal(goals.len(), lesson, language));
             self.withhold_guessed(&mut goals, language);
         }
         goals
+    }
+
+    /// Says how and why the run misses a goal. Returns nothing for a goal that is reached.
+    fn feedback(
+        &self,
+        lesson: &ParsedScenario,
+        goal: &Expectation,
+        judgement: &Judgement,
+        state: GoalState,
+        language: &str,
+    ) -> Vec<String> {
+        if state == GoalState::Reached {
+            return Vec::new();
+        }
+
+        if state == GoalState::Open
+            && let Some((node, until)) = self.earlier_stage(lesson, goal)
+        {
+            let until = moment(until);
+            return vec![say!(
+                language,
+                "`{node}` is right for now. Leave it so until {until}; one more step follows after \
+                 that.",
+                "`{node}` 노드는 지금 상태가 맞습니다. {until}까지 그대로 두세요. \
+                 그 뒤에 할 일이 하나 남아 있습니다."
+            )];
+        }
+
+        let mut sentences =
+            difference::describe(goal, judgement, &self.run, self.present, language);
+        sentences.extend(self.causes(&goal.claim, language));
+        sentences
+    }
+
+    /// Evaluates the goal of a closed lesson that everything else stays as it was.
+    fn unchanged_goal(&self, index: usize, lesson: &ParsedScenario, language: &str) -> Goal {
+        let breaches = self
+            .breaches(lesson)
+            .iter()
+            .map(|breach| breach.text(language))
+            .collect();
+        let why = say!(
+            language,
+            "What the exercise does not ask you to change has to stay. \
+             Change it back, or use `undo`.",
+            "과제에서 바꾸라고 하지 않은 것은 그대로 있어야 합니다. \
+             원래대로 돌려놓거나 `undo`를 쓰세요."
+        );
+        extra_goal(index, unchanged_title(language), why, breaches)
     }
 
     /// If `goal` is for the end, and a goal that is reached wants the same node to be otherwise
@@ -148,37 +179,25 @@ impl PlayedLesson {
         lesson: &'l ParsedScenario,
         goal: &Expectation,
     ) -> Option<(&'l str, SimTime)> {
-        let (When::End, Claim::Node(last)) = (goal.when, &goal.claim) else {
+        let (When::End, Claim::Node(final_claim)) = (goal.when, &goal.claim) else {
             return None;
         };
-        let reached = lesson
-            .expectations
-            .iter()
-            .zip(&self.states)
-            .filter(|(_, it)| **it == GoalState::Reached);
-        reached.into_iter().find_map(|(earlier, _)| {
-            let (
-                When::At(until)
+        let present = self.present?;
+
+        for (earlier, &state) in lesson.expectations.iter().zip(&self.states) {
+            if state == GoalState::Reached
+                && let When::At(until)
                 | When::Always {
                     to: Some(until), ..
-                },
-                Claim::Node(own),
-            ) = (earlier.when, &earlier.claim)
-            else {
-                return None;
-            };
-            let differs = own
-                .availability
-                .zip(last.availability)
-                .is_some_and(|(a, b)| a != b)
-                || own
-                    .role
-                    .as_ref()
-                    .zip(last.role.as_ref())
-                    .is_some_and(|(a, b)| a != b);
-            (own.node == last.node && differs && self.present? <= until)
-                .then_some((own.node.as_str(), until))
-        })
+                } = earlier.when
+                && present <= until
+                && let Claim::Node(claim) = &earlier.claim
+                && contradict(claim, final_claim)
+            {
+                return Some((&claim.node, until));
+            }
+        }
+        None
     }
 
     /// Returns up to `DIFFERENCE_COUNT_MAX` reasons for a missed goal: problems of the services
@@ -186,19 +205,18 @@ impl PlayedLesson {
     /// part of the exercise.
     fn causes(&self, claim: &Claim, language: &str) -> Vec<String> {
         let swarm = self.run.swarm();
-        let services = swarm.kernel.store.services();
-        let changed = services.filter(|it| {
-            self.before
-                .changes_of(it.name(), &self.after)
-                .is_none_or(|it| !it.is_empty())
+        let changed = swarm.kernel.store.services().filter(|service| {
+            let changes = self.before.changes_of(service.name(), &self.after);
+            changes.is_none_or(|it| !it.is_empty())
         });
-        let causes = changed.filter_map(|it| {
-            let of_update = || {
-                diagnosis::of_update(swarm, it, language)
-                    .filter(|_| matches!(claim, Claim::Traffic(_)))
-            };
-            diagnosis::of(swarm, it, language).or_else(of_update)
+        let causes = changed.filter_map(|service| {
+            let problem = diagnosis::explain_service(swarm, service, language);
+            if problem.is_none() && matches!(claim, Claim::Traffic(_)) {
+                return diagnosis::explain_update(swarm, service, language);
+            }
+            problem
         });
+
         let is_leaderless =
             matches!(claim, Claim::Service(_)) && !self.run.holds(&Claim::Quorum(true));
         let quorum = is_leaderless.then(|| {
@@ -215,18 +233,18 @@ impl PlayedLesson {
     /// is missed, reopens the first one, so that no lesson is solved by a guess.
     fn withhold_guessed(&self, goals: &mut [Goal], language: &str) {
         let swarm = self.run.swarm();
-        let Some(guess) = swarm
-            .kernel
-            .store
-            .services()
-            .find_map(|it| diagnosis::guess(swarm, it, language))
+        let mut services = swarm.kernel.store.services();
+        let Some(guess) =
+            services.find_map(|service| diagnosis::describe_guess(swarm, service, language))
         else {
             return;
         };
+
         if let Some(missed) = goals.iter_mut().find(|it| it.state != GoalState::Reached) {
             missed.differences.push(guess);
         } else if let Some(first) = goals.first_mut() {
-            (first.state, first.why) = (GoalState::Open, guess);
+            first.state = GoalState::Open;
+            first.why = guess;
         }
     }
 
@@ -234,59 +252,62 @@ impl PlayedLesson {
     /// deploys these files.
     pub(super) fn files_goal(&self, fresh: &Self, lesson: &ParsedScenario, language: &str) -> Goal {
         let goals = fresh.goals(lesson, language);
-        let refusal = fresh
-            .run
-            .failed_lines()
-            .iter()
-            .find(|it| it.command.starts_with("docker stack deploy"))
-            .map(|it| it.error.trim().to_owned());
-        let missed = goals.iter().find(|it| it.state != GoalState::Reached);
-        let missed = missed
-            .map(|it| refusal.unwrap_or_else(|| it.differences.first().unwrap_or(&it.why).clone()));
-        let mut differences = Vec::from_iter(missed.map(|it| {
-            say!(
+        let mut differences = Vec::new();
+        if let Some(missed) = goals.iter().find(|it| it.state != GoalState::Reached) {
+            let feedback = missed.differences.first().unwrap_or(&missed.why);
+            let reason = fresh.deployment_error().unwrap_or(feedback);
+            differences.push(say!(
                 language,
-                "With only your file, on a fresh cluster: {it}",
-                "새 클러스터에 파일만 배포하면: {it}"
-            )
-        }));
+                "With only your file, on a fresh cluster: {reason}",
+                "새 클러스터에 파일만 배포하면: {reason}"
+            ));
+        }
+
         for service in fresh.run.swarm().kernel.store.services() {
             let stack = service.spec.annotations.labels.get(LABEL_NAMESPACE);
-            if stack.is_none_or(|it| !lesson.teaching.stacks.contains_key(it)) {
-                continue;
+            if stack.is_some_and(|it| lesson.teaching.stacks.contains_key(it)) {
+                differences.extend(self.differences_from_file(service.name(), fresh, language));
             }
-            let name = service.name();
-            let Some(changes) = fresh.after.changes_of(name, &self.after) else {
-                differences.push(say!(
-                    language,
-                    "`{name}` is not deployed.",
-                    "`{name}` 서비스가 배포되지 않았습니다."
-                ));
-                continue;
-            };
-            differences.extend(changes.iter().map(|it| {
-                let (what, file, live) = (
-                    term(it.property, language),
-                    quotes(&it.lost, language),
-                    quotes(&it.gained, language),
-                );
-                say!(
-                    language,
-                    "The file and `{name}` differ in the {what} (file: {file}; service: {live}).",
-                    "파일과 `{name}`의 {what} 항목이 다릅니다(파일: {file}, 서비스: {live})."
-                )
-            }));
         }
+
         let why = say!(
             language,
             "The file has to say everything, and the swarm has to run what the file says.",
             "필요한 내용은 모두 파일에 있어야 하고, 스웜은 파일에 적힌 대로 실행해야 합니다."
         );
-        further_goal(
-            goals.len(),
-            files_title(&lesson.teaching, language),
-            why,
-            differences,
-        )
+        let title = files_title(&lesson.teaching, language);
+        extra_goal(goals.len(), title, why, differences)
+    }
+
+    /// Returns the error of the first `docker stack deploy` that has failed.
+    fn deployment_error(&self) -> Option<&str> {
+        self.run
+            .failed_lines()
+            .iter()
+            .find(|line| line.command.starts_with("docker stack deploy"))
+            .map(|line| line.error.trim())
+    }
+
+    /// Says how the learner's service `name` differs from the one that its file creates in `fresh`.
+    fn differences_from_file(&self, name: &str, fresh: &Self, language: &str) -> Vec<String> {
+        let Some(changes) = fresh.after.changes_of(name, &self.after) else {
+            return vec![say!(
+                language,
+                "`{name}` is not deployed.",
+                "`{name}` 서비스가 배포되지 않았습니다."
+            )];
+        };
+
+        let sentences = changes.iter().map(|change| {
+            let property = term(change.property, language);
+            let file = quotes(&change.lost, language);
+            let live = quotes(&change.gained, language);
+            say!(
+                language,
+                "The file and `{name}` differ in the {property} (file: {file}; service: {live}).",
+                "파일과 `{name}`의 {property} 항목이 다릅니다(파일: {file}, 서비스: {live})."
+            )
+        });
+        sentences.collect()
     }
 }

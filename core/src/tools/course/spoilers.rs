@@ -1,7 +1,7 @@
 //! Generates wrong answers that a lesson with `closed: true` has to reject: the solution, then a
 //! harmful command.
 
-use super::properties::own_command;
+use super::properties::custom_command;
 use crate::node::agent::{Listening, health_command};
 use crate::run::console::Console;
 use crate::run::scenario::{AnswerKind, EXISTS, LessonObjectKind, ParsedScenario};
@@ -13,29 +13,37 @@ use crate::state::registry::familiar;
 
 /// The maximum number of services for which harmful commands are generated.
 const SERVICE_COUNT_MAX: usize = 3;
+/// The port that a broken health check asks.
+const WRONG_PORT: u32 = 9999;
 
-/// Returns harmful commands for a session that has solved a lesson and waited for its end.
-pub(super) fn of(lesson: &ParsedScenario, solved: &Console) -> Vec<(AnswerKind, String)> {
+/// Returns harmful commands for a session that has solved a lesson and waited for its end, each with
+/// the kind of wrong answer that it makes.
+pub(super) fn harmful_commands(
+    lesson: &ParsedScenario,
+    solved: &Console,
+) -> Vec<(AnswerKind, String)> {
     let run = solved.simulation();
     let context = &run.swarm().kernel;
-    let nodes = lesson.nodes.iter().filter(|it| run.is_up(&it.name));
-    let nodes = nodes
-        .filter_map(|it| context.store.node(run.node_of(&it.name)?))
-        .collect::<Vec<_>>();
-    let Some(manager) = nodes
+    let nodes: Vec<_> = lesson
+        .nodes
         .iter()
-        .find(|it| it.role == NodeRole::Manager)
-        .map(|it| it.hostname())
-    else {
+        .filter(|machine| run.is_up(&machine.name))
+        .filter_map(|machine| context.store.node(run.node_of(&machine.name)?))
+        .collect();
+    let Some(manager_node) = nodes.iter().find(|it| it.role == NodeRole::Manager) else {
         return Vec::new();
     };
-    let mut all = Vec::new();
-    let mut add = |kind, on: &str, line: &str| all.push((kind, format!("@{on} {line}")));
+    let manager = manager_node.hostname();
+
+    let mut commands = Vec::new();
+    let mut add = |kind, on: &str, line: &str| commands.push((kind, format!("@{on} {line}")));
     for service in context.store.services().take(SERVICE_COUNT_MAX) {
-        for (kind, line) in of_service(lesson, context, service) {
+        for (kind, line) in harmful_updates(lesson, context, service) {
             add(kind, manager, &line);
         }
     }
+
+    // Remove or pause a worker.
     if let Some(worker) = nodes.iter().rfind(|it| it.role == NodeRole::Worker)
         && is_fixed(lesson, LessonObjectKind::Node, worker.hostname(), EXISTS)
     {
@@ -44,101 +52,92 @@ pub(super) fn of(lesson: &ParsedScenario, solved: &Console) -> Vec<(AnswerKind, 
         if is_fixed(lesson, LessonObjectKind::Node, name, "availability")
             && worker.spec.availability == Availability::Active
         {
-            add(
-                AnswerKind::SideEffect,
-                manager,
-                &format!("docker node update --availability pause {name}"),
-            );
+            let line = format!("docker node update --availability pause {name}");
+            add(AnswerKind::SideEffect, manager, &line);
         }
     }
+
     if is_fixed(lesson, LessonObjectKind::Swarm, "", EXISTS) {
-        add(
-            AnswerKind::NewSwarm,
-            manager,
-            "docker swarm leave --force && docker swarm init",
-        );
+        let line = "docker swarm leave --force && docker swarm init";
+        add(AnswerKind::NewSwarm, manager, line);
     }
+
+    // Overwrite each stack file that the solution deploys.
     let solution = lesson
         .lesson
         .iter()
-        .flat_map(|it| super::commands(&it.solution));
+        .flat_map(|lesson| super::commands(&lesson.solution));
     for line in solution.filter(|it| it.starts_with("docker stack deploy")) {
         if let Some(file) = solved.files_of(&line).first() {
-            let other = format!(
-                "echo 'services: {{other: {{image: nginx}}}}' > {}",
-                quoted(file)
-            );
-            add(AnswerKind::OtherFile, lesson.first_manager(), &other);
+            let file = quoted(file);
+            let overwrite = format!("echo 'services: {{other: {{image: nginx}}}}' > {file}");
+            add(AnswerKind::OtherFile, lesson.first_manager(), &overwrite);
         }
     }
-    all
+    commands
 }
 
-fn of_service(
+fn harmful_updates(
     lesson: &ParsedScenario,
     context: &Context,
     service: &Service,
 ) -> Vec<(AnswerKind, String)> {
-    let mut all = Vec::new();
-    let (name, spec) = (service.name(), &service.spec.task);
+    let name = service.name();
+    let spec = &service.spec.task;
+    let must_keep = |property| is_fixed(lesson, LessonObjectKind::Service, name, property);
+
     // These updates are meant to break the service, so turn off automatic rollback, which would
     // repair it.
     let rolls_back = service
         .spec
         .update
-        .is_some_and(|it| it.failure_action == FailureAction::Rollback);
-    let lasting = if rolls_back {
+        .is_some_and(|update| update.failure_action == FailureAction::Rollback);
+    let no_rollback = if rolls_back {
         "--update-failure-action pause "
     } else {
         ""
     };
+    let mut commands = Vec::new();
     let mut update = |kind, options: &str| {
-        all.push((
-            kind,
-            format!("docker service update -d {lasting}{options} {name}"),
-        ));
+        let line = format!("docker service update -d {no_rollback}{options} {name}");
+        commands.push((kind, line));
     };
+
+    // The tag here, and `curl` below, are misspelt on purpose.
     let image = familiar(&spec.container.image);
+    let (repository, _) = split_name(&image);
     update(
         AnswerKind::UnknownImage,
-        &format!("--image {}:lastest", split_name(&image).0),
+        &format!("--image {repository}:lastest"),
     );
-    if is_fixed(lesson, LessonObjectKind::Service, name, "command")
-        || own_command(context, spec).is_some()
-    {
+    if must_keep("command") || custom_command(context, spec).is_some() {
         update(AnswerKind::OtherCommand, "--entrypoint sleep --args 1d");
     }
+
     if health_command(spec).is_some() {
         update(AnswerKind::BrokenCheck, "--health-cmd 'crul -f localhost'");
-        if Listening::of(&context.settings, spec, None) != Listening::On(9999) {
-            update(
-                AnswerKind::BrokenCheck,
-                "--health-cmd 'curl -f localhost:9999'",
-            );
+        if Listening::of(&context.settings, spec, None) != Listening::On(WRONG_PORT) {
+            let options = format!("--health-cmd 'curl -f localhost:{WRONG_PORT}'");
+            update(AnswerKind::BrokenCheck, &options);
         }
     }
-    let mount = spec
-        .container
-        .mounts
-        .first()
-        .map(|it| ("mounts", "--mount-rm", &it.target));
-    let secret = spec
-        .container
-        .runtime
-        .secrets
-        .first()
-        .map(|it| ("secrets", "--secret-rm", &it.source));
-    for (property, option, value) in mount.into_iter().chain(secret) {
-        if is_fixed(lesson, LessonObjectKind::Service, name, property) {
-            update(
-                AnswerKind::SideEffect,
-                &format!("{option} {}", quoted(value)),
-            );
-        }
+
+    if let Some(mount) = spec.container.mounts.first()
+        && must_keep("mounts")
+    {
+        let options = format!("--mount-rm {}", quoted(&mount.target));
+        update(AnswerKind::SideEffect, &options);
     }
-    all
+    if let Some(secret) = spec.container.runtime.secrets.first()
+        && must_keep("secrets")
+    {
+        let options = format!("--secret-rm {}", quoted(&secret.source));
+        update(AnswerKind::SideEffect, &options);
+    }
+    commands
 }
 
+/// Returns whether the lesson's `free` key does not let a learner change a property.
 fn is_fixed(lesson: &ParsedScenario, kind: LessonObjectKind, name: &str, property: &str) -> bool {
     let mut free = lesson.teaching.free.iter();
     !free.any(|it| it.covers(kind, name, property, ""))

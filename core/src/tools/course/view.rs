@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use super::proof::{prediction, right_answers};
-use super::ruling::further_titles;
+use super::ruling::extra_goal_titles;
 use super::{Error, Exercise, commands, title};
 use crate::base::time::{SECOND, SimTime};
 use crate::run::scenario::{Claim, Count, Expectation, Translated, When};
@@ -80,12 +80,14 @@ pub struct WantedTasks {
 }
 
 impl WantedTasks {
-    fn of(goal: &Expectation) -> Option<Self> {
-        let (Claim::Service(claim), When::End | When::Always { to: None, .. }) =
-            (&goal.claim, goal.when)
-        else {
+    fn required_by(goal: &Expectation) -> Option<Self> {
+        let Claim::Service(claim) = &goal.claim else {
             return None;
         };
+        if !matches!(goal.when, When::End | When::Always { to: None, .. }) {
+            return None;
+        }
+
         let count = match claim.running.or(claim.serving)? {
             Count::Exactly(count) => count,
             Count::Between { at_least, .. } => at_least?,
@@ -145,7 +147,7 @@ impl Exercise {
             .scenario
             .expectations
             .iter()
-            .filter_map(|it| match it.when {
+            .filter_map(|goal| match goal.when {
                 When::At(at) | When::Eventually(at) | When::Always { from: at, .. } => Some(at),
                 When::Within { to, .. } => to,
                 When::End => None,
@@ -155,40 +157,48 @@ impl Exercise {
             .filter(|at| *at > begins)
     }
 
+    /// Returns the highest number of tasks that a goal requires, for each service and node.
     fn wanted(&self) -> Vec<WantedTasks> {
-        let mut all: Vec<WantedTasks> = Vec::new();
-        for one in self
-            .scenario
-            .expectations
-            .iter()
-            .filter_map(WantedTasks::of)
-        {
-            match all
+        let mut merged: Vec<WantedTasks> = Vec::new();
+        let goals = &self.scenario.expectations;
+        for wanted in goals.iter().filter_map(WantedTasks::required_by) {
+            let earlier = merged
                 .iter_mut()
-                .find(|it| (&it.service, &it.node) == (&one.service, &one.node))
-            {
-                Some(known) => known.count = known.count.max(one.count),
-                None => all.push(one),
+                .find(|other| other.service == wanted.service && other.node == wanted.node);
+            match earlier {
+                Some(earlier) => earlier.count = earlier.count.max(wanted.count),
+                None => merged.push(wanted),
             }
         }
-        all
+        merged
     }
 
-    /// Returns the lesson in a language. Missing translations fall back to English.
-    pub fn view(&self, language: &str) -> Result<LessonView, Error> {
-        let (scenario, lesson, teaching) =
-            (&self.scenario, self.lesson()?, &self.scenario.teaching);
-        let text = |text: &Translated| text.in_language(language).trim().to_owned();
-        let ask = lesson.ask.as_ref();
-        let answers = ask.into_iter().flat_map(|ask| &ask.answers);
-        let countdown = lesson.countdown.as_ref();
-        let goals = scenario.expectations.iter();
-        let further = further_titles(teaching, language)
+    fn goal_views(&self, language: &str) -> Vec<GoalView> {
+        let extra_goals = extra_goal_titles(&self.scenario.teaching, language)
             .into_iter()
             .map(|text| GoalView {
                 text,
                 message: None,
             });
+        self.scenario
+            .expectations
+            .iter()
+            .map(|goal| GoalView::of(goal, language))
+            .chain(extra_goals)
+            .collect()
+    }
+
+    /// Returns the lesson in a language. Missing translations fall back to English.
+    pub fn view(&self, language: &str) -> Result<LessonView, Error> {
+        let scenario = &self.scenario;
+        let lesson = self.lesson()?;
+        let teaching = &scenario.teaching;
+
+        let text = |text: &Translated| text.in_language(language).trim().to_owned();
+        let ask = lesson.ask.as_ref();
+        let answers = ask.into_iter().flat_map(|ask| &ask.answers);
+        let countdown = lesson.countdown.as_ref();
+
         Ok(LessonView {
             chapter_title: text(&teaching.chapter_title),
             captions: teaching.captions.iter().map(text).collect(),
@@ -212,37 +222,39 @@ impl Exercise {
             mistake: text(&lesson.mistake),
             question: ask.map(|ask| text(&ask.question)).unwrap_or_default(),
             answers: answers.map(|(answer, _)| text(answer)).collect(),
-            goals: goals
-                .map(|goal| GoalView::of(goal, language))
-                .chain(further)
-                .collect(),
+            goals: self.goal_views(language),
             countdown_ns: countdown.map(|countdown| countdown.to.as_nanos()),
-            countdown: countdown.map(|one| text(&one.text)).unwrap_or_default(),
+            countdown: countdown.map(|it| text(&it.text)).unwrap_or_default(),
         })
     }
+
     /// Simulates the answer to the lesson's question. Returns `None` if the lesson has no question.
     pub fn prediction(&self) -> Result<Option<Prediction>, Error> {
-        let (scenario, lesson) = (self.source(), self.lesson()?);
-        let Some(ask) = &lesson.ask else {
+        let scenario = self.source();
+        let Some(ask) = &self.lesson()?.ask else {
             return Ok(None);
         };
         let right = right_answers(scenario, ask).map_err(Error::Scenario)?;
-        let mut run = prediction(scenario, ask);
-        let ends = ask.answers.iter().map(|(_, answer)| match answer.when {
+
+        // The run lasts until the last answer is decided, which may be the end of the lesson.
+        let deadlines = ask.answers.iter().map(|(_, answer)| match answer.when {
             When::At(at) | When::Eventually(at) => Some(at),
             When::Always { to, .. } | When::Within { to, .. } => to,
             When::End => None,
         });
-        let ends = match ends.collect::<Option<Vec<SimTime>>>() {
-            Some(ends) => ends.into_iter().max().unwrap_or_default(),
+        let ends = match deadlines.collect::<Option<Vec<SimTime>>>() {
+            Some(deadlines) => deadlines.into_iter().max().unwrap_or_default(),
             None => scenario.until.unwrap_or_default(),
         };
+
         // Drop the lesson's later steps, which must not be revealed, and the expectations, because
         // the playground reports the result itself.
+        let mut run = prediction(scenario, ask);
         run.steps.retain(|step| step.at <= ends);
         run.expectations.clear();
         run.uses_well_known_images = run.has_real_images();
         run.lesson = None;
+
         Ok(Some(Prediction {
             yaml: run.to_yaml(),
             right,
@@ -254,12 +266,16 @@ impl Exercise {
     /// the start of the lesson or, if the question can only be about an earlier failure, a second
     /// before that failure.
     pub fn question_at_ns(&self) -> Result<u64, Error> {
-        let (steps, lesson) = (&self.source().steps, self.lesson()?);
+        let steps = &self.source().steps;
+        let lesson = self.lesson()?;
         let is_about_past = lesson.ask.as_ref().is_some_and(|it| it.steps.is_empty())
             && steps.iter().all(|it| it.at < lesson.begins);
-        let failure = steps
-            .iter()
-            .find(|it| is_about_past && it.action.verb().is_some());
-        Ok(failure.map_or(lesson.begins.0, |it| it.at.0.saturating_sub(SECOND)))
+
+        if is_about_past
+            && let Some(failure) = steps.iter().find(|step| step.action.verb().is_some())
+        {
+            return Ok(failure.at.as_nanos().saturating_sub(SECOND));
+        }
+        Ok(lesson.begins.as_nanos())
     }
 }

@@ -64,12 +64,15 @@ const TERMS: &[[&str; 3]] = &[
 ];
 
 pub(super) fn term<'k>(key: &'k str, language: &str) -> &'k str {
-    let row = TERMS.iter().find(|it| it[0] == key);
-    row.map_or(key, |it| it[1 + usize::from(language == "ko")])
+    match TERMS.iter().find(|[row_key, ..]| *row_key == key) {
+        Some([_, _, korean]) if language == "ko" => korean,
+        Some([_, english, _]) => english,
+        None => key,
+    }
 }
 
 /// Names an object without an article, as in ``service `web` ``.
-pub(super) fn thing(kind: LessonObjectKind, name: &str, language: &str) -> String {
+pub(super) fn object_name(kind: LessonObjectKind, name: &str, language: &str) -> String {
     let kind = term(kind.as_str(), language);
     if name.is_empty() {
         kind.to_owned()
@@ -97,7 +100,7 @@ pub(super) fn quotes(values: &[String], language: &str) -> String {
         [] => say!(language, "none", "없음"),
         _ => values
             .iter()
-            .map(|it| quote(it))
+            .map(|value| quote(value))
             .collect::<Vec<_>>()
             .join(", "),
     }
@@ -109,7 +112,7 @@ pub(super) const fn plural(count: u64) -> &'static str {
 
 /// A moment in whole seconds.
 pub(super) fn moment(at: SimTime) -> String {
-    format!("{}s", at.0 / SECOND)
+    format!("{}s", at.as_nanos() / SECOND)
 }
 
 pub(super) fn amount(count: Count, language: &str) -> String {

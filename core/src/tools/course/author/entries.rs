@@ -32,128 +32,195 @@ struct ListEntry {
 
 /// Returns a goal for each entry that only one of the two swarms has. The goals run their commands
 /// on the node `on`.
-pub(super) fn of(on: &str, solved: &Context, unsolved: &Context) -> Vec<GoalFact> {
-    let (with, without) = (entries(solved), entries(unsolved));
-    let added = with.iter().filter(|it| !without.contains(it));
-    let removed = without.iter().filter(|it| !with.contains(it));
-    let added = added.map(|it| it.goal(on, true));
-    added.chain(removed.map(|it| it.goal(on, false))).collect()
+pub(super) fn candidate_goals(on: &str, solved: &Context, unsolved: &Context) -> Vec<GoalFact> {
+    let with = entries(solved);
+    let without = entries(unsolved);
+
+    let added = with
+        .iter()
+        .filter(|entry| !without.contains(entry))
+        .map(|entry| entry.presence_goal(on));
+    let removed = without
+        .iter()
+        .filter(|entry| !with.contains(entry))
+        .map(|entry| entry.absence_goal(on));
+    added.chain(removed).collect()
 }
 
 impl ListEntry {
-    fn goal(&self, on: &str, is_there: bool) -> GoalFact {
-        let (kind, text) = (self.kind, &*self.text);
+    fn presence_goal(&self, on: &str) -> GoalFact {
+        let text = self.text.as_str();
+        let printed = match text.split_once('=') {
+            Some((key, value)) if self.kind == LABEL => format!("{}:{}", json!(key), json!(value)),
+            _ => format!("[{text}]"),
+        };
+        let title = match &self.subject {
+            Some(subject) => expect::has(subject, self.kind, text),
+            None => expect::object_exists(self.kind, text),
+        };
+
+        GoalFact {
+            claim: Claim::Output(OutputClaim {
+                contains: Some(printed),
+                ..self.empty_claim(on)
+            }),
+            title: Some(title),
+        }
+    }
+
+    fn absence_goal(&self, on: &str) -> GoalFact {
         // A label or a variable counts as removed only if its key is gone. Another value is not
         // enough.
-        let pair = text.split_once('=');
-        let name = pair.map_or(text, |it| it.0);
-        let (whole, start) = match pair {
-            Some((key, value)) if kind == LABEL => (
-                format!("{}:{}", json!(key), json!(value)),
-                format!("{}:", json!(key)),
-            ),
-            Some((key, _)) => (format!("[{text}]"), format!("[{key}=")),
-            None => (format!("[{text}]"), format!("[{text}]")),
+        let text = self.text.as_str();
+        let (name, printed) = match text.split_once('=') {
+            Some((key, _)) if self.kind == LABEL => (key, format!("{}:", json!(key))),
+            Some((key, _)) => (key, format!("[{key}=")),
+            None => (text, format!("[{text}]")),
         };
-        let title = match (&self.subject, is_there) {
-            (Some(subject), true) => expect::has(subject, kind, text),
-            (Some(subject), false) => expect::has_no(subject, kind, name),
-            (None, true) => expect::object_exists(kind, text),
-            (None, false) => expect::object_is_gone(kind, name),
+        let title = match &self.subject {
+            Some(subject) => expect::has_no(subject, self.kind, name),
+            None => expect::object_is_gone(self.kind, name),
         };
-        let claim = OutputClaim {
+
+        GoalFact {
+            claim: Claim::Output(OutputClaim {
+                lacks: Some(printed),
+                // Require the command to succeed, so that removing the whole service does not count
+                // as removing the entry.
+                exit_code: Some(0),
+                ..self.empty_claim(on)
+            }),
+            title: Some(title),
+        }
+    }
+
+    /// Returns a claim that prints the list on the node `on`, and checks nothing yet.
+    fn empty_claim(&self, on: &str) -> OutputClaim {
+        OutputClaim {
             line: self.line.clone(),
             on: on.to_owned(),
-            contains: is_there.then_some(whole),
-            lacks: (!is_there).then_some(start),
+            contains: None,
+            lacks: None,
             equals: None,
-            // Require the command to succeed, so that removing the whole service does not count as
-            // removing the entry.
-            exit_code: (!is_there).then_some(0),
-        };
-        GoalFact {
-            claim: Claim::Output(claim),
-            title: Some(title),
+            exit_code: None,
         }
     }
 }
 
-fn entries(context: &Context) -> Vec<ListEntry> {
-    let mut all = Vec::new();
-    let mut add = |subject: Option<&str>, kind, line: String, texts: Vec<String>| {
-        all.extend(texts.into_iter().map(|text| ListEntry {
+/// A list that a docker command prints.
+struct InspectedList {
+    kind: &'static str,
+    /// The command that prints the list.
+    line: String,
+    texts: Vec<String>,
+}
+
+impl InspectedList {
+    fn into_entries(self, subject: Option<&str>) -> impl Iterator<Item = ListEntry> {
+        let Self { kind, line, texts } = self;
+        texts.into_iter().map(move |text| ListEntry {
             line: line.clone(),
             subject: subject.map(str::to_owned),
             kind,
             text,
-        }));
-    };
-    let store = &context.store;
-    for node in store.nodes() {
-        let (name, labels) = (node.hostname(), pairs(&node.spec.annotations.labels));
-        add(Some(name), LABEL, inspect("node", LABELS, name), labels);
+        })
     }
+}
+
+/// Returns the entries of all lists of the nodes, the swarm and the services.
+fn entries(context: &Context) -> Vec<ListEntry> {
+    let store = &context.store;
+    let mut entries = Vec::new();
+
+    for node in store.nodes() {
+        let labels = InspectedList {
+            kind: LABEL,
+            line: inspect("node", LABELS, node.hostname()),
+            texts: pairs(&node.spec.annotations.labels),
+        };
+        entries.extend(labels.into_entries(Some(node.hostname())));
+    }
+
     let networks = store.networks().map(|it| it.name().to_owned());
     let secrets = store.secrets().map(|it| it.annotations.name.clone());
     let configs = store.configs().map(|it| it.annotations.name.clone());
-    for (kind, names) in [
+    for (kind, texts) in [
         ("network", networks.collect()),
         ("secret", secrets.collect()),
         ("config", configs.collect()),
     ] {
         let line = format!("docker {kind} ls --format '[{{{{.Name}}}}]'");
-        add(None, kind, line, names);
+        entries.extend(InspectedList { kind, line, texts }.into_entries(None));
     }
+
     for service in store.services() {
-        for (kind, line, texts) in of_service(context, service) {
-            add(Some(service.name()), kind, line, texts);
+        for list in service_lists(context, service) {
+            entries.extend(list.into_entries(Some(service.name())));
         }
     }
-    all
+    entries
 }
 
-/// The lists of a service: the kind of their entries, the command that prints them, and the
-/// entries.
-fn of_service(context: &Context, service: &Service) -> [(&'static str, String, Vec<String>); 5] {
-    let (name, task) = (service.name(), &service.spec.task);
-    let of_container = |list: &str, field: &str| {
-        let template = [
-            "{{range .Spec.TaskTemplate.ContainerSpec.",
-            list,
-            "}}[{{.",
-            field,
-            "}}]{{end}}",
-        ];
-        inspect("service", &template.concat(), name)
-    };
+fn service_lists(context: &Context, service: &Service) -> [InspectedList; 5] {
+    let name = service.name();
+    let task = &service.spec.task;
     let sources = |files: &[FileReference]| files.iter().map(|it| it.source.clone()).collect();
-    let ids = "{{range .Spec.TaskTemplate.Networks}}{{.Target}} {{end}}";
-    let network_names = format!(
-        "ids=$({}) && for id in $ids; do docker network inspect --format '[{{{{.Name}}}}]' $id; done",
-        inspect("service", ids, name)
-    );
-    let networks = task.networks.iter();
-    let networks = networks.filter_map(|it| find::network(context, &it.target).ok());
-    let (container, labels) = (&task.container, &service.spec.annotations.labels);
+    let networks = task
+        .networks
+        .iter()
+        .filter_map(|attachment| find::network(context, &attachment.target).ok())
+        .map(|network| network.name().to_owned());
+
     [
-        (LABEL, inspect("service", LABELS, name), pairs(labels)),
-        ("variable", of_container("Env", ""), container.env.clone()),
-        (
-            "secret",
-            of_container("Secrets", "SecretName"),
-            sources(&container.runtime.secrets),
-        ),
-        (
-            "config",
-            of_container("Configs", "ConfigName"),
-            sources(&container.runtime.configs),
-        ),
-        (
-            "network",
-            network_names,
-            networks.map(|it| it.name().to_owned()).collect(),
-        ),
+        InspectedList {
+            kind: LABEL,
+            line: inspect("service", LABELS, name),
+            texts: pairs(&service.spec.annotations.labels),
+        },
+        InspectedList {
+            kind: "variable",
+            line: inspect_container_list(name, "Env", ""),
+            texts: task.container.env.clone(),
+        },
+        InspectedList {
+            kind: "secret",
+            line: inspect_container_list(name, "Secrets", "SecretName"),
+            texts: sources(&task.container.runtime.secrets),
+        },
+        InspectedList {
+            kind: "config",
+            line: inspect_container_list(name, "Configs", "ConfigName"),
+            texts: sources(&task.container.runtime.configs),
+        },
+        InspectedList {
+            kind: "network",
+            line: inspect_network_names(name),
+            texts: networks.collect(),
+        },
     ]
+}
+
+/// Returns the command that prints a `field` of each entry in a `list` of a service's container
+/// spec. An empty `field` prints the entry itself.
+fn inspect_container_list(service: &str, list: &str, field: &str) -> String {
+    let template = [
+        "{{range .Spec.TaskTemplate.ContainerSpec.",
+        list,
+        "}}[{{.",
+        field,
+        "}}]{{end}}",
+    ];
+    inspect("service", &template.concat(), service)
+}
+
+/// Returns the command that prints the names of a service's networks. Its spec has only their IDs.
+fn inspect_network_names(service: &str) -> String {
+    let ids = "{{range .Spec.TaskTemplate.Networks}}{{.Target}} {{end}}";
+    format!(
+        "ids=$({}) && for id in $ids; do \
+         docker network inspect --format '[{{{{.Name}}}}]' $id; done",
+        inspect("service", ids, service)
+    )
 }
 
 fn inspect(kind: &str, template: &str, name: &str) -> String {
@@ -165,8 +232,9 @@ fn inspect(kind: &str, template: &str, name: &str) -> String {
 
 /// Returns the labels as `KEY=VALUE`, except for the labels that `docker stack deploy` adds.
 fn pairs(labels: &Labels) -> Vec<String> {
-    let own = labels.iter();
-    own.filter(|(key, _)| ![LABEL_NAMESPACE, LABEL_IMAGE].contains(&key.as_str()))
+    labels
+        .iter()
+        .filter(|(key, _)| ![LABEL_NAMESPACE, LABEL_IMAGE].contains(&key.as_str()))
         .map(|(key, value)| format!("{key}={value}"))
         .collect()
 }

@@ -13,7 +13,7 @@ use crate::state::registry::familiar;
 use crate::state::store::Store;
 
 /// The number of nodes in the largest cluster for which task placements are offered as goals.
-const PLACES_MAX: usize = 10;
+const PLACEMENT_NODE_COUNT_MAX: usize = 10;
 
 /// A condition on the swarm that may become a goal of a lesson.
 pub(super) struct GoalFact {
@@ -24,22 +24,36 @@ pub(super) struct GoalFact {
 }
 
 /// Returns the candidate goals, given the final states with and without the solution.
-pub(super) fn of(scenario: &Scenario, solved: &Context, unsolved: &Context) -> Vec<GoalFact> {
+pub(super) fn candidate_goals(
+    scenario: &Scenario,
+    solved: &Context,
+    unsolved: &Context,
+) -> Vec<GoalFact> {
     let untitled = |claim| GoalFact { claim, title: None };
     let claims = claims(scenario, &solved.store, &unsolved.store);
     let mut facts: Vec<GoalFact> = claims.into_iter().map(untitled).collect();
-    facts.extend(entries::of(scenario.first_manager(), solved, unsolved));
-    if scenario.nodes.len() <= PLACES_MAX {
+    facts.extend(entries::candidate_goals(
+        scenario.first_manager(),
+        solved,
+        unsolved,
+    ));
+
+    if scenario.nodes.len() <= PLACEMENT_NODE_COUNT_MAX {
         let services = solved.store.services();
-        facts.extend(services.flat_map(|it| places(scenario, it)).map(untitled));
+        facts.extend(
+            services
+                .flat_map(|service| placement_claims(scenario, service))
+                .map(untitled),
+        );
     }
     facts
 }
 
+/// Returns the claims about services, their published ports, nodes and clients.
 fn claims(scenario: &Scenario, solved: &Store, unsolved: &Store) -> Vec<Claim> {
     let mut claims = Vec::new();
     for service in solved.services() {
-        claims.extend(of_service(solved, service).map(Claim::Service));
+        claims.extend(service_claims(solved, service).map(Claim::Service));
         let ports = service.endpoint.iter().flat_map(|endpoint| &endpoint.ports);
         claims.extend(ports.map(|port| {
             Claim::Page(PageClaim {
@@ -49,15 +63,19 @@ fn claims(scenario: &Scenario, solved: &Store, unsolved: &Store) -> Vec<Claim> {
             })
         }));
     }
+
+    // The solution may have removed any service that exists without it.
     claims.extend(unsolved.services().map(|service| {
         Claim::Service(ServiceClaim {
             exists: Some(false),
-            ..about(service)
+            ..empty_claim(service)
         })
     }));
+
     for machine in &scenario.nodes {
-        claims.extend(of_node(solved, &machine.name).map(Claim::Node));
+        claims.extend(node_claims(solved, &machine.name).map(Claim::Node));
     }
+
     claims.extend(scenario.traffic.iter().map(|client| {
         Claim::Traffic(TrafficClaim {
             client: client.name.clone(),
@@ -68,77 +86,81 @@ fn claims(scenario: &Scenario, solved: &Store, unsolved: &Store) -> Vec<Claim> {
     claims
 }
 
-fn about(service: &Service) -> ServiceClaim {
+fn empty_claim(service: &Service) -> ServiceClaim {
     ServiceClaim {
         service: service.name().to_owned(),
         ..ServiceClaim::default()
     }
 }
 
-fn of_service(store: &Store, service: &Service) -> impl Iterator<Item = ServiceClaim> {
+/// Returns a claim for each thing that a service has: tasks, an image, an update, mounts and
+/// reservations.
+fn service_claims(store: &Store, service: &Service) -> impl Iterator<Item = ServiceClaim> {
     let tasks = store.tasks_of_service(service.id);
     let running = tasks.filter(|task| task.status.state == TaskState::Running);
     let spec = &service.spec.task;
     let mounts = spec.container.mounts.iter();
     let reserved = &spec.resources.reservations;
     let memory = u64::try_from(reserved.memory_bytes).ok();
+
     let claims = [
         ServiceClaim {
             running: Some(Count::Exactly(running.count() as u64)),
-            ..about(service)
+            ..empty_claim(service)
         },
         ServiceClaim {
             image: Some(familiar(&spec.container.image)),
-            ..about(service)
+            ..empty_claim(service)
         },
         ServiceClaim {
             update: service.update_status.as_ref().map(|status| status.state),
-            ..about(service)
+            ..empty_claim(service)
         },
         ServiceClaim {
             mounts: mounts.map(|mount| mount.target.clone()).collect(),
-            ..about(service)
+            ..empty_claim(service)
         },
         ServiceClaim {
             reserves: Reserved {
                 cpus: (reserved.cpu_nano > 0).then_some(Cpus(reserved.cpu_nano)),
                 memory: memory.filter(|&bytes| bytes > 0).map(Bytes),
             },
-            ..about(service)
+            ..empty_claim(service)
         },
     ];
+
     claims
         .into_iter()
         .filter(|claim| claim.counts_tasks() || claim.has_properties())
 }
 
-fn of_node(store: &Store, name: &str) -> impl Iterator<Item = NodeClaim> {
+fn node_claims(store: &Store, name: &str) -> impl Iterator<Item = NodeClaim> {
     let node = store.nodes().rfind(|node| node.hostname() == name);
-    let about = || NodeClaim {
+    let empty_claim = || NodeClaim {
         node: name.to_owned(),
         ..NodeClaim::default()
     };
+
     let role = NodeClaim {
         role: Some(Roles(vec![node.map(|node| node.role).into()])),
-        ..about()
+        ..empty_claim()
     };
-    let others = node.map(|node| {
-        [
-            NodeClaim {
-                availability: Some(node.spec.availability),
-                ..about()
-            },
-            NodeClaim {
-                state: Some(node.status.state),
-                ..about()
-            },
-        ]
-    });
-    std::iter::once(role).chain(others.into_iter().flatten())
+    let mut claims = vec![role];
+    if let Some(node) = node {
+        claims.push(NodeClaim {
+            availability: Some(node.spec.availability),
+            ..empty_claim()
+        });
+        claims.push(NodeClaim {
+            state: Some(node.status.state),
+            ..empty_claim()
+        });
+    }
+    claims.into_iter()
 }
 
 /// Returns two candidate goals for each node: that the service runs there, and that it does not.
-fn places(scenario: &Scenario, service: &Service) -> impl Iterator<Item = Claim> {
+fn placement_claims(scenario: &Scenario, service: &Service) -> impl Iterator<Item = Claim> {
     const SOME: Count = Count::Between {
         at_least: Some(1),
         at_most: None,
@@ -148,7 +170,7 @@ fn places(scenario: &Scenario, service: &Service) -> impl Iterator<Item = Claim>
             Claim::Service(ServiceClaim {
                 node: Some(machine.name.clone()),
                 running: Some(count),
-                ..about(service)
+                ..empty_claim(service)
             })
         })
     })

@@ -9,6 +9,7 @@ mod tests;
 
 use serde::{Deserialize, Serialize};
 
+use super::judge::is_lesson_step;
 use crate::base::time::{SECOND, SimTime};
 use crate::run::console::Console;
 use crate::run::scenario::Teaching;
@@ -85,11 +86,8 @@ fn unsolved(console: &Console, begins: SimTime) -> (ParsedScenario, Vec<String>)
     let mut scenario = solved(console);
     let mut solution = Vec::new();
     let first_manager = scenario.first_manager().to_owned();
-    let own = &console.source().steps;
-    let is_typed = |step: &Step| {
-        let mut own = own.iter();
-        !own.any(|known| (known.at, &known.action) == (step.at, &step.action))
-    };
+    let is_typed = |step: &Step| !is_lesson_step(console.source(), step);
+
     // Move only typed commands to the solution. The scenario's own steps and injected failures stay
     // in the lesson.
     scenario.steps.retain(|step| match &step.action {
@@ -123,14 +121,15 @@ fn at_end(claim: Claim, why: &str) -> Expectation {
 pub fn lesson(console: &Console, draft: &Draft, texts: &DraftTexts) -> ParsedScenario {
     let begins = SimTime(draft.begins_ns);
     let (mut scenario, solution) = unsolved(console, begins);
+
     let facts = facts(console, begins);
     let goals = draft.goals.iter().filter_map(|(index, why)| {
         let GoalFact { claim, title } = facts.get(*index)?;
-        let own = texts.titles.get(*index).cloned();
-        let title = title
-            .as_ref()
-            .map(|it| own.unwrap_or_else(|| it.to_string()));
-        let title = title.unwrap_or_default();
+        let title = match (title, texts.titles.get(*index)) {
+            (None, _) => String::new(),
+            (Some(_), Some(translation)) => translation.clone(),
+            (Some(english), None) => english.to_string(),
+        };
         // Default to the title. With an empty `why`, a learner would be shown the command that
         // checks the goal.
         let why = if why.is_empty() { &title } else { why };
@@ -140,6 +139,7 @@ pub fn lesson(console: &Console, draft: &Draft, texts: &DraftTexts) -> ParsedSce
         })
     });
     scenario.expectations = goals.collect();
+
     scenario.title = Some(draft.title.clone());
     scenario.description = None;
     // A new lesson does not inherit the ID or the texts of one that the session began with.
@@ -165,17 +165,22 @@ fn translated(text: &str) -> Translated {
 /// Returns the candidate goals that hold at the end with the teacher's solution and fail without
 /// it. Any selection of them can therefore be reached, but not by merely waiting.
 fn facts(console: &Console, begins: SimTime) -> Vec<GoalFact> {
-    let mut scenarios = [solved(console), unsolved(console, begins).0];
+    let (without_solution, _) = unsolved(console, begins);
+    let mut scenarios = [solved(console), without_solution];
+
+    // The candidates come from the end states with and without the solution.
     let [Some(with), Some(without)] = scenarios.each_ref().map(play) else {
         return Vec::new();
     };
-    let facts = facts::of(
+    let candidates = facts::candidate_goals(
         console.source(),
         &with.swarm().kernel,
         &without.swarm().kernel,
     );
+
+    // Run both scenarios again, with each candidate as an expectation.
     for scenario in &mut scenarios {
-        scenario.expectations = facts
+        scenario.expectations = candidates
             .iter()
             .map(|fact| at_end(fact.claim.clone(), ""))
             .collect();
@@ -183,12 +188,16 @@ fn facts(console: &Console, begins: SimTime) -> Vec<GoalFact> {
     let [Some(with), Some(without)] = scenarios.each_ref().map(play) else {
         return Vec::new();
     };
+
     let holds = |run: &Simulation, index: usize| {
         run.judgements()[index].outcome == ExpectationOutcome::Holds
     };
-    let facts = facts.into_iter().enumerate();
-    let made = facts.filter(|&(index, _)| holds(&with, index) && !holds(&without, index));
-    made.map(|(_, fact)| fact).collect()
+    candidates
+        .into_iter()
+        .enumerate()
+        .filter(|&(index, _)| holds(&with, index) && !holds(&without, index))
+        .map(|(_, fact)| fact)
+        .collect()
 }
 
 fn play(scenario: &ParsedScenario) -> Option<Simulation> {
