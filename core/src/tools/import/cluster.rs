@@ -1,14 +1,14 @@
 //! Builds the scenario from the objects of the inputs.
 
-use super::node::{Inspected, InspectedInfo};
-use super::read::{InputPart, InspectReader, InspectedKind, InspectedObject};
+use super::node::{ClusterRead, Inspected, InspectedInfo};
+use super::read::{ExtraKeys, InputPart, InspectReader, InspectedKind, InspectedObject};
 use super::service::{self, Ids, ServiceRead};
 use super::tags::TagHistory;
-use super::task::{self, TaskHead};
+use super::task::{self, InputTask};
 use super::{failure, network};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::diagnostic::Span;
-use crate::base::time::SimTime;
+use crate::base::time::{SECOND, SimTime};
 use crate::base::units::Duration;
 use crate::run::scenario::{
     Action, Existing, ImportedNode, ImportedService, ImportedState, Located, NodeSetup,
@@ -19,8 +19,17 @@ use crate::state::model::{Founding, LABEL_NAMESPACE, OVERLAY};
 
 /// Docker's default for `--task-history-limit`.
 const TASK_HISTORY_LIMIT: i64 = 5;
-const HEARTBEAT_PERIOD_NS: u64 = 5_000_000_000;
+/// Docker's default for `--dispatcher-heartbeat`.
+const HEARTBEAT_PERIOD_NS: u64 = 5 * SECOND;
+/// Docker's default for `--default-addr-pool`.
 const ADDRESS_POOL: &str = "10.0.0.0/8";
+
+/// A node of the inputs, with the machine that it becomes.
+struct InputNode<'p> {
+    part: &'p InputPart,
+    inspected: Inspected,
+    setup: NodeSetup,
+}
 
 /// The state of an import while it builds the scenario.
 struct ImportBuilder<'r, 'a> {
@@ -32,54 +41,50 @@ struct ImportBuilder<'r, 'a> {
 
 /// Builds a scenario from the inspected objects. Returns `None` if they include no node.
 pub(super) fn assemble(
-    found: &[InspectedObject],
+    objects: &[InspectedObject],
     reader: &mut InspectReader<'_>,
 ) -> Option<ParsedScenario> {
-    let of = |kind: InspectedKind| {
-        let all = found.iter().filter(move |one| one.kind == kind);
-        all.map(|one| &one.part)
+    let parts = |kind: InspectedKind| {
+        objects
+            .iter()
+            .filter(move |object| object.kind == kind)
+            .map(|object| &object.part)
     };
-    let mut whole = ImportBuilder {
-        reader,
-        scenario: ParsedScenario::default().edited(|it| {
-            it.title = Some("An imported cluster".to_owned());
-            it.seed = 1;
-        }),
-        snapshot: ImportedState::default(),
-        ids: Ids::default(),
-    };
-    whole.nodes(of(InspectedKind::Node));
-    of(InspectedKind::Info).for_each(|part| whole.info(part));
-    let tasks =
-        of(InspectedKind::Task).filter_map(|part| Some((part.clone(), whole.reader.pick(part)?)));
-    let tasks: Vec<(InputPart, TaskHead)> = tasks.collect();
-    whole.networks(of(InspectedKind::Network), &tasks);
-    whole.scenario.existing.configs = whole.data(of(InspectedKind::Config));
-    whole.scenario.existing.secrets = whole.data(of(InspectedKind::Secret));
-    let services = whole.read_services(of(InspectedKind::Service));
-    whole.services(services, &tasks);
-    let ImportBuilder {
-        mut scenario,
-        mut snapshot,
-        ..
-    } = whole;
-    references(&mut scenario.existing);
-    for part in of(InspectedKind::Volume) {
+
+    // Nodes and networks come before the services and tasks that refer to them by ID.
+    let mut builder = ImportBuilder::new(reader);
+    builder.add_nodes(parts(InspectedKind::Node));
+    for part in parts(InspectedKind::Info) {
+        builder.add_info(part);
+    }
+    let tasks = builder.read_tasks(parts(InspectedKind::Task));
+    builder.add_networks(parts(InspectedKind::Network), &tasks);
+    builder.scenario.existing.configs = builder.read_data(parts(InspectedKind::Config));
+    builder.scenario.existing.secrets = builder.read_data(parts(InspectedKind::Secret));
+    let services = builder.read_services(parts(InspectedKind::Service));
+    builder.add_services(services, &tasks);
+
+    let mut scenario = builder.scenario;
+    let mut snapshot = builder.snapshot;
+    add_referenced_data(&mut scenario.existing);
+    for part in parts(InspectedKind::Volume) {
         reader.leave_out(part, "volumes that no task uses are left out");
     }
     if scenario.existing.has_guessed_placement() {
         task::order_by_need(&mut scenario.existing);
-        of(InspectedKind::Service)
-            .take(1)
-            .for_each(|service| reader.warn_of_guess(service));
+        if let Some(service) = parts(InspectedKind::Service).next() {
+            reader.warn_of_guess(service);
+        }
     }
+
     if scenario.nodes.is_empty() {
-        if let Some(one) = found.first() {
-            reader.refuse(&one.part, "there is no node in what is imported");
+        if let Some(object) = objects.first() {
+            reader.refuse(&object.part, "there is no node in what is imported");
         }
         return None;
     }
-    if of(InspectedKind::Info).next().is_none() {
+
+    if parts(InspectedKind::Info).next().is_none() {
         snapshot
             .unread
             .push(crate::state::observed::INFO.to_owned());
@@ -89,41 +94,70 @@ pub(super) fn assemble(
     Some(scenario)
 }
 
-fn placed<T>(what: T) -> Located<T> {
+fn without_span<T>(what: T) -> Located<T> {
     Located {
         what,
         span: Span::default(),
     }
 }
 
-impl ImportBuilder<'_, '_> {
-    fn nodes<'p>(&mut self, parts: impl Iterator<Item = &'p InputPart>) {
-        let mut read: Vec<(&InputPart, Inspected, NodeSetup)> = Vec::new();
+impl<'r, 'a> ImportBuilder<'r, 'a> {
+    fn new(reader: &'r mut InspectReader<'a>) -> Self {
+        Self {
+            reader,
+            scenario: ParsedScenario::default().edited(|scenario| {
+                scenario.title = Some("An imported cluster".to_owned());
+                scenario.seed = 1;
+            }),
+            snapshot: ImportedState::default(),
+            ids: Ids::default(),
+        }
+    }
+
+    fn add_nodes<'p>(&mut self, parts: impl Iterator<Item = &'p InputPart>) {
+        let mut nodes: Vec<InputNode<'_>> = Vec::new();
         for part in parts {
-            if let Some(node) = self.reader.pick::<Inspected>(part)
-                && read.iter().all(|(_, other, _)| other.id != node.id)
+            if let Some(inspected) = self.reader.pick::<Inspected>(part)
+                && nodes.iter().all(|other| other.inspected.id != inspected.id)
             {
-                let setup = node.setup();
-                read.push((part, node, setup));
+                let setup = inspected.setup();
+                nodes.push(InputNode {
+                    part,
+                    inspected,
+                    setup,
+                });
             }
         }
+
         // Commands run on the first manager by default. Make that the leader.
-        read.order_by_key(|(_, node, _)| !node.leads());
+        nodes.order_by_key(|node| !node.inspected.leads());
+        self.assign_identities(&mut nodes);
+        for node in nodes {
+            self.add_node(&node.inspected, node.setup);
+        }
+    }
+
+    /// Makes the names and addresses of the nodes unique, and keeps their real IDs and hostnames in
+    /// the snapshot.
+    fn assign_identities(&mut self, nodes: &mut [InputNode<'_>]) {
+        let hostnames: FlatSet<String> = nodes
+            .iter()
+            .map(|node| without_whitespace(&node.setup.name))
+            .collect();
         // If nodes share a hostname or an address, a node that is up keeps it.
-        let mut claimants: Vec<_> = read.iter_mut().collect();
-        claimants.order_by_key(|(_, node, _)| node.is_away());
-        let plain = |name: &str| name.replace(char::is_whitespace, "-");
-        let hostnames: FlatSet<String> = claimants.iter().map(|it| plain(&it.2.name)).collect();
-        let (mut names, mut addresses) = (FlatSet::new(), FlatSet::new());
-        for (part, node, setup) in claimants {
+        let mut claimants: Vec<_> = nodes.iter_mut().collect();
+        claimants.order_by_key(|node| node.inspected.is_down());
+
+        let mut names = FlatSet::new();
+        let mut addresses = FlatSet::new();
+        for InputNode {
+            part,
+            inspected,
+            setup,
+        } in claimants
+        {
             let hostname = std::mem::take(&mut setup.name);
-            let numbered = (2..).map(|number| format!("{}-{number}", plain(&hostname)));
-            let mut free = [plain(&hostname)]
-                .into_iter()
-                .chain(numbered.filter(|it| !hostnames.contains(it)));
-            setup.name = free
-                .find(|name| names.insert(name.clone()))
-                .unwrap_or_default();
+            setup.name = claim_name(&hostname, &hostnames, &mut names);
             if setup.name != hostname {
                 let message = format!(
                     "a second node is called `{hostname}`: steps and reports call this one `{}`",
@@ -131,117 +165,148 @@ impl ImportBuilder<'_, '_> {
                 );
                 self.reader.warn(part, message);
             }
+
             if !setup.address.is_empty() && !addresses.insert(setup.address.clone()) {
                 let message = format!("the address {} is that of another node", setup.address);
                 self.reader.leave_out(part, message);
                 setup.address.clear();
             }
-            let more = ImportedNode {
-                id: node.id.clone(),
+
+            let imported = ImportedNode {
+                id: inspected.id.clone(),
                 hostname: (setup.name != hostname).then_some(hostname),
-                state: node.state_if_not_ready(),
+                state: inspected.state_if_not_ready(),
             };
-            self.snapshot.nodes.insert(setup.name.clone(), more);
+            self.snapshot.nodes.insert(setup.name.clone(), imported);
         }
-        for (_, node, setup) in read {
-            if node.is_away() {
-                self.scenario.steps.push(Step {
-                    note: Some("It was away when the snapshot was taken.".to_owned()),
-                    ..Step::new(
-                        SimTime(0),
-                        Action::Crash {
-                            node: setup.name.clone(),
-                        },
-                    )
-                });
-            }
-            self.note_change(WallTime::parse(&node.updated_at));
-            self.ids.nodes.insert(node.id.clone(), setup.name.clone());
-            self.scenario.add_node(setup, node.engine_version());
+    }
+
+    /// Adds a machine to the scenario. A node that is down crashes at the start.
+    fn add_node(&mut self, node: &Inspected, setup: NodeSetup) {
+        if node.is_down() {
+            let crash = Action::Crash {
+                node: setup.name.clone(),
+            };
+            self.scenario.steps.push(Step {
+                note: Some("It was away when the snapshot was taken.".to_owned()),
+                ..Step::new(SimTime::ZERO, crash)
+            });
         }
+
+        self.note_change(WallTime::parse(&node.updated_at));
+        self.ids.nodes.insert(node.id.clone(), setup.name.clone());
+        self.scenario.add_node(setup, node.engine_version());
     }
 
     fn note_change(&mut self, at: Option<WallTime>) {
         self.snapshot.changed_at = self.snapshot.changed_at.max(at);
     }
 
-    fn info(&mut self, part: &InputPart) {
+    /// Adds what `docker info` shows: the time, the settings of the swarm, and the node it ran on.
+    fn add_info(&mut self, part: &InputPart) {
         let Some(info) = self.reader.pick::<InspectedInfo>(part) else {
             return;
         };
-        let (scenario, snapshot) = (&mut self.scenario, &mut self.snapshot);
-        snapshot.taken_at = snapshot.taken_at.max(WallTime::parse(&info.system_time));
+
+        let system_time = WallTime::parse(&info.system_time);
+        self.snapshot.taken_at = self.snapshot.taken_at.max(system_time);
         if let Some(cluster) = &info.swarm.cluster {
-            let limit = cluster.spec.orchestration.task_history_retention_limit;
-            scenario.task_history_limit = limit
-                .filter(|&limit| limit != TASK_HISTORY_LIMIT && limit >= 0)
-                .or(scenario.task_history_limit);
-            let period = cluster.spec.dispatcher.heartbeat_period;
-            let period = period.filter(|&period| period != HEARTBEAT_PERIOD_NS && period > 0);
-            scenario.timing.heartbeat_period =
-                period.map(Duration).or(scenario.timing.heartbeat_period);
-            snapshot.autolock = cluster.spec.encryption_config.auto_lock_managers;
-            let (default, pools) = (
-                Founding::default(),
-                cluster.default_addr_pool.as_deref().unwrap_or_default(),
-            );
-            if pools != [ADDRESS_POOL] {
-                snapshot.address_pools = pools.iter().filter_map(|it| it.parse().ok()).collect();
-                if snapshot.address_pools.len() < pools.len() {
-                    self.reader
-                        .leave_out(part, "address pools that are not IPv4 are left out");
-                }
-            }
-            snapshot.subnet_size =
-                Some(cluster.subnet_size).filter(|it| ![0, default.subnet_bits].contains(it));
-            snapshot.data_path_port =
-                Some(cluster.data_path_port).filter(|it| ![0, default.data_path_port].contains(it));
-            if cluster.spec.task_defaults.log_driver.is_some() {
-                self.reader
-                    .leave_out(part, "the swarm's default log driver is left out");
-            }
-            if cluster.root_rotation_in_progress {
-                self.reader
-                    .leave_out(part, "the rotation of the root certificate is left out");
-            }
+            self.add_network_settings(part, cluster);
+            self.add_swarm_settings(part, cluster);
         }
+
         let setup = info.setup();
-        let is_known = |node: &NodeSetup| node.name == setup.name || node.address == setup.address;
-        if !scenario.nodes.iter().any(is_known) {
-            scenario.nodes.push(setup);
+        let is_same = |node: &NodeSetup| node.name == setup.name || node.address == setup.address;
+        if !self.scenario.nodes.iter().any(is_same) {
+            self.scenario.nodes.push(setup);
         }
     }
 
-    fn networks<'p>(
+    /// Keeps the address pools, the subnet size and the data path port, unless they are defaults.
+    fn add_network_settings(&mut self, part: &InputPart, cluster: &ClusterRead) {
+        let snapshot = &mut self.snapshot;
+        let pools = cluster.default_addr_pool.as_deref().unwrap_or_default();
+        if pools != [ADDRESS_POOL] {
+            snapshot.address_pools = pools.iter().filter_map(|it| it.parse().ok()).collect();
+            if snapshot.address_pools.len() < pools.len() {
+                self.reader
+                    .leave_out(part, "address pools that are not IPv4 are left out");
+            }
+        }
+
+        let default = Founding::default();
+        snapshot.subnet_size =
+            Some(cluster.subnet_size).filter(|&size| size != 0 && size != default.subnet_bits);
+        snapshot.data_path_port = Some(cluster.data_path_port)
+            .filter(|&port| port != 0 && port != default.data_path_port);
+    }
+
+    /// Keeps the settings of the swarm's spec that are not defaults, and reports unsupported ones.
+    fn add_swarm_settings(&mut self, part: &InputPart, cluster: &ClusterRead) {
+        let spec = &cluster.spec;
+        if let Some(limit) = spec.orchestration.task_history_retention_limit
+            && limit != TASK_HISTORY_LIMIT
+            && limit >= 0
+        {
+            self.scenario.task_history_limit = Some(limit);
+        }
+        if let Some(period_ns) = spec.dispatcher.heartbeat_period
+            && period_ns != HEARTBEAT_PERIOD_NS
+            && period_ns > 0
+        {
+            self.scenario.timing.heartbeat_period = Some(Duration(period_ns));
+        }
+        self.snapshot.autolock = spec.encryption_config.auto_lock_managers;
+
+        if spec.task_defaults.log_driver.is_some() {
+            self.reader
+                .leave_out(part, "the swarm's default log driver is left out");
+        }
+        if cluster.root_rotation_in_progress {
+            self.reader
+                .leave_out(part, "the rotation of the root certificate is left out");
+        }
+    }
+
+    fn read_tasks<'p>(&mut self, parts: impl Iterator<Item = &'p InputPart>) -> Vec<InputTask> {
+        parts
+            .filter_map(|part| InputTask::read(self.reader, part))
+            .collect()
+    }
+
+    /// Adds the inspected networks, and then those that only tasks show.
+    fn add_networks<'p>(
         &mut self,
         parts: impl Iterator<Item = &'p InputPart>,
-        tasks: &[(InputPart, TaskHead)],
+        tasks: &[InputTask],
     ) {
-        let has_own_pools =
+        let has_custom_pools =
             !self.snapshot.address_pools.is_empty() || self.snapshot.subnet_size.is_some();
         let networks = &mut self.scenario.existing.networks;
+
         for part in parts {
-            networks
-                .extend(network::read(self.reader, part, &mut self.ids, has_own_pools).map(placed));
+            let network = network::read(self.reader, part, &mut self.ids, has_custom_pools);
+            networks.extend(network.map(without_span));
         }
-        for (part, task) in tasks {
-            for attached in task.networks() {
-                networks.extend(
-                    network::of_task(self.reader, part, attached, &mut self.ids).map(placed),
-                );
+        for task in tasks {
+            for attached in task.head.networks() {
+                let network =
+                    network::read_attached(self.reader, &task.part, attached, &mut self.ids);
+                networks.extend(network.map(without_span));
             }
         }
     }
 
-    fn data<'p>(
+    /// Reads the specs of configs or secrets.
+    fn read_data<'p>(
         &mut self,
         parts: impl Iterator<Item = &'p InputPart>,
     ) -> Vec<Located<api::DataSpec>> {
         let specs = parts.filter_map(|part| {
             let spec = self.reader.member(part, "Spec")?;
-            self.reader.decode(&spec, Some(&[]))
+            self.reader.decode(&spec, ExtraKeys::REPORT)
         });
-        specs.map(placed).collect()
+        specs.map(without_span).collect()
     }
 
     /// Reads the services. Adds a default overlay network for each network that they use and that
@@ -250,112 +315,158 @@ impl ImportBuilder<'_, '_> {
         &mut self,
         parts: impl Iterator<Item = &'p InputPart>,
     ) -> Vec<ServiceRead> {
-        let known: FlatSet<String> = self.ids.networks.values().cloned().collect();
-        let services = parts.filter_map(|part| service::read(self.reader, part, &mut self.ids));
-        let services = services.collect();
-        let strangers = self
-            .ids
-            .networks
-            .values()
-            .filter(|name| !known.contains(*name));
-        self.scenario
-            .existing
-            .networks
-            .extend(strangers.map(|name| {
-                placed(api::Network {
+        let described: FlatSet<String> = self.ids.networks.values().cloned().collect();
+        let services = parts
+            .filter_map(|part| service::read(self.reader, part, &mut self.ids))
+            .collect();
+
+        for name in self.ids.networks.values() {
+            if !described.contains(name) {
+                let network = api::Network {
                     name: name.clone(),
                     driver: OVERLAY.to_owned(),
                     attachable: true,
                     ..api::Network::default()
-                })
-            }));
+                };
+                self.scenario.existing.networks.push(without_span(network));
+            }
+        }
         services
     }
 
-    fn services(&mut self, services: Vec<ServiceRead>, tasks: &[(InputPart, TaskHead)]) {
-        let changes = tasks.iter().map(|it| it.1.changed_at());
-        self.note_change(
-            changes
-                .chain(services.iter().map(|it| it.updated_at))
-                .max()
-                .flatten(),
-        );
+    /// Returns the latest time that the inputs show. The snapshot keeps the time of `docker info`,
+    /// or else that of the last change.
+    fn date_snapshot(&mut self, services: &[ServiceRead], tasks: &[InputTask]) -> WallTime {
+        for task in tasks {
+            self.note_change(task.head.changed_at());
+        }
+        for service in services {
+            self.note_change(service.updated_at);
+        }
+
         let snapshot = &mut self.snapshot;
-        let now = snapshot
-            .taken_at
-            .max(snapshot.changed_at)
-            .unwrap_or_default();
+        let latest = snapshot.taken_at.max(snapshot.changed_at);
+        if snapshot.taken_at.is_some() {
+            snapshot.changed_at = None;
+        }
         snapshot.taken_at = snapshot.taken_at.map(WallTime::in_whole_seconds);
-        snapshot.changed_at = snapshot
-            .changed_at
-            .filter(|_| snapshot.taken_at.is_none())
-            .map(WallTime::in_whole_seconds);
-        let lists = services.iter().filter(|it| !it.may_show_defaults());
-        let lists: FlatSet<usize> = lists.map(|it| it.part.input).collect();
+        snapshot.changed_at = snapshot.changed_at.map(WallTime::in_whole_seconds);
+        latest.unwrap_or_default()
+    }
+
+    /// Adds the services with their current tasks, and puts their histories into the snapshot.
+    fn add_services(&mut self, services: Vec<ServiceRead>, tasks: &[InputTask]) {
+        let now = self.date_snapshot(&services, tasks);
+        // If one service of an input lacks the defaults, that input is not from `service inspect`.
+        let inputs_without_defaults: FlatSet<usize> = services
+            .iter()
+            .filter(|service| !service.may_show_defaults())
+            .map(|service| service.part.input)
+            .collect();
         let by_service = task::by_service(self.reader, tasks, &services, &self.ids);
-        let (mut tags, mut plain) = (TagHistory::default(), Vec::new());
+
+        let mut tags = TagHistory::default();
+        let mut current_tasks = Vec::new();
         for mut service in services {
-            let heads = by_service
+            let inputs = by_service
                 .get(service.id.as_str())
                 .map_or(&[][..], Vec::as_slice);
-            let shows_defaults = !lists.contains(&service.part.input);
-            let mut own = task::read(self.reader, &mut service, heads, &self.ids, shows_defaults);
-            task::mark_expired(&service, &mut own, now);
-            service.past.failures = failure::find(&service, &own, now);
-            tags.note(&service, &own);
-            plain.extend(task::select_current_tasks(&mut service, own));
+            let shows_defaults = !inputs_without_defaults.contains(&service.part.input);
+            let mut history =
+                task::read(self.reader, &mut service, inputs, &self.ids, shows_defaults);
+
+            task::mark_expired(&service, &mut history, now);
+            service.past.failures = failure::find(&service, &history, now);
+            tags.note(&service, &history);
+            current_tasks.extend(task::select_current_tasks(&mut service, history));
+
             if service.past != ImportedService::default() {
-                snapshot
+                self.snapshot
                     .services
                     .insert(service.spec.name.clone(), service.past);
             }
-            self.scenario.existing.services.push(placed(service.spec));
+            self.scenario
+                .existing
+                .services
+                .push(without_span(service.spec));
         }
-        tags.put_into(snapshot);
-        plain.order_by(|a, b| a.service.cmp(&b.service));
-        self.scenario.existing.tasks = (!tasks.is_empty()).then_some(plain);
+
+        tags.put_into(&mut self.snapshot);
+        current_tasks.order_by(|a, b| a.service.cmp(&b.service));
+        self.scenario.existing.tasks = (!tasks.is_empty()).then_some(current_tasks);
     }
+}
+
+fn without_whitespace(hostname: &str) -> String {
+    hostname.replace(char::is_whitespace, "-")
+}
+
+/// Returns a name that was not `taken` yet: the hostname, or else the first of `NAME-2`, `NAME-3`
+/// and so on that is none of the `hostnames`.
+fn claim_name(hostname: &str, hostnames: &FlatSet<String>, taken: &mut FlatSet<String>) -> String {
+    let base = without_whitespace(hostname);
+    let numbered = (2..)
+        .map(|number| format!("{base}-{number}"))
+        .filter(|name| !hostnames.contains(name));
+    std::iter::once(base.clone())
+        .chain(numbered)
+        .find(|name| taken.insert(name.clone()))
+        .unwrap_or_default()
 }
 
 /// Adds configs and secrets that services refer to but that are not in the inputs. Their content is
 /// unknown, and their name tells whether a stack has created them.
-fn references(existing: &mut Existing) {
-    let (mut configs, mut secrets) = (FlatMap::new(), FlatMap::new());
+fn add_referenced_data(existing: &mut Existing) {
+    let mut configs = ReferencedData::default();
+    let mut secrets = ReferencedData::default();
     for service in existing.services.iter().map(|it| &it.what) {
         let stack = service
             .labels
             .as_ref()
             .and_then(|it| it.get(LABEL_NAMESPACE));
         let container = &service.task_template.container_spec;
-        let own_configs = container.configs.iter().map(|it| &it.config_name);
-        let own_secrets = container.secrets.iter().map(|it| &it.secret_name);
-        for (all, names) in [
-            (&mut configs, own_configs.collect::<Vec<_>>()),
-            (&mut secrets, own_secrets.collect()),
-        ] {
-            for name in names {
-                let owner = stack.filter(|stack| {
-                    name.strip_prefix(*stack)
-                        .is_some_and(|it| it.starts_with('_'))
-                });
-                let known: &mut Option<&String> = all.entry(name).or_default();
-                *known = known.or(owner);
-            }
+        for config in &container.configs {
+            configs.note(&config.config_name, stack);
+        }
+        for secret in &container.secrets {
+            secrets.note(&secret.secret_name, stack);
         }
     }
-    for (mut used, present) in [
-        (configs, &mut existing.configs),
-        (secrets, &mut existing.secrets),
-    ] {
-        for known in present.iter() {
-            used.remove(&&known.what.name);
+
+    configs.add_missing_to(&mut existing.configs);
+    secrets.add_missing_to(&mut existing.secrets);
+}
+
+/// The configs or the secrets that services refer to.
+#[derive(Default)]
+struct ReferencedData<'s> {
+    /// For each name, the stack that has created the object, if any.
+    owners: FlatMap<&'s str, Option<&'s String>>,
+}
+
+impl<'s> ReferencedData<'s> {
+    /// Notes a reference by a service of `stack`. A stack owns the names that begin with `STACK_`.
+    fn note(&mut self, name: &'s str, stack: Option<&'s String>) {
+        let owner = self.owners.entry(name).or_default();
+        if owner.is_none()
+            && let Some(stack) = stack
+            && let Some(suffix) = name.strip_prefix(stack.as_str())
+            && suffix.starts_with('_')
+        {
+            *owner = Some(stack);
         }
-        let missing = used.into_iter().map(|(name, stack)| api::DataSpec {
-            name: name.clone(),
-            labels: stack.map(|it| [(LABEL_NAMESPACE.to_owned(), it.clone())].into()),
-            ..api::DataSpec::default()
-        });
-        let missing: Vec<_> = missing.map(placed).collect();
-        present.extend(missing);
+    }
+
+    fn add_missing_to(mut self, objects: &mut Vec<Located<api::DataSpec>>) {
+        for object in objects.iter() {
+            self.owners.remove(object.what.name.as_str());
+        }
+        for (name, stack) in self.owners {
+            objects.push(without_span(api::DataSpec {
+                name: name.to_owned(),
+                labels: stack.map(|it| [(LABEL_NAMESPACE.to_owned(), it.clone())].into()),
+                ..api::DataSpec::default()
+            }));
+        }
     }
 }

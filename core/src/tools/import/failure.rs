@@ -22,7 +22,7 @@ const LIFE_MAX_NS: u64 = 5 * MINUTE;
 /// margin.
 const MARGIN_NS: u64 = 30 * SECOND;
 /// The exit code of a container whose node lost its power.
-const UNSEEN: i32 = 255;
+const POWER_LOSS_EXIT_CODE: i32 = 255;
 
 /// Returns the recurring failures of the current spec and of a spec that was rolled back. `tasks`
 /// must be oldest first.
@@ -40,102 +40,181 @@ pub(super) fn find(
                 | UpdateState::RollbackCompleted
         )
     );
-    let previous = past.previous_spec.filter(|_| is_rolled_back);
-    let specs = [None].into_iter().chain(previous.map(Some));
-    specs
-        .filter_map(|spec| of_spec(service, tasks, spec, now))
-        .collect()
+
+    let mut failures = Vec::new();
+    failures.extend(failure_of_spec(service, tasks, None, now));
+    if is_rolled_back && let Some(previous) = past.previous_spec {
+        failures.extend(failure_of_spec(service, tasks, Some(previous), now));
+    }
+    failures
 }
 
-fn of_spec(
+/// A task that ended by itself soon after it was created.
+struct ShortLivedTask<'t> {
+    read: &'t TaskRead,
+    /// How long the task lived, without its restart delay.
+    life_ns: u64,
+}
+
+/// What the history of a slot says about a spec.
+enum SlotEvidence<'t> {
+    /// The last tasks have failed one after the other. The newest comes first.
+    Failing(Vec<ShortLivedTask<'t>>),
+    /// The current task has run long enough on this node, or has completed there.
+    WorksOn(&'t String),
+    Inconclusive,
+}
+
+/// Evaluates the slots of one spec.
+struct SlotEvaluator {
+    is_job: bool,
+    is_rolled_back: bool,
+    restart_delay_ns: u64,
+    now: WallTime,
+}
+
+impl SlotEvaluator {
+    /// Evaluates the tasks of a slot, which must be oldest first.
+    fn evidence<'t>(&self, slot: &[&'t TaskRead]) -> SlotEvidence<'t> {
+        let Some(&last) = slot.last() else {
+            return SlotEvidence::Inconclusive;
+        };
+        let is_running = last.task.state == TaskState::Running;
+        let failures = self.last_failures(slot);
+
+        let longest_ns = failures.iter().map(|it| it.life_ns).max().unwrap_or(0);
+        let uptime_ns = self.now.0.saturating_sub(last.changed_at.0);
+        let is_stable = is_running && uptime_ns > 2 * longest_ns + MARGIN_NS;
+        let is_recurring = match &failures[..] {
+            [] => false,
+            [only] => !is_running && only.read.task.exit_code != POWER_LOSS_EXIT_CODE,
+            _ => true,
+        };
+        if is_recurring && !is_stable {
+            return SlotEvidence::Failing(failures);
+        }
+
+        let has_completed = self.is_job && last.task.state == TaskState::Complete;
+        match &last.task.node {
+            Some(node) if is_stable || has_completed => SlotEvidence::WorksOn(node),
+            _ => SlotEvidence::Inconclusive,
+        }
+    }
+
+    /// Returns the unbroken series of failures with which a slot's ended tasks close, newest first.
+    fn last_failures<'t>(&self, slot: &[&'t TaskRead]) -> Vec<ShortLivedTask<'t>> {
+        let ended = slot
+            .iter()
+            .enumerate()
+            .rev()
+            .filter(|(_, it)| it.task.state > TaskState::Running)
+            // A rollback may have shut the last tasks down before they could fail.
+            .skip_while(|(_, it)| self.is_rolled_back && it.task.state == TaskState::Shutdown);
+
+        let mut failures = Vec::new();
+        for (index, &read) in ended {
+            let mut life_ns = read.changed_at.0.saturating_sub(read.created_at.0);
+            if index > 0 && self.has_failed(slot[index - 1]) {
+                life_ns = life_ns.saturating_sub(self.restart_delay_ns);
+            }
+            if !self.has_failed(read) || life_ns > LIFE_MAX_NS {
+                break;
+            }
+            failures.push(ShortLivedTask { read, life_ns });
+        }
+        failures
+    }
+
+    /// Whether a task has ended although it should run, and not because of its node.
+    fn has_failed(&self, read: &TaskRead) -> bool {
+        let error = read.task.error.as_str();
+        if error == ERR_REJECTED || error.starts_with("No such container") {
+            return false;
+        }
+        match read.task.state {
+            TaskState::Failed | TaskState::Rejected => true,
+            TaskState::Complete => !self.is_job,
+            _ => false,
+        }
+    }
+}
+
+/// Returns how the tasks of a spec keep failing. `spec` is the index of the spec that was rolled
+/// back, or `None` for the current one.
+fn failure_of_spec(
     service: &ServiceRead,
     tasks: &[TaskRead],
     spec: Option<usize>,
     now: WallTime,
 ) -> Option<ImportedFailure> {
     let mode = service.spec.mode.to_model();
-    let delay_ns = service
-        .task_spec(spec)
-        .restart_policy
-        .clone()
-        .unwrap_or_default()
-        .delay;
+    let restart_policy = service.task_spec(spec).restart_policy.clone();
+    let evaluator = SlotEvaluator {
+        is_job: mode.is_job(),
+        is_rolled_back: spec.is_some(),
+        restart_delay_ns: restart_policy.unwrap_or_default().delay,
+        now,
+    };
+
     let mut slots: FlatMap<_, Vec<&TaskRead>> = FlatMap::new();
     for task in tasks.iter().filter(|it| it.task.spec == spec) {
-        slots
-            .entry(task.place(mode.is_of_nodes()))
-            .or_default()
-            .push(task);
+        let key = task.slot_key(mode.is_of_nodes());
+        slots.entry(key).or_default().push(task);
     }
-    let has_failed = |it: &TaskRead| {
-        let (state, error) = (it.task.state, it.task.error.as_str());
-        let is_of_node = ERR_REJECTED == error || error.starts_with("No such container");
-        !is_of_node
-            && (matches!(state, TaskState::Failed | TaskState::Rejected)
-                || state == TaskState::Complete && !mode.is_job())
-    };
-    let (mut failed, mut healthy) = (Vec::new(), Vec::new());
+
+    let mut failing_slots = Vec::new();
+    let mut working_nodes = FlatSet::new();
     for slot in slots.values() {
-        let mut row = Vec::new();
-        let ended = slot
-            .iter()
-            .enumerate()
-            .rev()
-            .filter(|(_, it)| it.task.state > TaskState::Running);
-        // For a spec that was rolled back, skip the last tasks if they were shut down before they
-        // could fail.
-        let ended =
-            ended.skip_while(|(_, it)| spec.is_some() && it.task.state == TaskState::Shutdown);
-        for (index, &task) in ended {
-            let was_delayed = index > 0 && has_failed(slot[index - 1]);
-            let since_ns = task.changed_at.0.saturating_sub(task.created_at.0);
-            let life_ns = since_ns.saturating_sub(if was_delayed { delay_ns } else { 0 });
-            if !has_failed(task) || life_ns > LIFE_MAX_NS {
-                break;
+        match evaluator.evidence(slot) {
+            SlotEvidence::Failing(failures) => failing_slots.push(failures),
+            SlotEvidence::WorksOn(node) => {
+                working_nodes.insert(node);
             }
-            row.push((task, life_ns));
-        }
-        let longest_ns = row.iter().map(|it| it.1).max().unwrap_or(0);
-        let last = slot.last()?;
-        let runs = last.task.state == TaskState::Running;
-        let has_outlived =
-            runs && now.0.saturating_sub(last.changed_at.0) > 2 * longest_ns + MARGIN_NS;
-        let is_once = matches!(&row[..], [(only, _)] if runs || only.task.exit_code == UNSEEN);
-        if has_outlived || row.is_empty() || is_once {
-            let works = runs || mode.is_job() && last.task.state == TaskState::Complete;
-            healthy.extend(works.then_some((*last, has_outlived || !runs)));
-        } else {
-            failed.push(row);
+            SlotEvidence::Inconclusive => {}
         }
     }
-    // A node counts as working only if its task has run long enough or has completed.
-    let works_on: FlatSet<&String> = healthy
-        .iter()
-        .filter(|it| it.1)
-        .filter_map(|it| it.0.task.node.as_ref())
-        .collect();
-    if !works_on.is_empty() {
-        failed.retain(|row| row.len() > 1);
+
+    // If the spec works somewhere, only repeated failures on the other nodes count.
+    let mut failing_nodes = FlatSet::new();
+    if !working_nodes.is_empty() {
+        failing_slots.retain(|failures| failures.len() > 1);
+        failing_nodes = failing_slots
+            .iter()
+            .flatten()
+            .filter_map(|failure| failure.read.task.node.as_ref())
+            .filter(|node| !working_nodes.contains(node))
+            .collect();
+        if failing_nodes.is_empty() {
+            return None;
+        }
     }
-    let all = || failed.iter().flatten();
-    let &(last, life_ns) = all().max_by_key(|(it, _)| it.changed_at)?;
-    let nodes = all().filter_map(|(it, _)| it.task.node.as_ref());
-    let nodes: FlatSet<&String> = nodes
-        .filter(|it| !works_on.is_empty() && !works_on.contains(it))
-        .collect();
-    let stage = match last.task.state {
-        TaskState::Rejected => FailureStage::Create,
-        _ if last.task.error.starts_with("starting container failed") => FailureStage::Start,
-        _ if last.was_starting => FailureStage::Health,
-        _ => FailureStage::Run,
-    };
-    let has_run = matches!(stage, FailureStage::Health | FailureStage::Run);
-    (works_on.is_empty() || !nodes.is_empty()).then(|| ImportedFailure {
-        spec,
-        nodes: nodes.into_iter().cloned().collect(),
-        stage,
-        after: has_run.then_some(Duration((life_ns / SECOND).max(1) * SECOND)),
-        exit_code: last.task.exit_code,
-        error: last.task.error.clone(),
-    })
+
+    let failures = failing_slots.iter().flatten();
+    let latest = failures.max_by_key(|failure| failure.read.changed_at)?;
+    Some(latest.to_failure(spec, failing_nodes.into_iter().cloned().collect()))
+}
+
+impl ShortLivedTask<'_> {
+    /// Returns a failure that lets the tasks of `spec` end as this one did, on `nodes` or, without
+    /// any, everywhere.
+    fn to_failure(&self, spec: Option<usize>, nodes: Vec<String>) -> ImportedFailure {
+        let task = &self.read.task;
+        let stage = match task.state {
+            TaskState::Rejected => FailureStage::Create,
+            _ if task.error.starts_with("starting container failed") => FailureStage::Start,
+            _ if self.read.was_starting => FailureStage::Health,
+            _ => FailureStage::Run,
+        };
+        let has_run = matches!(stage, FailureStage::Health | FailureStage::Run);
+        let life_seconds = (self.life_ns / SECOND).max(1);
+
+        ImportedFailure {
+            spec,
+            nodes,
+            stage,
+            after: has_run.then_some(Duration(life_seconds * SECOND)),
+            exit_code: task.exit_code,
+            error: task.error.clone(),
+        }
+    }
 }

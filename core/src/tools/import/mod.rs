@@ -50,9 +50,10 @@ pub struct Imported {
 /// the same replacement.
 pub fn import(inputs: &[InspectOutput<'_>], redact: bool) -> Imported {
     let mut reader = read::InspectReader::new(inputs);
-    let found = reader.read();
-    let mut scenario = cluster::assemble(&found, &mut reader);
+    let objects = reader.read();
+    let mut scenario = cluster::assemble(&objects, &mut reader);
     let diagnostics = reader.finish();
+
     if redact {
         scenario = scenario.as_ref().map(redact::redact);
     }
@@ -69,12 +70,14 @@ pub fn import(inputs: &[InspectOutput<'_>], redact: bool) -> Imported {
 /// the swarm-scoped counterparts of `host` and `bridge`, so only running tasks show them.
 pub fn unnamed_networks(inputs: &[InspectOutput<'_>]) -> Vec<String> {
     let existing = import(inputs, false).scenario.unwrap_or_default().existing;
-    let strangers = existing
+    existing
         .networks
         .iter()
-        .filter(|it| it.what.ipam.config.is_empty());
-    let ids = strangers.filter_map(|it| it.what.name.strip_prefix(service::UNKNOWN_NETWORK_PREFIX));
-    ids.map(str::to_owned).collect()
+        .map(|located| &located.what)
+        .filter(|network| network.ipam.config.is_empty())
+        .filter_map(|network| network.name.strip_prefix(service::UNKNOWN_NETWORK_PREFIX))
+        .map(str::to_owned)
+        .collect()
 }
 
 pub use crate::compat::in_tools_import::*;

@@ -2,7 +2,7 @@
 
 use serde::Deserialize;
 
-use super::read::{InputPart, InspectReader};
+use super::read::{ExtraKeys, InputPart, InspectReader};
 use super::service::Ids;
 use super::task::AttachedNetwork;
 use crate::state::api;
@@ -15,7 +15,7 @@ const INGRESS_SUBNET: &str = "10.0.0.0/24";
 /// The networks that Docker creates itself. They are not imported.
 const PREDEFINED: [&str; 4] = ["bridge", "host", "none", "docker_gwbridge"];
 /// Keys of a network that are ignored without a message, such as its current state.
-const PASSED: &[&str] = &[
+const IGNORED_KEYS: &[&str] = &[
     "Id",
     "Created",
     "Scope",
@@ -39,13 +39,13 @@ struct NetworkHead {
 }
 
 /// Reads a swarm-scoped network, unless every swarm has it or it was read before. If the swarm has
-/// custom address pools (`has_own_pools`), even the ingress network is imported, because the
+/// custom address pools (`has_custom_pools`), even the ingress network is imported, because the
 /// simulation would give it another subnet.
 pub(super) fn read(
     reader: &mut InspectReader<'_>,
     part: &InputPart,
     ids: &mut Ids,
-    has_own_pools: bool,
+    has_custom_pools: bool,
 ) -> Option<api::Network> {
     let head: NetworkHead = reader.pick(part)?;
     if PREDEFINED.contains(&head.name.as_str()) {
@@ -57,26 +57,30 @@ pub(super) fn read(
         reader.leave_out(part, message);
         return None;
     }
-    let mut network: api::Network = reader.decode(part, Some(PASSED))?;
-    let is_known = ids.networks.values().any(|name| *name == head.name);
+
+    let mut network: api::Network = reader.decode(part, ExtraKeys::ReportExcept(IGNORED_KEYS))?;
+    let was_read = ids.has_network_named(&head.name);
     ids.networks.insert(head.id, head.name.clone());
     let mut ranges = network.ipam.config.iter();
-    if is_known
-        || head.ingress && !has_own_pools && ranges.all(|range| range.subnet == INGRESS_SUBNET)
-    {
+    let is_default_ingress =
+        head.ingress && !has_custom_pools && ranges.all(|range| range.subnet == INGRESS_SUBNET);
+    if was_read || is_default_ingress {
         return None;
     }
+
     network.options.remove(VXLAN_IDS);
     network.ipam.driver.clear();
-    let ranges = network.ipam.config.len();
+
+    let range_count = network.ipam.config.len();
     network
         .ipam
         .config
         .retain(|range| !range.subnet.contains(':'));
-    if network.ipam.config.len() < ranges {
+    if network.ipam.config.len() < range_count {
         let message = format!("the IPv6 addresses of `{}` are left out", head.name);
         reader.leave_out(part, message);
     }
+
     if network.driver != OVERLAY {
         let message = format!(
             "the driver {} of the network `{}` is not known: it is simulated as an overlay network",
@@ -92,7 +96,7 @@ pub(super) fn read(
 
 /// Reads a network that only a task's attachment shows. This also resolves the IDs of the
 /// swarm-scoped counterparts of `host` and `bridge`, which docker does not list.
-pub(super) fn of_task(
+pub(super) fn read_attached(
     reader: &mut InspectReader<'_>,
     part: &InputPart,
     attached: &AttachedNetwork,
@@ -102,11 +106,13 @@ pub(super) fn of_task(
     if ids.networks.contains_key(&attached.id) || spec.name.is_empty() {
         return None;
     }
-    let is_known = ids.networks.values().any(|name| *name == spec.name);
+
+    let was_read = ids.has_network_named(&spec.name);
     ids.networks.insert(attached.id.clone(), spec.name.clone());
-    if is_known || spec.ingress || PREDEFINED.contains(&spec.name.as_str()) {
+    if was_read || spec.ingress || PREDEFINED.contains(&spec.name.as_str()) {
         return None;
     }
+
     let message = format!(
         "only tasks show the network `{}`: its subnet and options are left out",
         spec.name

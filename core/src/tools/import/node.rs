@@ -128,7 +128,7 @@ impl Inspected {
 
     /// Returns whether the node is not ready, or is an unreachable manager. Always false for the
     /// leader.
-    pub(super) fn is_away(&self) -> bool {
+    pub(super) fn is_down(&self) -> bool {
         let manager = self.manager_status.as_ref();
         !self.leads()
             && (self.status.state != NodeState::Ready
@@ -137,40 +137,43 @@ impl Inspected {
 
     /// Returns `Down` or `Unknown` for a node that is not ready, unless it is the leader.
     pub(super) fn state_if_not_ready(&self) -> Option<NodeState> {
-        let state = match self.status.state {
+        if !self.is_down() {
+            return None;
+        }
+        match self.status.state {
             NodeState::Ready => None,
             NodeState::Unknown => Some(NodeState::Unknown),
             NodeState::Down | NodeState::Disconnected => Some(NodeState::Down),
-        };
-        state.filter(|_| self.is_away())
+        }
+    }
+
+    /// Returns the node's address, or else its address as a manager, unless it is a placeholder.
+    fn address(&self) -> Option<&str> {
+        let is_real = |address: &str| !matches!(address, "" | "0.0.0.0" | "127.0.0.1" | "::");
+        if is_real(&self.status.addr) {
+            return Some(&self.status.addr);
+        }
+
+        let (host, _port) = self.manager_status.as_ref()?.addr.rsplit_once(':')?;
+        let address = host.trim_matches(['[', ']']);
+        is_real(address).then_some(address)
     }
 
     /// Converts the node into a node of a scenario.
     pub(super) fn setup(&self) -> NodeSetup {
         let description = &self.description;
-        let is_known = |address: &&str| {
-            !address.is_empty() && !matches!(*address, "0.0.0.0" | "127.0.0.1" | "::")
-        };
-        let among_managers = self.manager_status.as_ref();
-        let among_managers = among_managers
-            .and_then(|status| status.addr.rsplit_once(':'))
-            .map(|(host, _)| host.trim_matches(['[', ']']));
-        let address = Some(self.status.addr.as_str()).filter(is_known);
-        let address = address.or(among_managers.filter(is_known));
-        let or =
-            |text: &str, default: &str| if text.is_empty() { default } else { text }.to_owned();
         NodeSetup {
-            name: or(&description.hostname, &self.id),
+            name: non_empty_or(&description.hostname, &self.id),
             role: self.spec.role,
-            address: address.unwrap_or_default().to_owned(),
+            address: self.address().unwrap_or_default().to_owned(),
             labels: self.spec.labels.clone(),
             engine_labels: description.engine.labels.clone(),
             cpu_nano: description.resources.nano_cpus,
             memory_bytes: description.resources.memory_bytes,
             generic: self.generic(),
             platform: Platform {
-                architecture: or(&description.platform.architecture, "x86_64"),
-                os: or(&description.platform.os, "linux"),
+                architecture: non_empty_or(&description.platform.architecture, "x86_64"),
+                os: non_empty_or(&description.platform.os, "linux"),
             },
             availability: self.spec.availability,
             plugins: self.plugins(),
@@ -187,23 +190,23 @@ impl Inspected {
     }
 
     fn generic(&self) -> Vec<GenericResource> {
-        let mut all = Vec::new();
-        for one in &self.description.resources.generic {
-            if let Some(amount) = &one.discrete_resource_spec {
-                all.push(GenericResource::Discrete {
+        let mut resources = Vec::new();
+        for resource in &self.description.resources.generic {
+            if let Some(amount) = &resource.discrete_resource_spec {
+                resources.push(GenericResource::Discrete {
                     kind: amount.kind.clone(),
                     value: amount.value,
                 });
             }
-            if let Some(name) = &one.named_resource_spec {
-                all.push(GenericResource::Named {
+            if let Some(name) = &resource.named_resource_spec {
+                resources.push(GenericResource::Named {
                     kind: name.kind.clone(),
                     value: name.value.clone(),
                 });
             }
         }
-        all.order_by(|a, b| a.kind().cmp(b.kind()));
-        all
+        resources.order_by(|a, b| a.kind().cmp(b.kind()));
+        resources
     }
 
     /// Returns the node's volume, network, log and CSI plugins, except those that are built into
@@ -218,8 +221,11 @@ impl Inspected {
             kind: STORAGE.to_owned(),
             name: plugin.plugin_name.clone(),
         });
-        let plugins = self.description.engine.plugins.iter();
-        let plugins = plugins
+        let plugins = self
+            .description
+            .engine
+            .plugins
+            .iter()
             .filter(|plugin| !is_built_in(plugin))
             .filter(|plugin| matches!(plugin.kind.as_str(), "Volume" | "Network" | "Log"))
             .map(|plugin| Plugin {
@@ -228,6 +234,11 @@ impl Inspected {
             });
         plugins.chain(storage).collect()
     }
+}
+
+fn non_empty_or(text: &str, default: &str) -> String {
+    let chosen = if text.is_empty() { default } else { text };
+    chosen.to_owned()
 }
 
 /// The fields of `docker info` that the import uses.

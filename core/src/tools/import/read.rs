@@ -45,13 +45,30 @@ pub(super) struct InspectedObject {
     pub(super) part: InputPart,
 }
 
+/// What [`InspectReader::decode`] does about the keys that a type lacks.
+#[derive(Clone, Copy)]
+pub(super) enum ExtraKeys<'k> {
+    Ignore,
+    /// Reports each key that has a value as left out, except for these top-level keys.
+    ReportExcept(&'k [&'k str]),
+}
+
+impl ExtraKeys<'_> {
+    pub(super) const REPORT: Self = Self::ReportExcept(&[]);
+}
+
+/// Where a warning occurs in one input.
+struct WarningPlaces {
+    first: Range<usize>,
+    further_count: u32,
+}
+
 /// Reads the docker outputs that are imported, and collects the errors and warnings for each.
 pub(super) struct InspectReader<'a> {
     sources: Vec<SourceText<'a>>,
     diagnostics: Vec<Diagnostics>,
-    /// For each input index and warning message, the byte range of its first occurrence and the
-    /// number of further ones.
-    warnings: BTreeMap<(usize, String), (Range<usize>, u32)>,
+    /// The warnings by input index and message.
+    warnings: BTreeMap<(usize, String), WarningPlaces>,
     /// The warnings about things that the scenario leaves out.
     left_out: FlatSet<String>,
 }
@@ -59,9 +76,12 @@ pub(super) struct InspectReader<'a> {
 const EXPECTED: &str = "give the JSON of docker node, service, network, config or secret inspect, \
                         or of docker info --format '{{json .}}'";
 
+/// A diagnostic highlights a part in full up to this many bytes.
+const HIGHLIGHT_LENGTH_MAX: usize = 60;
+
 /// Skips leading whitespace and terminal control sequences, which a recorded session has around its
 /// prompts.
-fn visible(mut text: &str) -> &str {
+fn skip_invisible(mut text: &str) -> &str {
     while let Some(rest) = text.trim_start().strip_prefix("\x1b[") {
         let rest = rest.trim_start_matches(|it| matches!(it, ' '..='?'));
         text = rest
@@ -98,18 +118,12 @@ impl<'a> InspectReader<'a> {
     /// Returns the Docker objects in all inputs. Reports an error for a JSON value of an unknown
     /// kind.
     pub(super) fn read(&mut self) -> Vec<InspectedObject> {
-        let mut found = Vec::new();
+        let mut objects = Vec::new();
         for input in 0..self.sources.len() {
-            for range in self.values(input) {
-                let part = InputPart { input, range };
-                let elements = match self.text(&part).as_bytes().first() {
-                    Some(b'[') => members(self.text(&part)),
-                    _ => vec![(None, 0..part.range.len())],
-                };
-                for (_, range) in elements {
-                    let part = within(&part, &range);
-                    match kind(self.text(&part)) {
-                        Some(kind) => found.push(InspectedObject { kind, part }),
+            for range in self.top_level_values(input) {
+                for part in self.elements(InputPart { input, range }) {
+                    match detect_kind(self.text(&part)) {
+                        Some(kind) => objects.push(InspectedObject { kind, part }),
                         None => self.refuse(
                             &part,
                             "this is not a node, service, task, network, config or secret",
@@ -118,31 +132,46 @@ impl<'a> InspectReader<'a> {
                 }
             }
         }
+
         // A file may be empty or `[]`: a cluster without configs has none to inspect.
-        if found.is_empty() && self.diagnostics.iter().all(|own| own.is_empty()) {
+        if objects.is_empty() && self.diagnostics.iter().all(|it| it.is_empty()) {
             let part = InputPart {
                 input: 0,
                 range: 0..0,
             };
             self.refuse(&part, "there is nothing to import");
         }
-        found
+        objects
+    }
+
+    /// Returns the elements of a JSON array, or else the value itself.
+    fn elements(&self, value: InputPart) -> Vec<InputPart> {
+        let text = self.text(&value);
+        if !text.starts_with('[') {
+            return vec![value];
+        }
+        members(text)
+            .iter()
+            .map(|element| within(&value, &element.range))
+            .collect()
     }
 
     /// Returns the byte ranges of the top-level JSON arrays and objects of an input. Other text,
     /// such as a prompt or IDs above the output, is skipped with a warning. Stops at a syntax error
     /// and reports it.
-    fn values(&mut self, input: usize) -> Vec<Range<usize>> {
+    fn top_level_values(&mut self, input: usize) -> Vec<Range<usize>> {
         let text = self.sources[input].text();
         let part = |range| InputPart { input, range };
-        let (mut values, mut at) = (Vec::new(), 0);
+        let mut values = Vec::new();
         let mut skipped: Option<Range<usize>> = None;
+
+        let mut at = 0;
         loop {
-            let rest = &text[at..];
-            let start = at + rest.len() - visible(rest).len();
+            let start = text.len() - skip_invisible(&text[at..]).len();
             if start == text.len() {
                 break;
             }
+
             let line_end = text[start..]
                 .find('\n')
                 .map_or(text.len(), |end| start + end);
@@ -151,6 +180,7 @@ impl<'a> InspectReader<'a> {
                 at = line_end;
                 continue;
             }
+
             let mut stream =
                 serde_json::Deserializer::from_str(&text[start..]).into_iter::<IgnoredAny>();
             if let Some(Err(error)) = stream.next() {
@@ -163,6 +193,7 @@ impl<'a> InspectReader<'a> {
             at = start + stream.byte_offset();
             values.push(start..at);
         }
+
         match skipped {
             Some(range) if values.is_empty() => self.refuse(&part(range), "this is not JSON"),
             Some(range) => self.warn(&part(range), "this is not JSON and is skipped"),
@@ -182,15 +213,12 @@ impl<'a> InspectReader<'a> {
     /// The value of a key of an object.
     pub(super) fn member(&self, part: &InputPart, key: &str) -> Option<InputPart> {
         let members = members(self.text(part));
-        let found = members
-            .into_iter()
-            .find(|(name, _)| name.as_deref() == Some(key))?;
-        Some(within(part, &found.1))
+        Some(within(part, &find_member(&members, key)?.range))
     }
 
     /// Reports a part that cannot be imported.
     pub(super) fn refuse(&mut self, part: &InputPart, message: &str) {
-        let span = self.sources[part.input].span(head(part));
+        let span = self.sources[part.input].span(highlight(part));
         self.diagnostics[part.input]
             .push(Diagnostic::new(Code::NotInspected, span, message).help(EXPECTED));
     }
@@ -211,22 +239,22 @@ impl<'a> InspectReader<'a> {
     /// Adds a warning. Equal ones are reported once, with their number.
     pub(super) fn warn(&mut self, part: &InputPart, message: impl Into<String>) {
         let key = (part.input, message.into());
-        match self.warnings.get_mut(&key) {
-            Some((_, more)) => *more += 1,
-            None => {
-                self.warnings.insert(key, (head(part), 0));
-            }
-        }
+        self.warnings
+            .entry(key)
+            .and_modify(|places| places.further_count += 1)
+            .or_insert_with(|| WarningPlaces {
+                first: highlight(part),
+                further_count: 0,
+            });
     }
 
     /// Reports that no input says where the tasks of the services run.
     pub(super) fn warn_of_guess(&mut self, service: &InputPart) {
-        let span = self.sources[service.input].span(head(service));
+        let span = self.sources[service.input].span(highlight(service));
         let message = "no file has the tasks of the services: where they run is a guess";
+        let help = "add the output of docker inspect $(docker node ps -q $(docker node ls -q))";
         self.diagnostics[service.input]
-            .push(Diagnostic::new(Code::LeftOut, span, message).help(
-                "add the output of docker inspect $(docker node ps -q $(docker node ls -q))",
-            ));
+            .push(Diagnostic::new(Code::LeftOut, span, message).help(help));
     }
 
     /// Decodes the keys of a part that a type has, and ignores the others. The JSON reader is tried
@@ -234,7 +262,7 @@ impl<'a> InspectReader<'a> {
     pub(super) fn pick<T: DeserializeOwned>(&mut self, part: &InputPart) -> Option<T> {
         serde_json::from_str(self.text(part))
             .ok()
-            .or_else(|| self.decode(part, None))
+            .or_else(|| self.decode(part, ExtraKeys::Ignore))
     }
 
     /// Decodes a part that the import can do without, and reports it as left out if it has errors.
@@ -243,25 +271,27 @@ impl<'a> InspectReader<'a> {
         part: &InputPart,
         what: &str,
     ) -> Option<T> {
-        let before = std::mem::take(&mut self.diagnostics[part.input]);
-        let value = self.decode(part, None);
-        let has_errors = std::mem::replace(&mut self.diagnostics[part.input], before).has_errors();
-        if has_errors {
+        // The diagnostics of this part are collected apart from the earlier ones, and dropped.
+        let earlier = std::mem::take(&mut self.diagnostics[part.input]);
+        let value = self.decode(part, ExtraKeys::Ignore);
+        let diagnostics = std::mem::replace(&mut self.diagnostics[part.input], earlier);
+
+        if diagnostics.has_errors() {
             self.leave_out(part, format!("{what} cannot be read and is left out"));
+            return None;
         }
-        value.filter(|_| !has_errors)
+        value
     }
 
-    /// Decodes a part and ignores unknown keys. Reports each unknown key that has a value, except
-    /// for the top-level keys in `passed`. If `passed` is `None`, no key is reported.
+    /// Decodes a part, and reports its errors at their places in the input.
     pub(super) fn decode<T: DeserializeOwned>(
         &mut self,
         part: &InputPart,
-        passed: Option<&[&str]>,
+        extra_keys: ExtraKeys<'_>,
     ) -> Option<T> {
         let text = self.text(part);
         let mut diagnostics = Diagnostics::new();
-        let escapes = Escapes::of(text);
+        let escapes = Escapes::rewrite(text);
         let (value, unknown) = match YamlDocument::parse(&escapes.text) {
             Ok(mut document) => document.decode_known(&mut diagnostics),
             Err(problems) => {
@@ -269,6 +299,7 @@ impl<'a> InspectReader<'a> {
                 (None, Vec::new())
             }
         };
+
         for diagnostic in &*diagnostics {
             let range = within(part, &escapes.original(&diagnostic.span.range())).range;
             self.diagnostics[part.input].push(Diagnostic {
@@ -276,15 +307,18 @@ impl<'a> InspectReader<'a> {
                 ..diagnostic.clone()
             });
         }
+
+        let ExtraKeys::ReportExcept(ignored_keys) = extra_keys else {
+            return value;
+        };
         for UnknownKey { path, key, span } in unknown {
-            let Some(passed) = passed else { continue };
-            let own = escapes.original(&span.range());
-            let is_passed = path.is_empty() && passed.contains(&key.as_str());
-            if is_passed || !has_value(&key, &text[own.end.min(text.len())..]) {
+            let key_range = escapes.original(&span.range());
+            let is_ignored = path.is_empty() && ignored_keys.contains(&key.as_str());
+            if is_ignored || !has_value(&key, &text[key_range.end.min(text.len())..]) {
                 continue;
             }
             let dot = if path.is_empty() { "" } else { "." };
-            let place = within(part, &own);
+            let place = within(part, &key_range);
             self.leave_out(&place, format!("`{path}{dot}{key}` is left out"));
         }
         value
@@ -292,17 +326,19 @@ impl<'a> InspectReader<'a> {
 
     /// The diagnostics of each input.
     pub(super) fn finish(mut self) -> Vec<Diagnostics> {
-        for ((input, message), (range, more)) in self.warnings {
-            let span = self.sources[input].span(range);
+        for ((input, message), places) in self.warnings {
+            let span = self.sources[input].span(places.first);
+            let more = places.further_count;
             let mut diagnostic = Diagnostic::new(Code::LeftOut, span, message);
             if more > 0 {
-                let places = if more == 1 { "place" } else { "places" };
-                diagnostic = diagnostic.note(format!("and at {more} more {places}"));
+                let noun = if more == 1 { "place" } else { "places" };
+                diagnostic = diagnostic.note(format!("and at {more} more {noun}"));
             }
             self.diagnostics[input].push(diagnostic);
         }
-        for one in &mut self.diagnostics {
-            one.sort();
+
+        for diagnostics in &mut self.diagnostics {
+            diagnostics.sort();
         }
         self.diagnostics
     }
@@ -325,34 +361,27 @@ struct Escapes<'a> {
 }
 
 impl<'a> Escapes<'a> {
-    const OLD_LEN: usize = 12;
-    const NEW_LEN: usize = 10;
+    const OLD_LEN: usize = r"\ud83d\ude80".len();
+    const NEW_LEN: usize = r"\U0001f680".len();
 
-    fn of(text: &'a str) -> Self {
-        let mut new = String::new();
-        let (mut ends, mut done, mut at) = (Vec::new(), 0, 0);
+    fn rewrite(text: &'a str) -> Self {
+        let mut rewritten = String::new();
+        let mut ends = Vec::new();
+        let mut copied_until = 0;
+
+        let mut at = 0;
         while let Some(next) = text[at..].find('\\') {
             at += next;
-            let pair = text.get(at..at + Self::OLD_LEN);
-            let unit = |from: usize| {
-                let escape = pair?.get(from..from + 6)?;
-                u16::from_str_radix(escape.strip_prefix("\\u")?, 16).ok()
-            };
-            let units = unit(0).zip(unit(6));
-            let letter = units.and_then(|(high, low)| {
-                let mut letters = char::decode_utf16([high, low]);
-                letters
-                    .next()?
-                    .ok()
-                    .filter(|letter| letter.len_utf16() == 2)
-            });
-            match letter {
-                Some(letter) => {
-                    new.push_str(&text[done..at]);
-                    let _ = write!(new, "\\U{:08x}", u32::from(letter));
-                    ends.push(new.len());
+            match text
+                .get(at..at + Self::OLD_LEN)
+                .and_then(decode_surrogate_pair)
+            {
+                Some(character) => {
+                    rewritten.push_str(&text[copied_until..at]);
+                    let _ = write!(rewritten, "\\U{:08x}", u32::from(character));
+                    ends.push(rewritten.len());
                     at += Self::OLD_LEN;
-                    done = at;
+                    copied_until = at;
                 }
                 // Skip the escaped character, which may be a backslash.
                 None => at = (at + 2).min(text.len()),
@@ -361,15 +390,16 @@ impl<'a> Escapes<'a> {
                 break;
             }
         }
+
         if ends.is_empty() {
             return Self {
                 text: Cow::Borrowed(text),
                 ends,
             };
         }
-        new.push_str(&text[done..]);
+        rewritten.push_str(&text[copied_until..]);
         Self {
-            text: Cow::Owned(new),
+            text: Cow::Owned(rewritten),
             ends,
         }
     }
@@ -384,15 +414,25 @@ impl<'a> Escapes<'a> {
     }
 }
 
+/// Decodes two escapes, such as `\ud83d\ude80`, if they stand for one character.
+fn decode_surrogate_pair(escapes: &str) -> Option<char> {
+    let code_unit = |escape: &str| u16::from_str_radix(escape.strip_prefix("\\u")?, 16).ok();
+    let (high, low) = escapes.split_at_checked(escapes.len() / 2)?;
+    let mut characters = char::decode_utf16([code_unit(high)?, code_unit(low)?]);
+    let first = characters.next()?.ok()?;
+    (first.len_utf16() == 2).then_some(first)
+}
+
 /// Returns the range that a diagnostic highlights. For a long part, that is only its first byte.
-fn head(part: &InputPart) -> Range<usize> {
-    if part.range.len() > 60 {
+fn highlight(part: &InputPart) -> Range<usize> {
+    if part.range.len() > HIGHLIGHT_LENGTH_MAX {
         part.range.start..part.range.start + 1
     } else {
         part.range.clone()
     }
 }
 
+/// Returns the part at `range`, which is relative to the start of `part`.
 fn within(part: &InputPart, range: &Range<usize>) -> InputPart {
     InputPart {
         input: part.input,
@@ -400,11 +440,11 @@ fn within(part: &InputPart, range: &Range<usize>) -> InputPart {
     }
 }
 
-/// Returns whether the JSON value at the start of `rest` is set: not null, false, empty or, for
+/// Returns whether the JSON value in the text `after_key` is set: not null, false, empty or, for
 /// most keys, zero.
-fn has_value(key: &str, rest: &str) -> bool {
-    let rest = rest.trim_start_matches(['"', ' ', '\n', '\r', '\t', ':']);
-    let mut values = serde_json::Deserializer::from_str(rest).into_iter::<Value>();
+fn has_value(key: &str, after_key: &str) -> bool {
+    let text = after_key.trim_start_matches(['"', ' ', '\n', '\r', '\t', ':']);
+    let mut values = serde_json::Deserializer::from_str(text).into_iter::<Value>();
     match values.next() {
         // For the swap settings, zero is a real value that disables swap.
         Some(Ok(value)) if matches!(key, "MemorySwappiness" | "SwapBytes") => !value.is_null(),
@@ -424,31 +464,42 @@ fn is_empty(value: &Value) -> bool {
     }
 }
 
-/// The byte ranges of the elements of a JSON array, or of the members of an object with their keys.
-fn members(text: &str) -> Vec<(Option<String>, Range<usize>)> {
-    let bytes = text.as_bytes();
-    let (mut depth, mut start, mut key) = (0_u32, 0, None);
-    let (mut members, mut in_string, mut escaped) = (Vec::new(), false, false);
-    let mut add = |key: &mut Option<String>, range: Range<usize>| {
-        let piece = &text[range.clone()];
-        let begin = range.start + (piece.len() - piece.trim_start().len());
-        let end = begin + piece.trim().len();
-        if begin < end {
-            members.push((key.take(), begin..end));
-        }
-    };
-    for (at, &byte) in bytes.iter().enumerate() {
-        if in_string {
-            match byte {
-                _ if escaped => escaped = false,
-                b'\\' => escaped = true,
-                b'"' => in_string = false,
-                _ => {}
-            }
-            continue;
-        }
+/// An element of a JSON array, or a member of an object.
+struct JsonMember {
+    key: Option<String>,
+    /// The byte range of the value.
+    range: Range<usize>,
+}
+
+impl JsonMember {
+    /// Returns the member at `range` without the whitespace around it, unless nothing else is there.
+    fn trimmed(text: &str, key: Option<String>, range: Range<usize>) -> Option<Self> {
+        let value = text[range.clone()].trim_start();
+        let start = range.end - value.len();
+        let end = start + value.trim_end().len();
+        (start < end).then_some(Self {
+            key,
+            range: start..end,
+        })
+    }
+}
+
+fn find_member<'m>(members: &'m [JsonMember], key: &str) -> Option<&'m JsonMember> {
+    members.iter().find(|it| it.key.as_deref() == Some(key))
+}
+
+/// Splits a valid JSON array or object into its members.
+fn members(text: &str) -> Vec<JsonMember> {
+    let mut members = Vec::new();
+    let mut depth = 0_u32;
+    let mut key = None;
+    // Where the current key or value begins.
+    let mut start = 0;
+
+    let mut bytes = text.bytes().enumerate();
+    while let Some((at, byte)) = bytes.next() {
         match byte {
-            b'"' => in_string = true,
+            b'"' => skip_string(&mut bytes),
             b'[' | b'{' => {
                 depth += 1;
                 if depth == 1 {
@@ -458,12 +509,12 @@ fn members(text: &str) -> Vec<(Option<String>, Range<usize>)> {
             b']' | b'}' => {
                 depth = depth.saturating_sub(1);
                 if depth == 0 {
-                    add(&mut key, start..at);
+                    members.extend(JsonMember::trimmed(text, key.take(), start..at));
                     break;
                 }
             }
             b',' if depth == 1 => {
-                add(&mut key, start..at);
+                members.extend(JsonMember::trimmed(text, key.take(), start..at));
                 start = at + 1;
             }
             b':' if depth == 1 => {
@@ -476,23 +527,31 @@ fn members(text: &str) -> Vec<(Option<String>, Range<usize>)> {
     members
 }
 
+/// Consumes the rest of a JSON string, with its closing quote.
+fn skip_string(bytes: &mut impl Iterator<Item = (usize, u8)>) {
+    while let Some((_, byte)) = bytes.next() {
+        match byte {
+            b'"' => return,
+            b'\\' => {
+                bytes.next();
+            }
+            _ => {}
+        }
+    }
+}
+
 /// Detects the kind of an object by its keys.
-fn kind(text: &str) -> Option<InspectedKind> {
+fn detect_kind(text: &str) -> Option<InspectedKind> {
     if !text.starts_with('{') {
         return None;
     }
-    let all = members(text);
-    let has = |key: &str| all.iter().any(|(name, _)| name.as_deref() == Some(key));
-    let spec = all
-        .iter()
-        .find(|(name, _)| name.as_deref() == Some("Spec"))
-        .map(|(_, range)| members(&text[range.clone()]));
-    let spec_has = |key: &str| {
-        let spec = spec.iter().flatten();
-        let mut names = spec.map(|(name, _)| name.as_deref());
-        names.any(|name| name == Some(key))
-    };
-    if has("DesiredState") && has("NodeID") || has("ServiceID") {
+
+    let top_level = members(text);
+    let spec = find_member(&top_level, "Spec").map(|spec| members(&text[spec.range.clone()]));
+    let has = |key: &str| find_member(&top_level, key).is_some();
+    let spec_has = |key: &str| find_member(spec.as_deref().unwrap_or_default(), key).is_some();
+
+    if (has("DesiredState") && has("NodeID")) || has("ServiceID") {
         Some(InspectedKind::Task)
     } else if spec.is_some() && (has("Description") || spec_has("Availability")) {
         Some(InspectedKind::Node)

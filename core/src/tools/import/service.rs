@@ -2,7 +2,7 @@
 
 use serde::Deserialize;
 
-use super::read::{InputPart, InspectReader};
+use super::read::{ExtraKeys, InputPart, InspectReader};
 use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::time::SECOND;
 use crate::run::scenario::{ImportedService, SpecPatch, WallTime};
@@ -18,13 +18,21 @@ pub(super) struct Ids {
     pub(super) networks: FlatMap<String, String>,
     pub(super) nodes: FlatMap<String, String>,
     /// The IDs of the services that are left out, because they run no containers or cannot be read.
-    pub(super) foreign: FlatSet<String>,
+    pub(super) left_out_services: FlatSet<String>,
+}
+
+impl Ids {
+    pub(super) fn has_network_named(&self, name: &str) -> bool {
+        self.networks.values().any(|it| it == name)
+    }
 }
 
 /// The prefix of the generated name for a network of which only the ID is known.
 pub(super) const UNKNOWN_NETWORK_PREFIX: &str = "network-";
 /// The default that `inspect` shows for services that set no grace period.
 const STOP_GRACE_PERIOD_NS: u64 = 10 * SECOND;
+/// The number of hexadecimal digits in a SHA-256 digest.
+const DIGEST_LENGTH: usize = 64;
 
 /// The fields of a service beside its specs.
 #[derive(Debug, Default, Deserialize)]
@@ -88,9 +96,11 @@ pub(super) fn read(
     ids: &mut Ids,
 ) -> Option<ServiceRead> {
     let head: ServiceHead = reader.pick(part)?;
-    ids.foreign.insert(head.id.clone());
+
+    // The service counts as left out until its spec has been accepted.
+    ids.left_out_services.insert(head.id.clone());
     let spec_part = reader.member(part, "Spec")?;
-    let mut spec: ServiceSpec = reader.decode(&spec_part, Some(&[]))?;
+    let mut spec: ServiceSpec = reader.decode(&spec_part, ExtraKeys::REPORT)?;
     if !matches!(spec.task_template.runtime.as_str(), "" | "container") {
         let message = format!(
             "the service `{}` runs no containers and is left out",
@@ -99,28 +109,10 @@ pub(super) fn read(
         reader.leave_out(&spec_part, message);
         return None;
     }
-    ids.foreign.remove(&head.id);
-    let own = spec.task_template.networks.iter().chain(&spec.networks);
-    for target in own.map(|network| &network.target) {
-        if !ids.networks.contains_key(target) && ids.networks.values().all(|it| it != target) {
-            let message = format!(
-                "the network {target} is in none of the files: a default overlay network replaces it"
-            );
-            reader.leave_out(&spec_part, message);
-            ids.networks
-                .insert(target.clone(), format!("{UNKNOWN_NETWORK_PREFIX}{target}"));
-        }
-    }
-    let placements = spec.task_template.placement.iter();
-    for expression in placements.flat_map(|it| &it.constraints) {
-        let constraint = Constraint::parse(expression)
-            .ok()
-            .filter(Constraint::needs_id);
-        if constraint.is_some_and(|it| !ids.nodes.contains_key(it.value())) {
-            let message = format!("no node here has the id of the constraint `{expression}`");
-            reader.warn(&spec_part, message);
-        }
-    }
+    ids.left_out_services.remove(&head.id);
+
+    name_unknown_networks(reader, &spec_part, &spec, ids);
+    warn_of_unknown_node_ids(reader, &spec_part, &spec, ids);
     if let Some(name) = before_short_digest(&spec.task_template.container_spec.image) {
         reader.leave_out(
             &spec_part,
@@ -128,41 +120,102 @@ pub(super) fn read(
         );
     }
     normalize(&mut spec, ids);
-    let previous = reader.member(part, "PreviousSpec");
-    let previous = previous.filter(|it| reader.text(it) != "null");
-    let mut previous: Option<ServiceSpec> =
-        previous.and_then(|it| reader.try_decode(&it, "the previous spec"));
-    if let Some(previous) = &mut previous {
-        normalize(previous, ids);
-    }
+
+    let previous = read_previous_spec(reader, part, ids);
     let status = head.update_status.unwrap_or_default();
-    let mut wanted = spec.endpoint_spec.iter().flat_map(|it| &it.ports);
-    let is_chosen =
-        wanted.any(|it| it.published_port == 0 && it.publish_mode == PublishMode::Ingress);
-    let ports = head.endpoint.ports.into_iter().filter(|_| is_chosen);
     let updated_at = WallTime::parse(&head.updated_at);
+    let spec_changed_at = if previous.is_some() {
+        WallTime::parse(&status.started_at).or(updated_at)
+    } else {
+        None
+    };
+
     Some(ServiceRead {
         id: head.id,
         part: spec_part,
         updated_at,
-        spec_changed_at: previous
-            .as_ref()
-            .and(WallTime::parse(&status.started_at).or(updated_at)),
+        spec_changed_at,
         iteration: head.job_status.map(|it| it.job_iteration.index),
         earlier: Vec::new(),
         past: ImportedService {
             update: UpdateState::parse(&status.state),
-            ports: ports
-                .map(|it| Port {
-                    name: String::new(),
-                    ..it
-                })
-                .collect(),
+            ports: allocated_ports(&spec, head.endpoint),
             ..ImportedService::default()
         },
         spec,
         previous,
     })
+}
+
+/// Generates a name for each network of a service that no input describes.
+fn name_unknown_networks(
+    reader: &mut InspectReader<'_>,
+    part: &InputPart,
+    spec: &ServiceSpec,
+    ids: &mut Ids,
+) {
+    for network in spec.task_template.networks.iter().chain(&spec.networks) {
+        let target = &network.target;
+        if ids.networks.contains_key(target) || ids.has_network_named(target) {
+            continue;
+        }
+
+        let message = format!(
+            "the network {target} is in none of the files: a default overlay network replaces it"
+        );
+        reader.leave_out(part, message);
+        ids.networks
+            .insert(target.clone(), format!("{UNKNOWN_NETWORK_PREFIX}{target}"));
+    }
+}
+
+fn warn_of_unknown_node_ids(
+    reader: &mut InspectReader<'_>,
+    part: &InputPart,
+    spec: &ServiceSpec,
+    ids: &Ids,
+) {
+    let Some(placement) = &spec.task_template.placement else {
+        return;
+    };
+    for expression in &placement.constraints {
+        if let Ok(constraint) = Constraint::parse(expression)
+            && constraint.needs_id()
+            && !ids.nodes.contains_key(constraint.value())
+        {
+            let message = format!("no node here has the id of the constraint `{expression}`");
+            reader.warn(part, message);
+        }
+    }
+}
+
+fn read_previous_spec(
+    reader: &mut InspectReader<'_>,
+    service: &InputPart,
+    ids: &Ids,
+) -> Option<ServiceSpec> {
+    let part = reader.member(service, "PreviousSpec")?;
+    if reader.text(&part) == "null" {
+        return None;
+    }
+    let mut spec = reader.try_decode(&part, "the previous spec")?;
+    normalize(&mut spec, ids);
+    Some(spec)
+}
+
+/// Returns the ports of the endpoint if the swarm has chosen one of them. Otherwise the spec has
+/// them all.
+fn allocated_ports(spec: &ServiceSpec, endpoint: InspectedEndpoint) -> Vec<Port> {
+    let mut wanted = spec.endpoint_spec.iter().flat_map(|it| &it.ports);
+    if !wanted.any(|it| it.published_port == 0 && it.publish_mode == PublishMode::Ingress) {
+        return Vec::new();
+    }
+
+    let mut ports = endpoint.ports;
+    for port in &mut ports {
+        port.name.clear();
+    }
+    ports
 }
 
 /// Normalizes a spec from `docker inspect`, for example by replacing network IDs with names.
@@ -172,7 +225,7 @@ fn normalize(spec: &mut ServiceSpec, ids: &Ids) {
         spec.task_template.networks = legacy;
     }
     normalize_task(&mut spec.task_template, ids);
-    for port in spec.endpoint_spec.iter_mut().flat_map(|all| &mut all.ports) {
+    for port in spec.endpoint_spec.iter_mut().flat_map(|it| &mut it.ports) {
         port.name.clear();
     }
 }
@@ -181,9 +234,10 @@ fn normalize(spec: &mut ServiceSpec, ids: &Ids) {
 /// reference.
 fn before_short_digest(image: &str) -> Option<&str> {
     let (name, hex) = image.split_once("@sha256:")?;
-    (hex.len() < 64).then_some(name)
+    (hex.len() < DIGEST_LENGTH).then_some(name)
 }
 
+/// Replaces network IDs with names, and removes other IDs and what the engine adds to a task spec.
 pub(super) fn normalize_task(task: &mut TaskSpec, ids: &Ids) {
     task.runtime.clear();
     for network in &mut task.networks {
@@ -191,6 +245,7 @@ pub(super) fn normalize_task(task: &mut TaskSpec, ids: &Ids) {
             network.target.clone_from(name);
         }
     }
+
     let container = &mut task.container_spec;
     if let Some(name) = before_short_digest(&container.image) {
         container.image.truncate(name.len());
@@ -208,6 +263,16 @@ fn is_filled(task: &TaskSpec) -> bool {
     task.restart_policy.is_some()
         && container.stop_grace_period.is_some()
         && container.dns_config.is_some()
+}
+
+/// Fills in the restart policy and the grace period, as `docker service inspect` does.
+fn with_defaults(task: &TaskSpec) -> TaskSpec {
+    let mut task = task.clone();
+    task.restart_policy.get_or_insert_default();
+    task.container_spec
+        .stop_grace_period
+        .get_or_insert(STOP_GRACE_PERIOD_NS);
+    task
 }
 
 /// Whether two task specs are the same to the orchestrator.
@@ -255,37 +320,33 @@ impl ServiceRead {
     pub(super) fn detect_spec_as_sent(&mut self) {
         let task = &self.spec.task_template;
         let container = &task.container_spec;
+        let is_in_stack = container.labels.contains_key(LABEL_NAMESPACE);
+        let matches_stack_deploy =
+            container.privileges.is_some() && container.dns_config != Some(Dns::default());
         self.past.as_sent = task.resources.is_some()
             && task.placement.is_some()
-            && (!container.labels.contains_key(LABEL_NAMESPACE)
-                || container.privileges.is_some() && container.dns_config != Some(Dns::default()));
+            && (!is_in_stack || matches_stack_deploy);
     }
 
     /// Removes the defaults that `docker service inspect` has added. Tasks show their specs without
     /// defaults, so a matching task reveals which fields were really set. `tasks` must be newest
     /// first.
     pub(super) fn remove_defaults<'t>(&mut self, mut tasks: impl Iterator<Item = &'t TaskSpec>) {
-        let filled = |task: &TaskSpec| {
-            let mut task = task.clone();
-            task.restart_policy.get_or_insert_default();
-            let container = &mut task.container_spec;
-            container
-                .stop_grace_period
-                .get_or_insert(STOP_GRACE_PERIOD_NS);
-            task
-        };
-        let own = &self.spec.task_template;
-        let witness = tasks
-            .find(|task| is_same(&filled(task), own))
+        let unfilled_task = tasks
+            .find(|task| is_same(&with_defaults(task), &self.spec.task_template))
             .filter(|it| !is_filled(it));
-        if let Some(task) = witness {
+        if let Some(task) = unfilled_task {
             self.spec.task_template = task.clone();
             self.detect_spec_as_sent();
         }
-        let dns = &mut self.spec.task_template.container_spec.dns_config;
-        dns.take_if(|it| *it == Dns::default() && !self.past.as_sent);
+
+        if !self.past.as_sent {
+            let dns = &mut self.spec.task_template.container_spec.dns_config;
+            dns.take_if(|it| *it == Dns::default());
+        }
         for field in DefaultedField::ALL {
-            if !(field.is_of_task() && witness.is_some()) && unset(field, &mut self.spec) {
+            let is_certain = field.is_of_task() && unfilled_task.is_some();
+            if !is_certain && unset(field, &mut self.spec) {
                 self.past.unsure.push(field);
             }
         }
@@ -313,39 +374,54 @@ impl ServiceRead {
                 .clone_from(&self.spec.task_template.networks);
         }
         self.unset_uncertain_fields(&mut spec);
-        let is_present = is_same(&spec.task_template, &self.spec.task_template);
-        let is_unfinished = self.past.update.is_some_and(|it| {
-            !matches!(it, UpdateState::Completed | UpdateState::RollbackCompleted)
-        });
-        let mut previous = self.previous.clone();
-        if let Some(previous) = &mut previous {
-            self.unset_uncertain_fields(previous);
+        let is_current = is_same(&spec.task_template, &self.spec.task_template);
+
+        if let Some(previous) = self.previous_spec()
+            && is_same(&spec.task_template, &previous.task_template)
+            && (!is_current || self.awaits_new_ports(&previous, created_at))
+        {
+            return Some(self.intern_earlier(previous));
         }
-        let previous = previous.filter(|previous| {
-            let awaits_ports = is_unfinished
-                && self.past.update != Some(UpdateState::RollbackStarted)
-                && created_at < self.spec_changed_at
-                && previous.endpoint_spec != self.spec.endpoint_spec;
-            is_same(&spec.task_template, &previous.task_template) && (!is_present || awaits_ports)
-        });
-        let earlier = previous.or((!is_present).then_some(spec))?;
-        Some(self.index_of(earlier))
+        if is_current {
+            return None;
+        }
+        Some(self.intern_earlier(spec))
+    }
+
+    /// Whether a task is older than a change of the ports whose update has not finished.
+    fn awaits_new_ports(&self, previous: &ServiceSpec, created_at: Option<WallTime>) -> bool {
+        use UpdateState::{Completed, RollbackCompleted, RollbackStarted};
+
+        if matches!(
+            self.past.update,
+            None | Some(Completed | RollbackCompleted | RollbackStarted)
+        ) {
+            return false;
+        }
+        created_at < self.spec_changed_at && previous.endpoint_spec != self.spec.endpoint_spec
+    }
+
+    /// Returns the service's `PreviousSpec`, without the defaults that the current spec has lost.
+    fn previous_spec(&self) -> Option<ServiceSpec> {
+        let mut previous = self.previous.clone()?;
+        self.unset_uncertain_fields(&mut previous);
+        Some(previous)
     }
 
     /// Adds the service's `PreviousSpec` to its earlier specs.
     pub(super) fn keep_previous(&mut self) {
-        if let Some(mut previous) = self.previous.clone() {
-            self.unset_uncertain_fields(&mut previous);
-            self.past.previous_spec = Some(self.index_of(previous));
+        if let Some(previous) = self.previous_spec() {
+            self.past.previous_spec = Some(self.intern_earlier(previous));
         }
     }
 
     /// Returns the task spec of the earlier service spec at `index`, or of the current one for
     /// `None`.
     pub(super) fn task_spec(&self, index: Option<usize>) -> &TaskSpec {
-        &index
-            .map_or(&self.spec, |index| &self.earlier[index])
-            .task_template
+        match index {
+            Some(index) => &self.earlier[index].task_template,
+            None => &self.spec.task_template,
+        }
     }
 
     fn unset_uncertain_fields(&self, spec: &mut ServiceSpec) {
@@ -354,14 +430,13 @@ impl ServiceRead {
         }
     }
 
-    fn index_of(&mut self, spec: ServiceSpec) -> usize {
-        self.earlier
-            .iter()
-            .position(|it| *it == spec)
-            .unwrap_or_else(|| {
-                self.past.specs.push(SpecPatch::between(&self.spec, &spec));
-                self.earlier.push(spec);
-                self.earlier.len() - 1
-            })
+    /// Returns the index of an earlier spec, which is added if it is new.
+    fn intern_earlier(&mut self, spec: ServiceSpec) -> usize {
+        if let Some(index) = self.earlier.iter().position(|it| *it == spec) {
+            return index;
+        }
+        self.past.specs.push(SpecPatch::between(&self.spec, &spec));
+        self.earlier.push(spec);
+        self.earlier.len() - 1
     }
 }

@@ -4,8 +4,7 @@ use std::fmt;
 
 use crate::base::credentials::{TextKind, found_in, is_password, masked};
 use crate::docker::cli::stack::LABEL_NAMESPACE;
-use crate::run::scenario::ParsedScenario;
-use crate::run::scenario::{Action, Scenario, SpecPatch};
+use crate::run::scenario::{Action, Existing, ParsedScenario, Scenario, SpecPatch};
 use crate::state::api::ServiceSpec;
 use crate::state::model::{NodeRole, TaskState};
 
@@ -30,35 +29,23 @@ pub struct ImportSummary {
 impl ImportSummary {
     /// Summarizes a scenario.
     pub fn of(scenario: &Scenario) -> Self {
-        let services = || scenario.existing.services.iter().map(|placed| &placed.what);
-        let stacks = services().filter_map(|service| service.labels.as_ref()?.get(LABEL_NAMESPACE));
-        let size = |stack: &String| stacks.clone().filter(|other| *other == stack).count();
-        let stack = stacks
-            .clone()
-            .max_by_key(|stack| (size(stack), std::cmp::Reverse(*stack)));
-        let managers = scenario.nodes.iter();
-        let managers = managers
+        let existing = &scenario.existing;
+        let managers = scenario
+            .nodes
+            .iter()
             .filter(|node| node.role == NodeRole::Manager)
             .count();
-        let pasts = scenario
-            .existing
-            .snapshot
-            .iter()
-            .flat_map(|it| it.services.values());
-        let others = pasts
-            .flat_map(|it| &it.tasks)
-            .filter(|it| it.state <= TaskState::Running && it.node.is_some());
         Self {
             managers,
             workers: scenario.nodes.len() - managers,
-            services: services().count(),
-            tasks: scenario
-                .existing
-                .tasks
-                .as_ref()
-                .map(|it| it.len() + others.count()),
-            stack: stack.cloned(),
-            passwords: services().flat_map(passwords).collect(),
+            services: existing.services.len(),
+            tasks: placed_task_count(existing),
+            stack: largest_stack(existing).cloned(),
+            passwords: existing
+                .services
+                .iter()
+                .flat_map(|service| passwords(&service.what))
+                .collect(),
         }
     }
 }
@@ -71,16 +58,38 @@ impl fmt::Display for ImportSummary {
         };
         let managers = count(self.managers, "manager");
         let workers = count(self.workers, "worker");
-        write!(
-            f,
-            "{managers}, {workers}, {}",
-            count(self.services, "service")
-        )?;
+        let services = count(self.services, "service");
+
+        write!(f, "{managers}, {workers}, {services}")?;
         match self.tasks {
             Some(tasks) => write!(f, " with {}", count(tasks, "task")),
             None => Ok(()),
         }
     }
+}
+
+/// Returns the stack with the most services. In a tie, the first by name wins.
+fn largest_stack(existing: &Existing) -> Option<&String> {
+    let stacks = existing
+        .services
+        .iter()
+        .filter_map(|service| service.what.labels.as_ref()?.get(LABEL_NAMESPACE));
+    let size = |stack: &String| stacks.clone().filter(|other| *other == stack).count();
+    stacks
+        .clone()
+        .max_by_key(|stack| (size(stack), std::cmp::Reverse(*stack)))
+}
+
+/// Counts the current tasks, and the other tasks that have a node and have not ended.
+fn placed_task_count(existing: &Existing) -> Option<usize> {
+    let current = existing.tasks.as_ref()?;
+    let others = existing
+        .snapshot
+        .iter()
+        .flat_map(|snapshot| snapshot.services.values())
+        .flat_map(|service| &service.tasks)
+        .filter(|task| task.state <= TaskState::Running && task.node.is_some());
+    Some(current.len() + others.count())
 }
 
 /// The variables of a service whose values look like passwords.
@@ -102,6 +111,7 @@ pub fn may_hold_secrets(scenario: &ParsedScenario) -> bool {
         " -e",
         "export ",
     ];
+
     let existing = &scenario.existing;
     let mut specs = existing.services.iter().map(|it| &it.what.task_template);
     let mut objects = existing.configs.iter().chain(&existing.secrets);
@@ -113,9 +123,10 @@ pub fn may_hold_secrets(scenario: &ParsedScenario) -> bool {
         .chain(scenario.files.values())
         .map(String::as_str)
         .chain(scenario.operations.commands());
-    let mut pasts = existing.snapshot.iter().flat_map(|it| it.services.values());
+    let mut histories = existing.snapshot.iter().flat_map(|it| it.services.values());
+
     !scenario.environment.is_empty()
-        || pasts.any(|it| it.specs.iter().any(SpecPatch::has_variables))
+        || histories.any(|it| it.specs.iter().any(SpecPatch::has_variables))
         || specs.any(|spec| !spec.container_spec.env.is_empty())
         || objects.any(|object| !object.what.data.is_empty())
         || texts.any(|text| SIGNS.iter().any(|sign| text.contains(sign)))

@@ -7,10 +7,20 @@ use crate::docker::compose::LABEL_IMAGE;
 use crate::run::scenario::{ImportedState, WallTime};
 use crate::state::registry::familiar;
 
-/// For each tag, its digests with the time at which each was first used. `None` stands for no
-/// digest.
+/// Splits `name:tag@digest` at the `@`.
+pub(super) fn split_digest(image: &str) -> (&str, Option<&str>) {
+    match image.split_once('@') {
+        Some((name, digest)) => (name, Some(digest)),
+        None => (image, None),
+    }
+}
+
 #[derive(Default)]
-pub(super) struct TagHistory(FlatMap<String, FlatMap<Option<String>, WallTime>>);
+pub(super) struct TagHistory {
+    /// For each tag, its digests with the time at which each was first used. `None` stands for no
+    /// digest.
+    digests_by_tag: FlatMap<String, FlatMap<Option<String>, WallTime>>,
+}
 
 impl TagHistory {
     /// Records the current image of a service, and the image of its `PreviousSpec` if a task has
@@ -25,32 +35,35 @@ impl TagHistory {
         {
             return;
         }
+
         let image_of = |spec| &service.task_spec(spec).container_spec.image;
-        for image in [None, service.past.previous_spec].map(image_of) {
-            let (name, digest) = image
-                .split_once('@')
-                .map_or((&**image, None), |(name, it)| (name, Some(it)));
+        let current_image = image_of(None);
+        for image in [current_image, image_of(service.past.previous_spec)] {
+            let (name, digest) = split_digest(image);
             let has_tag = name.rsplit('/').next().is_some_and(|it| it.contains(':'));
-            let first = tasks.iter().find(|it| image_of(it.task.spec) == image);
-            let at = match first {
-                _ if digest.is_some() && !has_tag => continue,
-                Some(task) => task.created_at,
-                None if image == image_of(None) => service.updated_at.unwrap_or_default(),
+            if digest.is_some() && !has_tag {
+                continue;
+            }
+
+            let used_at = match tasks.iter().find(|it| image_of(it.task.spec) == image) {
+                Some(first_task) => first_task.created_at,
+                None if image == current_image => service.updated_at.unwrap_or_default(),
                 None => continue,
             };
-            let digests = self.0.entry(familiar(name)).or_default();
-            let known = digests.entry(digest.map(str::to_owned)).or_insert(at);
-            *known = at.min(*known);
+            let digests = self.digests_by_tag.entry(familiar(name)).or_default();
+            let first_used_at = digests.entry(digest.map(str::to_owned)).or_insert(used_at);
+            *first_used_at = used_at.min(*first_used_at);
         }
     }
 
     /// Stores for each tag the digest that appeared last. If the tag last appeared without a
     /// digest, marks it as unresolved.
     pub(super) fn put_into(self, snapshot: &mut ImportedState) {
-        for (tag, digests) in self.0 {
-            match digests.into_iter().max_by_key(|(_, at)| *at) {
-                Some((Some(digest), _)) => _ = snapshot.tags.insert(tag, digest),
-                _ => snapshot.unresolved.push(tag),
+        for (tag, digests) in self.digests_by_tag {
+            if let Some((Some(digest), _)) = digests.into_iter().max_by_key(|(_, at)| *at) {
+                snapshot.tags.insert(tag, digest);
+            } else {
+                snapshot.unresolved.push(tag);
             }
         }
     }

@@ -72,13 +72,44 @@ impl TaskHead {
     /// Returns the task's networks, or nothing if the task has ended, because its networks may have
     /// been removed since.
     pub(super) fn networks(&self) -> impl Iterator<Item = &AttachedNetwork> {
-        let all = self.networks_attachments.iter().flatten();
-        all.map(|it| &it.network)
-            .filter(|_| self.status.state <= TaskState::Running)
+        let attachments: &[InspectedAttachment] = match &self.networks_attachments {
+            Some(attachments) if !self.has_ended() => attachments,
+            _ => &[],
+        };
+        attachments.iter().map(|it| &it.network)
     }
 
     pub(super) fn changed_at(&self) -> Option<WallTime> {
         WallTime::parse(&self.status.timestamp).max(WallTime::parse(&self.created_at))
+    }
+
+    fn has_ended(&self) -> bool {
+        self.status.state > TaskState::Running
+    }
+
+    fn is_same_task(&self, other: &Self) -> bool {
+        !self.id.is_empty()
+            && self.id == other.id
+            && self.slot == other.slot
+            && self.node == other.node
+    }
+}
+
+/// A task in the inputs, before its spec is decoded.
+pub(super) struct InputTask {
+    pub(super) part: InputPart,
+    pub(super) head: TaskHead,
+    created_at: Option<WallTime>,
+}
+
+impl InputTask {
+    pub(super) fn read(reader: &mut InspectReader<'_>, part: &InputPart) -> Option<Self> {
+        let head: TaskHead = reader.pick(part)?;
+        Some(Self {
+            part: part.clone(),
+            created_at: WallTime::parse(&head.created_at),
+            head,
+        })
     }
 }
 
@@ -93,32 +124,66 @@ pub(super) struct TaskRead {
 }
 
 impl TaskRead {
+    /// Converts a task. `spec` is the index of its earlier spec, or `None` for the current one.
+    fn new(input: &InputTask, node: Option<String>, spec: Option<usize>) -> Self {
+        let head = &input.head;
+        let status = &head.status;
+        let mut task = ImportedTask {
+            slot: head.slot,
+            node,
+            state: status.state,
+            desired: None,
+            spec,
+            error: String::new(),
+            exit_code: 0,
+            expired: false,
+        };
+        if head.has_ended() {
+            task.error.clone_from(&status.err);
+            task.exit_code = status.container_status.map_or(0, |it| it.exit_code);
+        }
+
+        // The desired state is only stored if it is not the default for this task.
+        let desired = head.desired_state.unwrap_or(TaskState::Running);
+        if desired != task.desired_state() {
+            task.desired = Some(desired);
+        }
+
+        Self {
+            task,
+            created_at: input.created_at.unwrap_or_default(),
+            changed_at: head.changed_at().unwrap_or_default(),
+            was_starting: status.message == "starting",
+        }
+    }
+
     /// Returns the task's slot, and also its node if the service is global (`is_of_nodes`).
-    pub(super) fn place(&self, is_of_nodes: bool) -> (u64, Option<&String>) {
-        (
-            self.task.slot,
-            self.task.node.as_ref().filter(|_| is_of_nodes),
-        )
+    pub(super) fn slot_key(&self, is_of_nodes: bool) -> (u64, Option<&String>) {
+        if is_of_nodes {
+            (self.task.slot, self.task.node.as_ref())
+        } else {
+            (self.task.slot, None)
+        }
     }
 }
 
 /// Groups the tasks by the ID of their service. Warns about live tasks whose service is unknown.
 pub(super) fn by_service<'t>(
     reader: &mut InspectReader<'_>,
-    tasks: &'t [(InputPart, TaskHead)],
+    tasks: &'t [InputTask],
     services: &[ServiceRead],
     ids: &Ids,
-) -> FlatMap<&'t str, Vec<&'t (InputPart, TaskHead)>> {
-    let known: FlatSet<&str> = services.iter().map(|it| it.id.as_str()).collect();
+) -> FlatMap<&'t str, Vec<&'t InputTask>> {
+    let service_ids: FlatSet<&str> = services.iter().map(|it| it.id.as_str()).collect();
     let mut groups: FlatMap<&str, Vec<_>> = FlatMap::new();
-    for one @ (part, task) in tasks {
-        let is_live = task.status.state <= TaskState::Running
-            && task.desired_state < Some(TaskState::Shutdown);
-        if known.contains(task.service.as_str()) {
-            groups.entry(&task.service).or_default().push(one);
-        } else if is_live && task.service.is_empty() {
+    for task in tasks {
+        let InputTask { part, head, .. } = task;
+        let is_live = !head.has_ended() && head.desired_state < Some(TaskState::Shutdown);
+        if service_ids.contains(head.service.as_str()) {
+            groups.entry(&head.service).or_default().push(task);
+        } else if is_live && head.service.is_empty() {
             reader.leave_out(part, "containers of `docker run` are left out");
-        } else if is_live && !ids.foreign.contains(&task.service) {
+        } else if is_live && !ids.left_out_services.contains(&head.service) {
             reader.leave_out(part, "the service of this task is in none of the files");
         }
     }
@@ -131,84 +196,67 @@ pub(super) fn by_service<'t>(
 pub(super) fn read(
     reader: &mut InspectReader<'_>,
     service: &mut ServiceRead,
-    heads: &[&(InputPart, TaskHead)],
+    inputs: &[&InputTask],
     ids: &Ids,
     shows_defaults: bool,
 ) -> Vec<TaskRead> {
     let mode = service.spec.mode.to_model();
-    let latest = heads
-        .iter()
-        .map(|it| it.1.job_iteration.index)
-        .max()
-        .max(service.iteration);
-    let mut heads: Vec<_> = heads
-        .iter()
-        .map(|it| (WallTime::parse(&it.1.created_at), *it))
-        .collect();
-    heads.retain(|(_, it)| !mode.is_job() || Some(it.1.job_iteration.index) == latest);
-    heads.order_by(|a, b| (a.0, &a.1.1.id).cmp(&(b.0, &b.1.1.id)));
+    let mut inputs = inputs.to_vec();
+    if mode.is_job() {
+        let iterations = inputs.iter().map(|it| it.head.job_iteration.index);
+        let latest = iterations.chain(service.iteration).max();
+        inputs.retain(|it| Some(it.head.job_iteration.index) == latest);
+    }
+    inputs.order_by(|a, b| (a.created_at, &a.head.id).cmp(&(b.created_at, &b.head.id)));
     // Remove duplicates, because two input files can have the same task.
-    heads.dedup_by(|(_, a), (_, b)| {
-        !a.1.id.is_empty() && (&a.1.id, a.1.slot, &a.1.node) == (&b.1.id, b.1.slot, &b.1.node)
-    });
+    inputs.dedup_by(|a, b| a.head.is_same_task(&b.head));
+
     // Decode each distinct spec only once, because most tasks share theirs and decoding is slow.
     let mut specs: FlatMap<&str, Option<TaskSpec>> = FlatMap::new();
-    let mut texts = Vec::new();
-    for (_, (part, _)) in &heads {
-        let part = reader.member(part, "Spec");
+    let mut spec_texts = Vec::new();
+    for input in &inputs {
+        let part = reader.member(&input.part, "Spec");
         let text = part.as_ref().map_or("", |it| reader.text(it));
         specs.entry(text).or_insert_with(|| {
             let mut spec = reader.try_decode(&part?, "the spec of a task")?;
             service::normalize_task(&mut spec, ids);
             Some(spec)
         });
-        texts.push(text);
+        spec_texts.push(text);
     }
     let spec_of = |text: &str| specs.get(text)?.as_ref();
+
     if shows_defaults {
-        service.remove_defaults(texts.iter().rev().filter_map(|text| spec_of(text)));
+        service.remove_defaults(spec_texts.iter().rev().filter_map(|text| spec_of(text)));
     } else {
         service.detect_spec_as_sent();
     }
     service.keep_previous();
+
     let mut tasks = Vec::new();
-    for ((created_at, (part, head)), text) in heads.into_iter().zip(texts) {
-        let (status, node) = (&head.status, ids.nodes.get(&head.node));
-        let has_ended = status.state > TaskState::Running;
-        if node.is_none() && !head.node.is_empty() && !has_ended {
-            reader.leave_out(part, "the node of this task is in none of the files");
+    for (input, spec_text) in inputs.into_iter().zip(spec_texts) {
+        let head = &input.head;
+        let node = ids.nodes.get(&head.node);
+        if node.is_none() && !head.node.is_empty() && !head.has_ended() {
+            reader.leave_out(&input.part, "the node of this task is in none of the files");
             continue;
         }
         if node.is_none() && mode.is_of_nodes() {
             continue;
         }
-        let mut task = ImportedTask {
-            slot: head.slot,
-            node: node.cloned(),
-            state: status.state,
-            desired: None,
-            spec: spec_of(text).and_then(|spec| service.spec_of(spec, created_at)),
-            error: if has_ended {
-                status.err.clone()
-            } else {
-                String::new()
-            },
-            exit_code: status
-                .container_status
-                .filter(|_| has_ended)
-                .map_or(0, |it| it.exit_code),
-            expired: false,
-        };
-        let desired = head.desired_state.unwrap_or(TaskState::Running);
-        task.desired = Some(desired).filter(|it| *it != task.desired_state());
-        tasks.push(TaskRead {
-            task,
-            created_at: created_at.unwrap_or_default(),
-            changed_at: head.changed_at().unwrap_or_default(),
-            was_starting: status.message == "starting",
-        });
+
+        let spec = spec_of(spec_text).and_then(|spec| service.spec_of(spec, input.created_at));
+        tasks.push(TaskRead::new(input, node.cloned(), spec));
     }
     tasks
+}
+
+/// The newest task of a slot, by which [`mark_expired`] measures the older ones.
+struct LatestAttempt {
+    /// Whether the task is still meant to run or to complete.
+    is_wanted: bool,
+    created_at: WallTime,
+    changed_at: WallTime,
 }
 
 /// Marks the tasks that no longer count towards `max_attempts`, because they ended before the
@@ -219,24 +267,35 @@ pub(super) fn mark_expired(service: &ServiceRead, tasks: &mut [TaskRead], now: W
         return;
     };
     let is_of_nodes = service.spec.mode.to_model().is_of_nodes();
-    let mut newest: FlatMap<(u64, Option<String>), (bool, WallTime, WallTime)> = FlatMap::new();
-    for one in tasks.iter_mut().rev() {
-        let (slot, node) = one.place(is_of_nodes);
-        let is_wanted = one.task.desired_state() <= TaskState::Complete;
-        let Some(&(goes_on, created_at, changed_at)) = newest.get(&(slot, node.cloned())) else {
-            newest.insert(
-                (slot, node.cloned()),
-                (is_wanted, one.created_at, one.changed_at),
-            );
+
+    let mut latest_by_slot: FlatMap<(u64, Option<String>), LatestAttempt> = FlatMap::new();
+    for read in tasks.iter_mut().rev() {
+        let (slot, node) = read.slot_key(is_of_nodes);
+        let key = (slot, node.cloned());
+        let is_wanted = read.task.desired_state() <= TaskState::Complete;
+        let Some(latest) = latest_by_slot.get(&key) else {
+            let latest = LatestAttempt {
+                is_wanted,
+                created_at: read.created_at,
+                changed_at: read.changed_at,
+            };
+            latest_by_slot.insert(key, latest);
             continue;
         };
-        let looks_back_from = if goes_on { now } else { changed_at };
-        let is_old =
-            policy.window > 0 && one.changed_at.0.saturating_add(policy.window) < looks_back_from.0;
-        let is_reset = service
-            .spec_changed_at
-            .is_some_and(|at| goes_on && one.changed_at < at && at < created_at);
-        one.task.expired = !is_wanted && one.task.spec.is_none() && (is_old || is_reset);
+
+        let window_end = if latest.is_wanted {
+            now
+        } else {
+            latest.changed_at
+        };
+        let is_before_window =
+            policy.window > 0 && read.changed_at.0.saturating_add(policy.window) < window_end.0;
+        let is_before_reset = latest.is_wanted
+            && service
+                .spec_changed_at
+                .is_some_and(|at| read.changed_at < at && at < latest.created_at);
+        read.task.expired =
+            !is_wanted && read.task.spec.is_none() && (is_before_window || is_before_reset);
     }
 }
 
@@ -247,46 +306,47 @@ pub(super) fn select_current_tasks(
     tasks: Vec<TaskRead>,
 ) -> Vec<ExistingTask> {
     let mode = service.spec.mode.to_model();
-    let mut plain: FlatMap<(u64, Option<String>), ExistingTask> = FlatMap::new();
-    for one in tasks.into_iter().rev() {
-        let (slot, node) = one.place(mode.is_of_nodes());
-        let (key, task) = ((slot, node.cloned()), one.task);
+    let mut current: FlatMap<(u64, Option<String>), ExistingTask> = FlatMap::new();
+    for read in tasks.into_iter().rev() {
+        let (slot, node) = read.slot_key(mode.is_of_nodes());
+        let key = (slot, node.cloned());
+        let task = read.task;
+
         let is_complete = mode.is_job() && task.state == TaskState::Complete;
-        let is_plain = (task.state == TaskState::Running || is_complete)
+        let is_current = (task.state == TaskState::Running || is_complete)
             && task.desired_state() <= TaskState::Complete
             && task.spec.is_none()
-            && !plain.contains_key(&key);
-        match task.node.clone().filter(|_| is_plain) {
-            Some(node) => {
-                let service = service.spec.name.clone();
-                plain.insert(
-                    key,
-                    ExistingTask {
-                        service,
-                        slot,
-                        node,
-                        is_complete,
-                    },
-                );
-            }
-            None => service.past.tasks.push(task),
+            && !current.contains_key(&key);
+        if is_current && let Some(node) = &task.node {
+            let existing = ExistingTask {
+                service: service.spec.name.clone(),
+                slot,
+                node: node.clone(),
+                is_complete,
+            };
+            current.insert(key, existing);
+        } else {
+            service.past.tasks.push(task);
         }
     }
+
     service.past.tasks.reverse();
-    plain.into_values().collect()
+    current.into_values().collect()
 }
 
 /// Sorts the services so that the ones that fit on few nodes are scheduled first. Without imported
 /// tasks, the scheduler has to guess the placement, and could otherwise fill these nodes with other
 /// services.
 pub(super) fn order_by_need(existing: &mut Existing) {
-    existing.services.order_by_key(|placed| {
-        let task = &placed.what.task_template;
+    existing.services.order_by_key(|service| {
+        let task = &service.what.task_template;
         let placement = task.placement.as_ref();
         let constraints = placement.map_or(0, |placement| placement.constraints.len());
-        let resources = task.resources.as_ref();
-        let reserved = resources.and_then(|resources| resources.reservations.as_ref());
-        let reserved = reserved.map(|amounts| (amounts.memory_bytes, amounts.nano_cpus));
+        let reserved = task
+            .resources
+            .as_ref()
+            .and_then(|resources| resources.reservations.as_ref())
+            .map(|amounts| (amounts.memory_bytes, amounts.nano_cpus));
         std::cmp::Reverse((constraints, reserved))
     });
 }

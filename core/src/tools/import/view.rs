@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use super::{ImportSummary, InspectOutput, import};
-use crate::base::diagnostic::Severity;
+use crate::base::diagnostic::{Diagnostic, Severity};
 use crate::run::scenario::ParsedScenario;
 
 /// The result of an import, with its diagnostics in words.
@@ -32,18 +32,18 @@ impl ImportView {
     pub fn of(sources: &[(String, String)], redact: bool) -> Self {
         let inputs = sources.iter().map(|(_, text)| InspectOutput { text });
         let imported = import(&inputs.collect::<Vec<_>>(), redact);
+
         let mut view = Self::default();
         for ((name, _), diagnostics) in sources.iter().zip(&imported.diagnostics) {
-            for it in diagnostics {
-                let help = it.help.as_ref().map(|help| format!("; {help}"));
-                let (line, message, help) = (it.span.line, &it.message, help.unwrap_or_default());
-                match it.severity {
-                    Severity::Error => &mut view.errors,
-                    Severity::Warning => &mut view.warnings,
+            for diagnostic in diagnostics {
+                let line = in_one_line(name, diagnostic);
+                match diagnostic.severity {
+                    Severity::Error => view.errors.push(line),
+                    Severity::Warning => view.warnings.push(line),
                 }
-                .push(format!("{name}:{line}: {message}{help}"));
             }
         }
+
         let Some(scenario) = imported.scenario.map(ParsedScenario::from) else {
             return view;
         };
@@ -60,5 +60,14 @@ impl ImportView {
             },
             ..view
         }
+    }
+}
+
+fn in_one_line(input_name: &str, diagnostic: &Diagnostic) -> String {
+    let line = diagnostic.span.line;
+    let message = &diagnostic.message;
+    match &diagnostic.help {
+        Some(help) => format!("{input_name}:{line}: {message}; {help}"),
+        None => format!("{input_name}:{line}: {message}"),
     }
 }

@@ -11,8 +11,8 @@ pub(super) const OPTIONS: &str = "com.docker.network.driver.mtu device encrypted
 
 pub(super) const RESOURCES: &str = "fpga gpu nvidia-gpu slot ssd";
 
-pub(super) const PLATFORMS: &str = "386 aarch64 amd64 arm arm64 armv6l armv7l i386 i686 linux mips64le ppc64le \
-                                    riscv64 s390x unknown windows x86_64";
+pub(super) const PLATFORMS: &str = "386 aarch64 amd64 arm arm64 armv6l armv7l i386 i686 linux \
+                                    mips64le ppc64le riscv64 s390x unknown windows x86_64";
 
 pub(super) const ROLES: &str = "manager worker";
 
@@ -33,5 +33,5 @@ pub(super) const PLACEHOLDERS: &str =
 /// Returns whether a space-separated list contains `word`, ignoring case.
 pub(super) fn has(list: &str, word: &str) -> bool {
     list.split_whitespace()
-        .any(|own| own.eq_ignore_ascii_case(word))
+        .any(|entry| entry.eq_ignore_ascii_case(word))
 }

@@ -10,12 +10,13 @@ mod known;
 mod service;
 mod snapshot;
 
+use super::tags::split_digest;
 use crate::base::collections::{CollectTree as _, FlatMap, StableSort as _};
 use crate::docker::cli::stack::LABEL_NAMESPACE;
 use crate::docker::compose::LABEL_IMAGE;
-use crate::run::scenario::ParsedScenario;
 use crate::run::scenario::{
-    Action, Existing, ExistingTask, Located, NodeSetup, Scenario, Step, default_address,
+    Action, Existing, ExistingTask, Located, NodeSetup, ParsedScenario, Scenario, Step,
+    default_address,
 };
 use crate::run::simulation::BUILT_IN;
 use crate::state::api::{DataSpec, Ipam, IpamRange, Network};
@@ -23,30 +24,27 @@ use crate::state::engine::split_name;
 use crate::state::model::{Cidr, GenericResource, Labels, OVERLAY, Platform, Plugin};
 use crate::state::registry::familiar;
 
+/// A number with up to this many digits is kept.
+const KEPT_DIGIT_COUNT_MAX: usize = 3;
+/// Replaces every address that is not that of a node. RFC 5737 reserves it for documentation.
+const EXAMPLE_ADDRESS: &str = "192.0.2.1";
+
 /// Returns a redacted copy of an imported scenario.
 pub(super) fn redact(scenario: &ParsedScenario) -> ParsedScenario {
-    let (mut words, existing) = (Words::default(), &scenario.existing);
-    for service in &existing.services {
-        let labels = service.what.labels.iter();
-        let stack = labels.filter_map(|labels| labels.get(LABEL_NAMESPACE));
-        words.stacks.extend(stack.cloned());
-    }
-    // Try longer stack names first, because `shop_eu_web` may belong to the stack `shop_eu`, not
-    // `shop`.
-    words
-        .stacks
-        .order_by_key(|name| std::cmp::Reverse(name.len()));
-    let nodes = scenario.nodes.iter().enumerate();
-    let nodes = nodes.map(|(index, node)| words.node(index, node)).collect();
-    let steps = scenario.steps.iter().filter_map(|step| match &step.action {
-        Action::Crash { node } => Some(Step {
-            action: Action::Crash {
-                node: words.word("node", node),
-            },
-            ..step.clone()
-        }),
-        _ => None,
-    });
+    let mut redactor = Redactor::new(&scenario.existing);
+    // Nodes come first, because services may name their addresses.
+    let nodes = scenario
+        .nodes
+        .iter()
+        .enumerate()
+        .map(|(index, node)| redactor.node(index, node))
+        .collect();
+    let steps = scenario
+        .steps
+        .iter()
+        .filter_map(|step| redactor.crash_step(step))
+        .collect();
+
     let redacted = Scenario {
         // The title and the notes of the steps need no redaction, because the import has written
         // them itself.
@@ -55,28 +53,11 @@ pub(super) fn redact(scenario: &ParsedScenario) -> ParsedScenario {
         task_history_limit: scenario.task_history_limit,
         timing: scenario.timing.clone(),
         nodes,
-        steps: steps.collect(),
-        existing: Existing {
-            networks: each(&existing.networks, |it| words.network(it)),
-            configs: each(&existing.configs, |it| words.data("config", it)),
-            secrets: each(&existing.secrets, |it| words.data("secret", it)),
-            services: each(&existing.services, |it| words.service(it)),
-            tasks: existing.tasks.as_ref().map(|tasks| {
-                let tasks = tasks.iter().map(|task| ExistingTask {
-                    service: words.scoped("service", &task.service),
-                    slot: task.slot,
-                    node: words.word("node", &task.node),
-                    is_complete: task.is_complete,
-                });
-                tasks.collect()
-            }),
-            snapshot: existing
-                .snapshot
-                .as_ref()
-                .map(|it| words.snapshot(it, existing)),
-        },
+        steps,
+        existing: redactor.existing(&scenario.existing),
         ..Scenario::default()
     };
+
     let versions = scenario
         .engine_versions
         .iter()
@@ -85,7 +66,7 @@ pub(super) fn redact(scenario: &ParsedScenario) -> ParsedScenario {
             let number = version
                 .split(|c: char| c != '.' && !c.is_ascii_digit())
                 .next()?;
-            Some((words.word("node", node), number.to_owned()))
+            Some((redactor.word("node", node), number.to_owned()))
         });
     ParsedScenario {
         scenario: redacted,
@@ -94,12 +75,14 @@ pub(super) fn redact(scenario: &ParsedScenario) -> ParsedScenario {
     }
 }
 
-fn each<T>(all: &[Located<T>], mut redact: impl FnMut(&T) -> T) -> Vec<Located<T>> {
-    let all = all.iter().map(|one| Located {
-        what: redact(&one.what),
-        span: one.span,
-    });
-    all.collect()
+fn each<T>(objects: &[Located<T>], mut redact: impl FnMut(&T) -> T) -> Vec<Located<T>> {
+    objects
+        .iter()
+        .map(|object| Located {
+            what: redact(&object.what),
+            span: object.span,
+        })
+        .collect()
 }
 
 /// Returns a replacement subnet of the same size, or `None` if the original is invalid.
@@ -115,36 +98,93 @@ fn other_subnet(range: &IpamRange) -> Option<IpamRange> {
 /// The replacements chosen so far for names, values and addresses, so that equal originals get the
 /// same one.
 #[derive(Default)]
-struct Words {
+struct Redactor {
     /// The replacement for each kind and original word.
-    known: FlatMap<(&'static str, String), String>,
+    replacements: FlatMap<(&'static str, String), String>,
     counts: FlatMap<&'static str, u32>,
     stacks: Vec<String>,
     addresses: FlatMap<String, String>,
 }
 
-impl Words {
+impl Redactor {
+    fn new(existing: &Existing) -> Self {
+        let mut stacks: Vec<String> = existing
+            .services
+            .iter()
+            .filter_map(|service| service.what.labels.as_ref()?.get(LABEL_NAMESPACE))
+            .cloned()
+            .collect();
+        // Try longer stack names first, because `shop_eu_web` may belong to the stack `shop_eu`,
+        // not `shop`.
+        stacks.order_by_key(|name| std::cmp::Reverse(name.len()));
+        Self {
+            stacks,
+            ..Self::default()
+        }
+    }
+
+    /// Redacts the crash of a node. Any other step is dropped.
+    fn crash_step(&mut self, step: &Step) -> Option<Step> {
+        let Action::Crash { node } = &step.action else {
+            return None;
+        };
+        let node = self.word("node", node);
+        Some(Step {
+            action: Action::Crash { node },
+            ..step.clone()
+        })
+    }
+
+    fn existing(&mut self, existing: &Existing) -> Existing {
+        Existing {
+            networks: each(&existing.networks, |it| self.network(it)),
+            configs: each(&existing.configs, |it| self.data("config", it)),
+            secrets: each(&existing.secrets, |it| self.data("secret", it)),
+            services: each(&existing.services, |it| self.service(it)),
+            tasks: existing
+                .tasks
+                .as_ref()
+                .map(|tasks| tasks.iter().map(|it| self.existing_task(it)).collect()),
+            snapshot: existing
+                .snapshot
+                .as_ref()
+                .map(|it| self.snapshot(it, existing)),
+        }
+    }
+
+    fn existing_task(&mut self, task: &ExistingTask) -> ExistingTask {
+        ExistingTask {
+            service: self.scoped("service", &task.service),
+            slot: task.slot,
+            node: self.word("node", &task.node),
+            is_complete: task.is_complete,
+        }
+    }
+
+    /// Replaces a word by its kind and a number, as in `node2`.
     fn word(&mut self, kind: &'static str, word: &str) -> String {
         if word.is_empty() {
             return String::new();
         }
+
         // Hostnames and values that differ only in case get the same replacement, because
         // constraints ignore case.
         let key = match kind {
             "node" | "value" => (kind, word.to_lowercase()),
             _ => (kind, word.to_owned()),
         };
-        if let Some(known) = self.known.get(&key) {
-            return known.clone();
+        if let Some(replacement) = self.replacements.get(&key) {
+            return replacement.clone();
         }
+
         let count = self.counts.entry(kind).or_default();
         *count += 1;
-        let new = format!("{kind}{count}");
-        self.known.insert(key, new.clone());
-        new
+        let replacement = format!("{kind}{count}");
+        self.replacements.insert(key, replacement.clone());
+        replacement
     }
 
-    fn all(&mut self, kind: &'static str, words: &[String]) -> Vec<String> {
+    fn words(&mut self, kind: &'static str, words: &[String]) -> Vec<String> {
         words.iter().map(|word| self.word(kind, word)).collect()
     }
 
@@ -160,20 +200,25 @@ impl Words {
     /// Replaces a name. In a name such as `shop_web`, the stack's name and the rest are replaced
     /// separately.
     fn scoped(&mut self, kind: &'static str, name: &str) -> String {
-        let own = self.stacks.iter().find_map(|stack| {
-            let rest = name.strip_prefix(stack.as_str())?.strip_prefix('_')?;
-            Some((stack.clone(), rest.to_owned()))
+        let in_stack = self.stacks.iter().find_map(|stack| {
+            let short_name = name.strip_prefix(stack.as_str())?.strip_prefix('_')?;
+            Some((stack.clone(), short_name.to_owned()))
         });
-        match own {
-            Some((stack, rest)) => {
-                format!("{}_{}", self.word("stack", &stack), self.word(kind, &rest))
+        match in_stack {
+            Some((stack, short_name)) => {
+                format!(
+                    "{}_{}",
+                    self.word("stack", &stack),
+                    self.word(kind, &short_name)
+                )
             }
             None => self.word(kind, name),
         }
     }
 
     fn value(&mut self, value: &str) -> String {
-        let is_small = value.len() <= 3 && value.bytes().all(|byte| byte.is_ascii_digit());
+        let is_small =
+            value.len() <= KEPT_DIGIT_COUNT_MAX && value.bytes().all(|byte| byte.is_ascii_digit());
         let is_switch = ["true", "false"]
             .iter()
             .any(|word| value.eq_ignore_ascii_case(word));
@@ -209,8 +254,10 @@ impl Words {
     /// dropped, because an engine would reject their redacted names.
     fn options(&mut self, options: &Labels) -> Labels {
         let mut redacted = Labels::new();
-        for (key, value) in options.iter().filter(|it| known::has(known::OPTIONS, it.0)) {
-            redacted.insert(key.clone(), self.value(value));
+        for (key, value) in options {
+            if known::has(known::OPTIONS, key) {
+                redacted.insert(key.clone(), self.value(value));
+            }
         }
         redacted
     }
@@ -225,14 +272,14 @@ impl Words {
 
     /// Replaces the name and the digest of an image, and keeps its tag.
     fn image(&mut self, image: &str) -> String {
-        let (whole, digest) = image
-            .split_once('@')
-            .map_or((image, None), |(name, it)| (name, Some(it)));
-        let at = whole.rfind('/').map_or(0, |slash| slash + 1);
-        let tag = whole[at..]
-            .find(':')
-            .map_or("", |colon| &whole[at + colon..]);
-        let name = self.word("image", split_name(&familiar(whole)).0);
+        let (reference, digest) = split_digest(image);
+        // A colon before the last slash belongs to the port of a registry.
+        let last_part = reference.rsplit('/').next().unwrap_or_default();
+        let tag = last_part.find(':').map_or("", |colon| &last_part[colon..]);
+        let familiar_name = familiar(reference);
+        let (repository, _) = split_name(&familiar_name);
+
+        let name = self.word("image", repository);
         let digest = digest.map(|it| format!("@{}", self.digest(it)));
         format!("{name}{tag}{}", digest.unwrap_or_default())
     }
@@ -248,7 +295,7 @@ impl Words {
         self.addresses
             .get(address)
             .cloned()
-            .unwrap_or_else(|| "192.0.2.1".to_owned())
+            .unwrap_or_else(|| EXAMPLE_ADDRESS.to_owned())
     }
 
     fn resource(&mut self, kind: &str) -> String {
@@ -264,7 +311,9 @@ impl Words {
         let address = default_address(index);
         self.addresses.insert(node.address.clone(), address.clone());
         let name = self.word("node", &node.name);
-        let (labels, engine_labels) = (self.labels(&node.labels), self.labels(&node.engine_labels));
+        let labels = self.labels(&node.labels);
+        let engine_labels = self.labels(&node.engine_labels);
+
         let generic = node.generic.iter().map(|resource| match resource {
             GenericResource::Discrete { kind, value } => GenericResource::Discrete {
                 kind: self.resource(kind),
@@ -277,12 +326,14 @@ impl Words {
         });
         let mut generic: Vec<GenericResource> = generic.collect();
         generic.order_by(|a, b| a.kind().cmp(b.kind()));
+
         let plugins = node.plugins.iter().map(|plugin| Plugin {
             // The kind reveals nothing, because the import keeps only docker's own kinds of
             // plugins.
             kind: plugin.kind.clone(),
             name: self.driver(&plugin.name),
         });
+
         NodeSetup {
             plugins: plugins.collect(),
             name,
@@ -305,12 +356,22 @@ impl Words {
 
     fn network(&mut self, network: &Network) -> Network {
         // The size of the ingress subnet limits the number of nodes, so it is kept.
-        let ranges = network.ipam.config.iter().filter(|_| network.ingress);
+        let ranges = if network.ingress {
+            network
+                .ipam
+                .config
+                .iter()
+                .filter_map(other_subnet)
+                .collect()
+        } else {
+            Vec::new()
+        };
+
         Network {
             name: self.network_name(&network.name),
             driver: OVERLAY.to_owned(),
             ipam: Ipam {
-                config: ranges.filter_map(other_subnet).collect(),
+                config: ranges,
                 ..Ipam::default()
             },
             ingress: network.ingress,

@@ -1,7 +1,7 @@
 //! Redacts a service. Settings that change nothing in a simulation are left out: capabilities,
 //! privileges, sysctls, ulimits, and the options of logs, DNS, bind mounts and tmpfs.
 
-use super::{Words, known};
+use super::{Redactor, known};
 use crate::state::api::{
     Amounts, BindOptions, ConfigReference, ContainerSpec, Discrete, Dns, Driver, EndpointSpec,
     Generic, Healthcheck, Mount, Networking, Placement, PlatformSpec, Port, Preference, Reference,
@@ -10,11 +10,11 @@ use crate::state::api::{
 use crate::state::constraint::{Constraint, ENGINE_LABEL_PREFIX, NODE_LABEL_PREFIX, Operator};
 use crate::state::model::MountType;
 
-fn map<T>(all: &[T], redact: impl FnMut(&T) -> T) -> Vec<T> {
-    all.iter().map(redact).collect()
+fn map<T>(items: &[T], redact: impl FnMut(&T) -> T) -> Vec<T> {
+    items.iter().map(redact).collect()
 }
 
-impl Words {
+impl Redactor {
     pub(super) fn service(&mut self, service: &ServiceSpec) -> ServiceSpec {
         let port = |port: &Port| Port {
             protocol: port.protocol,
@@ -32,9 +32,9 @@ impl Words {
             mode: service.mode.clone(),
             update_config: service.update_config.clone(),
             rollback_config: service.rollback_config.clone(),
-            endpoint_spec: service.endpoint_spec.as_ref().map(|it| EndpointSpec {
-                mode: it.mode,
-                ports: map(&it.ports, port),
+            endpoint_spec: service.endpoint_spec.as_ref().map(|endpoint| EndpointSpec {
+                mode: endpoint.mode,
+                ports: map(&endpoint.ports, port),
             }),
             networks: map(&service.networks, |it| self.attachment(it)),
         }
@@ -44,14 +44,14 @@ impl Words {
         TaskSpec {
             networks: map(&task.networks, |it| self.attachment(it)),
             placement: task.placement.as_ref().map(|it| self.placement(it)),
-            log_driver: task.log_driver.as_ref().map(|it| Driver {
-                name: self.driver(&it.name),
+            log_driver: task.log_driver.as_ref().map(|driver| Driver {
+                name: self.driver(&driver.name),
                 ..Driver::default()
             }),
             container_spec: self.container(&task.container_spec),
-            resources: task.resources.as_ref().map(|it| Resources {
-                limits: it.limits.as_ref().map(|it| self.amounts(it)),
-                reservations: it.reservations.as_ref().map(|it| self.amounts(it)),
+            resources: task.resources.as_ref().map(|resources| Resources {
+                limits: resources.limits.as_ref().map(|it| self.amounts(it)),
+                reservations: resources.reservations.as_ref().map(|it| self.amounts(it)),
             }),
             restart_policy: task.restart_policy.clone(),
             force_update: task.force_update,
@@ -62,7 +62,7 @@ impl Words {
     fn attachment(&mut self, network: &Networking) -> Networking {
         Networking {
             target: self.network_name(&network.target),
-            aliases: self.all("service", &network.aliases),
+            aliases: self.words("service", &network.aliases),
             driver_opts: self.options(&network.driver_opts),
         }
     }
@@ -72,10 +72,10 @@ impl Words {
             nano_cpus: amounts.nano_cpus,
             memory_bytes: amounts.memory_bytes,
             pids: amounts.pids,
-            generic_resources: map(&amounts.generic_resources, |it| Generic {
+            generic_resources: map(&amounts.generic_resources, |resource| Generic {
                 discrete: Discrete {
-                    kind: self.resource(&it.discrete.kind),
-                    value: it.discrete.value,
+                    kind: self.resource(&resource.discrete.kind),
+                    value: resource.discrete.value,
                 },
             }),
         }
@@ -84,15 +84,15 @@ impl Words {
     fn placement(&mut self, placement: &Placement) -> Placement {
         Placement {
             constraints: map(&placement.constraints, |it| self.constraint(it)),
-            preferences: map(&placement.preferences, |it| Preference {
+            preferences: map(&placement.preferences, |preference| Preference {
                 spread: Spread {
-                    spread_descriptor: self.property(&it.spread.spread_descriptor),
+                    spread_descriptor: self.property(&preference.spread.spread_descriptor),
                 },
             }),
             max_replicas: placement.max_replicas,
-            platforms: map(&placement.platforms, |it| PlatformSpec {
-                architecture: self.platform(&it.architecture),
-                os: self.platform(&it.os),
+            platforms: map(&placement.platforms, |platform| PlatformSpec {
+                architecture: self.platform(&platform.architecture),
+                os: self.platform(&platform.os),
             }),
         }
     }
@@ -114,7 +114,9 @@ impl Words {
         let Ok(constraint) = Constraint::parse(expression) else {
             return self.word("constraint", expression);
         };
-        let (key, value) = (constraint.key(), constraint.value());
+
+        let key = constraint.key();
+        let value = constraint.value();
         let value = match key.to_ascii_lowercase().as_str() {
             "node.hostname" => self.word("node", value),
             "node.id" => self.node_id(value),
@@ -132,12 +134,14 @@ impl Words {
 
     fn container(&mut self, container: &ContainerSpec) -> ContainerSpec {
         let signal = &container.stop_signal;
-        let is_known = known::has(known::SIGNALS, signal.strip_prefix("SIG").unwrap_or(signal));
+        let is_common_signal =
+            known::has(known::SIGNALS, signal.strip_prefix("SIG").unwrap_or(signal));
+
         ContainerSpec {
             image: self.image(&container.image),
             labels: self.labels(&container.labels),
-            command: self.all("word", &container.command),
-            args: self.all("word", &container.args),
+            command: self.words("word", &container.command),
+            args: self.words("word", &container.args),
             hostname: self.hostname(&container.hostname),
             env: map(&container.env, |variable| match variable.split_once('=') {
                 Some((name, value)) => format!("{name}={}", self.word("value", value)),
@@ -145,7 +149,7 @@ impl Words {
             }),
             dir: self.path(&container.dir),
             user: self.word("user", &container.user),
-            groups: self.all("group", &container.groups),
+            groups: self.words("group", &container.groups),
             healthcheck: container
                 .healthcheck
                 .as_ref()
@@ -157,20 +161,20 @@ impl Words {
             }),
             dns_config: container.dns_config.as_ref().map(|dns| Dns {
                 nameservers: map(&dns.nameservers, |it| self.address(it)),
-                search: self.all("domain", &dns.search),
+                search: self.words("domain", &dns.search),
                 ..Dns::default()
             }),
-            secrets: map(&container.secrets, |it| SecretReference {
-                secret_name: self.scoped("secret", &it.secret_name),
-                file: self.file(&it.file),
+            secrets: map(&container.secrets, |secret| SecretReference {
+                secret_name: self.scoped("secret", &secret.secret_name),
+                file: self.file(&secret.file),
                 ..SecretReference::default()
             }),
-            configs: map(&container.configs, |it| ConfigReference {
-                config_name: self.scoped("config", &it.config_name),
-                file: self.file(&it.file),
+            configs: map(&container.configs, |config| ConfigReference {
+                config_name: self.scoped("config", &config.config_name),
+                file: self.file(&config.file),
                 ..ConfigReference::default()
             }),
-            stop_signal: if is_known {
+            stop_signal: if is_common_signal {
                 signal.clone()
             } else {
                 String::new()
@@ -188,7 +192,8 @@ impl Words {
     /// Redacts a hostname but keeps its template fields, such as `{{.Task.Slot}}`, which make it
     /// differ between tasks.
     fn hostname(&mut self, hostname: &str) -> String {
-        let (mut kept, mut has_text) = (Vec::new(), false);
+        let mut kept = Vec::new();
+        let mut has_text = false;
         for part in hostname.split("{{").flat_map(|it| it.split("}}")) {
             if hostname.contains("{{") && known::has(known::PLACEHOLDERS, part.trim()) {
                 kept.push(format!("{{{{{}}}}}", part.trim()));
@@ -196,7 +201,9 @@ impl Words {
                 has_text |= part.contains(char::is_alphanumeric);
             }
         }
-        kept.extend(has_text.then(|| self.word("host", hostname)));
+        if has_text {
+            kept.push(self.word("host", hostname));
+        }
         kept.join("-")
     }
 
@@ -207,7 +214,7 @@ impl Words {
             .test
             .first()
             .map(|it| self.unless_known("word", it, known::TESTS));
-        let words = self.all("word", check.test.get(1..).unwrap_or_default());
+        let words = self.words("word", check.test.get(1..).unwrap_or_default());
         Healthcheck {
             test: kind.into_iter().chain(words).collect(),
             interval: check.interval,
@@ -219,10 +226,11 @@ impl Words {
     }
 
     fn mount(&mut self, mount: &Mount) -> Mount {
-        let bind = mount
+        let creates_mountpoint = mount
             .bind_options
             .as_ref()
-            .filter(|it| it.create_mountpoint);
+            .is_some_and(|it| it.create_mountpoint);
+
         Mount {
             kind: mount.kind,
             source: if mount.kind == MountType::Bind {
@@ -232,15 +240,15 @@ impl Words {
             },
             target: self.path(&mount.target),
             read_only: mount.read_only,
-            bind_options: bind.map(|_| BindOptions {
+            bind_options: creates_mountpoint.then(|| BindOptions {
                 create_mountpoint: true,
                 ..BindOptions::default()
             }),
-            volume_options: mount.volume_options.as_ref().map(|it| VolumeOptions {
-                no_copy: it.no_copy,
-                labels: self.labels(&it.labels),
-                subpath: self.word("path", &it.subpath),
-                driver_config: it.driver_config.as_ref().map(|driver| Driver {
+            volume_options: mount.volume_options.as_ref().map(|volume| VolumeOptions {
+                no_copy: volume.no_copy,
+                labels: self.labels(&volume.labels),
+                subpath: self.word("path", &volume.subpath),
+                driver_config: volume.driver_config.as_ref().map(|driver| Driver {
                     name: self.driver(&driver.name),
                     options: self.options(&driver.options),
                 }),

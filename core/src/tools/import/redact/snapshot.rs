@@ -1,8 +1,8 @@
 //! Redacts the imported state other than specs. An error keeps only the text that docker itself has
 //! written.
 
-use super::Words;
-use crate::base::ids::engine_id;
+use super::Redactor;
+use crate::base::ids::{ID_LENGTH, engine_id};
 use crate::run::scenario::{
     Existing, ImportedFailure, ImportedNode, ImportedService, ImportedState, ImportedTask,
     SpecPatch,
@@ -17,17 +17,20 @@ const ERRORS: [&str; 4] = [
     "invalid mount config",
 ];
 
-fn error(text: &str, exit_code: i32) -> String {
+/// Returns the part of a task's error that can be kept.
+fn redact_error(text: &str, exit_code: i32) -> String {
+    if text.is_empty() {
+        return String::new();
+    }
+
     let exit = format!("task: non-zero exit ({exit_code})");
     let unhealthy = format!("{exit}: dockerexec: unhealthy container");
-    let mut known = [&*unhealthy, &*exit].into_iter().chain(ERRORS);
-    let start = known.find(|it| text.starts_with(it));
-    start
-        .unwrap_or(if text.is_empty() { "" } else { "redacted" })
-        .to_owned()
+    let mut prefixes = [&*unhealthy, &*exit].into_iter().chain(ERRORS);
+    let prefix = prefixes.find(|it| text.starts_with(it));
+    prefix.unwrap_or("redacted").to_owned()
 }
 
-impl Words {
+impl Redactor {
     /// Returns a replacement digest. It is not derived from the real digest, which anybody can look
     /// up.
     pub(super) fn digest(&mut self, digest: &str) -> String {
@@ -39,7 +42,7 @@ impl Words {
         if word.is_empty() {
             word
         } else {
-            format!("{word:x<25}")
+            format!("{word:x<ID_LENGTH$}")
         }
     }
 
@@ -64,6 +67,7 @@ impl Words {
             left_out: vec!["what `--redact` removes".to_owned()],
             ..ImportedState::default()
         };
+
         for (tag, digest) in &snapshot.tags {
             redacted.tags.insert(self.image(tag), self.digest(digest));
         }
@@ -77,7 +81,7 @@ impl Words {
         }
         for spec in existing.services.iter().map(|it| &it.what) {
             if let Some(service) = snapshot.services.get(&spec.name) {
-                let service = self.past(service, spec);
+                let service = self.service_history(service, spec);
                 redacted
                     .services
                     .insert(self.scoped("service", &spec.name), service);
@@ -86,37 +90,25 @@ impl Words {
         redacted
     }
 
-    fn past(&mut self, service: &ImportedService, spec: &ServiceSpec) -> ImportedService {
-        let present = self.service(spec);
+    fn service_history(
+        &mut self,
+        service: &ImportedService,
+        spec: &ServiceSpec,
+    ) -> ImportedService {
+        let current = self.service(spec);
         let specs = service
             .specs
             .iter()
             .map(|patch| match patch.applied_to(spec) {
-                Ok(earlier) => SpecPatch::between(&present, &self.service(&earlier)),
+                Ok(earlier) => SpecPatch::between(&current, &self.service(&earlier)),
                 Err(_) => SpecPatch::default(),
-            });
-        let specs = specs.collect();
-        let tasks = service.tasks.iter().map(|it| ImportedTask {
-            slot: it.slot,
-            node: it.node.as_ref().map(|it| self.word("node", it)),
-            state: it.state,
-            desired: it.desired,
-            spec: it.spec,
-            error: error(&it.error, it.exit_code),
-            exit_code: it.exit_code,
-            expired: it.expired,
-        });
-        let tasks = tasks.collect();
-        let failures = service.failures.iter().map(|it| ImportedFailure {
-            spec: it.spec,
-            nodes: self.all("node", &it.nodes),
-            stage: it.stage,
-            after: it.after,
-            exit_code: it.exit_code,
-            error: error(&it.error, it.exit_code),
-        });
+            })
+            .collect();
+        let tasks = service.tasks.iter().map(|it| self.past_task(it)).collect();
+        let failures = service.failures.iter().map(|it| self.failure(it)).collect();
+
         ImportedService {
-            failures: failures.collect(),
+            failures,
             specs,
             tasks,
             previous_spec: service.previous_spec,
@@ -127,6 +119,30 @@ impl Words {
             unsure: service.unsure.clone(),
             // Redaction drops some fields, so the spec is no longer as its client sent it.
             as_sent: false,
+        }
+    }
+
+    fn past_task(&mut self, task: &ImportedTask) -> ImportedTask {
+        ImportedTask {
+            slot: task.slot,
+            node: task.node.as_ref().map(|it| self.word("node", it)),
+            state: task.state,
+            desired: task.desired,
+            spec: task.spec,
+            error: redact_error(&task.error, task.exit_code),
+            exit_code: task.exit_code,
+            expired: task.expired,
+        }
+    }
+
+    fn failure(&mut self, failure: &ImportedFailure) -> ImportedFailure {
+        ImportedFailure {
+            spec: failure.spec,
+            nodes: self.words("node", &failure.nodes),
+            stage: failure.stage,
+            after: failure.after,
+            exit_code: failure.exit_code,
+            error: redact_error(&failure.error, failure.exit_code),
         }
     }
 }
