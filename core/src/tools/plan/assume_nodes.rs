@@ -1,6 +1,8 @@
 //! Gives a generated cluster's nodes the hostnames, labels and platforms that stack files'
 //! constraints require.
 
+use std::cmp::Reverse;
+
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::docker::compose::{self, Purpose};
 use crate::node::proxy::needs_manager;
@@ -45,13 +47,14 @@ enum ConstraintAttribute {
     Architecture,
 }
 
-/// A node attribute with its value.
-type AttributeWithValue = (ConstraintAttribute, String);
-/// The attributes assigned to a node so far. `None` means that the node must not get the attribute.
-type AssignedAttributes = FlatMap<ConstraintAttribute, Option<String>>;
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct AttributeWithValue {
+    key: ConstraintAttribute,
+    value: String,
+}
 
 impl ConstraintAttribute {
-    fn of(key: &str) -> Option<Self> {
+    fn parse(key: &str) -> Option<Self> {
         Some(match key.to_ascii_lowercase().as_str() {
             "node.hostname" => Self::Name,
             "node.platform.os" => Self::Os,
@@ -61,6 +64,10 @@ impl ConstraintAttribute {
                 None => Self::EngineLabel(strip_prefix_fold(key, "engine.labels.")?.to_owned()),
             },
         })
+    }
+
+    const fn is_platform(&self) -> bool {
+        matches!(self, Self::Os | Self::Architecture)
     }
 
     /// Returns whether a real node can report `value`. A node reports its architecture as
@@ -79,7 +86,7 @@ impl ConstraintAttribute {
     /// Sets this attribute on a node. Returns the text of the assumption, or `None` if the node
     /// already had the value.
     fn set(&self, node: &mut NodeSetup, value: &str) -> Option<String> {
-        let (own, what) = match self {
+        let (field, prefix) = match self {
             Self::Name => (&mut node.name, "node ".to_owned()),
             Self::Os => (&mut node.platform.os, "platform ".to_owned()),
             Self::Architecture => (&mut node.platform.architecture, "platform ".to_owned()),
@@ -92,7 +99,9 @@ impl ConstraintAttribute {
                 format!("label {key}="),
             ),
         };
-        (std::mem::replace(own, value.to_owned()) != value).then(|| what + value)
+
+        let old_value = std::mem::replace(field, value.to_owned());
+        (old_value != value).then(|| prefix + value)
     }
 }
 
@@ -110,7 +119,7 @@ struct ServiceNodeConstraints {
 }
 
 impl ServiceNodeConstraints {
-    fn of(spec: &ServiceSpec) -> Self {
+    fn from_spec(spec: &ServiceSpec) -> Self {
         let is_spread = spec.mode.is_of_nodes() || spec.task.placement.max_replicas > 0;
         let is_single = matches!(
             spec.mode,
@@ -120,62 +129,128 @@ impl ServiceNodeConstraints {
                     ..
                 }
         );
-        let mut wish = Self {
+        let mut constraints = Self {
             is_single,
             has_data: has_local_data(&spec.task) && (is_single || !is_spread),
             ..Self::default()
         };
-        for it in spec
-            .task
-            .placement
-            .constraints
-            .iter()
-            .flat_map(|it| Constraint::parse(it))
-        {
-            let is_equal = it.operator() == Operator::Equal;
-            if it.key().eq_ignore_ascii_case("node.role") {
-                let is_manager = it.value().eq_ignore_ascii_case("manager") == is_equal;
-                wish.role = Some(if is_manager {
-                    NodeRole::Manager
-                } else {
-                    NodeRole::Worker
-                });
+
+        for text in &spec.task.placement.constraints {
+            if let Ok(constraint) = Constraint::parse(text) {
+                constraints.add(&constraint);
             }
-            let marks = if is_equal {
-                &mut wish.wanted
-            } else {
-                &mut wish.avoided
-            };
-            marks.extend(
-                ConstraintAttribute::of(it.key())
-                    .filter(|key| key.can_be(it.value()))
-                    .map(|key| (key, it.value().to_owned())),
-            );
         }
-        let is_label = |it: &AttributeWithValue| {
-            !matches!(
-                it.0,
-                ConstraintAttribute::Os | ConstraintAttribute::Architecture
-            )
-        };
-        if wish.role.is_none() && wish.wanted.iter().any(is_label) && needs_manager(&spec.task) {
-            (wish.role, wish.selects_managers) = (Some(NodeRole::Manager), true);
+
+        let selects_nodes = constraints.wanted.iter().any(|it| !it.key.is_platform());
+        if constraints.role.is_none() && selects_nodes && needs_manager(&spec.task) {
+            constraints.role = Some(NodeRole::Manager);
+            constraints.selects_managers = true;
         }
-        wish
+        constraints
     }
 
-    fn fits(&self, role: NodeRole, marks: &AssignedAttributes) -> bool {
-        self.role.is_none_or(|it| it == role)
-            && self
-                .wanted
-                .iter()
-                .all(|it| !marks.contains_key(&it.0) || has(marks, it))
-            && !self.avoided.iter().any(|it| has(marks, it))
+    fn add(&mut self, constraint: &Constraint) {
+        let is_equal = constraint.operator() == Operator::Equal;
+        let value = constraint.value();
+
+        if constraint.key().eq_ignore_ascii_case("node.role") {
+            let is_manager = value.eq_ignore_ascii_case("manager") == is_equal;
+            self.role = Some(if is_manager {
+                NodeRole::Manager
+            } else {
+                NodeRole::Worker
+            });
+        }
+
+        if let Some(key) = ConstraintAttribute::parse(constraint.key())
+            && key.can_be(value)
+        {
+            let attribute = AttributeWithValue {
+                key,
+                value: value.to_owned(),
+            };
+            if is_equal {
+                self.wanted.push(attribute);
+            } else {
+                self.avoided.push(attribute);
+            }
+        }
+    }
+
+    /// Whether a node meets the constraints, or can still get the attributes to meet them.
+    fn fits(&self, node: &AttributedNode<'_>) -> bool {
+        self.role.is_none_or(|role| role == node.setup.role)
+            && self.wanted.iter().all(|attribute| node.may_get(attribute))
+            && !self.avoided.iter().any(|attribute| node.has(attribute))
     }
 }
 
-fn has(marks: &AssignedAttributes, (key, value): &AttributeWithValue) -> bool {
-    marks.get(key).is_some_and(|it| it.as_ref() == Some(value))
+/// A node while attributes are being assigned to it.
+struct AttributedNode<'n> {
+    setup: &'n mut NodeSetup,
+    /// The attributes assigned so far. `None` means that the node must not get the attribute.
+    attributes: FlatMap<ConstraintAttribute, Option<String>>,
+}
+
+impl<'n> AttributedNode<'n> {
+    /// Begins with the attributes that a node keeps: its labels, and its hostname if that is among
+    /// `pins`.
+    fn new(setup: &'n mut NodeSetup, pins: &FlatSet<AttributeWithValue>) -> Self {
+        let mut attributes = FlatMap::new();
+        for (key, value) in &setup.labels {
+            attributes.insert(ConstraintAttribute::Label(key.clone()), Some(value.clone()));
+        }
+        for (key, value) in &setup.engine_labels {
+            attributes.insert(
+                ConstraintAttribute::EngineLabel(key.clone()),
+                Some(value.clone()),
+            );
+        }
+
+        let hostname = AttributeWithValue {
+            key: ConstraintAttribute::Name,
+            value: setup.name.clone(),
+        };
+        if pins.contains(&hostname) {
+            attributes.insert(hostname.key, Some(hostname.value));
+        }
+        Self { setup, attributes }
+    }
+
+    fn is_manager(&self) -> bool {
+        self.setup.role == NodeRole::Manager
+    }
+
+    fn has(&self, attribute: &AttributeWithValue) -> bool {
+        self.attributes
+            .get(&attribute.key)
+            .is_some_and(|value| value.as_ref() == Some(&attribute.value))
+    }
+
+    fn may_get(&self, attribute: &AttributeWithValue) -> bool {
+        !self.attributes.contains_key(&attribute.key) || self.has(attribute)
+    }
+
+    /// Assigns an attribute, unless it is decided already. `None` keeps the node from getting it.
+    fn assign(&mut self, key: &ConstraintAttribute, value: Option<String>) {
+        self.attributes.entry(key.clone()).or_insert(value);
+    }
+}
+
+/// Whether an attribute that some of `services` require goes to a single node.
+fn is_pin(attribute: &AttributeWithValue, services: &[ServiceNodeConstraints]) -> bool {
+    match attribute.key {
+        ConstraintAttribute::Name => true,
+        ConstraintAttribute::Os | ConstraintAttribute::Architecture => false,
+        // A label goes to a single node if one single-replica service requires it, or if a service
+        // with local data does and all others have data or one replica. Any other label names a
+        // group of nodes.
+        ConstraintAttribute::Label(_) | ConstraintAttribute::EngineLabel(_) => {
+            let users = || services.iter().filter(|it| it.wanted.contains(attribute));
+            users().all(|user| user.is_single || user.has_data)
+                && (users().any(|user| user.has_data) || users().count() == 1)
+        }
+    }
 }
 
 /// The hostnames, labels and platforms that the constraints of all services require of the nodes.
@@ -198,39 +273,44 @@ pub(crate) struct AttributeAssignment {
 
 impl RequiredNodeAttributes {
     pub(crate) fn of(specs: &[ServiceSpec]) -> Self {
-        let mut services: Vec<ServiceNodeConstraints> =
-            specs.iter().map(ServiceNodeConstraints::of).collect();
-        let (mut pins, mut shared) = (FlatSet::new(), FlatMap::<_, FlatSet<_>>::new());
-        let marks: FlatSet<&AttributeWithValue> =
+        let mut services: Vec<ServiceNodeConstraints> = specs
+            .iter()
+            .map(ServiceNodeConstraints::from_spec)
+            .collect();
+        let wanted: FlatSet<&AttributeWithValue> =
             services.iter().flat_map(|it| &it.wanted).collect();
-        for mark in marks {
-            let users = || services.iter().filter(|it| it.wanted.contains(mark));
-            let is_pin = match mark.0 {
-                ConstraintAttribute::Name => true,
-                ConstraintAttribute::Os | ConstraintAttribute::Architecture => false,
-                // A label goes to a single node if one single-replica service requires it, or if a
-                // service with local data does and all others have data or one replica. Any other
-                // label names a group of nodes.
-                ConstraintAttribute::Label(_) | ConstraintAttribute::EngineLabel(_) => {
-                    users().all(|it| it.is_single || it.has_data)
-                        && (users().any(|it| it.has_data) || users().count() == 1)
-                }
-            };
-            if is_pin {
-                pins.insert(mark.clone());
+
+        let mut pins = FlatSet::new();
+        let mut shared = FlatMap::<_, FlatSet<_>>::new();
+        for attribute in wanted {
+            if is_pin(attribute, &services) {
+                pins.insert(attribute.clone());
                 continue;
             }
-            let values = shared.entry(mark.0.clone()).or_default();
-            values.insert(Some(mark.1.clone()));
-            if services.iter().any(|it| it.avoided.contains(mark)) {
+
+            let values = shared.entry(attribute.key.clone()).or_default();
+            values.insert(Some(attribute.value.clone()));
+            // A service that avoids the value needs nodes without the attribute.
+            if services.iter().any(|it| it.avoided.contains(attribute)) {
                 values.insert(None);
             }
         }
+
         // The services with the fewest suitable nodes choose first.
-        services.order_by_key(|it| {
-            let pin_count = it.wanted.iter().filter(|it| pins.contains(*it)).count();
-            std::cmp::Reverse((pin_count > 0, it.role.is_some(), pin_count, it.wanted.len()))
+        services.order_by_key(|service| {
+            let pin_count = service
+                .wanted
+                .iter()
+                .filter(|it| pins.contains(*it))
+                .count();
+            Reverse((
+                pin_count > 0,
+                service.role.is_some(),
+                pin_count,
+                service.wanted.len(),
+            ))
         });
+
         Self {
             services,
             pins,
@@ -247,91 +327,124 @@ impl RequiredNodeAttributes {
     /// Returns the number of nodes needed for all required hostnames, and for all values of each
     /// label that pins a service.
     pub(crate) fn pinned_count(&self) -> usize {
-        let count =
-            |mark: &AttributeWithValue| self.pins.iter().filter(|it| it.0 == mark.0).count();
-        self.pins.iter().map(count).max().unwrap_or(0)
+        let value_count =
+            |pin: &AttributeWithValue| self.pins.iter().filter(|it| it.key == pin.key).count();
+        self.pins.iter().map(value_count).max().unwrap_or(0)
     }
 
     /// Assigns hostnames, labels and platforms to nodes. Each service first gets a node that meets
     /// its constraints, if one can. Then the labels and platforms that pin no service are spread
     /// over the nodes that still lack them.
     pub(crate) fn assign_to(&self, nodes: &mut [NodeSetup]) -> AttributeAssignment {
-        let mut all: Vec<(AssignedAttributes, &mut NodeSetup)> = nodes
+        let mut nodes: Vec<AttributedNode<'_>> = nodes
             .iter_mut()
-            .map(|it| (self.attributes_of(it), it))
+            .map(|setup| AttributedNode::new(setup, &self.pins))
             .collect();
-        all.order_by_key(|it| it.1.role == NodeRole::Manager);
-        let pin_count =
-            |marks: &AssignedAttributes| self.pins.iter().filter(|it| has(marks, it)).count();
-        for wish in self
-            .services
-            .iter()
-            .filter(|it| !it.wanted.is_empty() || !it.avoided.is_empty())
-        {
-            let lacks = |marks: &AssignedAttributes, is_pin: bool| {
-                let meant = wish
-                    .wanted
-                    .iter()
-                    .filter(|it| self.pins.contains(*it) == is_pin);
-                meant.filter(|it| !has(marks, it)).count()
-            };
-            // Hostnames are unique, so use the node that already has the required one.
-            let mut names = wish
-                .wanted
-                .iter()
-                .filter(|it| it.0 == ConstraintAttribute::Name);
-            let given = names.rfind(|name| all.iter().any(|it| has(&it.0, name)));
-            let fitting = all.iter_mut().filter(|(marks, node)| {
-                wish.fits(node.role, marks) && given.is_none_or(|it| has(marks, it))
-            });
-            let best = fitting.min_by_key(|(marks, node)| {
-                (
-                    lacks(marks, true),
-                    node.role == NodeRole::Manager,
-                    pin_count(marks),
-                    lacks(marks, false),
-                )
-            });
-            let Some((marks, _)) = best else { continue };
-            for (key, value) in &wish.wanted {
-                marks.entry(key.clone()).or_insert(Some(value.clone()));
-            }
-            for (key, _) in wish
-                .avoided
-                .iter()
-                .filter(|it| it.0 != ConstraintAttribute::Name)
-            {
-                marks.entry(key.clone()).or_insert(None);
+        // Workers get attributes before managers do.
+        nodes.order_by_key(AttributedNode::is_manager);
+
+        for service in &self.services {
+            if !service.wanted.is_empty() || !service.avoided.is_empty() {
+                self.prepare_node_for(service, &mut nodes);
             }
         }
         for (key, values) in &self.shared {
-            for index in 0..all.len() {
-                let count = |value: &&Option<String>| {
-                    all.iter()
-                        .filter(|it| it.0.get(key) == Some(*value))
-                        .count()
-                };
-                let is_manager = all[index].1.role == NodeRole::Manager;
-                let allowed = values
+            self.spread_values(key, values, &mut nodes);
+        }
+        self.write_to_setups(nodes)
+    }
+
+    /// Makes the most suitable node meet the constraints of a service, if any node can.
+    fn prepare_node_for(&self, service: &ServiceNodeConstraints, nodes: &mut [AttributedNode<'_>]) {
+        // Hostnames are unique, so use the node that already has the required one.
+        let taken_hostname = service
+            .wanted
+            .iter()
+            .filter(|attribute| attribute.key == ConstraintAttribute::Name)
+            .rfind(|hostname| nodes.iter().any(|node| node.has(hostname)));
+
+        let best = nodes
+            .iter_mut()
+            .filter(|node| service.fits(node) && taken_hostname.is_none_or(|it| node.has(it)))
+            .min_by_key(|node| self.rank(service, node));
+        let Some(node) = best else {
+            return;
+        };
+
+        for attribute in &service.wanted {
+            node.assign(&attribute.key, Some(attribute.value.clone()));
+        }
+        for attribute in &service.avoided {
+            if attribute.key != ConstraintAttribute::Name {
+                node.assign(&attribute.key, None);
+            }
+        }
+    }
+
+    /// Returns a sort key that is lowest for the node that suits a service best.
+    fn rank(
+        &self,
+        service: &ServiceNodeConstraints,
+        node: &AttributedNode<'_>,
+    ) -> impl Ord + use<> {
+        let missing = || service.wanted.iter().filter(|it| !node.has(it));
+        let missing_pins = missing().filter(|it| self.pins.contains(*it)).count();
+        let missing_others = missing().count() - missing_pins;
+        (
+            missing_pins,
+            node.is_manager(),
+            self.pin_count_on(node),
+            missing_others,
+        )
+    }
+
+    fn pin_count_on(&self, node: &AttributedNode<'_>) -> usize {
+        self.pins.iter().filter(|pin| node.has(pin)).count()
+    }
+
+    /// Gives each node that lacks an attribute the value that the fewest nodes have so far.
+    fn spread_values(
+        &self,
+        key: &ConstraintAttribute,
+        values: &FlatSet<Option<String>>,
+        nodes: &mut [AttributedNode<'_>],
+    ) {
+        for index in 0..nodes.len() {
+            let is_manager = nodes[index].is_manager();
+            let node_count = |value: &&Option<String>| {
+                nodes
                     .iter()
-                    .filter(|it| is_manager || !self.is_for_managers(key, it.as_ref()));
-                let rarest = allowed.min_by_key(count).cloned().flatten();
-                all[index].0.entry(key.clone()).or_insert(rarest);
+                    .filter(|node| node.attributes.get(key) == Some(*value))
+                    .count()
+            };
+
+            let rarest = values
+                .iter()
+                .filter(|value| is_manager || !self.is_for_managers(key, value.as_ref()))
+                .min_by_key(node_count);
+            nodes[index].assign(key, rarest.cloned().flatten());
+        }
+    }
+
+    fn write_to_setups(&self, nodes: Vec<AttributedNode<'_>>) -> AttributeAssignment {
+        // Each text has its attribute in front, which decides the order.
+        let mut assumed = FlatSet::new();
+        let mut pinned = FlatSet::new();
+        for node in nodes {
+            for (key, value) in &node.attributes {
+                if let Some(value) = value
+                    && let Some(text) = key.set(node.setup, value)
+                {
+                    assumed.insert((key.clone(), text));
+                }
+            }
+            if self.pin_count_on(&node) > 0 {
+                pinned.insert(node.setup.name.clone());
             }
         }
-        let (mut assumed, mut pinned) = (FlatSet::new(), FlatSet::new());
-        for (marks, node) in all {
-            for (key, value) in &marks {
-                assumed.extend(
-                    value
-                        .as_ref()
-                        .and_then(|it| Some((key.clone(), key.set(node, it)?))),
-                );
-            }
-            pinned.extend((pin_count(&marks) > 0).then(|| node.name.clone()));
-        }
+
         AttributeAssignment {
-            assumed: assumed.into_iter().map(|it| it.1).collect(),
+            assumed: assumed.into_iter().map(|(_, text)| text).collect(),
             pinned,
         }
     }
@@ -339,32 +452,14 @@ impl RequiredNodeAttributes {
     /// Whether a proxy that needs a manager selects its nodes by this label, without a constraint
     /// on their role.
     fn is_for_managers(&self, key: &ConstraintAttribute, value: Option<&String>) -> bool {
-        let proxies = self.services.iter().filter(|it| it.selects_managers);
-        !matches!(
-            key,
-            ConstraintAttribute::Os | ConstraintAttribute::Architecture
-        ) && proxies
-            .flat_map(|it| &it.wanted)
-            .any(|it| (&it.0, Some(&it.1)) == (key, value))
-    }
+        if key.is_platform() {
+            return false;
+        }
 
-    /// Returns the attributes that a node keeps: its labels, and its hostname if a constraint
-    /// requires it.
-    fn attributes_of(&self, node: &NodeSetup) -> AssignedAttributes {
-        let name = Some((ConstraintAttribute::Name, node.name.clone()))
-            .filter(|it| self.pins.contains(it));
-        let labels = node
-            .labels
+        self.services
             .iter()
-            .map(|it| (ConstraintAttribute::Label(it.0.clone()), it.1.clone()));
-        let of_engine = node
-            .engine_labels
-            .iter()
-            .map(|it| (ConstraintAttribute::EngineLabel(it.0.clone()), it.1.clone()));
-        labels
-            .chain(of_engine)
-            .chain(name)
-            .map(|(key, value)| (key, Some(value)))
-            .collect()
+            .filter(|service| service.selects_managers)
+            .flat_map(|proxy| &proxy.wanted)
+            .any(|attribute| attribute.key == *key && Some(&attribute.value) == value)
     }
 }

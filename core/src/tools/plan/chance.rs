@@ -57,21 +57,21 @@ pub(super) fn repeat(
         ));
     }
 
-    let known = lasting_problems(reported, before, stack);
-    verdict.add_findings(findings(&known, &outcomes));
+    let reported_problems = lasting_problems(reported, before, stack);
+    verdict.add_findings(findings(&reported_problems, &outcomes));
 }
 
 /// Returns a warning for each service that ends well in some runs and badly in others.
-fn findings(known: &ProblemsByService, outcomes: &[ProblemsByService]) -> Vec<RatedFinding> {
+fn findings(reported: &ProblemsByService, outcomes: &[ProblemsByService]) -> Vec<RatedFinding> {
     let services: FlatSet<&String> = outcomes
         .iter()
-        .chain([known])
+        .chain([reported])
         .flat_map(FlatMap::keys)
         .collect();
     services
         .into_iter()
         .filter_map(|service| {
-            let message = difference(service, known, outcomes)?;
+            let message = difference(service, reported, outcomes)?;
             Some(SwarmFinding::new(FindingKind::ByChance, service, message).into())
         })
         .collect()
@@ -80,7 +80,11 @@ fn findings(known: &ProblemsByService, outcomes: &[ProblemsByService]) -> Vec<Ra
 fn lasting_problems(run: &DeploymentRun, before: &Simulation, stack: &str) -> ProblemsByService {
     let mut findings = run.findings(before);
     findings.retain(|it| it.kind == FindingKind::DataLeftBehind);
-    findings.extend(run.troubles(stack).into_iter().map(|it| it.finding()));
+    findings.extend(
+        run.service_problems(stack)
+            .into_iter()
+            .map(|it| it.finding()),
+    );
 
     let mut problems = FlatMap::new();
     for finding in findings {

@@ -12,7 +12,9 @@ use crate::manager::control::DataObject;
 use crate::manager::orchestrator::dirty::is_task_dirty;
 use crate::state::api::ServiceSpec;
 use crate::state::context::{Context, Record, RecordKind};
-use crate::state::model::{Config, Secret, Service, SlotKey, SpecForm, SpecPart, TaskState};
+use crate::state::model::{
+    Config, Labels, Secret, Service, SlotKey, SpecForm, SpecPart, TaskState,
+};
 use crate::state::store::{Change, Delta, Store};
 
 /// What a deployment does to an object.
@@ -74,31 +76,38 @@ pub(super) fn between(
 ) -> Vec<ObjectChange> {
     let after = &context.store;
     let mut changes = Vec::new();
-    let names = |store: &Store| -> FlatMap<String, bool> {
-        let own = store.networks();
-        let own = own.filter(|network| belongs(&network.spec.annotations.labels, stack));
-        own.map(|network| (network.name().to_owned(), network.spec.internal))
-            .collect_tree()
-    };
-    sets(&mut changes, "network", &names(before), &names(after));
-    let secrets = |store| labels::<Secret>(store, stack);
-    sets(&mut changes, "secret", &secrets(before), &secrets(after));
-    let configs = |store| labels::<Config>(store, stack);
-    sets(&mut changes, "config", &configs(before), &configs(after));
-    let created = records.iter().filter_map(|record| match &record.what {
-        RecordKind::Change(Change::Task(Delta::Created(task))) => {
-            Some((task.service_id?, task.slot_key()))
-        }
-        _ => None,
-    });
-    services(&mut changes, before, context, stack, &created.collect());
+
+    let networks = |store| internal_flags_of_networks(store, stack);
+    add_object_changes(&mut changes, "network", &networks(before), &networks(after));
+    let secrets = |store| labels_by_name::<Secret>(store, stack);
+    add_object_changes(&mut changes, "secret", &secrets(before), &secrets(after));
+    let configs = |store| labels_by_name::<Config>(store, stack);
+    add_object_changes(&mut changes, "config", &configs(before), &configs(after));
+
+    let renewed = renewed_slots(records);
+    add_service_changes(&mut changes, before, context, stack, &renewed);
     changes
 }
 
-fn labels<T: DataObject>(
-    store: &Store,
-    stack: &str,
-) -> FlatMap<String, crate::state::model::Labels> {
+/// Returns for each network of a stack, by name, whether it is internal.
+fn internal_flags_of_networks(store: &Store, stack: &str) -> FlatMap<String, bool> {
+    store
+        .networks()
+        .filter(|network| belongs(&network.spec.annotations.labels, stack))
+        .map(|network| (network.name().to_owned(), network.spec.internal))
+        .collect_tree()
+}
+
+fn services_by_name(store: &Store, stack: &str) -> FlatMap<String, Arc<Service>> {
+    store
+        .services()
+        .filter(|service| belongs(&service.spec.annotations.labels, stack))
+        .map(|service| (service.name().to_owned(), Arc::clone(service)))
+        .collect_tree()
+}
+
+/// Returns the labels of each secret or config of a stack.
+fn labels_by_name<T: DataObject>(store: &Store, stack: &str) -> FlatMap<String, Labels> {
     T::all(store)
         .map(|object| object.annotations())
         .filter(|annotations| belongs(&annotations.labels, stack))
@@ -106,7 +115,7 @@ fn labels<T: DataObject>(
         .collect_tree()
 }
 
-fn simple(action: ChangeKind, kind: &'static str, name: &str) -> ObjectChange {
+fn bare_change(action: ChangeKind, kind: &'static str, name: &str) -> ObjectChange {
     ObjectChange {
         action,
         kind,
@@ -117,116 +126,96 @@ fn simple(action: ChangeKind, kind: &'static str, name: &str) -> ObjectChange {
     }
 }
 
+fn sorted_unique<'n>(names: impl Iterator<Item = &'n String>) -> Vec<&'n String> {
+    let mut names: Vec<&String> = names.collect();
+    names.order();
+    names.dedup();
+    names
+}
+
 /// Adds a change for each network, secret or config. The maps go from its name to the value that is
 /// compared.
-fn sets<T: PartialEq>(
+fn add_object_changes<T: PartialEq>(
     changes: &mut Vec<ObjectChange>,
     kind: &'static str,
     before: &FlatMap<String, T>,
     after: &FlatMap<String, T>,
 ) {
-    let mut names: Vec<&String> = before.keys().chain(after.keys()).collect();
-    names.order();
-    names.dedup();
-    for name in names {
+    for name in sorted_unique(before.keys().chain(after.keys())) {
         let action = match (before.get(name), after.get(name)) {
             (None, _) => ChangeKind::Create,
             (_, None) => ChangeKind::Remove,
             (Some(old), Some(new)) if old != new => ChangeKind::Change,
             _ => ChangeKind::Keep,
         };
-        changes.push(simple(action, kind, name));
+        changes.push(bare_change(action, kind, name));
     }
 }
 
 /// The slots, or the nodes of global services, that get a new task.
 type RenewedSlots = FlatSet<(ServiceId, SlotKey)>;
 
-fn services(
+fn renewed_slots(records: &[Record]) -> RenewedSlots {
+    records
+        .iter()
+        .filter_map(|record| match &record.what {
+            RecordKind::Change(Change::Task(Delta::Created(task))) => {
+                Some((task.service_id?, task.slot_key()))
+            }
+            _ => None,
+        })
+        .collect()
+}
+
+fn add_service_changes(
     changes: &mut Vec<ObjectChange>,
     before: &Store,
     context: &Context,
     stack: &str,
     renewed: &RenewedSlots,
 ) {
-    let of = |store: &Store| -> FlatMap<String, Arc<Service>> {
-        let own = store.services();
-        let own = own.filter(|service| belongs(&service.spec.annotations.labels, stack));
-        own.map(|service| (service.name().to_owned(), Arc::clone(service)))
-            .collect_tree()
-    };
-    let (old, new) = (of(before), of(&context.store));
-    let mut names: Vec<&String> = old.keys().chain(new.keys()).collect();
-    names.order();
-    names.dedup();
-    for name in names {
+    let old = services_by_name(before, stack);
+    let new = services_by_name(&context.store, stack);
+
+    for name in sorted_unique(old.keys().chain(new.keys())) {
         changes.push(match (old.get(name), new.get(name)) {
-            (None, _) => simple(ChangeKind::Create, "service", name),
+            (None, _) => bare_change(ChangeKind::Create, "service", name),
             (Some(old), None) => ObjectChange {
-                present_tasks: wanted_tasks(before, old),
-                ..simple(ChangeKind::Remove, "service", name)
+                present_tasks: wanted_task_count(before, old),
+                ..bare_change(ChangeKind::Remove, "service", name)
             },
-            (Some(old), Some(new)) => compare(before, context, old, new, renewed),
+            (Some(old), Some(new)) => service_change(before, context, old, new, renewed),
         });
     }
 }
 
-fn wanted_tasks(store: &Store, service: &Service) -> u64 {
+fn wanted_task_count(store: &Store, service: &Service) -> u64 {
     let tasks = store.tasks_of_service(service.id);
     tasks
         .filter(|task| task.desired_state <= TaskState::Running)
         .count() as u64
 }
 
-fn compare(
+/// Compares two versions of a service. `context` is the state after the deployment.
+fn service_change(
     before: &Store,
     context: &Context,
     old: &Service,
     new: &Service,
     renewed: &RenewedSlots,
 ) -> ObjectChange {
-    let json = |service: &Service| {
-        // If either spec leaves open whether an optional part was sent, show that part alike in
-        // both.
-        let form = service.form.as_far_as(old.form).as_far_as(new.form);
-        // Ignore whether the monitor periods were sent: an import does not know that, and it
-        // replaces no task.
-        let form = (form.without(SpecPart::UpdateMonitor)).without(SpecPart::RollbackMonitor);
-        let form = SpecForm::of(&|part| {
-            form.has(part)
-                .unwrap_or(part != SpecPart::Privileges && part != SpecPart::RestartWindow)
-        });
-        let mut object = ServiceSpec::of(&service.spec, &context.ids, false).in_form(form, false);
-        // Show digests only if the tag is unchanged and points to another image.
-        if old.spec.task.container.image != new.spec.task.container.image {
-            object
-                .task_template
-                .container_spec
-                .image
-                .clone_from(&service.spec.task.container.image);
-        }
-        let mut value = serde_json::to_value(&object).unwrap_or_default();
-        name_networks(&mut value, context);
-        value
-    };
-    let mut fields = Vec::new();
-    let specs = [json(old), json(new)];
-    differences(&mut fields, "", Some(&specs[0]), Some(&specs[1]));
-    for part in SpecPart::ALL
-        .into_iter()
-        .filter(|it| old.form.differs_in(new.form, *it))
-    {
-        fields.extend(empty_part(&fields, part.path(), &specs));
-    }
     let replaced = before.tasks_of_service(old.id).filter(|task| {
         task.desired_state <= TaskState::Running
             && renewed.contains(&(old.id, task.slot_key()))
             && is_task_dirty(before, &context.ids, new, task)
     });
     let replaced_tasks = replaced.count() as u64;
+
+    let mut fields = changed_fields(context, old, new);
     for field in &mut fields {
         field.replaces_tasks = replaced_tasks > 0 && replaces_tasks(&field.path);
     }
+
     // Tasks can be replaced although no field differs, because any deployment resumes a paused
     // update.
     let action = if fields.is_empty() && replaced_tasks == 0 {
@@ -236,18 +225,64 @@ fn compare(
     };
     ObjectChange {
         replaced_tasks,
-        present_tasks: wanted_tasks(before, old),
+        present_tasks: wanted_task_count(before, old),
         fields,
-        ..simple(action, "service", new.name())
+        ..bare_change(action, "service", new.name())
     }
+}
+
+fn changed_fields(context: &Context, old: &Service, new: &Service) -> Vec<Field> {
+    let old_spec = comparable_spec(context, old, old, new);
+    let new_spec = comparable_spec(context, new, old, new);
+
+    let mut fields = Vec::new();
+    differences(&mut fields, "", Some(&old_spec), Some(&new_spec));
+    for part in SpecPart::ALL {
+        if old.form.differs_in(new.form, part) {
+            fields.extend(empty_part(&fields, part.path(), &old_spec, &new_spec));
+        }
+    }
+    fields
+}
+
+/// Returns the spec of `service`, which is `old` or `new`, as JSON in which the two differ only by
+/// what a plan shows.
+fn comparable_spec(context: &Context, service: &Service, old: &Service, new: &Service) -> Value {
+    let known_form = service
+        .form
+        // If either spec leaves open whether an optional part was sent, show that part alike in
+        // both.
+        .as_far_as(old.form)
+        .as_far_as(new.form)
+        // Ignore whether the monitor periods were sent: an import does not know that, and it
+        // replaces no task.
+        .without(SpecPart::UpdateMonitor)
+        .without(SpecPart::RollbackMonitor);
+    let form = SpecForm::of(&|part| {
+        let is_shown_if_unknown = part != SpecPart::Privileges && part != SpecPart::RestartWindow;
+        known_form.has(part).unwrap_or(is_shown_if_unknown)
+    });
+    let mut spec = ServiceSpec::of(&service.spec, &context.ids, false).in_form(form, false);
+
+    // Show digests only if the tag is unchanged and points to another image.
+    if old.spec.task.container.image != new.spec.task.container.image {
+        let image = &mut spec.task_template.container_spec.image;
+        image.clone_from(&service.spec.task.container.image);
+    }
+
+    let mut value = serde_json::to_value(&spec).unwrap_or_default();
+    name_networks(&mut value, context);
+    value
 }
 
 /// Returns the change between an unset part of a spec and an empty one. `differences` misses it,
 /// since it compares only leaves.
-fn empty_part(known: &[Field], path: &str, specs: &[Value; 2]) -> Option<Field> {
+fn empty_part(listed: &[Field], path: &str, old_spec: &Value, new_spec: &Value) -> Option<Field> {
     let pointer = format!("/{}", path.replace('.', "/"));
-    let [before, after] = specs.each_ref().map(|it| it.pointer(&pointer).cloned());
-    let is_new = before != after && !known.iter().any(|it| it.path.starts_with(path));
+    let before = old_spec.pointer(&pointer).cloned();
+    let after = new_spec.pointer(&pointer).cloned();
+
+    let is_new = before != after && !listed.iter().any(|it| it.path.starts_with(path));
     is_new.then(|| Field {
         path: path.to_owned(),
         before,
@@ -258,16 +293,14 @@ fn empty_part(known: &[Field], path: &str, specs: &[Value; 2]) -> Option<Field> 
 
 /// Replaces the IDs of networks by their names, which users know.
 fn name_networks(spec: &mut Value, context: &Context) {
-    let networks = spec.pointer_mut("/TaskTemplate/Networks");
-    let networks = networks.and_then(Value::as_array_mut);
-    for target in networks
-        .into_iter()
-        .flatten()
-        .filter_map(|network| network.get_mut("Target"))
-    {
+    let Some(Value::Array(attachments)) = spec.pointer_mut("/TaskTemplate/Networks") else {
+        return;
+    };
+
+    for target in attachments.iter_mut().filter_map(|it| it.get_mut("Target")) {
         let id = target.as_str().unwrap_or_default();
-        let mut all = context.store.networks();
-        if let Some(network) = all.find(|network| context.ids.text(network.id) == id) {
+        let mut networks = context.store.networks();
+        if let Some(network) = networks.find(|network| context.ids.text(network.id) == id) {
             *target = Value::from(network.name());
         }
     }
@@ -289,18 +322,14 @@ pub(super) fn differences(
     if old == new {
         return;
     }
-    let empty = serde_json::Map::new();
-    let object = |value: Option<&Value>| match value {
-        Some(Value::Object(object)) => Some(object.clone()),
-        None => Some(empty.clone()),
-        Some(_) => None,
-    };
-    let is_any_object = [old, new].into_iter().flatten().any(Value::is_object);
-    if is_any_object && let (Some(old), Some(new)) = (object(old), object(new)) {
-        let mut keys: Vec<&String> = old.keys().chain(new.keys()).collect();
-        keys.order();
-        keys.dedup();
-        for key in keys {
+
+    // An absent value counts as an empty object, so that the leaves of the other are listed.
+    let are_objects = old.is_none_or(Value::is_object) && new.is_none_or(Value::is_object);
+    if are_objects {
+        let empty = serde_json::Map::new();
+        let old = old.and_then(Value::as_object).unwrap_or(&empty);
+        let new = new.and_then(Value::as_object).unwrap_or(&empty);
+        for key in sorted_unique(old.keys().chain(new.keys())) {
             let path = if path.is_empty() {
                 key.clone()
             } else {
@@ -310,6 +339,7 @@ pub(super) fn differences(
         }
         return;
     }
+
     fields.push(Field {
         path: path.to_owned(),
         before: old.cloned(),

@@ -27,15 +27,16 @@ pub(super) fn left_behind(left: &LeftData) -> Risk {
 
 /// Returns the risks from volumes that the stack's services no longer mount, and from volume
 /// changes that docker ignores.
-pub(super) fn of_specs(
+pub(super) fn volume_risks(
     before: &Context,
     after: &Context,
     stack: &str,
     changes: &[ObjectChange],
 ) -> Vec<Risk> {
-    let is_own = |service: &Service| belongs(&service.spec.annotations.labels, stack);
+    let is_in_stack = |service: &Service| belongs(&service.spec.annotations.labels, stack);
     let mut risks = Vec::new();
-    for old in before.store.services().filter(|it| is_own(it)) {
+
+    for old in before.store.services().filter(|it| is_in_stack(it)) {
         let is_replaced = changes
             .iter()
             .any(|it| it.name == old.name() && it.replaced_tasks > 0);
@@ -51,8 +52,9 @@ pub(super) fn of_specs(
             Some(_) => {}
         }
     }
-    for new in after.store.services().filter(|it| is_own(it)) {
-        risks.extend(mounts(new).filter_map(|mount| kept(after, new, mount)));
+
+    for new in after.store.services().filter(|it| is_in_stack(it)) {
+        risks.extend(mounts(new).filter_map(|mount| ignored_volume_change(after, new, mount)));
     }
     risks
 }
@@ -63,46 +65,48 @@ fn mounts(service: &Service) -> impl Iterator<Item = &Mount> {
 
 /// The running tasks that mount a volume, with their nodes.
 fn users<'s>(store: &'s Store, volume: &'s str) -> impl Iterator<Item = (&'s Task, &'s str)> {
-    let running = store
+    store
         .tasks()
-        .filter(|it| it.status.state == TaskState::Running);
-    let mounting = running.filter(move |task| {
-        task.spec
-            .container
-            .mounts
-            .iter()
-            .any(|it| it.source == volume)
-    });
-    mounting.filter_map(|task| Some((&**task, store.node(task.node_id?)?.hostname())))
+        .filter(|task| task.status.state == TaskState::Running)
+        .filter(move |task| {
+            let mounts = &task.spec.container.mounts;
+            mounts.iter().any(|mount| mount.source == volume)
+        })
+        .filter_map(|task| Some((&**task, store.node(task.node_id?)?.hostname())))
+}
+
+/// The hostnames of the nodes on which running tasks of a service mount a volume.
+fn nodes_using<'s>(store: &'s Store, service: &Service, volume: &'s str) -> FlatSet<&'s str> {
+    users(store, volume)
+        .filter(|(task, _)| task.service_id == Some(service.id))
+        .map(|(_, node)| node)
+        .collect()
 }
 
 /// Returns the risks to the local volumes of a removed service. A volume is safe if another task
 /// mounts it on the same node, as after a service is renamed.
 fn pruned(before: &Store, after: &Store, old: &Service) -> Vec<Risk> {
     let mut risks = Vec::new();
-    for volume in mounts(old)
-        .filter(|it| is_local_volume(it))
-        .map(|it| &it.source)
-    {
-        let own = users(before, volume).filter(|(task, _)| task.service_id == Some(old.id));
-        for node in own.map(|(_, node)| node).collect::<FlatSet<_>>() {
-            if users(after, volume).any(|(_, on)| on == node) {
+    for mount in mounts(old).filter(|it| is_local_volume(it)) {
+        let volume = &mount.source;
+        for old_node in nodes_using(before, old, volume) {
+            if users(after, volume).any(|(_, node)| node == old_node) {
                 continue;
             }
-            risks.push(
-                match users(after, volume).find(|(task, _)| before.task(task.id).is_none()) {
-                    Some((task, on)) => Risk::with_full_message(
-                        RiskKind::DataLeftBehind,
-                        &after.task_name(task),
-                        message::volume_empty(volume, on, node),
-                    ),
-                    None => Risk::with_full_message(
-                        RiskKind::DataPruned,
-                        old.name(),
-                        message::data_pruned(volume, node),
-                    ),
-                },
-            );
+
+            let new_user = users(after, volume).find(|(task, _)| before.task(task.id).is_none());
+            risks.push(match new_user {
+                Some((task, new_node)) => Risk::with_full_message(
+                    RiskKind::DataLeftBehind,
+                    &after.task_name(task),
+                    message::volume_empty(volume, new_node, old_node),
+                ),
+                None => Risk::with_full_message(
+                    RiskKind::DataPruned,
+                    old.name(),
+                    message::data_pruned(volume, old_node),
+                ),
+            });
         }
     }
     risks
@@ -124,37 +128,42 @@ fn never_mounted(before: &Store, old: &Service) -> Option<Risk> {
     ))
 }
 
+/// Returns a risk for each volume that the old tasks write to, and that the new ones do not mount.
 fn unmounted(old: &Service, new: &Service) -> Vec<Risk> {
-    let volumes = mounts(old).filter(|it| it.kind == MountType::Volume && !it.read_only);
-    let lost = volumes.filter_map(|mount| match mount.source.as_str() {
-        "" => Some(message::anonymous_volume(&mount.target)),
-        volume if mounts(new).any(|it| it.source == volume) => None,
-        // Report nothing if a new mount has the same driver options, since it may be the same share
-        // of a file server.
-        _ if !is_local_volume(mount)
-            && mounts(new)
-                .any(|it| it.options.volume_driver_opts == mount.options.volume_driver_opts) =>
-        {
-            None
-        }
-        volume => Some(message::volume_replaced(volume, &mount.target)),
-    });
-    lost.map(|it| Risk::with_full_message(RiskKind::DataLeftBehind, new.name(), it))
-        .collect()
+    let mut risks = Vec::new();
+    for mount in mounts(old).filter(|it| it.kind == MountType::Volume && !it.read_only) {
+        let message = if mount.source.is_empty() {
+            message::anonymous_volume(&mount.target)
+        } else if mounts(new).any(|new_mount| may_be_same_volume(mount, new_mount)) {
+            continue;
+        } else {
+            message::volume_replaced(&mount.source, &mount.target)
+        };
+        risks.push(Risk::with_full_message(
+            RiskKind::DataLeftBehind,
+            new.name(),
+            message,
+        ));
+    }
+    risks
+}
+
+/// Whether two mounts name one volume, or have the same driver options, which may describe the same
+/// share of a file server.
+fn may_be_same_volume(old: &Mount, new: &Mount) -> bool {
+    new.source == old.source
+        || !is_local_volume(old) && new.options.volume_driver_opts == old.options.volume_driver_opts
 }
 
 /// Returns a risk if a volume already exists with another driver or other options than the mount
 /// has. The engine then uses the existing volume (moby `volume/service/store.go`).
-fn kept(context: &Context, service: &Service, mount: &Mount) -> Option<Risk> {
-    let (driver, options) = (
-        mount.volume_driver.as_str(),
-        &mount.options.volume_driver_opts,
-    );
+fn ignored_volume_change(context: &Context, service: &Service, mount: &Mount) -> Option<Risk> {
+    let driver = mount.volume_driver.as_str();
+    let options = &mount.options.volume_driver_opts;
     if mount.kind != MountType::Volume || driver.is_empty() && options.is_empty() {
         return None;
     }
-    let own = users(&context.store, &mount.source)
-        .filter(|(task, _)| task.service_id == Some(service.id));
+
     let differs = |node: &&str| {
         let volume = context
             .volumes
@@ -162,8 +171,11 @@ fn kept(context: &Context, service: &Service, mount: &Mount) -> Option<Risk> {
             .and_then(|it| it.get(&mount.source));
         volume.is_some_and(|it| it.options != *options || !driver.is_empty() && it.driver != driver)
     };
-    let nodes: FlatSet<&str> = own.map(|(_, node)| node).filter(differs).collect();
-    let nodes: Vec<&str> = nodes.into_iter().collect();
+    let nodes: Vec<&str> = nodes_using(&context.store, service, &mount.source)
+        .into_iter()
+        .filter(differs)
+        .collect();
+
     (!nodes.is_empty()).then(|| {
         Risk::with_full_message(
             RiskKind::VolumeKept,

@@ -1,7 +1,10 @@
 //! A plan as a document: changes, timeline, problems, risks.
 
 use super::headline::{headline, rating, unseen};
-use super::{ChangeKind, DeploymentPlan, ObjectChange, Risk, RiskKind, Unplaced, values};
+use super::{
+    ChangeKind, DeploymentPlan, Interruption, ObjectChange, Risk, RiskKind, Shortfall, Unplaced,
+    values,
+};
 use crate::base::collections::FlatSet;
 use crate::base::time::{briefly, format_duration};
 use crate::base::units::Cpus;
@@ -35,18 +38,14 @@ pub fn render(plan: &DeploymentPlan) -> String {
 /// Returns the report of a plan as a [`Document`], which can be rendered in several formats.
 pub fn document(plan: &DeploymentPlan) -> Document {
     let mut parts = Vec::new();
-    let changes: Vec<ListItem> = plan.changes.iter().filter_map(change).collect();
+    let changes: Vec<ListItem> = plan.changes.iter().filter_map(change_item).collect();
     if !changes.is_empty() {
         parts.push(DocumentPart::List(changes));
     }
-    let mut section = |heading: &str, items: Vec<ListItem>| {
-        if !items.is_empty() {
-            parts.push(DocumentPart::Heading(heading.to_owned()));
-            parts.push(DocumentPart::List(items));
-        }
-    };
-    let warnings = plan.warnings.iter();
-    section("Docker warns", warnings.map(ListItem::new).collect());
+
+    let warnings = plan.warnings.iter().map(ListItem::new).collect();
+    add_section(&mut parts, "Docker warns", warnings);
+
     if let Some(refusal) = &plan.refusal {
         let heading = if plan.has_changes() {
             "Docker refuses, after the changes above"
@@ -54,43 +53,10 @@ pub fn document(plan: &DeploymentPlan) -> Document {
             "Docker refuses"
         };
         let lines = refusal.lines().map(str::trim);
-        section(heading, lines.map(ListItem::new).collect());
+        add_section(&mut parts, heading, lines.map(ListItem::new).collect());
     } else {
-        section("Cannot be placed", unplaced(plan));
-        let (lacking, whole): (Vec<_>, Vec<_>) =
-            plan.short.iter().partition(|it| it.running < it.wanted);
-        section("Lack tasks", short(&lacking));
-        section("Not updated", short(&whole));
-        let cut = plan.cut_routes.iter().map(|it| {
-            ListItem::judged(
-                if it.fails {
-                    Rating::Bad
-                } else {
-                    Rating::Warning
-                },
-                it.message.to_string(),
-            )
-        });
-        section("Cut off from its proxy or caller", cut.collect());
-        section("Fewer tasks than before for a while", interruptions(plan));
-        let (new, known): (Vec<&Risk>, Vec<&Risk>) =
-            plan.risks.iter().partition(|risk| risk.is_new);
-        section("Risks", risks(&new));
-        section("Existing risks", risks(&known));
-        parts.extend(RouteResult::section(&plan.routes));
-        parts.extend(plan.verdict.other_findings(
-            |it| !it.kind.is_of_specs() && it.kind != FindingKind::ByChance,
-            true,
-        ));
-        parts.push(DocumentPart::Picture {
-            svg: plan.picture.clone(),
-            caption: "The cluster after the deployment".to_owned(),
-        });
-        if !plan.timeline.is_empty() {
-            parts.push(DocumentPart::Heading("What happens".to_owned()));
-            parts.push(DocumentPart::Table(timeline(plan)));
-        }
-        parts.extend(worst_loss(plan).map(DocumentPart::Paragraph));
+        add_problems(&mut parts, plan);
+        add_course(&mut parts, plan);
     }
 
     plan.verdict.append_to_rehearsal(Document {
@@ -102,6 +68,53 @@ pub fn document(plan: &DeploymentPlan) -> Document {
     })
 }
 
+/// Adds a list with its heading, unless the list is empty.
+fn add_section(parts: &mut Vec<DocumentPart>, heading: &str, items: Vec<ListItem>) {
+    if !items.is_empty() {
+        parts.push(DocumentPart::Heading(heading.to_owned()));
+        parts.push(DocumentPart::List(items));
+    }
+}
+
+/// Adds a section for each kind of problem and risk of a deployment that docker accepts.
+fn add_problems(parts: &mut Vec<DocumentPart>, plan: &DeploymentPlan) {
+    add_section(parts, "Cannot be placed", unplaced(plan));
+
+    let (lacking, outdated): (Vec<_>, Vec<_>) =
+        plan.short.iter().partition(|it| it.running < it.wanted);
+    add_section(parts, "Lack tasks", shortfalls(&lacking));
+    add_section(parts, "Not updated", shortfalls(&outdated));
+    add_section(parts, "Cut off from its proxy or caller", cut_routes(plan));
+    add_section(
+        parts,
+        "Fewer tasks than before for a while",
+        interruptions(plan),
+    );
+
+    let (new, existing): (Vec<&Risk>, Vec<&Risk>) = plan.risks.iter().partition(|risk| risk.is_new);
+    add_section(parts, "Risks", risks(&new));
+    add_section(parts, "Existing risks", risks(&existing));
+
+    parts.extend(RouteResult::section(&plan.routes));
+    parts.extend(plan.verdict.other_findings(
+        |it| !it.kind.is_of_specs() && it.kind != FindingKind::ByChance,
+        true,
+    ));
+}
+
+/// Adds the picture of the cluster, the timeline, and the room that is left if a node fails.
+fn add_course(parts: &mut Vec<DocumentPart>, plan: &DeploymentPlan) {
+    parts.push(DocumentPart::Picture {
+        svg: plan.picture.clone(),
+        caption: "The cluster after the deployment".to_owned(),
+    });
+    if !plan.timeline.is_empty() {
+        parts.push(DocumentPart::Heading("What happens".to_owned()));
+        parts.push(DocumentPart::Table(timeline(plan)));
+    }
+    parts.extend(worst_loss(plan).map(DocumentPart::Paragraph));
+}
+
 /// Returns the parts of a plan that the short report keeps: docker's warnings and the changes. New
 /// objects share a line. With `is_tight`, so do changed and removed objects, unless they are few.
 pub(crate) fn folded_parts(plan: &DeploymentPlan, is_tight: bool) -> Vec<DocumentPart> {
@@ -111,39 +124,52 @@ pub(crate) fn folded_parts(plan: &DeploymentPlan, is_tight: bool) -> Vec<Documen
         (ChangeKind::Change, '~'),
         (ChangeKind::Remove, '-'),
     ] {
-        let own: Vec<&ObjectChange> = plan
+        let changes: Vec<&ObjectChange> = plan
             .changes
             .iter()
             .filter(|it| it.action == action)
             .collect();
-        if action != ChangeKind::Create && (!is_tight || own.len() <= CHANGES_SHOWN) {
-            items.extend(own.into_iter().filter_map(change));
-            continue;
+        let shares_line = action == ChangeKind::Create || is_tight && changes.len() > CHANGES_SHOWN;
+
+        if !shares_line {
+            items.extend(changes.into_iter().filter_map(change_item));
+        } else if !changes.is_empty() {
+            let only_counts = is_tight && action == ChangeKind::Create;
+            let objects = objects_by_kind(&changes, only_counts);
+            items.push(ListItem::new(format!("{sign} {objects}")));
         }
-        let kinds: FlatSet<&str> = own.iter().map(|it| it.kind).collect();
-        let kinds = kinds.into_iter().rev().map(|kind| {
-            let names: Vec<&str> = own
-                .iter()
-                .filter(|it| it.kind == kind)
-                .map(|it| it.name.as_str())
-                .collect();
-            match names[..] {
-                [name] => format!("{kind} {name}"),
-                _ if is_tight && action == ChangeKind::Create => format!("{} {kind}s", names.len()),
-                _ => format!("{kind}s {}", listed(&names)),
-            }
-        });
-        let kinds: Vec<String> = kinds.collect();
-        items.extend(
-            (!kinds.is_empty()).then(|| ListItem::new(format!("{sign} {}", kinds.join("; ")))),
-        );
     }
-    let warnings = plan
-        .warnings
-        .iter()
-        .take(if is_tight { 1 } else { NAMES_SHOWN });
-    items.extend(warnings.map(|it| ListItem::new(format!("Docker warns: {it}"))));
-    Vec::from_iter((!items.is_empty()).then_some(DocumentPart::List(items)))
+
+    let warning_count = if is_tight { 1 } else { NAMES_SHOWN };
+    for warning in plan.warnings.iter().take(warning_count) {
+        items.push(ListItem::new(format!("Docker warns: {warning}")));
+    }
+
+    if items.is_empty() {
+        return Vec::new();
+    }
+    vec![DocumentPart::List(items)]
+}
+
+/// Lists objects on one line, as in `services web, db; network default`. With `only_counts`,
+/// several of a kind are counted and not named.
+fn objects_by_kind(changes: &[&ObjectChange], only_counts: bool) -> String {
+    let kinds: FlatSet<&str> = changes.iter().map(|change| change.kind).collect();
+
+    let mut groups = Vec::new();
+    for kind in kinds.into_iter().rev() {
+        let names: Vec<&str> = changes
+            .iter()
+            .filter(|change| change.kind == kind)
+            .map(|change| change.name.as_str())
+            .collect();
+        groups.push(match names[..] {
+            [name] => format!("{kind} {name}"),
+            _ if only_counts => format!("{} {kind}s", names.len()),
+            _ => format!("{kind}s {}", listed(&names)),
+        });
+    }
+    groups.join("; ")
 }
 
 /// A list of names. If there are many, the last ones are only counted.
@@ -160,13 +186,15 @@ pub(super) fn duration(duration_ns: u64) -> String {
 }
 
 fn title(plan: &DeploymentPlan) -> String {
+    if plan.refusal.is_some() && !plan.has_changes() {
+        return format!("Stack {}: cannot be deployed", plan.stack);
+    }
+
     let count = |action: ChangeKind| {
         let changes = plan.changes.iter();
         changes.filter(|change| change.action == action).count()
     };
-    let changes = if plan.refusal.is_some() && !plan.has_changes() {
-        return format!("Stack {}: cannot be deployed", plan.stack);
-    } else if plan.has_changes() {
+    let changes = if plan.has_changes() {
         format!(
             "{} to create, {} to change, {} to remove",
             count(ChangeKind::Create),
@@ -176,6 +204,7 @@ fn title(plan: &DeploymentPlan) -> String {
     } else {
         "nothing to change".to_owned()
     };
+
     let kept = match count(ChangeKind::Keep) {
         0 => String::new(),
         kept if !unseen(plan).is_empty() => format!("; {kept} as in the snapshot"),
@@ -185,15 +214,18 @@ fn title(plan: &DeploymentPlan) -> String {
     format!("Stack {}: {changes}{kept}", plan.stack)
 }
 
-fn change(change: &ObjectChange) -> Option<ListItem> {
+fn change_item(change: &ObjectChange) -> Option<ListItem> {
     let sign = match change.action {
         ChangeKind::Create => '+',
         ChangeKind::Change => '~',
         ChangeKind::Remove => '-',
         ChangeKind::Keep => return None,
     };
-    let (kind, name) = (change.kind, &change.name);
-    let (replaced, present) = (change.replaced_tasks, change.present_tasks);
+
+    let kind = change.kind;
+    let name = &change.name;
+    let replaced = change.replaced_tasks;
+    let present = change.present_tasks;
     let tasks = match change.action {
         ChangeKind::Change if kind == "service" && replaced == 0 => {
             " (no task is replaced)".to_owned()
@@ -208,28 +240,31 @@ fn change(change: &ObjectChange) -> Option<ListItem> {
         ChangeKind::Remove if present > 0 => format!(" (with {present} tasks)"),
         _ => String::new(),
     };
+
     // Skip the stack's image label, which only repeats the change of the image.
-    let fields = change.fields.iter();
-    let fields = fields.filter(|field| !field.path.ends_with(LABEL_IMAGE));
-    let fields =
-        fields.map(|field| format!("{}: {}", values::name(&field.path), values::change(field)));
+    let fields = change
+        .fields
+        .iter()
+        .filter(|field| !field.path.ends_with(LABEL_IMAGE))
+        .map(|field| format!("{}: {}", values::name(&field.path), values::change(field)));
     Some(ListItem::new(format!("{sign} {kind} {name}{tasks}")).with(fields))
 }
 
 fn timeline(plan: &DeploymentPlan) -> Table {
     let mut table = Table::new(&["#after", "event"]);
-    let mut last = None;
-    for moment in plan.timeline.iter().take(EVENTS_SHOWN) {
-        let is_same = last.replace(moment.after_ns) == Some(moment.after_ns);
-        for (index, line) in moment.text.lines().enumerate() {
-            let at = if is_same || index > 0 {
+    let mut previous_ns = None;
+    for event in plan.timeline.iter().take(EVENTS_SHOWN) {
+        let repeats_time = previous_ns.replace(event.after_ns) == Some(event.after_ns);
+        for (index, line) in event.text.lines().enumerate() {
+            let at = if repeats_time || index > 0 {
                 String::new()
             } else {
-                duration(moment.after_ns)
+                duration(event.after_ns)
             };
             table.row([at, line.to_owned()]);
         }
     }
+
     if plan.timeline.len() > EVENTS_SHOWN {
         let more = plan.timeline.len() - EVENTS_SHOWN;
         table.row([String::new(), format!("and {more} more events")]);
@@ -237,16 +272,38 @@ fn timeline(plan: &DeploymentPlan) -> Table {
     table
 }
 
+fn cut_routes(plan: &DeploymentPlan) -> Vec<ListItem> {
+    plan.cut_routes
+        .iter()
+        .map(|route| {
+            let rating = if route.fails {
+                Rating::Bad
+            } else {
+                Rating::Warning
+            };
+            ListItem::judged(rating, route.message.to_string())
+        })
+        .collect()
+}
+
 fn interruptions(plan: &DeploymentPlan) -> Vec<ListItem> {
-    let item = |one: &super::Interruption| {
-        let (service, running, of) = (&one.service, one.running, one.of);
-        let short = duration(one.short_ns);
+    let item = |interruption: &Interruption| {
+        let Interruption {
+            service,
+            running,
+            of,
+            ..
+        } = interruption;
+        let short = duration(interruption.short_ns);
         let text = format!(
             "{service} drops to {running} of {of} tasks, and lacks tasks for {short} in total"
         );
-        match one.down_ns {
+
+        match interruption.down_ns {
             ..OUTAGE_MIN_NS => ListItem::new(text),
-            _ if one.down_ns == one.short_ns => ListItem::judged(Rating::Warning, text),
+            _ if interruption.down_ns == interruption.short_ns => {
+                ListItem::judged(Rating::Warning, text)
+            }
             down_ns => ListItem::judged(
                 Rating::Warning,
                 format!("{text}, {} of it without any", duration(down_ns)),
@@ -260,34 +317,37 @@ fn interruptions(plan: &DeploymentPlan) -> Vec<ListItem> {
 /// item.
 fn unplaced(plan: &DeploymentPlan) -> Vec<ListItem> {
     let is_alike = |a: &Unplaced, b: &Unplaced| {
-        let reason = |one: &Unplaced| (one.why.clone(), one.waits_already, one.may_fit);
-        a.service() == b.service() && reason(a) == reason(b)
+        a.service() == b.service()
+            && a.why == b.why
+            && a.waits_already == b.waits_already
+            && a.may_fit == b.may_fit
     };
-    let item = |group: &[Unplaced]| {
-        let names: Vec<&str> = group.iter().map(|one| one.task.as_str()).collect();
-        let first = &group[0];
-        let (verdict, already) = match first {
-            Unplaced { may_fit: true, .. } => (Rating::Warning, " (where others run is a guess)"),
-            Unplaced {
-                waits_already: true,
-                ..
-            } => (Rating::Bad, " (as before)"),
-            _ => (Rating::Bad, ""),
-        };
-        let remedies = first.remedies.iter().take(REMEDIES_SHOWN);
-        ListItem::judged(
-            verdict,
-            format!("{}: {}{already}", listed(&names), first.why),
-        )
-        .with(remedies.map(|remedy| format!("to place it: {remedy}")))
-    };
-    plan.unplaced.chunk_by(is_alike).map(item).collect()
+    plan.unplaced
+        .chunk_by(is_alike)
+        .map(unplaced_item)
+        .collect()
 }
 
-fn short(services: &[&super::Shortfall]) -> Vec<ListItem> {
-    let item = |one: &&super::Shortfall| {
-        let way_out = Some(&one.way_out).filter(|way_out| !way_out.is_empty());
-        ListItem::judged(Rating::Bad, one.summary()).with(way_out.map(untested))
+fn unplaced_item(alike: &[Unplaced]) -> ListItem {
+    let first = &alike[0];
+    let (rating, note) = if first.may_fit {
+        (Rating::Warning, " (where others run is a guess)")
+    } else if first.waits_already {
+        (Rating::Bad, " (as before)")
+    } else {
+        (Rating::Bad, "")
+    };
+
+    let names: Vec<&str> = alike.iter().map(|it| it.task.as_str()).collect();
+    let remedies = first.remedies.iter().take(REMEDIES_SHOWN);
+    ListItem::judged(rating, format!("{}: {}{note}", listed(&names), first.why))
+        .with(remedies.map(|remedy| format!("to place it: {remedy}")))
+}
+
+fn shortfalls(services: &[&Shortfall]) -> Vec<ListItem> {
+    let item = |shortfall: &&Shortfall| {
+        let remedy = (!shortfall.way_out.is_empty()).then(|| untested(&shortfall.way_out));
+        ListItem::judged(Rating::Bad, shortfall.summary()).with(remedy)
     };
     services.iter().map(item).collect()
 }
@@ -329,38 +389,53 @@ const fn heading(kind: RiskKind) -> &'static str {
 /// Returns a list item for each kind of risk, with the affected services, networks or nodes.
 /// `risks` must be sorted by kind.
 fn risks(risks: &[&Risk]) -> Vec<ListItem> {
-    let item = |group: &[&Risk]| {
-        let kind = group[0].kind;
-        let details = group.iter().filter(|risk| !risk.detail.is_empty());
-        let details = details.map(|risk| format!("{}: {}", risk.subject, risk.detail));
-        // Nearly every stack has these kinds of risks, so each kind gets one line without details.
-        let is_common = matches!(
-            kind,
-            RiskKind::OneTask | RiskKind::NoHealthCheck | RiskKind::BusyManagers
-        );
-        let plain = group
-            .iter()
-            .filter(|risk| is_common || risk.detail.is_empty());
-        let plain: Vec<&str> = plain.map(|risk| risk.subject.as_str()).collect();
-        let names = if plain.is_empty() {
-            String::new()
+    risks
+        .chunk_by(|a, b| a.kind == b.kind)
+        .map(risk_item)
+        .collect()
+}
+
+/// Describes the risks of one kind. Those with details get a line each, and the others are only
+/// named.
+fn risk_item(risks: &[&Risk]) -> ListItem {
+    let kind = risks[0].kind;
+    // Nearly every stack has these kinds of risks, so each kind gets one line without details.
+    let is_common = matches!(
+        kind,
+        RiskKind::OneTask | RiskKind::NoHealthCheck | RiskKind::BusyManagers
+    );
+
+    let mut names = Vec::new();
+    let mut details = Vec::new();
+    for risk in risks {
+        if is_common || risk.detail.is_empty() {
+            names.push(risk.subject.as_str());
         } else {
-            format!(": {}", listed(&plain))
-        };
-        let item = ListItem::new(format!("{}{names}", heading(kind)));
-        if is_common { item } else { item.with(details) }
+            details.push(format!("{}: {}", risk.subject, risk.detail));
+        }
+    }
+
+    let text = if names.is_empty() {
+        heading(kind).to_owned()
+    } else {
+        format!("{}: {}", heading(kind), listed(&names))
     };
-    risks.chunk_by(|a, b| a.kind == b.kind).map(item).collect()
+    ListItem::new(text).with(details)
 }
 
 /// Returns a sentence about the node whose failure leaves the least memory free, and on a tie the
 /// least CPU. None if no service reserves either.
 fn worst_loss(plan: &DeploymentPlan) -> Option<String> {
-    let losses = plan.losses.iter().filter(|_| plan.reserves);
+    if !plan.reserves {
+        return None;
+    }
+
+    let losses = plan.losses.iter();
     let loss = losses.min_by_key(|loss| (loss.memory_left_bytes, loss.cpu_left_nano))?;
     let cores = Cpus(loss.cpu_left_nano.max(0)).to_string();
     let memory = binary_size(loss.memory_left_bytes.max(0).unsigned_abs());
-    let (node, plural) = (&loss.node, if cores == "1" { "" } else { "s" });
+    let node = &loss.node;
+    let plural = if cores == "1" { "" } else { "s" };
     Some(format!(
         "If {node} fails, the other nodes have {cores} CPU{plural} and {memory} free."
     ))
@@ -369,55 +444,81 @@ fn worst_loss(plan: &DeploymentPlan) -> Option<String> {
 /// Returns a test case for each service of the stack, or a single one for the whole stack if docker
 /// refuses it.
 fn cases(plan: &DeploymentPlan) -> Vec<TestCase> {
-    let place = |line| {
-        plan.files.first().map(|file| FileLocation {
-            file: file.clone(),
-            line,
-        })
-    };
     if let Some(refusal) = &plan.refusal {
         return vec![TestCase {
             name: plan.stack.clone(),
             verdict: Rating::Bad,
             text: refusal.clone(),
-            place: plan.refused_at.clone().or_else(|| place(None)),
+            place: plan.refused_at.clone().or_else(|| first_file(plan)),
         }];
     }
-    let services = plan
-        .changes
+
+    plan.changes
         .iter()
-        .filter(|change| change.kind == "service");
-    let case = |service: &ObjectChange| {
-        let name = &service.name;
-        let unplaced = plan.unplaced.iter().filter(|one| one.service() == name);
-        let unplaced = unplaced.filter(|one| !one.may_fit);
-        let unplaced = unplaced.map(|one| format!("{}: {}", one.task, one.why));
-        let short = plan.short.iter().filter(|one| one.service == *name);
-        let short = short.map(|one| format!("{} of {} run: {}", one.running, one.wanted, one.why));
-        let failures: Vec<String> = unplaced.chain(short).collect();
-        let urgent = plan.risks.iter().filter(|risk| {
-            let of_service = TaskName::parse(&risk.subject).service == name;
-            risk.is_new && of_service && risk.kind <= RiskKind::NodeLoss
-        });
-        let outages = plan.interruptions.iter().filter(|it| {
-            it.service == *name && FindingSeverity::of_outage(it.down_ns) > FindingSeverity::Low
-        });
-        let outages = outages.map(|it| format!("has no task for {}", duration(it.down_ns)));
-        let urgent: Vec<String> = urgent
-            .map(|risk| risk.text.clone())
-            .chain(outages)
-            .collect();
-        let (verdict, lines) = match (failures.is_empty(), urgent.is_empty()) {
-            (false, _) => (Rating::Bad, failures),
-            (true, false) => (Rating::Warning, urgent),
-            (true, true) => (Rating::Good, Vec::new()),
-        };
-        TestCase {
-            name: name.clone(),
-            verdict,
-            text: lines.join("\n"),
-            place: plan.places.get(name).cloned().or_else(|| place(None)),
-        }
+        .filter(|change| change.kind == "service")
+        .map(|service| service_case(plan, &service.name))
+        .collect()
+}
+
+fn first_file(plan: &DeploymentPlan) -> Option<FileLocation> {
+    Some(FileLocation {
+        file: plan.files.first()?.clone(),
+        line: None,
+    })
+}
+
+fn service_case(plan: &DeploymentPlan, service: &str) -> TestCase {
+    let failures = failures_of(plan, service);
+    let warnings = warnings_of(plan, service);
+    let (verdict, lines) = if !failures.is_empty() {
+        (Rating::Bad, failures)
+    } else if !warnings.is_empty() {
+        (Rating::Warning, warnings)
+    } else {
+        (Rating::Good, Vec::new())
     };
-    services.map(case).collect()
+
+    TestCase {
+        name: service.to_owned(),
+        verdict,
+        text: lines.join("\n"),
+        place: plan
+            .places
+            .get(service)
+            .cloned()
+            .or_else(|| first_file(plan)),
+    }
+}
+
+/// Returns a line for each task of a service that fits on no node, and for each shortfall.
+fn failures_of(plan: &DeploymentPlan, service: &str) -> Vec<String> {
+    let unplaced = plan
+        .unplaced
+        .iter()
+        .filter(|task| task.service() == service && !task.may_fit)
+        .map(|task| format!("{}: {}", task.task, task.why));
+    let shortfalls = plan
+        .short
+        .iter()
+        .filter(|short| short.service == service)
+        .map(|short| format!("{} of {} run: {}", short.running, short.wanted, short.why));
+    unplaced.chain(shortfalls).collect()
+}
+
+/// Returns a line for each serious new risk of a service, and for each of its longer outages.
+fn warnings_of(plan: &DeploymentPlan, service: &str) -> Vec<String> {
+    // The kinds of risks are ordered with the worst first.
+    let risks = plan
+        .risks
+        .iter()
+        .filter(|risk| risk.is_new && risk.kind <= RiskKind::NodeLoss)
+        .filter(|risk| TaskName::parse(&risk.subject).service == service)
+        .map(|risk| risk.text.clone());
+    let outages = plan
+        .interruptions
+        .iter()
+        .filter(|outage| outage.service == service)
+        .filter(|outage| FindingSeverity::of_outage(outage.down_ns) > FindingSeverity::Low)
+        .map(|outage| format!("has no task for {}", duration(outage.down_ns)));
+    risks.chain(outages).collect()
 }

@@ -1,10 +1,14 @@
 //! External objects of stack files: networks, secrets, configs.
 
-use crate::docker::compose::{self, Purpose};
-use crate::run::scenario::{Located, Scenario};
+use crate::base::diagnostic::Span;
+use crate::docker::compose::{self, Purpose, StackConfig};
+use crate::run::scenario::{Existing, Located, Scenario};
 use crate::shell::HostShells;
 use crate::state::api;
 use crate::state::model::OVERLAY;
+
+/// The networks that exist without anyone creating them.
+const PREDEFINED_NETWORKS: [&str; 6] = ["bridge", "default", "host", "ingress", "nat", "none"];
 
 /// Adds the missing external networks, secrets and configs of stack files to a generated cluster.
 /// Returns their names, or an empty list if the files cannot be read. Skips the networks in
@@ -36,62 +40,85 @@ pub fn assume_unread(
     })
 }
 
+/// Adds the missing external objects of each kind for which `assumes_kind` is true.
 fn assume(
     scenario: &mut Scenario,
     client: &HostShells,
     files: &[String],
     created: &[String],
-    is_meant: impl Fn(&str) -> bool,
+    assumes_kind: impl Fn(&str) -> bool,
 ) -> Vec<String> {
     let Ok(config) = compose::load_files(client, files, Purpose::Deploy) else {
         return Vec::new();
     };
-    let mut assumed = Vec::new();
-    let predefined = ["bridge", "default", "host", "ingress", "nat", "none"];
+
     let existing = &mut scenario.existing;
-    for name in compose::networks("", &config).external {
-        let is_there = existing.networks.iter().any(|one| one.what.name == name);
-        if is_there
-            || !is_meant("networks")
-            || created.contains(&name)
-            || predefined.contains(&name.as_str())
-        {
+    let mut assumed = Vec::new();
+    if assumes_kind("networks") {
+        add_networks(existing, &config, created, &mut assumed);
+    }
+    if assumes_kind("secrets") {
+        add_secrets(existing, &config, &mut assumed);
+    }
+    if assumes_kind("configs") {
+        add_configs(existing, &config, &mut assumed);
+    }
+    assumed
+}
+
+fn add_networks(
+    existing: &mut Existing,
+    config: &StackConfig,
+    created: &[String],
+    assumed: &mut Vec<String>,
+) {
+    for name in compose::networks("", config).external {
+        let exists = existing.networks.iter().any(|it| it.what.name == name);
+        if exists || created.contains(&name) || PREDEFINED_NETWORKS.contains(&name.as_str()) {
             continue;
         }
+
         assumed.push(format!("network {name}"));
-        existing.networks.push(placed(api::Network {
+        existing.networks.push(without_span(api::Network {
             name,
             driver: OVERLAY.to_owned(),
             attachable: true,
             ..api::Network::default()
         }));
     }
-    for name in config.external_secrets().filter(|_| is_meant("secrets")) {
-        if existing.secrets.iter().any(|one| one.what.name == name) {
+}
+
+fn add_secrets(existing: &mut Existing, config: &StackConfig, assumed: &mut Vec<String>) {
+    for name in config.external_secrets() {
+        if existing.secrets.iter().any(|it| it.what.name == name) {
             continue;
         }
+
         assumed.push(format!("secret {name}"));
-        existing.secrets.push(placed(api::SecretSpec {
+        existing.secrets.push(without_span(api::SecretSpec {
             name,
             ..api::SecretSpec::default()
         }));
     }
-    for name in config.external_configs().filter(|_| is_meant("configs")) {
-        if existing.configs.iter().any(|one| one.what.name == name) {
+}
+
+fn add_configs(existing: &mut Existing, config: &StackConfig, assumed: &mut Vec<String>) {
+    for name in config.external_configs() {
+        if existing.configs.iter().any(|it| it.what.name == name) {
             continue;
         }
+
         assumed.push(format!("config {name}"));
-        existing.configs.push(placed(api::ConfigSpec {
+        existing.configs.push(without_span(api::ConfigSpec {
             name,
             ..api::ConfigSpec::default()
         }));
     }
-    assumed
 }
 
-fn placed<T>(what: T) -> Located<T> {
+fn without_span<T>(what: T) -> Located<T> {
     Located {
         what,
-        span: crate::base::diagnostic::Span::default(),
+        span: Span::default(),
     }
 }

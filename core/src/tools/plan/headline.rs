@@ -2,7 +2,7 @@
 
 use super::document::{duration, listed};
 use super::judge::UNSEEN;
-use super::{DeploymentPlan, RiskKind, Unplaced, WATCH_NS};
+use super::{DeploymentPlan, RiskKind, Shortfall, Unplaced, WATCH_NS};
 use crate::run::report::document::Rating;
 use crate::run::report::finding::{FindingKind, OUTAGE_MIN_NS, RatedFinding};
 use crate::state::model::TaskName;
@@ -13,7 +13,7 @@ const OUTAGES_SHOWN: usize = 3;
 pub(super) fn rating(plan: &DeploymentPlan) -> Rating {
     if !plan.succeeds() {
         Rating::Bad
-    } else if troubles(plan).is_empty() {
+    } else if problem_clauses(plan).is_empty() {
         Rating::Good
     } else {
         Rating::Warning
@@ -26,7 +26,7 @@ pub(super) fn unseen(plan: &DeploymentPlan) -> Vec<&'static str> {
     let assumed = UNSEEN
         .iter()
         .filter(|(kind, _)| plan.verdict.assumed.iter().any(|it| it.is(*kind)));
-    assumed.map(|(_, what)| *what).collect()
+    assumed.map(|(_, condition)| *condition).collect()
 }
 
 pub(super) fn headline(plan: &DeploymentPlan) -> String {
@@ -34,16 +34,12 @@ pub(super) fn headline(plan: &DeploymentPlan) -> String {
         let first = refusal.lines().next().unwrap_or_default();
         return format!("Docker refuses the stack: {}", first.trim());
     }
-    let mut clauses = troubles(plan);
-    if plan.short.is_empty() && plan.unplaced.iter().all(|one| one.may_fit) {
+
+    let mut clauses = problem_clauses(plan);
+    if gets_all_tasks(plan) {
         let subject = if clauses.is_empty() {
             "Everything"
-        } else if plan
-            .verdict
-            .findings
-            .iter()
-            .any(|it| it.kind == FindingKind::Exits)
-        {
+        } else if first_finding(plan, FindingKind::Exits).is_some() {
             "everything else"
         } else if left_to_chance(plan).next().is_some() {
             "with luck, everything"
@@ -52,16 +48,8 @@ pub(super) fn headline(plan: &DeploymentPlan) -> String {
         };
         clauses.push(format!("{subject} {}", result(plan)));
     }
-    let gaps = plan
-        .interruptions
-        .iter()
-        .filter(|it| it.running == 0 && it.down_ns < OUTAGE_MIN_NS && recovers(plan, &it.service));
-    let longest = duration(gaps.clone().map(|it| it.down_ns).max().unwrap_or(0));
-    clauses.extend(clause(
-        gaps.map(|it| it.service.as_str()),
-        &format!("is down for {longest}"),
-        &format!("are down for up to {longest}"),
-    ));
+
+    clauses.extend(brief_gaps_clause(plan));
     clauses.extend(clause(
         plan.reruns.iter().map(String::as_str),
         "runs again",
@@ -75,6 +63,28 @@ pub(super) fn headline(plan: &DeploymentPlan) -> String {
     format!("{}.", clauses.join("; "))
 }
 
+/// Whether all services end with their tasks, apart from tasks that may fit in the real cluster.
+fn gets_all_tasks(plan: &DeploymentPlan) -> bool {
+    plan.short.is_empty() && plan.unplaced.iter().all(|task| task.may_fit)
+}
+
+fn first_finding(plan: &DeploymentPlan, kind: FindingKind) -> Option<&RatedFinding> {
+    plan.verdict.findings.iter().find(|it| it.kind == kind)
+}
+
+/// Names the services that are down too briefly to count as an outage.
+fn brief_gaps_clause(plan: &DeploymentPlan) -> Option<String> {
+    let gaps = plan.interruptions.iter().filter(|gap| {
+        gap.running == 0 && gap.down_ns < OUTAGE_MIN_NS && recovers(plan, &gap.service)
+    });
+    let longest = duration(gaps.clone().map(|gap| gap.down_ns).max().unwrap_or(0));
+    clause(
+        gaps.map(|gap| gap.service.as_str()),
+        &format!("is down for {longest}"),
+        &format!("are down for up to {longest}"),
+    )
+}
+
 /// Returns the end of the headline for a plan in which no service lacks tasks, such as "would run,
 /// after 5s".
 fn result(plan: &DeploymentPlan) -> String {
@@ -85,18 +95,20 @@ fn result(plan: &DeploymentPlan) -> String {
     ) {
         return format!("would run, if {room}");
     }
-    match (
-        plan.timeline.is_empty(),
-        plan.settled_after_ns,
-        &unseen(plan)[..],
-    ) {
-        (true, _, []) => "runs and stays as it is".to_owned(),
-        (true, _, unseen) => format!(
-            "runs, and no task is replaced unless {}",
-            unseen.join(" or ")
-        ),
-        (false, Some(after_ns), _) => format!("would run, after {}", duration(after_ns)),
-        (false, None, _) => format!(
+
+    if plan.timeline.is_empty() {
+        return match &unseen(plan)[..] {
+            [] => "runs and stays as it is".to_owned(),
+            conditions => format!(
+                "runs, and no task is replaced unless {}",
+                conditions.join(" or ")
+            ),
+        };
+    }
+
+    match plan.settled_after_ns {
+        Some(after_ns) => format!("would run, after {}", duration(after_ns)),
+        None => format!(
             "would run, but the cluster is still busy after {}",
             duration(WATCH_NS)
         ),
@@ -117,134 +129,153 @@ fn recovers(plan: &DeploymentPlan, service: &str) -> bool {
 }
 
 /// Returns a clause of the headline for each kind of problem in the plan.
-fn troubles(plan: &DeploymentPlan) -> Vec<String> {
-    let risky = |kind: RiskKind| {
-        let new = plan
-            .risks
+fn problem_clauses(plan: &DeploymentPlan) -> Vec<String> {
+    let services_with_new_risk = |kind: RiskKind| {
+        plan.risks
             .iter()
-            .filter(move |it| it.kind == kind && it.is_new);
-        new.map(|it| TaskName::parse(&it.subject).service)
+            .filter(move |risk| risk.kind == kind && risk.is_new)
+            .map(|risk| TaskName::parse(&risk.subject).service)
     };
-    let short = |is_meant: fn(u64, u64) -> bool| {
-        let meant = plan.short.iter().filter(move |it| {
-            is_meant(it.running, it.wanted) && !plan.starting.contains(&it.service)
-        });
-        meant.map(|it| it.service.as_str())
-    };
-    let waiting = plan
+
+    let mut clauses = Vec::new();
+    clauses.extend(clause(
+        services_with_new_risk(RiskKind::DataLeftBehind),
+        "starts without its data",
+        "start without their data",
+    ));
+    clauses.extend(clause(
+        services_with_new_risk(RiskKind::DataPruned),
+        "is removed and leaves its data unused",
+        "are removed and leave their data unused",
+    ));
+
+    add_lasting_problems(&mut clauses, plan);
+    add_outages(&mut clauses, plan);
+
+    clauses.extend(clause(
+        services_with_new_risk(RiskKind::NameTaken),
+        "takes the name of another service",
+        "take the names of other services",
+    ));
+    clauses.extend(clause(
+        services_with_new_risk(RiskKind::VolumeKept),
+        "keeps its old volume",
+        "keep their old volumes",
+    ));
+
+    add_other_problems(&mut clauses, plan);
+    clauses
+}
+
+/// Adds the clauses for what is still wrong with services and routes at the end.
+fn add_lasting_problems(clauses: &mut Vec<String>, plan: &DeploymentPlan) {
+    let unplaced = plan
         .unplaced
         .iter()
-        .filter(|it| !it.may_fit)
+        .filter(|task| !task.may_fit)
         .map(Unplaced::service);
-    let is_whole = plan.short.is_empty() && waiting.clone().next().is_none();
-    let was_up = |service: &&str| {
-        plan.interruptions
-            .iter()
-            .any(|it| it.service == *service && it.running == 0)
-    };
-    let down: Vec<&str> = short(|running, wanted| running == 0 && wanted > 0)
-        .chain(waiting.clone().filter(was_up))
+
+    let down: Vec<&str> = short_services(plan, |it| it.running == 0 && it.wanted > 0)
+        .chain(unplaced.clone().filter(|it| loses_all_tasks(plan, it)))
         .collect();
-    let lacking = waiting
-        .chain(short(|running, wanted| running < wanted))
-        .filter(|it| !down.contains(it));
-    let broken = plan.routes.iter().filter(|it| it.stays_broken && is_whole);
-    let mut clauses = vec![
-        clause(
-            risky(RiskKind::DataLeftBehind),
-            "starts without its data",
-            "start without their data",
-        ),
-        clause(
-            risky(RiskKind::DataPruned),
-            "is removed and leaves its data unused",
-            "are removed and leave their data unused",
-        ),
-        clause(down.iter().copied(), "stays down", "stay down"),
-        clause(lacking, "lacks tasks", "lack tasks"),
-        clause(
+    clauses.extend(clause(down.iter().copied(), "stays down", "stay down"));
+
+    let lacking = unplaced
+        .chain(short_services(plan, |it| it.running < it.wanted))
+        .filter(|service| !down.contains(service));
+    clauses.extend(clause(lacking, "lacks tasks", "lack tasks"));
+
+    if gets_all_tasks(plan) {
+        let broken = plan.routes.iter().filter(|it| it.stays_broken);
+        clauses.extend(clause(
             broken.map(|it| it.route.as_str()),
             "keeps failing requests",
             "keep failing requests",
-        ),
-        clause(
-            short(|running, wanted| running >= wanted),
-            "is not updated",
-            "are not updated",
-        ),
-    ];
+        ));
+    }
+
+    let outdated = short_services(plan, |it| it.running >= it.wanted);
+    clauses.extend(clause(outdated, "is not updated", "are not updated"));
+}
+
+/// Returns the services with a matching shortfall, except those that only wait for their first
+/// health check.
+fn short_services(
+    plan: &DeploymentPlan,
+    matches: fn(&Shortfall) -> bool,
+) -> impl Iterator<Item = &str> {
+    plan.short
+        .iter()
+        .filter(move |short| matches(short) && !plan.starting.contains(&short.service))
+        .map(|short| short.service.as_str())
+}
+
+fn loses_all_tasks(plan: &DeploymentPlan, service: &str) -> bool {
+    plan.interruptions
+        .iter()
+        .any(|it| it.service == service && it.running == 0)
+}
+
+/// Adds the clauses for outages that end. The plan lists the longest first.
+fn add_outages(clauses: &mut Vec<String>, plan: &DeploymentPlan) {
     let mut outages = plan
         .interruptions
         .iter()
-        .filter(|it| it.down_ns >= OUTAGE_MIN_NS && recovers(plan, &it.service));
-    let longest = outages.by_ref().take(OUTAGES_SHOWN);
-    clauses.extend(longest.map(|it| {
-        Some(format!(
-            "{} is down for {}",
-            it.service,
-            duration(it.down_ns)
-        ))
-    }));
-    clauses.extend([
-        clause(
-            outages.map(|it| it.service.as_str()),
-            "is down for a shorter time",
-            "are down for a shorter time",
-        ),
-        clause(
-            risky(RiskKind::NameTaken),
-            "takes the name of another service",
-            "take the names of other services",
-        ),
-        clause(
-            risky(RiskKind::VolumeKept),
-            "keeps its old volume",
-            "keep their old volumes",
-        ),
-    ]);
-    clauses
-        .into_iter()
-        .chain(other_problem_clauses(plan))
-        .flatten()
-        .collect()
+        .filter(|outage| outage.down_ns >= OUTAGE_MIN_NS && recovers(plan, &outage.service));
+
+    for outage in outages.by_ref().take(OUTAGES_SHOWN) {
+        let length = duration(outage.down_ns);
+        clauses.push(format!("{} is down for {length}", outage.service));
+    }
+    clauses.extend(clause(
+        outages.map(|outage| outage.service.as_str()),
+        "is down for a shorter time",
+        "are down for a shorter time",
+    ));
 }
 
-/// Returns the headline clauses for late health checks, images that exit, shared data and
-/// temporarily failing requests.
-fn other_problem_clauses(plan: &DeploymentPlan) -> Vec<Option<String>> {
-    let first = |kind| {
-        let mut all = plan.verdict.findings.iter();
-        all.find(|it| it.kind == kind).map(|it| it.text.clone())
-    };
-    let routes = || plan.routes.iter().filter(|it| !it.stays_broken);
-    let (failed, sent): (u64, u64) = (
-        routes().map(|it| it.failed_requests).sum(),
-        routes().map(|it| it.requests).sum(),
-    );
-    vec![
-        clause(
-            plan.starting.iter().map(String::as_str),
-            "waits for its first health check",
-            "wait for their first health checks",
-        ),
-        first(FindingKind::Exits),
-        first(FindingKind::SharedData),
-        first(FindingKind::TwoWriters),
-        (failed > 0).then(|| format!("{failed} of {sent} requests fail")),
-        clause(
-            left_to_chance(plan).map(|it| it.subject.name.as_str()),
-            "ends well or badly by chance",
-            "end well or badly by chance",
-        ),
-    ]
+/// Adds the clauses for late health checks, images that exit, shared data, temporarily failing
+/// requests, and results that depend on chance.
+fn add_other_problems(clauses: &mut Vec<String>, plan: &DeploymentPlan) {
+    clauses.extend(clause(
+        plan.starting.iter().map(String::as_str),
+        "waits for its first health check",
+        "wait for their first health checks",
+    ));
+
+    for kind in [
+        FindingKind::Exits,
+        FindingKind::SharedData,
+        FindingKind::TwoWriters,
+    ] {
+        clauses.extend(first_finding(plan, kind).map(|finding| finding.text.clone()));
+    }
+
+    let working_routes = || plan.routes.iter().filter(|it| !it.stays_broken);
+    let failed: u64 = working_routes().map(|it| it.failed_requests).sum();
+    let sent: u64 = working_routes().map(|it| it.requests).sum();
+    if failed > 0 {
+        clauses.push(format!("{failed} of {sent} requests fail"));
+    }
+
+    clauses.extend(clause(
+        left_to_chance(plan).map(|it| it.subject.name.as_str()),
+        "ends well or badly by chance",
+        "end well or badly by chance",
+    ));
 }
 
-fn clause<'n>(names: impl Iterator<Item = &'n str>, one: &str, many: &str) -> Option<String> {
+/// Joins names with the predicate that suits their number. Returns `None` without names.
+fn clause<'n>(
+    names: impl Iterator<Item = &'n str>,
+    singular: &str,
+    plural: &str,
+) -> Option<String> {
     let mut names: Vec<&str> = names.collect();
     names.dedup();
     match names[..] {
         [] => None,
-        [name] => Some(format!("{name} {one}")),
-        _ => Some(format!("{} {many}", listed(&names))),
+        [name] => Some(format!("{name} {singular}")),
+        _ => Some(format!("{} {plural}", listed(&names))),
     }
 }

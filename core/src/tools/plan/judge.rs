@@ -1,17 +1,17 @@
 //! Builds the verdict on a plan, with its findings and assumptions.
 
-use super::{ChangeKind, DeploymentPlan, PlanOptions, RiskKind};
+use super::{DeploymentPlan, PlanOptions, Risk, RiskKind, Unplaced};
 use crate::base::mask::ValueMask;
 use crate::docker::compose::{self, StackConfig};
 use crate::run::report::finding::{
     FindingKind, FindingSeverity, RatedFinding, ServiceProblem, SubjectKind, SwarmFinding,
 };
 use crate::run::report::verdict::AssumptionKind;
-use crate::run::scenario::Scenario;
+use crate::run::scenario::{Existing, Scenario};
 use crate::run::simulation::Simulation;
 use crate::state::context::Context;
 use crate::state::message::finding;
-use crate::state::model::{ServiceSpec, SpecPart, TaskName};
+use crate::state::model::{Service, ServiceSpec, SpecPart, TaskName};
 use crate::swarm::local_data::is_local_volume;
 use crate::tools::rehearse::{dropped_ports, spec_findings};
 
@@ -37,65 +37,92 @@ pub(super) fn assume_unseen(
     config: &StackConfig,
     options: &PlanOptions,
 ) {
-    let (existing, stack) = (&scenario.existing, &plan.stack);
+    let existing = &scenario.existing;
     let asks_registry = options
         .resolve_image
         .as_deref()
         .is_none_or(|it| it == "always");
-    let (mut tags, mut unsure, mut volumes) = (Vec::new(), Vec::new(), Vec::new());
-    let mut reordered = Vec::new();
-    for new in config
+    let new_specs = config
         .services
         .iter()
-        .flat_map(|it| compose::convert_service(stack, it, config))
-    {
-        let (name, container) = (&new.spec.annotations.name, &new.spec.task.container);
-        let local = container
-            .mounts
-            .iter()
-            .filter(|it| is_local_volume(it) && existing.snapshot.is_some());
-        let unseen = local.filter(|mount| {
-            !before
-                .volumes
-                .values()
-                .any(|it| it.contains_key(&mount.source))
-        });
-        volumes.extend(unseen.map(|it| it.source.clone()));
-        let old = before.store.service_by_name(name);
-        let Some(old) = old.filter(|_| existing.services.iter().any(|it| it.what.name == *name))
-        else {
-            continue;
-        };
-        if asks_registry
-            && old.spec.task.container.image == container.image
-            && !container.reference().contains('@')
-        {
-            tags.push(container.image.clone());
+        .flat_map(|service| compose::convert_service(&plan.stack, service, config))
+        .map(|converted| converted.spec);
+
+    let mut volumes = Vec::new();
+    let mut tags = Vec::new();
+    let mut with_unsure_defaults = Vec::new();
+    let mut with_reordered_ports = Vec::new();
+    for new in new_specs {
+        if existing.snapshot.is_some() {
+            volumes.extend(unseen_volumes(before, &new));
         }
-        let fields = before.observed.unsure.get(&old.id).into_iter().flatten();
-        unsure.extend(fields.filter(|it| it.is_of_task()).map(|_| name.clone()));
-        let is_delay_unsure = old.form.has(SpecPart::RestartDelay).is_none()
-            && old.spec.task.restart == new.spec.task.restart;
-        unsure.extend(is_delay_unsure.then(|| name.clone()));
-        reordered.extend(depends_on_client(&old.spec, &new.spec).then(|| name.clone()));
+
+        let name = &new.annotations.name;
+        let is_imported = existing.services.iter().any(|it| it.what.name == *name);
+        if is_imported && let Some(old) = before.store.service_by_name(name) {
+            if asks_registry && keeps_movable_tag(&old.spec, &new) {
+                tags.push(new.task.container.image.clone());
+            }
+            if has_unsure_defaults(before, old, &new) {
+                with_unsure_defaults.push(name.clone());
+            }
+            if depends_on_client(&old.spec, &new) {
+                with_reordered_ports.push(name.clone());
+            }
+        }
     }
-    let secrets = compose::secrets(stack, config)
-        .into_iter()
-        .map(|it| (it.annotations.name, &existing.secrets));
-    let configs = compose::configs(stack, config)
-        .into_iter()
-        .map(|it| (it.annotations.name, &existing.configs));
-    let unseen = secrets.chain(configs).filter(|(name, known)| {
-        known
-            .iter()
-            .any(|it| it.what.name == *name && it.what.data.is_empty())
-    });
+    let contents = unseen_contents(existing, &plan.stack, config);
+
     let verdict = &mut plan.verdict;
     verdict.assume(AssumptionKind::Volume, volumes);
     verdict.assume(AssumptionKind::Tag, tags);
-    verdict.assume(AssumptionKind::Content, unseen.map(|(name, _)| name));
-    verdict.assume(AssumptionKind::Defaults, unsure);
-    verdict.assume(AssumptionKind::ClientVersion, reordered);
+    verdict.assume(AssumptionKind::Content, contents);
+    verdict.assume(AssumptionKind::Defaults, with_unsure_defaults);
+    verdict.assume(AssumptionKind::ClientVersion, with_reordered_ports);
+}
+
+/// Returns the local volumes of a service that no node is known to have.
+fn unseen_volumes(before: &Context, spec: &ServiceSpec) -> impl Iterator<Item = String> {
+    let mounts = spec.task.container.mounts.iter();
+    mounts
+        .filter(|mount| is_local_volume(mount))
+        .map(|mount| &mount.source)
+        .filter(move |&volume| !before.volumes.values().any(|it| it.contains_key(volume)))
+        .cloned()
+}
+
+/// Whether the image of a service stays the same, and no digest fixes what its tag points to.
+fn keeps_movable_tag(old: &ServiceSpec, new: &ServiceSpec) -> bool {
+    let container = &new.task.container;
+    old.task.container.image == container.image && !container.reference().contains('@')
+}
+
+/// Whether the import could not tell if a default of the task template was written out.
+fn has_unsure_defaults(before: &Context, old: &Service, new: &ServiceSpec) -> bool {
+    let mut unsure_fields = before.observed.unsure.get(&old.id).into_iter().flatten();
+    let is_delay_unsure =
+        old.form.has(SpecPart::RestartDelay).is_none() && old.spec.task.restart == new.task.restart;
+    is_delay_unsure || unsure_fields.any(|field| field.is_of_task())
+}
+
+/// Returns the names of a stack's secrets and configs that exist with an unknown content.
+fn unseen_contents(existing: &Existing, stack: &str, config: &StackConfig) -> Vec<String> {
+    let mut names = Vec::new();
+    for (files, imported) in [
+        (compose::secrets(stack, config), &existing.secrets),
+        (compose::configs(stack, config), &existing.configs),
+    ] {
+        for file in files {
+            let name = file.annotations.name;
+            if imported
+                .iter()
+                .any(|it| it.what.name == name && it.what.data.is_empty())
+            {
+                names.push(name);
+            }
+        }
+    }
+    names
 }
 
 /// Whether the ports of a service stay as they are with some versions of the docker client, and
@@ -110,47 +137,68 @@ fn depends_on_client(old: &ServiceSpec, new: &ServiceSpec) -> bool {
 }
 
 /// Adds the findings to the verdict, and the assumptions about images, existing objects and
-/// placement ([`assume_unseen`] adds others). `troubles` are the problems of the stack's own
+/// placement ([`assume_unseen`] adds others). `problems` are the problems of the stack's own
 /// services, and `observed` has the findings that the deployment has caused anywhere in the
 /// cluster.
 pub(super) fn judge(
     plan: &mut DeploymentPlan,
-    troubles: &[ServiceProblem],
+    problems: &[ServiceProblem],
     observed: Vec<SwarmFinding>,
     mask: &ValueMask,
 ) {
-    let starting = troubles.iter().filter(|it| it.awaits_health);
+    let starting = problems.iter().filter(|it| it.awaits_health);
     plan.starting = starting.map(|it| it.service.clone()).collect();
-    let mut findings = of_service_problems(plan, troubles);
-    let observed = observed.into_iter().filter(|it| {
-        let mut told = findings.iter();
-        !told.any(|told| told.weakness() == (it.kind, &it.subject))
-    });
-    let observed: Vec<RatedFinding> = observed.map(|it| of_observed(plan, it)).collect();
-    findings.extend(
-        observed
-            .into_iter()
-            .chain(of_routes(plan, mask))
-            .chain(of_risks(plan)),
-    );
-    let findings = findings.into_iter().map(|it| {
-        let is_service = it.subject.kind == SubjectKind::Service;
-        let place = plan.places.get(&it.subject.name).filter(|_| is_service);
-        it.at(place.cloned())
-    });
-    let findings: Vec<RatedFinding> = findings.collect();
+
+    let findings = findings(plan, problems, observed, mask);
+
     // Mask the names of routes only now, because the code above needs the full names to match
     // routes.
     let cut = plan.cut_routes.iter_mut().map(|it| &mut it.route);
     for route in plan.routes.iter_mut().map(|it| &mut it.route).chain(cut) {
         mask.edit(route);
     }
+
     let verdict = &mut plan.verdict;
     verdict.fail(plan.refusal.clone());
     verdict.find(&format!("plan/{}", plan.stack), findings);
     verdict.cut_short.extend_from_slice(&plan.unknown);
+    add_assumptions(plan);
+}
+
+/// Returns the findings of a plan, those about services with their places in the stack files.
+fn findings(
+    plan: &DeploymentPlan,
+    problems: &[ServiceProblem],
+    mut observed: Vec<SwarmFinding>,
+    mask: &ValueMask,
+) -> Vec<RatedFinding> {
+    let mut findings = service_problem_findings(plan, problems);
+    observed.retain(|other| {
+        let weakness = (other.kind, &other.subject);
+        findings.iter().all(|listed| listed.weakness() != weakness)
+    });
+    findings.extend(observed.into_iter().map(|it| rate_observed(plan, it)));
+    findings.extend(route_findings(plan, mask));
+    findings.extend(plan.risks.iter().map(|risk| risk_finding(plan, risk)));
+
+    findings
+        .into_iter()
+        .map(|finding| {
+            let place = match finding.subject.kind {
+                SubjectKind::Service => plan.places.get(&finding.subject.name).cloned(),
+                _ => None,
+            };
+            finding.at(place)
+        })
+        .collect()
+}
+
+fn add_assumptions(plan: &mut DeploymentPlan) {
+    let has_effect = plan.has_changes() && !plan.timeline.is_empty();
+    let verdict = &mut plan.verdict;
+
     verdict.assumed.retain(|it| !it.is(AssumptionKind::Image));
-    if plan.changes.iter().any(|it| it.action != ChangeKind::Keep) && !plan.timeline.is_empty() {
+    if has_effect {
         verdict.assume(
             AssumptionKind::DeployedImage,
             plan.undescribed_images.clone(),
@@ -172,99 +220,124 @@ pub(super) fn add_spec_findings(
     scenario: &Scenario,
     config: Option<&StackConfig>,
 ) {
-    let mut found = spec_findings(after.swarm(), scenario, &|it| {
-        plan.places.contains_key(it.name())
+    let mut findings = spec_findings(after.swarm(), scenario, &|service| {
+        plan.places.contains_key(service.name())
     });
-    found.extend(config.iter().flat_map(|it| dropped_ports(&plan.stack, it)));
-    let placed = found.into_iter().map(|it| {
-        let place = plan.places.get(&it.subject.name).cloned();
-        it.at(place)
+    if let Some(config) = config {
+        findings.extend(dropped_ports(&plan.stack, config));
+    }
+
+    let placed = findings.into_iter().map(|finding| {
+        let place = plan.places.get(&finding.subject.name).cloned();
+        finding.at(place)
     });
     plan.verdict.add_findings(placed.collect());
 }
 
 /// Returns a finding for each problem that the stack's services still have after the deployment.
 /// These fail the plan, except for a pending task that may fit in the real cluster.
-fn of_service_problems(plan: &DeploymentPlan, troubles: &[ServiceProblem]) -> Vec<RatedFinding> {
-    let mut found = Vec::new();
-    for own in troubles.chunk_by(|a, b| a.service == b.service) {
-        let short = own.iter().filter(|it| !it.is_unplaced);
-        found.extend(short.enumerate().map(|(index, it)| {
-            let one = RatedFinding::from(it.finding()).failing(true);
-            let one = one.with_former_rating("short", FindingSeverity::of_shortfall(it.running));
-            if index == 0 { one.called("short") } else { one }
-        }));
-        let Some(task) = plan
-            .unplaced
-            .iter()
-            .find(|it| it.service() == own[0].service)
-        else {
-            continue;
-        };
-        let is_cause =
-            |it: &&ServiceProblem| it.kind.is_shortage() || it.kind == FindingKind::UpdateStuck;
-        let mut one = own.iter().find(is_cause).unwrap_or(&own[0]).finding();
-        one.remedy = task.messages.first().cloned().or(one.remedy);
-        let mut former = FindingSeverity::High;
-        if task.may_fit {
-            (former, one.severity) = (FindingSeverity::Medium, FindingSeverity::Medium);
+fn service_problem_findings(
+    plan: &DeploymentPlan,
+    problems: &[ServiceProblem],
+) -> Vec<RatedFinding> {
+    let mut findings = Vec::new();
+    for service_problems in problems.chunk_by(|a, b| a.service == b.service) {
+        let shortfalls = service_problems.iter().filter(|it| !it.is_unplaced);
+        for (index, problem) in shortfalls.enumerate() {
+            let finding = RatedFinding::from(problem.finding())
+                .failing(true)
+                .with_former_rating("short", FindingSeverity::of_shortfall(problem.running));
+            findings.push(if index == 0 {
+                finding.called("short")
+            } else {
+                finding
+            });
         }
-        let one = RatedFinding::from(one).called("unplaced");
-        found.push(
-            one.with_former_rating("unplaced", former)
-                .failing(!task.may_fit),
-        );
+
+        let service = &service_problems[0].service;
+        if let Some(task) = plan.unplaced.iter().find(|it| it.service() == service) {
+            findings.push(unplaced_finding(task, service_problems));
+        }
     }
-    found
+    findings
 }
 
-fn of_observed(plan: &DeploymentPlan, one: SwarmFinding) -> RatedFinding {
+/// Returns the finding for a task that fits on no node. `problems` are those of its service, and
+/// not empty.
+fn unplaced_finding(task: &Unplaced, problems: &[ServiceProblem]) -> RatedFinding {
+    let cause = problems
+        .iter()
+        .find(|problem| problem.kind.is_shortage() || problem.kind == FindingKind::UpdateStuck);
+    let mut finding = cause.unwrap_or(&problems[0]).finding();
+    finding.remedy = task.messages.first().cloned().or(finding.remedy);
+
+    let former_severity = if task.may_fit {
+        finding.severity = FindingSeverity::Medium;
+        FindingSeverity::Medium
+    } else {
+        FindingSeverity::High
+    };
+    RatedFinding::from(finding)
+        .called("unplaced")
+        .with_former_rating("unplaced", former_severity)
+        .failing(!task.may_fit)
+}
+
+fn rate_observed(plan: &DeploymentPlan, finding: SwarmFinding) -> RatedFinding {
     let mut interruptions = plan.interruptions.iter();
-    let own = interruptions.find(|it| it.service == one.subject.name && it.running == 0);
-    match own.filter(|_| one.kind == FindingKind::Outage) {
-        Some(own) => RatedFinding::from(one)
-            .with_former_rating("outage", FindingSeverity::of_outage(own.down_ns)),
-        None => one.into(),
+    let outage = interruptions.find(|it| it.service == finding.subject.name && it.running == 0);
+    match outage {
+        Some(outage) if finding.kind == FindingKind::Outage => RatedFinding::from(finding)
+            .with_former_rating("outage", FindingSeverity::of_outage(outage.down_ns)),
+        _ => finding.into(),
     }
 }
 
 /// Returns findings for the requests that fail during the deployment, and for the routes that stay
 /// broken after it.
-fn of_routes(plan: &DeploymentPlan, mask: &ValueMask) -> impl Iterator<Item = RatedFinding> {
-    plan.routes.iter().filter_map(|it| {
-        let route = &mask.text(&it.route);
-        if !it.stays_broken {
-            return SwarmFinding::requests(route, it.failed_requests, it.requests).map(Into::into);
+fn route_findings(plan: &DeploymentPlan, mask: &ValueMask) -> impl Iterator<Item = RatedFinding> {
+    plan.routes.iter().filter_map(|result| {
+        let route = &mask.text(&result.route);
+        if !result.stays_broken {
+            return SwarmFinding::requests(route, result.failed_requests, result.requests)
+                .map(Into::into);
         }
-        let cut = plan.cut_routes.iter().find(|cut| cut.route == it.route);
-        let message = cut.map_or_else(|| finding::route_broken(route), |it| it.message.clone());
-        let one = RatedFinding::from(SwarmFinding::new(FindingKind::Route, route, message));
-        Some(one.failing(cut.is_some_and(|it| it.fails)))
+
+        let cut = plan.cut_routes.iter().find(|cut| cut.route == result.route);
+        let message = match cut {
+            Some(cut) => cut.message.clone(),
+            None => finding::route_broken(route),
+        };
+        let finding = RatedFinding::from(SwarmFinding::new(FindingKind::Route, route, message));
+        Some(finding.failing(cut.is_some_and(|it| it.fails)))
     })
 }
 
-fn of_risks(plan: &DeploymentPlan) -> impl Iterator<Item = RatedFinding> {
-    plan.risks.iter().map(|risk| {
-        let (kind, subject) = (risk.kind.finding(), &risk.subject);
-        let service = TaskName::parse(subject).service;
-        let is_task = plan.places.contains_key(service) || kind == FindingKind::DataLeftBehind;
-        let name = if is_task { service } else { subject };
-        let mut one = risk.finding(name);
-        // Drop the generic advice to add replicas, which does not help a service that only one node
-        // can run.
-        one.remedy.take_if(|_| risk.kind == RiskKind::OneNode);
-        if kind == FindingKind::DataLeftBehind && risk.message.arg("target").is_some() {
-            // The task has not moved, but mounts another volume at the same path. So advise keeping
-            // the old volume.
-            one.remedy = Some(finding::keep_volume());
-        }
-        let one = RatedFinding::from(one);
-        match risk.kind {
-            RiskKind::OneNode => one
-                .called("one-node")
-                .with_former_rating("one-node", FindingSeverity::Medium),
-            RiskKind::Quorum => one.with_id("quorum", name),
-            _ => one.with_id(kind.as_str(), name),
-        }
-    })
+fn risk_finding(plan: &DeploymentPlan, risk: &Risk) -> RatedFinding {
+    let kind = risk.kind.finding();
+    let subject = &risk.subject;
+    let service = TaskName::parse(subject).service;
+    let is_task = plan.places.contains_key(service) || kind == FindingKind::DataLeftBehind;
+    let name = if is_task { service } else { subject };
+
+    let mut finding = risk.finding(name);
+    // Drop the generic advice to add replicas, which does not help a service that only one node
+    // can run.
+    if risk.kind == RiskKind::OneNode {
+        finding.remedy = None;
+    }
+    if kind == FindingKind::DataLeftBehind && risk.message.arg("target").is_some() {
+        // The task has not moved, but mounts another volume at the same path. So advise keeping
+        // the old volume.
+        finding.remedy = Some(finding::keep_volume());
+    }
+
+    let finding = RatedFinding::from(finding);
+    match risk.kind {
+        RiskKind::OneNode => finding
+            .called("one-node")
+            .with_former_rating("one-node", FindingSeverity::Medium),
+        RiskKind::Quorum => finding.with_id("quorum", name),
+        _ => finding.with_id(kind.as_str(), name),
+    }
 }

@@ -32,9 +32,9 @@ pub struct Loss {
 /// Simulates the failure of each ready node that runs tasks, up to `NODES_TRIED_MAX`. Returns the
 /// results, and notes on what was not simulated. Managers that the quorum needs are skipped,
 /// because a separate risk covers them.
-fn losses(simulation: &Simulation) -> (Vec<Loss>, Vec<String>) {
+fn simulate_losses(simulation: &Simulation) -> (Vec<Loss>, Vec<String>) {
     let store = &simulation.swarm().kernel.store;
-    let running_on = |node: &Node| {
+    let running_task_count = |node: &Node| {
         store
             .tasks_of_node(node.id)
             .filter(|task| task.status.state == TaskState::Running)
@@ -43,8 +43,9 @@ fn losses(simulation: &Simulation) -> (Vec<Loss>, Vec<String>) {
     let ready = store
         .nodes()
         .filter(|node| node.status.state == NodeState::Ready);
-    let mut nodes: Vec<&Arc<Node>> = ready.filter(|node| running_on(node) > 0).collect();
-    let (mut losses, mut unknown) = (Vec::new(), Vec::new());
+    let mut nodes: Vec<&Arc<Node>> = ready.filter(|node| running_task_count(node) > 0).collect();
+
+    let mut unknown = Vec::new();
     if nodes.len() > NODES_TRIED_MAX {
         unknown.push(format!(
             "what the loss of {} of {} nodes does: \
@@ -52,14 +53,17 @@ fn losses(simulation: &Simulation) -> (Vec<Loss>, Vec<String>) {
             nodes.len() - NODES_TRIED_MAX,
             nodes.len()
         ));
-        nodes.order_by_key(|node| std::cmp::Reverse(running_on(node)));
+        nodes.order_by_key(|node| std::cmp::Reverse(running_task_count(node)));
         nodes.truncate(NODES_TRIED_MAX);
     }
+
     let waiting_before = unplaced(simulation.swarm(), None);
+    let mut losses = Vec::new();
     for node in nodes.into_iter().map(|node| node.hostname()) {
         match lose(simulation, &[node]) {
             NodeLossOutcome::Replaced(fork) => {
-                let (cpu_left_nano, memory_left_bytes) = left(&fork.swarm().kernel.store);
+                let (cpu_left_nano, memory_left_bytes) =
+                    free_cpu_and_memory(&fork.swarm().kernel.store);
                 losses.push(Loss {
                     node: node.to_owned(),
                     cpu_left_nano,
@@ -88,10 +92,11 @@ pub(super) struct PlanLosses<'s> {
 }
 
 impl<'s> PlanLosses<'s> {
-    pub(super) fn of(start: &Simulation, end: &Simulation, stacks: &'s [Deployment]) -> Self {
-        let (after, unknown) = losses(end);
+    pub(super) fn simulate(start: &Simulation, end: &Simulation, stacks: &'s [Deployment]) -> Self {
+        let (after, unknown) = simulate_losses(end);
+        let (before, _) = simulate_losses(start);
         Self {
-            before: losses(start).0,
+            before,
             after,
             unknown,
             stacks,
@@ -114,42 +119,58 @@ impl<'s> PlanLosses<'s> {
     /// Reduces `losses` to the tasks that the plan of `stack` reports, which are its own. The last
     /// stack also reports tasks from outside of the plan, if they fitted on another node before the
     /// deployment.
-    pub(super) fn of_interest(&self, store: &Store, losses: &[Loss], stack: &str) -> Vec<Loss> {
-        let is_of = |one: &Unplaced, stack: &str| {
-            store
-                .service_by_name(one.service())
-                .is_some_and(|it| belongs(&it.spec.annotations.labels, stack))
-        };
-        let is_side_effect = |node: &str, one: &Unplaced| {
-            let mut same = self.before.iter().filter(|loss| loss.node == node);
-            !same.any(|loss| loss.unplaced.iter().any(|known| known.task == one.task))
-                && !self.stacks.iter().any(|it| is_of(one, &it.stack))
-        };
-        let told = losses.iter().map(|loss| {
-            let unplaced = loss.unplaced.iter().filter(|one| {
-                is_of(one, stack) || self.is_last(stack) && is_side_effect(&loss.node, one)
-            });
-            Loss {
-                node: loss.node.clone(),
-                unplaced: unplaced.cloned().collect(),
-                ..*loss
-            }
-        });
-        told.collect()
+    pub(super) fn reported_by(&self, store: &Store, losses: &[Loss], stack: &str) -> Vec<Loss> {
+        losses
+            .iter()
+            .map(|loss| {
+                let unplaced = loss.unplaced.iter().filter(|task| {
+                    is_in_stack(store, task, stack)
+                        || self.is_last(stack) && self.is_side_effect(store, &loss.node, task)
+                });
+                Loss {
+                    node: loss.node.clone(),
+                    unplaced: unplaced.cloned().collect(),
+                    ..*loss
+                }
+            })
+            .collect()
+    }
+
+    /// Whether a task is from outside of the plan, and survived the loss of `node` before the
+    /// deployment.
+    fn is_side_effect(&self, store: &Store, node: &str, task: &Unplaced) -> bool {
+        let was_unplaced = self
+            .before
+            .iter()
+            .filter(|loss| loss.node == node)
+            .flat_map(|loss| &loss.unplaced)
+            .any(|old| old.task == task.task);
+        !was_unplaced
+            && !self
+                .stacks
+                .iter()
+                .any(|it| is_in_stack(store, task, &it.stack))
     }
 }
 
+fn is_in_stack(store: &Store, task: &Unplaced, stack: &str) -> bool {
+    store
+        .service_by_name(task.service())
+        .is_some_and(|service| belongs(&service.spec.annotations.labels, stack))
+}
+
 /// The unreserved CPU and memory of all nodes that take tasks.
-fn left(store: &Store) -> (i64, i64) {
+fn free_cpu_and_memory(store: &Store) -> (i64, i64) {
     let takes_tasks = |node: &&Arc<Node>| {
         node.spec.availability == Availability::Active && node.status.state == NodeState::Ready
     };
-    let nodes = store.nodes().filter(takes_tasks);
-    let rooms = nodes.map(|node| NodeCapacity::of(store, node));
-    rooms.fold((0, 0), |(cpu_nano, memory_bytes), room| {
-        (
-            cpu_nano.saturating_add(room.cpu_free_nano()),
-            memory_bytes.saturating_add(room.memory_free_bytes()),
-        )
-    })
+
+    let mut cpu_nano: i64 = 0;
+    let mut memory_bytes: i64 = 0;
+    for node in store.nodes().filter(takes_tasks) {
+        let capacity = NodeCapacity::of(store, node);
+        cpu_nano = cpu_nano.saturating_add(capacity.cpu_free_nano());
+        memory_bytes = memory_bytes.saturating_add(capacity.memory_free_bytes());
+    }
+    (cpu_nano, memory_bytes)
 }

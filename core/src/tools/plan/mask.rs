@@ -69,9 +69,14 @@ pub(super) struct HiddenValues {
 impl HiddenValues {
     /// Returns the values to hide for each stack. All share one mask. `context` is the cluster
     /// before any is deployed.
-    pub(super) fn of(context: &Context, scenario: &Scenario, stacks: &[Deployment]) -> Vec<Self> {
+    pub(super) fn for_stacks(
+        context: &Context,
+        scenario: &Scenario,
+        stacks: &[Deployment],
+    ) -> Vec<Self> {
         let mut values = KnownValues::default();
         values.add_swarm(context);
+
         // Switch to the first manager to get its current variables. The client still has those of
         // its last program, which lack any later `export`.
         let mut client = context.client.clone();
@@ -81,6 +86,7 @@ impl HiddenValues {
             .map(|it| values.read_stack(&client, &it.files, &it.stack))
             .collect();
         values.add_used_by(scenario);
+
         let mask = values.mask();
         words
             .into_iter()
@@ -104,97 +110,131 @@ impl HiddenValues {
     }
 
     fn mask_field(&self, service: &str, field: &mut Field) {
-        let (path, plain) = (
-            field.path.as_str(),
-            [field.before.clone(), field.after.clone()],
-        );
-        let is_open = OPEN_FIELDS.iter().any(|start| path.starts_with(start))
-            || [LABEL_IMAGE, LABEL_NAMESPACE]
-                .iter()
-                .any(|it| path.ends_with(it));
-        let is_environment = path.ends_with("ContainerSpec.Env");
-        let keys = FIELD_KEYS.iter().find(|(part, _)| path.contains(part));
-        let variables = self.words.hidden.iter().filter(|it| match &it.place {
-            _ if is_open || is_environment => false,
-            Some((own, key)) => {
-                own == service
-                    && keys.map_or(key != "environment", |(_, keys)| {
-                        keys.contains(&key.as_str())
-                    })
-            }
-            // A variable outside of services may be in a volume's options, which the spec has under
-            // `Mounts`.
-            None => path.ends_with(".Mounts"),
-        });
-        let own = ValueMask::of_field(variables.clone().map(|it| (&*it.name, &*it.value)));
-        let has_variables = variables.count() > 0;
-        let mut sides = [&mut field.before, &mut field.after];
-        for side in &mut sides {
-            each_text(side.iter_mut(), &mut |text| {
+        let plain_before = texts(field.before.as_ref());
+        let plain_after = texts(field.after.as_ref());
+
+        let is_environment = field.path.ends_with("ContainerSpec.Env");
+        let hides_old_words = !is_environment && !is_open(&field.path);
+        let variables = if hides_old_words {
+            self.variables_in(service, &field.path)
+        } else {
+            Vec::new()
+        };
+        let field_mask = ValueMask::of_field(variables.iter().copied());
+
+        each_text(
+            field.before.iter_mut().chain(&mut field.after),
+            &mut |text| {
                 if is_environment {
+                    // Keep only the name of the variable.
                     text.truncate(text.find('=').unwrap_or(text.len()));
                 } else {
-                    own.edit(text);
+                    field_mask.edit(text);
                     self.mask.edit(text);
                 }
-            });
+            },
+        );
+        if hides_old_words {
+            let is_free_text = !variables.is_empty() || holds_free_text(&field.path);
+            self.hide_unknown_values(field, is_free_text);
         }
-        if !is_open && !is_environment {
-            let [before, after] = &mut sides;
-            // A field that `FIELD_KEYS` does not list may hold any text.
-            let is_free = has_variables
-                || keys.is_none()
-                || path.split('.').any(|it| FREE_TEXTS.contains(&it));
-            let new = all_text(after.as_ref());
-            let mut new: Vec<&str> = new.split(is_apart).collect();
-            new.order();
-            if let Some(old) = before {
-                let is_known =
-                    |word: &str| self.words.has(word) || new.binary_search(&word).is_ok();
-                hide_old_words(old, is_free, &is_known);
-            }
-            for value in sides.iter_mut().filter_map(|side| side.as_mut()) {
-                // For labels, driver options and sysctls, the path ends in a user's key, which may
-                // identify a password.
-                let key = ["Labels.", "Options.", "Sysctls."]
-                    .iter()
-                    .find_map(|it| path.split_once(it));
-                hide_credentials(key.map_or("", |(_, key)| key), value);
-            }
-        }
-        mark_hidden_changes(&mut sides, &plain);
+        mark_hidden_changes(field, &plain_before, &plain_after);
+
         // Mask the path too, because the key of a label or an option can come from a variable.
-        let key = field.path.find("Labels.").or(field.path.find("Options."));
-        let mut key = field.path.split_off(key.unwrap_or(field.path.len()));
-        own.edit(&mut key);
+        let key_start = field.path.find("Labels.").or(field.path.find("Options."));
+        let mut key = field.path.split_off(key_start.unwrap_or(field.path.len()));
+        field_mask.edit(&mut key);
         field.path += &self.mask.text(&key);
     }
+
+    /// Returns the names and values of the hidden variables that may end up in a field of a service.
+    fn variables_in(&self, service: &str, path: &str) -> Vec<(&str, &str)> {
+        let keys = stack_keys(path);
+        let sets_field = |key: &str| match keys {
+            Some(keys) => keys.contains(&key),
+            None => key != "environment",
+        };
+
+        self.words
+            .hidden
+            .iter()
+            .filter(|variable| match &variable.place {
+                Some((user, key)) => user == service && sets_field(key),
+                // A variable outside of services may be in a volume's options, which the spec has
+                // under `Mounts`.
+                None => path.ends_with(".Mounts"),
+            })
+            .map(|variable| (&*variable.name, &*variable.value))
+            .collect()
+    }
+
+    /// Hides what no mask knows: the old words that neither the stack files nor the new value have,
+    /// and whatever looks like a credential.
+    fn hide_unknown_values(&self, field: &mut Field, is_free_text: bool) {
+        let new_text = all_text(field.after.as_ref());
+        let mut new_words: Vec<&str> = new_text.split(is_apart).collect();
+        new_words.order();
+        if let Some(old) = &mut field.before {
+            let is_known =
+                |word: &str| self.words.has(word) || new_words.binary_search(&word).is_ok();
+            hide_old_words(old, is_free_text, &is_known);
+        }
+
+        // For labels, driver options and sysctls, the path ends in a user's key, which may identify
+        // a password.
+        let key = ["Labels.", "Options.", "Sysctls."]
+            .iter()
+            .find_map(|map| field.path.split_once(map))
+            .map_or("", |(_, key)| key);
+        for value in field.before.iter_mut().chain(&mut field.after) {
+            hide_credentials(key, value);
+        }
+    }
+}
+
+/// Whether a plan shows the old value of the field at `path`.
+fn is_open(path: &str) -> bool {
+    OPEN_FIELDS.iter().any(|start| path.starts_with(start))
+        || path.ends_with(LABEL_IMAGE)
+        || path.ends_with(LABEL_NAMESPACE)
+}
+
+/// Returns the keys of a stack file that set the field at `path`, if `FIELD_KEYS` lists it.
+fn stack_keys(path: &str) -> Option<&'static [&'static str]> {
+    let &(_, keys) = FIELD_KEYS.iter().find(|(part, _)| path.contains(part))?;
+    Some(keys)
+}
+
+/// Whether a field may hold any text. That is assumed of all that `FIELD_KEYS` does not list.
+fn holds_free_text(path: &str) -> bool {
+    stack_keys(path).is_none() || path.split('.').any(|part| FREE_TEXTS.contains(&part))
 }
 
 /// Masks each word of an old value for which `is_known` is false. Only fields with arbitrary text
 /// are affected.
-fn hide_old_words(old: &mut Value, is_free: bool, is_known: &dyn Fn(&str) -> bool) {
+fn hide_old_words(old: &mut Value, is_free_text: bool, is_known: &dyn Fn(&str) -> bool) {
     match old {
-        Value::String(text) if is_free => {
+        Value::String(text) if is_free_text => {
             let words = text.split_inclusive(is_apart).map(|part| {
                 let word = part.trim_end_matches(is_apart);
                 // Keep `CMD`, `CMD-SHELL` and `NONE` visible, since they are docker's own prefixes
                 // of a health check.
                 let is_kept = ["", "CMD", "CMD-SHELL", "NONE"].contains(&word) || is_known(word);
-                [if is_kept { word } else { MASK }, &part[word.len()..]].concat()
+                let separator = &part[word.len()..];
+                [if is_kept { word } else { MASK }, separator].concat()
             });
             *text = words.collect();
         }
         Value::Array(items) => {
             for item in items {
-                hide_old_words(item, is_free, is_known);
+                hide_old_words(item, is_free_text, is_known);
             }
         }
         Value::Object(fields) => {
             for (key, value) in fields.iter_mut().filter(|(key, _)| *key != "Type") {
                 hide_old_words(
                     value,
-                    is_free || FREE_TEXTS.contains(&key.as_str()),
+                    is_free_text || FREE_TEXTS.contains(&key.as_str()),
                     is_known,
                 );
             }
@@ -222,47 +262,69 @@ fn hide_credentials(key: &str, value: &mut Value) {
     }
 }
 
-/// Adds `(old value)` and `(new value)` to texts that differ only in what is hidden.
-fn mark_hidden_changes(sides: &mut [&mut Option<Value>; 2], plain: &[Option<Value>; 2]) {
-    let texts = |value: &Option<Value>| {
-        let mut texts = Vec::new();
-        each_text(value.clone().iter_mut(), &mut |text| {
-            texts.push(text.clone());
-        });
-        texts
-    };
-    let (plain, shown) = (
-        plain.each_ref().map(texts),
-        [texts(sides[0]), texts(sides[1])],
-    );
-    for (own, other, note) in [(0, 1, " (old value)"), (1, 0, " (new value)")] {
-        let mut originals = plain[own].iter();
-        each_text(sides[own].iter_mut(), &mut |text| {
-            let is_changed = originals
-                .next()
-                .is_some_and(|it| !plain[other].contains(it));
-            if is_changed && shown[other].contains(text) {
-                text.push_str(note);
-            }
-        });
+/// Adds `(old value)` and `(new value)` to texts that differ only in what is hidden. `plain_before`
+/// and `plain_after` are the [`texts`] of the field before it was masked.
+fn mark_hidden_changes(field: &mut Field, plain_before: &[String], plain_after: &[String]) {
+    let shown_before = texts(field.before.as_ref());
+    let shown_after = texts(field.after.as_ref());
+
+    if let Some(old) = &mut field.before {
+        mark_lookalikes(old, plain_before, plain_after, &shown_after, " (old value)");
+    }
+    if let Some(new) = &mut field.after {
+        mark_lookalikes(
+            new,
+            plain_after,
+            plain_before,
+            &shown_before,
+            " (new value)",
+        );
     }
 }
 
-fn all_text(value: Option<&Value>) -> String {
-    let mut all = String::new();
-    each_text(value.cloned().iter_mut(), &mut |text| {
-        all.extend([text, " "]);
+/// Appends `note` to each masked text of one side of a change that only seems to be on the other
+/// side too.
+fn mark_lookalikes(
+    masked: &mut Value,
+    plain: &[String],
+    other_plain: &[String],
+    other_shown: &[String],
+    note: &str,
+) {
+    let mut originals = plain.iter();
+    each_text(std::iter::once(masked), &mut |text| {
+        let is_changed = originals.next().is_some_and(|it| !other_plain.contains(it));
+        if is_changed && other_shown.contains(text) {
+            text.push_str(note);
+        }
     });
-    all
 }
 
+/// Returns the strings within a value, in the order of [`each_text`].
+fn texts(value: Option<&Value>) -> Vec<String> {
+    let mut texts = Vec::new();
+    each_text(value.cloned().iter_mut(), &mut |text| {
+        texts.push(text.clone());
+    });
+    texts
+}
+
+fn all_text(value: Option<&Value>) -> String {
+    let mut joined = String::new();
+    each_text(value.cloned().iter_mut(), &mut |text| {
+        joined.extend([text, " "]);
+    });
+    joined
+}
+
+/// Calls `edit` on each string within some values, at any depth.
 fn each_text<'v>(values: impl Iterator<Item = &'v mut Value>, edit: &mut dyn FnMut(&mut String)) {
-    let mut left: Vec<&mut Value> = values.collect();
-    while let Some(value) = left.pop() {
+    let mut pending: Vec<&mut Value> = values.collect();
+    while let Some(value) = pending.pop() {
         match value {
             Value::String(text) => edit(text),
-            Value::Array(items) => left.extend(items),
-            Value::Object(fields) => left.extend(fields.values_mut()),
+            Value::Array(items) => pending.extend(items),
+            Value::Object(fields) => pending.extend(fields.values_mut()),
             _ => {}
         }
     }

@@ -101,15 +101,10 @@ impl Deployment {
         let Ok(config) = compose::load_files(client, &self.files, Purpose::Deploy) else {
             return Default::default();
         };
+
         let networks = compose::networks(&self.stack, &config);
-        (
-            networks
-                .own
-                .into_iter()
-                .map(|it| it.annotations.name)
-                .collect(),
-            networks.external.into_iter().collect(),
-        )
+        let created = networks.own.into_iter().map(|it| it.annotations.name);
+        (created.collect(), networks.external.into_iter().collect())
     }
 
     /// The command that deploys the stack.
@@ -119,24 +114,19 @@ impl Deployment {
         let names_engine = ["DOCKER_HOST", "DOCKER_CONTEXT"]
             .iter()
             .any(|name| cluster.environment.contains_key(*name));
-        let mut words = vec![format!(
-            "docker {}stack deploy --detach",
-            if names_engine { "-H localhost " } else { "" }
-        )];
+        let host_flag = if names_engine { "-H localhost " } else { "" };
+        let mut words = vec![format!("docker {host_flag}stack deploy --detach")];
+
         if self.prune {
             words.push("--prune".to_owned());
         }
-        words.extend(
-            options
-                .with_registry_auth
-                .then(|| "--with-registry-auth".to_owned()),
-        );
-        words.extend(
-            options
-                .resolve_image
-                .iter()
-                .map(|it| format!("--resolve-image {}", quoted(it))),
-        );
+        if options.with_registry_auth {
+            words.push("--with-registry-auth".to_owned());
+        }
+        if let Some(mode) = &options.resolve_image {
+            words.push(format!("--resolve-image {}", quoted(mode)));
+        }
+
         for file in &self.files {
             words.push(format!("-c {}", quoted(&flag_field(file))));
         }
@@ -279,16 +269,16 @@ impl Shortfall {
 
     /// Converts a service's problem. Returns `None` for tasks without a node, which are reported as
     /// [`Unplaced`].
-    pub(crate) fn of(trouble: &ServiceProblem) -> Option<Self> {
+    pub(crate) fn of(problem: &ServiceProblem) -> Option<Self> {
         let text = |it: &Option<Message>| it.as_ref().map(ToString::to_string).unwrap_or_default();
-        (!trouble.is_unplaced).then(|| Self {
-            service: trouble.service.clone(),
-            running: trouble.running,
-            wanted: trouble.wanted,
-            why: text(&trouble.why),
-            way_out: text(&trouble.remedy),
-            message: trouble.why.clone(),
-            remedy: trouble.remedy.clone(),
+        (!problem.is_unplaced).then(|| Self {
+            service: problem.service.clone(),
+            running: problem.running,
+            wanted: problem.wanted,
+            why: text(&problem.why),
+            way_out: text(&problem.remedy),
+            message: problem.why.clone(),
+            remedy: problem.remedy.clone(),
         })
     }
 }
@@ -296,7 +286,11 @@ impl Shortfall {
 impl Interruption {
     /// Returns the interruption of a service, or `None` if it always had as many tasks as before.
     pub(crate) fn of(service: &ServiceUptime) -> Option<Self> {
-        let lowest = service.lowest.filter(|_| service.has_changed())?;
+        if !service.has_changed() {
+            return None;
+        }
+
+        let lowest = service.lowest?;
         Some(Self {
             service: service.service.clone(),
             running: lowest.available,
@@ -312,6 +306,7 @@ impl DeploymentPlan {
     pub fn relative_to(&mut self, folder: &str) {
         let folder = format!("{folder}/");
         let shorten = |text: &mut String| *text = text.replace(&folder, "");
+
         let places = self.refused_at.iter_mut().chain(self.places.values_mut());
         let texts = self
             .refusal

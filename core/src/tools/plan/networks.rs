@@ -22,6 +22,7 @@ pub(super) fn kept(before: &Store, stack: &str, config: &StackConfig) -> Vec<Ris
         if keys.is_empty() {
             continue;
         }
+
         let message = message::network_kept(&keys);
         let keys = keys.join(", ");
         risks.push(Risk::new(RiskKind::NetworkKept, name, keys, message));
@@ -34,55 +35,66 @@ fn differences(present: &Network, wanted: &StackNetwork) -> Vec<&'static str> {
     let spec = &present.spec;
     let subnets: Vec<&String> = spec.ipam.iter().map(|range| &range.subnet).collect();
     // Compare subnets only if the file has one. Otherwise the swarm has chosen the existing subnet.
-    let is_elsewhere =
+    let has_other_subnets =
         !wanted.subnets.is_empty() && subnets != wanted.subnets.iter().collect::<Vec<_>>();
-    let all = [
+
+    let keys = [
         ("driver", spec.driver_name != wanted.driver),
         ("driver_opts", spec.driver_options != wanted.driver_opts),
         ("internal", spec.internal != wanted.internal),
         ("attachable", spec.attachable != wanted.attachable),
-        ("ipam", is_elsewhere),
+        ("ipam", has_other_subnets),
         (
             "labels",
             spec.annotations.labels != wanted.annotations.labels,
         ),
     ];
-    let other = all.into_iter().filter(|(_, is_other)| *is_other);
-    other.map(|(key, _)| key).collect()
+    keys.into_iter()
+        .filter(|(_, differs)| *differs)
+        .map(|(key, _)| key)
+        .collect()
 }
 
 /// Returns a risk for each network alias in the stack that a service outside of the stack also has
 /// on the same network (libnetwork, `ResolveName`).
 pub(super) fn shared_names(context: &Context, stack: &str) -> Vec<Risk> {
     let services = context.store.services().map(|it| &**it);
-    let (own, others): (Vec<&Service>, Vec<&Service>) =
+    let (in_stack, others): (Vec<&Service>, Vec<&Service>) =
         services.partition(|it| belongs(&it.spec.annotations.labels, stack));
+
     let mut risks = Vec::new();
-    for service in own {
+    for service in in_stack {
         for attached in &service.spec.task.networks {
-            let Some(network) = context.store.networks().find(|it| {
-                context.ids.text(it.id) == attached.target && it.spec.driver_name == OVERLAY
-            }) else {
+            let Some(network) = overlay_network(context, &attached.target) else {
                 continue;
             };
-            let has = |other: &Service, name: &String| {
-                let mut shared = other
-                    .spec
-                    .task
-                    .networks
+
+            for alias in &attached.aliases {
+                let rivals = others
                     .iter()
-                    .filter(|it| it.target == attached.target);
-                shared.any(|it| other.name() == name || it.aliases.contains(name))
-            };
-            for name in &attached.aliases {
-                let taken = others.iter().filter(|it| has(it, name));
-                let told =
-                    taken.map(|other| message::name_taken(name, network.name(), other.name()));
-                risks.extend(
-                    told.map(|it| Risk::with_full_message(RiskKind::NameTaken, service.name(), it)),
-                );
+                    .filter(|other| answers_to(other, &attached.target, alias));
+                risks.extend(rivals.map(|rival| {
+                    let message = message::name_taken(alias, network.name(), rival.name());
+                    Risk::with_full_message(RiskKind::NameTaken, service.name(), message)
+                }));
             }
         }
     }
     risks
+}
+
+fn overlay_network<'c>(context: &'c Context, id: &str) -> Option<&'c Network> {
+    context
+        .store
+        .networks()
+        .map(|network| &**network)
+        .find(|network| context.ids.text(network.id) == id && network.spec.driver_name == OVERLAY)
+}
+
+/// Whether a service has a name or an alias on a network.
+fn answers_to(service: &Service, network_id: &str, name: &str) -> bool {
+    let attachments = service.spec.task.networks.iter();
+    attachments
+        .filter(|attached| attached.target == network_id)
+        .any(|attached| service.name() == name || attached.aliases.iter().any(|it| it == name))
 }

@@ -4,13 +4,13 @@ use super::Risk;
 use super::losses::PlanLosses;
 use super::mask::HiddenValues;
 use super::{
-    Deployment, DeploymentPlan, Interruption, PlanEvent, PlanOptions, SCHEMA_VERSION, Shortfall,
-    Unplaced, WATCH_NS, chance, changes, data, judge, networks, requests, risks, routes,
+    Deployment, DeploymentPlan, Interruption, ObjectChange, PlanEvent, PlanOptions, SCHEMA_VERSION,
+    Shortfall, Unplaced, WATCH_NS, chance, changes, data, judge, networks, requests, risks, routes,
 };
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::ServiceId;
 use crate::base::time::{MINUTE, SimTime, format_duration};
-use crate::docker::compose::{self, Purpose, StackConfig};
+use crate::docker::compose::{self, ComposeError, Purpose, StackConfig};
 use crate::run::availability::uptime::{self, ServiceUptime};
 use crate::run::report::document::FileLocation;
 use crate::run::report::finding::{FindingKind, ServiceProblem, SwarmFinding, SwarmObserver};
@@ -42,51 +42,36 @@ pub(crate) fn plan_in_turn(
     let hidden = if options.shows_values {
         Vec::new()
     } else {
-        HiddenValues::of(&start.swarm().kernel, scenario, stacks)
+        HiddenValues::for_stacks(&start.swarm().kernel, scenario, stacks)
     };
     let start = start.with_mask(hidden.first().map_or(start.mask(), |it| &it.mask));
-    let (mut simulation, mut count) = (start.fork(), 0);
-    let mut repeated_task_count = 0;
+
     // Deploy all stacks once without planning, because each plan needs the final cluster. Deploying
     // twice takes less memory than keeping a copy of the cluster after each stack.
-    for stack in stacks {
-        let mut run = DeploymentRun::new(&simulation);
-        run.fork
-            .type_line(scenario.first_manager(), &stack.line(scenario, options));
-        let (refusal, _) = said(run.records(), None);
-        run.settle(&simulation, &stack.stack);
-        if run.changes_tasks() {
-            repeated_task_count += run.fork.swarm().kernel.store.task_count();
-        }
-        (simulation, count) = (run.fork, count + 1);
-        if refusal.is_some() {
-            break;
-        }
-    }
-    let losses = PlanLosses::of(&start, &simulation, &stacks[..count]);
-    let (mut simulation, mut plans) = (start, Vec::new());
-    for (index, stack) in stacks[..count].iter().enumerate() {
-        let (mut plan, after) = play(
-            &simulation,
+    let preview = StacksPreview::deploy(stacks, &start, scenario, options);
+    let (tried, untried) = stacks.split_at(preview.tried_count);
+    let losses = PlanLosses::simulate(&start, &preview.end, tried);
+    let repeat_count = chance::run_count(preview.repeated_task_count);
+
+    let mut simulation = start;
+    let mut plans = Vec::new();
+    for (index, deployment) in tried.iter().enumerate() {
+        let before = &simulation.swarm().kernel;
+        let planner = StackPlanner {
+            deployment,
+            config: compose::load_files(&before.client, &deployment.files, Purpose::Deploy),
+            before: &simulation,
             scenario,
-            stack,
             options,
-            hidden.get(index),
-            &losses,
-            chance::run_count(repeated_task_count),
-        );
-        if index + 1 == count {
-            plan.picture =
-                picture::svg_of_change(&simulation.swarm().kernel.store, &after, scenario);
+            losses: &losses,
+        };
+        let (mut plan, after) = planner.plan(hidden.get(index), repeat_count);
+
+        if index + 1 == tried.len() {
+            plan.picture = picture::svg_of_change(&before.store, &after, scenario);
             plan.losses.clone_from(&losses.after);
-            let untried = stacks[count..].iter().map(|it| {
-                format!(
-                    "{} was not deployed, because docker refused the stack {} before it",
-                    it.files.join(","),
-                    stack.stack
-                )
-            });
-            plan.verdict.cut_short.extend(untried);
+            let notes = untried.iter().map(|it| untried_note(it, deployment));
+            plan.verdict.cut_short.extend(notes);
         }
         plans.push(plan);
         simulation = after;
@@ -94,116 +79,259 @@ pub(crate) fn plan_in_turn(
     (plans, simulation)
 }
 
-/// The plan of one stack, and the cluster after its deployment.
-fn play(
-    simulation: &Simulation,
-    scenario: &Scenario,
-    question: &Deployment,
-    options: &PlanOptions,
-    hidden: Option<&HiddenValues>,
-    losses: &PlanLosses<'_>,
-    repeat_count: u64,
-) -> (DeploymentPlan, Simulation) {
-    let (stack, before) = (&question.stack, &simulation.swarm().kernel);
-    let config = compose::load_files(&before.client, &question.files, Purpose::Deploy);
-    let (on, line) = (scenario.first_manager(), question.line(scenario, options));
-    let deploy = |run: &mut Simulation| _ = run.type_line(on, &line);
-    let mut run = DeploymentRun::new(simulation);
-    deploy(&mut run.fork);
-    let (refusal, warnings) = said(run.records(), config.as_ref().ok());
-    // Copy the state right after the command, because a later rollback may undo its changes.
-    let deployed = run.fork.swarm().kernel.clone();
-    let settled_at = run.settle(simulation, stack);
-    let (fork, context) = (&run.fork, &run.fork.swarm().kernel);
-    let changes = changes::between(&before.store, &deployed, stack, run.records());
+fn untried_note(untried: &Deployment, refused: &Deployment) -> String {
+    format!(
+        "{} was not deployed, because docker refused the stack {} before it",
+        untried.files.join(","),
+        refused.stack
+    )
+}
 
-    let mut unknown = losses.unknown_of(stack).to_vec();
-    unknown.extend(rehearse::unfinished_jobs(fork.swarm(), Some(stack)));
-    let mut risks = compared_risks(simulation, context, losses, stack);
-    let left = context.incidents.left_data(run.begun_at);
-    risks.extend(
-        left.filter(|it| !run.ignores(&it.service))
-            .map(data::left_behind),
-    );
-    risks.extend(data::of_specs(before, context, stack, &changes));
-    risks.extend(requests::port_changes(&before.store, context));
-    let (routes, cut_routes) = requests::send(simulation, fork, settled_at, stack, deploy);
-    let own = || services_of(context, stack);
-    let places = config
-        .as_ref()
-        .map(|it| places(stack, it))
-        .unwrap_or_default();
-    if let Ok(config) = &config {
-        risks.extend(networks::kept(&before.store, stack, config));
-        risks.extend(rehearse::depends_on(before, stack, config));
+/// The result of deploying stacks in turn, without planning them.
+struct StacksPreview {
+    end: Simulation,
+    /// The number of stacks up to and including the first that docker refuses.
+    tried_count: usize,
+    /// The sum of the cluster's tasks after each deployment that changes tasks. Those deployments
+    /// are repeated with other ties and timings.
+    repeated_task_count: usize,
+}
+
+impl StacksPreview {
+    fn deploy(
+        stacks: &[Deployment],
+        start: &Simulation,
+        scenario: &Scenario,
+        options: &PlanOptions,
+    ) -> Self {
+        let mut preview = Self {
+            end: start.fork(),
+            tried_count: 0,
+            repeated_task_count: 0,
+        };
+
+        for deployment in stacks {
+            let mut run = DeploymentRun::new(&preview.end);
+            let line = deployment.line(scenario, options);
+            run.fork.type_line(scenario.first_manager(), &line);
+            let output = StackDeployOutput::read(run.records(), None);
+            run.settle(&preview.end, &deployment.stack);
+
+            if run.changes_tasks() {
+                preview.repeated_task_count += run.fork.swarm().kernel.store.task_count();
+            }
+            preview.end = run.fork;
+            preview.tried_count += 1;
+            if output.refusal.is_some() {
+                break;
+            }
+        }
+        preview
     }
-    risks::sort(&mut risks);
-    for risk in &mut risks {
-        risk.hide_values(fork.mask());
+}
+
+/// Makes the plan of one stack.
+struct StackPlanner<'p> {
+    deployment: &'p Deployment,
+    /// The merged files of the stack.
+    config: Result<StackConfig, ComposeError>,
+    /// The cluster before this stack is deployed.
+    before: &'p Simulation,
+    scenario: &'p Scenario,
+    options: &'p PlanOptions,
+    losses: &'p PlanLosses<'p>,
+}
+
+impl StackPlanner<'_> {
+    /// Returns the plan, and the cluster after the deployment. The deployment is repeated
+    /// `repeat_count` times with other ties and timings.
+    fn plan(
+        &self,
+        hidden: Option<&HiddenValues>,
+        repeat_count: u64,
+    ) -> (DeploymentPlan, Simulation) {
+        let stack = &self.deployment.stack;
+        let config = self.config.as_ref().ok();
+        let before = &self.before.swarm().kernel;
+
+        // Deploy the stack, and let the cluster settle.
+        let line = self.deployment.line(self.scenario, self.options);
+        let deploy = |run: &mut Simulation| {
+            run.type_line(self.scenario.first_manager(), &line);
+        };
+        let mut run = DeploymentRun::new(self.before);
+        deploy(&mut run.fork);
+        let output = StackDeployOutput::read(run.records(), config);
+        // Copy the state right after the command, because a later rollback may undo its changes.
+        let deployed = run.fork.swarm().kernel.clone();
+        let settled_at = run.settle(self.before, stack);
+        let after = &run.fork;
+
+        // Collect what has happened.
+        let changes = changes::between(&before.store, &deployed, stack, run.records());
+        let problems = run.service_problems(stack);
+        let uptime = run.uptime();
+        let mut plan = self.describe(&run, output, settled_at, changes, &problems, &uptime);
+        requests::send(&mut plan, self.before, after, settled_at, deploy);
+        if let Some(hidden) = hidden {
+            hidden.mask_quotes(&mut plan);
+        }
+
+        // Turn it into a verdict.
+        if let Some(config) = config {
+            judge::assume_unseen(&mut plan, before, self.scenario, config, self.options);
+        }
+        routes::compare(&mut plan, self.before.swarm(), after.swarm());
+        judge::judge(
+            &mut plan,
+            &problems,
+            run.findings(self.before),
+            after.mask(),
+        );
+        plan.verdict
+            .note_causes(after.swarm(), run.begun_at, uptime);
+        judge::add_spec_findings(&mut plan, after, self.scenario, config);
+
+        if plan.refusal.is_none() && run.changes_tasks() && !self.before.fixes_ties {
+            let verdict = &mut plan.verdict;
+            chance::repeat(verdict, self.before, &run, stack, repeat_count, &deploy);
+        }
+        (plan, run.fork)
     }
-    let names = |is_meant: &dyn Fn(&Service) -> bool| -> Vec<String> {
-        own()
-            .filter(|service| is_meant(service))
-            .map(|service| service.name().to_owned())
+
+    /// Returns a plan with the facts of a run that has settled. It has no routes, findings, picture
+    /// or losses yet.
+    fn describe(
+        &self,
+        run: &DeploymentRun,
+        output: StackDeployOutput,
+        settled_at: Option<SimTime>,
+        changes: Vec<ObjectChange>,
+        problems: &[ServiceProblem],
+        uptime: &[ServiceUptime],
+    ) -> DeploymentPlan {
+        let stack = &self.deployment.stack;
+        let old_store = &self.before.swarm().kernel.store;
+        let after = &run.fork.swarm().kernel;
+
+        let places = self.service_places();
+        let unlisted = service_names(after, stack, &|service| {
+            output.refusal.is_none() && !places.contains_key(service.name())
+        });
+        let short: Vec<Shortfall> = problems.iter().filter_map(Shortfall::of).collect();
+        let guessed_placement = self.scenario.existing.has_guessed_placement();
+        let pending = pending_tasks(self.before, &run.fork, stack);
+
+        DeploymentPlan {
+            schema_version: SCHEMA_VERSION,
+            stack: stack.clone(),
+            files: self.deployment.files.clone(),
+            assumed: self.deployment.assumed.clone(),
+            undescribed_images: undescribed_images(after, stack),
+            unlisted,
+            reruns: service_names(after, stack, &|service| runs_again(old_store, service)),
+            refused_at: self.config.as_ref().err().map(|error| FileLocation {
+                file: error.file.clone(),
+                line: error.span.map(|span| span.line),
+            }),
+            places,
+            refusal: output.refusal,
+            warnings: output.warnings,
+            risks: self.risks(run, &changes),
+            changes,
+            settled_after_ns: settled_at.map(|at| at.since(run.begun_at)),
+            timeline: run.events(self.scenario),
+            interruptions: interruptions(uptime),
+            routes: Vec::new(),
+            cut_routes: Vec::new(),
+            unplaced: with_remedies(&run.fork, pending, guessed_placement),
+            guessed_placement,
+            unknown: self.unknowns(run, settled_at, &short),
+            short,
+            starting: Vec::new(),
+            picture: String::new(),
+            reserves: reserves(&after.store),
+            losses: Vec::new(),
+            verdict: Verdict::of_rehearsal(self.before, &run.fork, &self.scenario.expectations),
+        }
+    }
+
+    /// Returns where the files define each service, by its name in the swarm.
+    fn service_places(&self) -> FlatMap<String, FileLocation> {
+        let Ok(config) = &self.config else {
+            return FlatMap::new();
+        };
+
+        config
+            .services
+            .iter()
+            .map(|service| {
+                let name = compose::scoped(&self.deployment.stack, &service.name);
+                let place = FileLocation {
+                    file: service.file.clone(),
+                    line: Some(service.span.line),
+                };
+                (name, place)
+            })
             .collect()
-    };
-    let troubles = run.troubles(stack);
-    let short: Vec<Shortfall> = troubles.iter().filter_map(Shortfall::of).collect();
-    if settled_at.is_none() && short.is_empty() {
-        unknown.push(format!(
-            "what happens after {}, when the cluster is still busy",
-            format_duration(WATCH_NS)
-        ));
     }
-    let guessed_placement = scenario.existing.has_guessed_placement();
-    let uptime = run.uptime();
-    let mut plan = DeploymentPlan {
-        schema_version: SCHEMA_VERSION,
-        stack: stack.clone(),
-        files: question.files.clone(),
-        assumed: question.assumed.clone(),
-        undescribed_images: undescribed_images(context, stack),
-        unlisted: names(&|service| refusal.is_none() && !places.contains_key(service.name())),
-        reruns: names(&|service| runs_again(&before.store, service)),
-        refused_at: config.as_ref().err().map(|error| FileLocation {
-            file: error.file.clone(),
-            line: error.span.map(|span| span.line),
-        }),
-        places,
-        refusal,
-        warnings,
-        changes,
-        settled_after_ns: settled_at.map(|at| at.since(run.begun_at)),
-        timeline: run.events(scenario),
-        interruptions: interruptions(&uptime),
-        routes,
-        cut_routes,
-        unplaced: with_remedies(fork, waiting(simulation, fork, stack), guessed_placement),
-        guessed_placement,
-        short,
-        starting: Vec::new(),
-        risks,
-        picture: String::new(),
-        reserves: reserves(&context.store),
-        losses: Vec::new(),
-        unknown,
-        verdict: Verdict::of_rehearsal(simulation, fork, &scenario.expectations),
-    };
-    if let Some(hidden) = hidden {
-        hidden.mask_quotes(&mut plan);
+
+    /// Returns all risks after the deployment, masked, the worst first.
+    fn risks(&self, run: &DeploymentRun, changes: &[ObjectChange]) -> Vec<Risk> {
+        let stack = &self.deployment.stack;
+        let before = &self.before.swarm().kernel;
+        let after = &run.fork.swarm().kernel;
+
+        let mut risks = compared_risks(before, after, self.losses, stack);
+        for left in after.incidents.left_data(run.begun_at) {
+            if !run.ignores(&left.service) {
+                risks.push(data::left_behind(left));
+            }
+        }
+        risks.extend(data::volume_risks(before, after, stack, changes));
+        risks.extend(requests::port_changes(&before.store, after));
+        if let Ok(config) = &self.config {
+            risks.extend(networks::kept(&before.store, stack, config));
+            risks.extend(rehearse::depends_on(before, stack, config));
+        }
+
+        risks::sort(&mut risks);
+        for risk in &mut risks {
+            risk.hide_values(run.fork.mask());
+        }
+        risks
     }
-    if let Ok(config) = &config {
-        judge::assume_unseen(&mut plan, before, scenario, config, options);
+
+    /// Returns a line for each question that the simulation leaves open.
+    fn unknowns(
+        &self,
+        run: &DeploymentRun,
+        settled_at: Option<SimTime>,
+        short: &[Shortfall],
+    ) -> Vec<String> {
+        let stack = &self.deployment.stack;
+        let mut unknown = self.losses.unknown_of(stack).to_vec();
+        unknown.extend(rehearse::unfinished_jobs(run.fork.swarm(), Some(stack)));
+
+        if settled_at.is_none() && short.is_empty() {
+            unknown.push(format!(
+                "what happens after {}, when the cluster is still busy",
+                format_duration(WATCH_NS)
+            ));
+        }
+        unknown
     }
-    routes::compare(&mut plan, [simulation.swarm(), fork.swarm()]);
-    judge::judge(&mut plan, &troubles, run.findings(simulation), fork.mask());
-    plan.verdict.note_causes(fork.swarm(), run.begun_at, uptime);
-    judge::add_spec_findings(&mut plan, fork, scenario, config.as_ref().ok());
-    if plan.refusal.is_none() && run.changes_tasks() && !simulation.fixes_ties {
-        let verdict = &mut plan.verdict;
-        chance::repeat(verdict, simulation, &run, stack, repeat_count, &deploy);
-    }
-    (plan, run.fork)
+}
+
+fn service_names(
+    context: &Context,
+    stack: &str,
+    matches: &dyn Fn(&Service) -> bool,
+) -> Vec<String> {
+    services_of(context, stack)
+        .filter(|service| matches(service))
+        .map(|service| service.name().to_owned())
+        .collect()
 }
 
 fn services_of<'c>(context: &'c Context, stack: &str) -> impl Iterator<Item = &'c Service> {
@@ -213,9 +341,9 @@ fn services_of<'c>(context: &'c Context, stack: &str) -> impl Iterator<Item = &'
 
 /// The services that lose available tasks, the longest outage first.
 fn interruptions(services: &[ServiceUptime]) -> Vec<Interruption> {
-    let mut all: Vec<_> = services.iter().filter_map(Interruption::of).collect();
-    all.order_by_key(|it| std::cmp::Reverse(it.down_ns));
-    all
+    let mut interruptions: Vec<_> = services.iter().filter_map(Interruption::of).collect();
+    interruptions.order_by_key(|it| std::cmp::Reverse(it.down_ns));
+    interruptions
 }
 
 /// Whether the deployment has started an existing job again. `before` is the store before the
@@ -231,8 +359,7 @@ fn runs_again(before: &Store, service: &Service) -> bool {
 pub(super) struct DeploymentRun {
     pub(super) fork: Simulation,
     begun_at: SimTime,
-    /// The number of records from before the deployment.
-    first: usize,
+    earlier_record_count: usize,
     /// The services whose tasks keep restarting regardless of the deployment.
     ignored: FlatSet<ServiceId>,
 }
@@ -242,18 +369,18 @@ impl DeploymentRun {
         let fork = simulation.fork();
         Self {
             begun_at: fork.moment().time,
-            first: fork.records().len(),
+            earlier_record_count: fork.records().len(),
             ignored: FlatSet::new(),
             fork,
         }
     }
 
     fn records(&self) -> &[Record] {
-        &self.fork.records()[self.first..]
+        &self.fork.records()[self.earlier_record_count..]
     }
 
     /// Whether the deployment may have caused a record.
-    fn is_own(&self, record: &Record) -> bool {
+    fn may_have_caused(&self, record: &Record) -> bool {
         let service = service_of(&self.fork.swarm().kernel.store, record);
         match &record.what {
             RecordKind::Command { .. } | RecordKind::Output { .. } | RecordKind::Exit { .. } => {
@@ -271,73 +398,92 @@ impl DeploymentRun {
     }
 
     /// Returns what is wrong with the services of a stack.
-    pub(super) fn troubles(&self, stack: &str) -> Vec<ServiceProblem> {
+    pub(super) fn service_problems(&self, stack: &str) -> Vec<ServiceProblem> {
         let observer = SwarmObserver::of(&self.fork)
             .since(self.begun_at)
             .after_waiting(true);
-        let all = services_of(&self.fork.swarm().kernel, stack).flat_map(|it| {
-            let update = observer.failed_one_off_update(it);
-            observer.troubles(it).into_iter().chain(update)
+        let problems = services_of(&self.fork.swarm().kernel, stack).flat_map(|service| {
+            let update = observer.failed_one_off_update(service);
+            observer.troubles(service).into_iter().chain(update)
         });
+
         // A pitfall, such as a task that docker still counts on a lost node, does not keep the
         // stack from running.
-        all.filter(|it| it.kind != FindingKind::Pitfall).collect()
+        problems
+            .filter(|it| it.kind != FindingKind::Pitfall)
+            .collect()
     }
 
     /// Returns the findings that did not exist before the deployment.
     pub(super) fn findings(&self, before: &Simulation) -> Vec<SwarmFinding> {
-        let mut found = SwarmObserver::of(&self.fork)
+        let mut findings = SwarmObserver::of(&self.fork)
             .after_waiting(true)
             .new_findings(before);
-        found.retain(|it| !self.ignores(&it.subject.name));
-        found
+        findings.retain(|it| !self.ignores(&it.subject.name));
+        findings
     }
 
     fn changes_tasks(&self) -> bool {
-        self.own_records()
+        self.caused_records()
             .any(|it| matches!(it.what, RecordKind::Change(Change::Task(_))))
     }
 
-    fn own_records(&self) -> impl Iterator<Item = &Record> {
-        self.records().iter().filter(|it| self.is_own(it))
+    fn caused_records(&self) -> impl Iterator<Item = &Record> {
+        self.records().iter().filter(|it| self.may_have_caused(it))
     }
 
     /// Runs until the swarm settles, apart from services that keep restarting anyway, and returns
     /// when that was. Returns `None` if it has not settled within `WATCH_NS`.
     pub(super) fn settle(&mut self, before: &Simulation, stack: &str) -> Option<SimTime> {
-        let halt = self
-            .fork
-            .run_while(RunLimit::until(self.begun_at + WATCH_NS), |run| {
-                !run.is_quiet()
-            });
-        let (now, store) = (self.fork.moment().time, &self.fork.swarm().kernel.store);
+        let limit = RunLimit::until(self.begun_at + WATCH_NS);
+        let halt = self.fork.run_while(limit, |run| !run.is_quiet());
+        let now = self.fork.moment().time;
         if !halt.is_cut_short() {
             return Some(now);
         }
-        let restarting_services = rehearse::restarting_services(before);
-        let is_ignored = |it: &Service| {
-            if belongs(&it.spec.annotations.labels, stack) {
-                self.fork.swarm().runs_now_and_then(it)
-            } else {
-                restarting_services.contains(&it.id)
-            }
-        };
-        self.ignored = store
-            .services()
-            .filter(|it| is_ignored(it))
-            .map(|it| it.id)
-            .collect();
-        // To find the last change, look at availability as well as records, because a task's
-        // warm-up ends without a record.
-        let uptime = self.uptime();
-        let changes = uptime.iter().filter_map(|it| Some(it.series.last()?.at_ns));
-        let last = changes
-            .chain(self.own_records().last().map(|it| it.at))
-            .fold(self.begun_at, SimTime::max);
-        let is_updating = store
-            .services()
-            .any(|it| !is_ignored(it) && ServiceStatus::of(self.fork.swarm(), it).is_updating);
-        (!self.ignored.is_empty() && !is_updating && now.since(last) >= SETTLE_NS).then_some(last)
+
+        // The swarm is still busy. See whether that is only due to services that never rest.
+        self.ignored = self.restless_services(before, stack);
+        let swarm = self.fork.swarm();
+        let is_updating = swarm.kernel.store.services().any(|service| {
+            !self.ignored.contains(&service.id) && ServiceStatus::of(swarm, service).is_updating
+        });
+        if self.ignored.is_empty() || is_updating {
+            return None;
+        }
+
+        let changed_at = self.last_change_at();
+        (now.since(changed_at) >= SETTLE_NS).then_some(changed_at)
+    }
+
+    /// Returns the periodic services of the stack, and the other services that kept restarting
+    /// before the deployment.
+    fn restless_services(&self, before: &Simulation, stack: &str) -> FlatSet<ServiceId> {
+        let swarm = self.fork.swarm();
+        let restarting_before = rehearse::restarting_services(before);
+
+        let services = swarm.kernel.store.services();
+        services
+            .filter(|service| {
+                if belongs(&service.spec.annotations.labels, stack) {
+                    swarm.runs_now_and_then(service)
+                } else {
+                    restarting_before.contains(&service.id)
+                }
+            })
+            .map(|service| service.id)
+            .collect()
+    }
+
+    /// Returns when a service that is not ignored last changed. Looks at availability as well as
+    /// records, because a task's warm-up ends without a record.
+    fn last_change_at(&self) -> SimTime {
+        let last_record = self.caused_records().last();
+        self.uptime()
+            .iter()
+            .filter_map(|service| Some(service.series.last()?.at_ns))
+            .chain(last_record.map(|record| record.at))
+            .fold(self.begun_at, SimTime::max)
     }
 
     /// The availability of the services since the deployment.
@@ -349,10 +495,15 @@ impl DeploymentRun {
 
     fn events(&self, scenario: &Scenario) -> Vec<PlanEvent> {
         let store = &self.fork.swarm().kernel.store;
-        let lines =
-            timeline::TimelineBuilder::resuming(self.fork.records(), self.first, store, scenario)
-                .masked_by(self.fork.mask().clone())
-                .lines_of(self.own_records());
+        let lines = timeline::TimelineBuilder::resuming(
+            self.fork.records(),
+            self.earlier_record_count,
+            store,
+            scenario,
+        )
+        .masked_by(self.fork.mask().clone())
+        .lines_of(self.caused_records());
+
         lines
             .iter()
             .map(|line| PlanEvent {
@@ -376,50 +527,31 @@ fn service_of(store: &Store, record: &Record) -> Option<ServiceId> {
     }
 }
 
-fn places(stack: &str, config: &StackConfig) -> FlatMap<String, FileLocation> {
-    let places = config.services.iter().map(|it| {
-        (
-            compose::scoped(stack, &it.name),
-            FileLocation {
-                file: it.file.clone(),
-                line: Some(it.span.line),
-            },
-        )
-    });
-    places.collect()
-}
-
 /// Returns the tasks of a stack that have no node after the deployment, and marks those that had
 /// none before it either.
-fn waiting(before: &Simulation, after: &Simulation, stack: &str) -> Vec<Unplaced> {
+fn pending_tasks(before: &Simulation, after: &Simulation, stack: &str) -> Vec<Unplaced> {
     let waited = unplaced(before.swarm(), Some(stack));
     let mut waiting = unplaced(after.swarm(), Some(stack));
-    for one in &mut waiting {
-        one.waits_already = waited.iter().any(|other| other.task == one.task);
+    for task in &mut waiting {
+        task.waits_already = waited.iter().any(|other| other.task == task.task);
     }
     waiting
 }
 
 /// Returns the risks after a deployment, and marks those that did not exist before it as new.
 fn compared_risks(
-    before: &Simulation,
+    before: &Context,
     after: &Context,
     losses: &PlanLosses<'_>,
     stack: &str,
 ) -> Vec<Risk> {
-    let find = |context: &Context, all| {
-        risks::find(
-            context,
-            &losses.of_interest(&context.store, all, stack),
-            stack,
-        )
-    };
-    let (mut risks, known) = (
-        find(after, &losses.after),
-        find(&before.swarm().kernel, &losses.before),
-    );
+    let new_losses = losses.reported_by(&after.store, &losses.after, stack);
+    let mut risks = risks::find(after, &new_losses, stack);
+
+    let old_losses = losses.reported_by(&before.store, &losses.before, stack);
+    let old_risks = risks::find(before, &old_losses, stack);
     for risk in &mut risks {
-        risk.is_new = !known.iter().any(|other| other.is_same(risk));
+        risk.is_new = !old_risks.iter().any(|old| old.is_same(risk));
     }
     risks
 }
@@ -433,9 +565,8 @@ fn reserves(store: &Store) -> bool {
 
 /// Images of a stack that the scenario does not describe.
 fn undescribed_images(context: &Context, stack: &str) -> Vec<String> {
-    let own = services_of(context, stack);
-    let unknown = own.filter(|service| image_of(&context.settings, &service.spec.task).is_none());
-    let mut images: Vec<String> = unknown
+    let mut images: Vec<String> = services_of(context, stack)
+        .filter(|service| image_of(&context.settings, &service.spec.task).is_none())
         .map(|service| service.spec.task.container.image.clone())
         .collect();
     images.order();
@@ -448,41 +579,67 @@ fn undescribed_images(context: &Context, stack: &str) -> Vec<String> {
 fn with_remedies(
     simulation: &Simulation,
     mut waiting: Vec<Unplaced>,
-    is_guess: bool,
+    is_placement_guessed: bool,
 ) -> Vec<Unplaced> {
     for alike in waiting.chunk_by_mut(|a, b| a.service() == b.service()) {
         let (remedies, may_fit) = rehearse::remedies(simulation, &alike[0].task, false);
-        for one in alike {
-            one.may_fit = is_guess && may_fit;
-            one.remedies = remedies.iter().map(ToString::to_string).collect();
-            one.messages.clone_from(&remedies);
+        for task in alike {
+            task.may_fit = is_placement_guessed && may_fit;
+            task.remedies = remedies.iter().map(ToString::to_string).collect();
+            task.messages.clone_from(&remedies);
         }
     }
     waiting
 }
 
-/// Returns the error of `docker stack deploy`, if it failed, and its warnings.
-fn said(records: &[Record], config: Option<&StackConfig>) -> (Option<String>, Vec<String>) {
-    // Docker prints its warnings about the stack files first. They are not part of the error.
-    let told = &*config.map_or_else(String::new, |it| format!("{}{}", it.notices, it.warnings));
-    let (mut errors, mut code) = (String::new(), 0);
-    for record in records {
-        match &record.what {
-            RecordKind::Output {
-                is_error: true,
-                text,
-                ..
-            } => errors += text,
-            RecordKind::Exit { code: ended, .. } => code = *ended,
-            _ => {}
+/// What `docker stack deploy` has written to standard error.
+struct StackDeployOutput {
+    /// The error, if the command failed.
+    refusal: Option<String>,
+    warnings: Vec<String>,
+}
+
+impl StackDeployOutput {
+    fn read(records: &[Record], config: Option<&StackConfig>) -> Self {
+        let mut stderr = String::new();
+        let mut exit_code = 0;
+        for record in records {
+            match &record.what {
+                RecordKind::Output {
+                    is_error: true,
+                    text,
+                    ..
+                } => stderr += text,
+                RecordKind::Exit { code, .. } => exit_code = *code,
+                _ => {}
+            }
+        }
+        if exit_code == 0 {
+            return Self {
+                refusal: None,
+                warnings: non_empty_lines(&stderr),
+            };
+        }
+
+        // Docker prints its warnings about the stack files first. They are not part of the error.
+        let file_warnings = config
+            .map(|config| format!("{}{}", config.notices, config.warnings))
+            .unwrap_or_default();
+        let (warnings, error) = match stderr.strip_prefix(&file_warnings) {
+            Some(error) => (non_empty_lines(&file_warnings), error),
+            None => (Vec::new(), stderr.as_str()),
+        };
+        Self {
+            refusal: Some(error.trim_end().to_owned()),
+            warnings,
         }
     }
-    let (warnings, refusal) = match errors.strip_prefix(told) {
-        Some(rest) if code != 0 => (told, Some(rest.trim_end().to_owned())),
-        None if code != 0 => ("", Some(errors.trim_end().to_owned())),
-        _ => (errors.as_str(), None),
-    };
-    let lines = warnings.lines().map(str::trim);
-    let lines = lines.filter(|line| !line.is_empty());
-    (refusal, lines.map(str::to_owned).collect())
+}
+
+fn non_empty_lines(text: &str) -> Vec<String> {
+    text.lines()
+        .map(str::trim)
+        .filter(|line| !line.is_empty())
+        .map(str::to_owned)
+        .collect()
 }

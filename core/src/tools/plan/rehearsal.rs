@@ -39,46 +39,66 @@ pub(crate) fn rehearsal_of(
     rested_at: SimTime,
     directory: &str,
 ) -> ParsedScenario {
-    let (mut scenario, used) = (cluster.clone(), super::variables::used(cluster, stacks));
-    let inside = |name: &str| {
-        let name = name.strip_prefix(directory)?.strip_prefix('/')?;
-        // Rename the file `-`, because docker would read it from standard input, which the scenario
-        // does not have.
-        Some(if name == "-" { "stdin.yml" } else { name }.to_owned())
-    };
+    let mut scenario = cluster.clone();
+
     // Avoid overwriting the cluster's files: a new version of a stack file often has the deployed
     // one's name.
-    let is_taken =
-        |name: &String| inside(name).is_some_and(|name| cluster.files.contains_key(&name));
+    let is_taken = |name: &String| {
+        path_within(directory, name).is_some_and(|name| cluster.files.contains_key(name))
+    };
     let folder = if cluster.files.keys().any(is_taken) {
         NAME_CONFLICT_FOLDER
     } else {
         ""
     };
-    let called = |name: &String| match inside(name) {
+    let renamed = |name: &String| match path_within(directory, name) {
         Some(name) => format!("{folder}{name}"),
         None => name.clone(),
     };
     let files = cluster.files.iter();
     scenario.files = files
-        .map(|(name, text)| (called(name), text.clone()))
+        .map(|(name, text)| (renamed(name), text.clone()))
         .collect_tree();
-    let lines = stacks.iter().map(|it| {
-        let files = it.files.iter().map(called).collect();
-        Deployment {
-            files,
-            ..it.clone()
-        }
-        .line(cluster, options)
-    });
+
+    let lines: Vec<String> = stacks
+        .iter()
+        .map(|stack| {
+            let files = stack.files.iter().map(renamed).collect();
+            let moved = Deployment {
+                files,
+                ..stack.clone()
+            };
+            moved.line(cluster, options)
+        })
+        .collect();
     let at = SimTime(rested_at.as_nanos().next_multiple_of(SECOND));
+    add_deployment_step(&mut scenario, at, lines.join(" && "));
+
+    let used_variables = super::variables::used(cluster, stacks);
+    scenario
+        .environment
+        .retain(|name, _| used_variables.contains(name));
+    scenario
+}
+
+/// Returns the name that a file gets in the scenario, if it is in `directory`.
+fn path_within<'p>(directory: &str, path: &'p str) -> Option<&'p str> {
+    let name = path.strip_prefix(directory)?.strip_prefix('/')?;
+    // Rename the file `-`, because docker would read it from standard input, which the scenario
+    // does not have.
+    Some(if name == "-" { "stdin.yml" } else { name })
+}
+
+/// Adds a step that types `line`, and lets the scenario run long enough to see its effects.
+fn add_deployment_step(scenario: &mut ParsedScenario, at: SimTime, line: String) {
     let action = Action::Run {
         on: scenario.first_manager().to_owned(),
-        line: lines.collect::<Vec<_>>().join(" && "),
+        line,
     };
     scenario.steps.push(Step::new(at, action));
     // Sort the steps, because read-only steps of the scenario may come after the deployment.
     scenario.steps.order_by_key(|step| step.at);
+
     // Check `at: end` expectations just before the deployment, because they describe the cluster
     // without it.
     let before = SimTime(at.as_nanos().saturating_sub(MILLISECOND));
@@ -87,7 +107,6 @@ pub(crate) fn rehearsal_of(
             expectation.when = When::At(before);
         }
     }
+
     scenario.until = scenario.until.map(|until| until.max(at + WATCH_NS));
-    scenario.environment.retain(|name, _| used.contains(name));
-    scenario
 }

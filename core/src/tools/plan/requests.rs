@@ -1,7 +1,6 @@
 //! What a deployment does to requests from outside.
 
-use super::{Risk, RiskKind};
-use super::{WATCH_NS, belongs};
+use super::{DeploymentPlan, Risk, RiskKind, WATCH_NS, belongs};
 use crate::base::collections::FlatSet;
 use crate::base::time::{SECOND, SimTime};
 use crate::node::mesh::loses_changed_ports;
@@ -10,11 +9,12 @@ use crate::run::report::traffic;
 use crate::run::simulation::Simulation;
 use crate::state::context::Context;
 use crate::state::endpoints::ingress_ports;
+use crate::state::message::traffic::off_network;
 use crate::state::message::{Message, finding, risk as message};
 use crate::state::model::{Service, TaskState, UpdateOrder};
 use crate::state::request_stats::Cause;
 use crate::state::store::Store;
-use crate::swarm::Entrance;
+use crate::swarm::{Entrance, Swarm};
 use crate::tools::rehearse::{ClientProfile, proxy_wait_ns};
 
 /// How long gossip and the load balancer may take to catch up with a swarm that has settled.
@@ -32,129 +32,170 @@ pub(super) struct CutRoute {
     pub(super) fails: bool,
 }
 
-/// The results of the requests, and the routes that the deployment breaks for good.
-pub(super) type RouteFindings = (Vec<RouteResult>, Vec<CutRoute>);
+/// When the clients of a deployment send their requests.
+struct RequestSchedule {
+    /// When the stack is deployed, and requests to the routes that worked before begin.
+    begins_at: SimTime,
+    /// From when on a failed request means that its route is broken.
+    probes_at: SimTime,
+    ends_at: SimTime,
+}
+
+impl RequestSchedule {
+    fn new(before: &Simulation, after: &Simulation, settled_at: Option<SimTime>) -> Self {
+        // Give proxies time to discover the current services first.
+        let wait_ns = |run: &Simulation| proxy_wait_ns(run.swarm()) + CATCH_UP_NS;
+        let begins_at = before.moment().time + wait_ns(before);
+
+        let images = after.swarm().kernel.settings.images.values();
+        let warm_up_ns = images
+            .filter_map(|image| image.serving.warm_up)
+            .map(|warm_up| warm_up.0.min(WATCH_NS))
+            .max()
+            .unwrap_or(0);
+        let warm_at = settled_at.unwrap_or(after.moment().time) + warm_up_ns;
+
+        let probes_at = begins_at + warm_at.since(before.moment().time) + wait_ns(after);
+        Self {
+            begins_at,
+            probes_at,
+            ends_at: probes_at + PROBE_NS,
+        }
+    }
+}
 
 /// Repeats the deployment while clients send requests to the published ports and routes that
-/// involve the stack. `deploy` types the command, and `after` is the result of the deployment
-/// without clients.
+/// involve the stack. Adds the results to the plan, and the routes that the deployment breaks for
+/// good. `deploy` types the command, and `after` is the result of the deployment without clients.
 pub(super) fn send(
+    plan: &mut DeploymentPlan,
     before: &Simulation,
     after: &Simulation,
     settled_at: Option<SimTime>,
-    stack: &str,
     deploy: impl FnOnce(&mut Simulation),
-) -> RouteFindings {
-    let swarm = after.swarm();
-    let is_own = |name: &str| {
-        let service = [swarm, before.swarm()]
-            .into_iter()
-            .find_map(|it| it.kernel.store.service_by_name(name));
-        service.is_some_and(|it| belongs(&it.spec.annotations.labels, stack))
-    };
-    // If services call each other, test every port and route, because any of them may depend on the
-    // stack.
-    let has_calls = swarm.proxies.callers().next().is_some();
-    let mut entrances = swarm.entrances(true);
-    entrances.retain(|it| {
-        has_calls || is_own(&it.service) || it.upstream.as_deref().is_some_and(is_own)
-    });
+) {
+    let entrances = involved_entrances(before.swarm(), after.swarm(), &plan.stack);
     if entrances.is_empty() {
-        return RouteFindings::default();
+        return;
     }
-    let known = before.swarm().entrances(true);
-    let known: FlatSet<(&str, bool)> = known
-        .iter()
-        .map(|it| (&*it.unmasked_name, it.is_broken))
-        .collect();
-    let worked = |entrance: &Entrance| known.contains(&(&*entrance.unmasked_name, false));
-    // Give proxies time to discover the current services first.
-    let wait_ns = |run: &Simulation| proxy_wait_ns(run.swarm()) + CATCH_UP_NS;
-    let begins_at = before.moment().time + wait_ns(before);
-    let warm_ups = swarm
-        .kernel
-        .settings
-        .images
-        .values()
-        .filter_map(|it| it.serving.warm_up);
-    let warm_at = settled_at.unwrap_or(after.moment().time)
-        + warm_ups.map(|it| it.0.min(WATCH_NS)).max().unwrap_or(0);
-    let probes_at = begins_at + warm_at.since(before.moment().time) + wait_ns(after);
-    let ends_at = probes_at + PROBE_NS;
-    let clients = entrances.iter().flat_map(|it| {
-        let from = if worked(it) { begins_at } else { probes_at };
-        [
-            ClientProfile::STRICT.client(it, from, ends_at),
-            ClientProfile::STRICT.client(it, probes_at, ends_at),
-        ]
-    });
-    let clients: Vec<_> = clients.collect();
+
+    let old_entrances = before.swarm().entrances(true);
+    let working_before = names(old_entrances.iter().filter(|it| !it.is_broken));
+    let broken_before = names(old_entrances.iter().filter(|it| it.is_broken));
+
+    // Each entrance gets two clients: one counts the failed requests, and one probes at the end.
+    let RequestSchedule {
+        begins_at,
+        probes_at,
+        ends_at,
+    } = RequestSchedule::new(before, after, settled_at);
+    let mut clients = Vec::new();
+    for entrance in &entrances {
+        let worked = working_before.contains(&entrance.unmasked_name.as_str());
+        let from = if worked { begins_at } else { probes_at };
+        clients.push(ClientProfile::STRICT.client(entrance, from, ends_at));
+        clients.push(ClientProfile::STRICT.client(entrance, probes_at, ends_at));
+    }
+
     let timeout_ns = clients.iter().map(|it| it.timeout.0).max().unwrap_or(0);
     let mut run = before.with_clients(&clients);
     run.run_until(begins_at);
     deploy(&mut run);
-    run.run_until(SimTime(ends_at.0.saturating_add(timeout_ns)));
+    run.run_until(SimTime(ends_at.as_nanos().saturating_add(timeout_ns)));
 
-    let (mut routes, mut broken) = RouteFindings::default();
-    for (entrance, views) in entrances.iter().zip(traffic::sums(&run).chunks_exact(2)) {
-        let probe = &views[1];
-        routes.push(RouteResult {
-            route: entrance.unmasked_name.clone(),
+    let views = traffic::sums(&run);
+    let (pairs, _) = views.as_chunks::<2>();
+    for (entrance, [counter, probe]) in entrances.iter().zip(pairs) {
+        let route = entrance.unmasked_name.as_str();
+        plan.routes.push(RouteResult {
+            route: route.to_owned(),
             stays_broken: probe.counts.failed() > 0,
-            ..RouteResult::of(&views[0])
+            ..RouteResult::of(counter)
         });
-        let was_broken = known.contains(&(&*entrance.unmasked_name, true));
-        let cut = probe
-            .upstream
-            .iter()
-            .find(|it| it.cause == Cause::NoNetwork);
-        if let Some(cut) = cut.filter(|_| !was_broken) {
-            let why = crate::state::message::traffic::off_network(&cut.service);
-            broken.push(CutRoute {
-                route: entrance.unmasked_name.clone(),
-                message: finding::route_cut(&entrance.unmasked_name, why).masked(after.mask()),
+
+        let mut failed_calls = probe.upstream.iter();
+        if !broken_before.contains(&route)
+            && let Some(call) = failed_calls.find(|it| it.cause == Cause::NoNetwork)
+        {
+            plan.cut_routes.push(CutRoute {
+                route: route.to_owned(),
+                message: finding::route_cut(route, off_network(&call.service)).masked(after.mask()),
                 fails: true,
             });
         }
     }
-    (routes, broken)
+}
+
+fn names<'e>(entrances: impl Iterator<Item = &'e Entrance>) -> FlatSet<&'e str> {
+    entrances.map(|it| it.unmasked_name.as_str()).collect()
+}
+
+/// Returns the published ports and routes after a deployment that may depend on the stack.
+fn involved_entrances(before: &Swarm, after: &Swarm, stack: &str) -> Vec<Entrance> {
+    let mut entrances = after.entrances(true);
+    // If services call each other, test every port and route, because any of them may depend on the
+    // stack.
+    if after.proxies.callers().next().is_some() {
+        return entrances;
+    }
+
+    let is_in_stack = |name: &str| {
+        [after, before]
+            .into_iter()
+            .find_map(|swarm| swarm.kernel.store.service_by_name(name))
+            .is_some_and(|service| belongs(&service.spec.annotations.labels, stack))
+    };
+    entrances.retain(|entrance| {
+        is_in_stack(&entrance.service) || entrance.upstream.as_deref().is_some_and(is_in_stack)
+    });
+    entrances
 }
 
 /// Returns a risk for each service whose published ports change while old tasks still run, if any
 /// node's engine then drops the new tasks from the routing mesh.
 pub(super) fn port_changes(before: &Store, after: &Context) -> Vec<Risk> {
-    let ports = |service: &Service| {
-        ingress_ports(service.endpoint.as_deref())
-            .copied()
-            .collect::<Vec<_>>()
-    };
-    let overlaps = |old: &Service, new: &Service| {
-        let tasks = before.tasks_of_service(old.id);
-        let count = tasks
-            .filter(|it| it.status.state == TaskState::Running)
-            .count() as u64;
-        let config = new.spec.update.as_ref();
-        let (order, parallelism) =
-            config.map_or((UpdateOrder::StopFirst, 1), |it| (it.order, it.parallelism));
-        count > 0 && (order == UpdateOrder::StartFirst || (1..count).contains(&parallelism))
-    };
-    let changed = after.store.services().filter(|new| {
-        before.service(new.id).is_some_and(|old| {
-            let (was, is) = (ports(old), ports(new));
-            was != is && !was.is_empty() && !is.is_empty() && overlaps(old, new)
-        })
-    });
-    let nodes = after
-        .store
-        .nodes()
-        .filter(|node| loses_changed_ports(after, node.id));
-    let count = nodes.count() as u64;
-    let risk = |service: &Service| {
-        Risk::with_full_message(
-            RiskKind::PortChange,
-            service.name(),
-            message::port_change(count),
-        )
-    };
-    changed.filter(|_| count > 0).map(|it| risk(it)).collect()
+    let nodes = after.store.nodes();
+    let affected_count = nodes
+        .filter(|node| loses_changed_ports(after, node.id))
+        .count() as u64;
+    if affected_count == 0 {
+        return Vec::new();
+    }
+
+    let mut risks = Vec::new();
+    for new in after.store.services() {
+        if let Some(old) = before.service(new.id)
+            && changes_ingress_ports(old, new)
+            && runs_old_and_new_tasks(before, new)
+        {
+            let message = message::port_change(affected_count);
+            risks.push(Risk::with_full_message(
+                RiskKind::PortChange,
+                new.name(),
+                message,
+            ));
+        }
+    }
+    risks
+}
+
+/// Whether both versions of a service publish ports in the routing mesh, but not the same.
+fn changes_ingress_ports(old: &Service, new: &Service) -> bool {
+    let old_ports: Vec<_> = ingress_ports(old.endpoint.as_deref()).collect();
+    let new_ports: Vec<_> = ingress_ports(new.endpoint.as_deref()).collect();
+    old_ports != new_ports && !old_ports.is_empty() && !new_ports.is_empty()
+}
+
+/// Whether the update of a service starts a new task while an old one still runs.
+fn runs_old_and_new_tasks(before: &Store, service: &Service) -> bool {
+    let tasks = before.tasks_of_service(service.id);
+    let running_count = tasks
+        .filter(|task| task.status.state == TaskState::Running)
+        .count() as u64;
+
+    let update = service.spec.update.as_ref();
+    let starts_first = update.is_some_and(|it| it.order == UpdateOrder::StartFirst);
+    let parallelism = update.map_or(1, |it| it.parallelism);
+    let goes_in_batches = (1..running_count).contains(&parallelism);
+    running_count > 0 && (starts_first || goes_in_batches)
 }

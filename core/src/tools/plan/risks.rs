@@ -14,11 +14,12 @@ pub(super) fn find(context: &Context, losses: &[Loss], stack: &str) -> Vec<Risk>
     let mut risks = Vec::new();
     for service in services(context, stack) {
         let possible = possible_nodes(context, service);
-        one_node(&mut risks, context, service, &possible);
+        add_single_node_risk(&mut risks, context, service, &possible);
         risks.extend(spec_risks(context, service));
     }
-    node_losses(&mut risks, losses);
-    managers(&mut risks, context);
+
+    add_node_loss_risks(&mut risks, losses);
+    add_manager_risks(&mut risks, context);
     risks.extend(super::networks::shared_names(context, stack));
     sort(&mut risks);
     risks
@@ -39,43 +40,54 @@ fn services<'k>(context: &'k Context, stack: &str) -> Vec<&'k Service> {
 
 /// Adds a risk for each node whose failure leaves tasks that fit nowhere else. Skips services that
 /// only this node can run, because they already have a `OneNode` risk.
-fn node_losses(risks: &mut Vec<Risk>, losses: &[Loss]) {
-    let bound: Vec<(String, String)> = risks
+fn add_node_loss_risks(risks: &mut Vec<Risk>, losses: &[Loss]) {
+    // The detail of a `OneNode` risk is the hostname of that node.
+    let only_nodes: Vec<(String, String)> = risks
         .iter()
         .filter(|risk| risk.kind == RiskKind::OneNode)
         .map(|risk| (risk.subject.clone(), risk.detail.clone()))
         .collect();
+
     for loss in losses {
-        let is_told = |task: &str| {
+        let has_one_node_risk = |task: &str| {
             let service = TaskName::parse(task).service;
-            bound
+            only_nodes
                 .iter()
-                .any(|(one, node)| one == service && *node == loss.node)
+                .any(|(bound_service, node)| bound_service == service && *node == loss.node)
         };
-        let mut tasks = Vec::new();
-        let mut why = "";
-        for one in loss.unplaced.iter().filter(|one| !is_told(&one.task)) {
-            tasks.push(one.task.as_str());
-            why = &one.why;
-        }
-        if tasks.is_empty() {
+        let unplaced: Vec<_> = loss
+            .unplaced
+            .iter()
+            .filter(|it| !has_one_node_risk(&it.task))
+            .collect();
+        let Some(last) = unplaced.last() else {
             continue;
-        }
-        let why = why.trim_start_matches("no suitable node ");
-        let (node, tasks) = (&loss.node, super::document::listed(&tasks));
+        };
+
+        let why = last.why.trim_start_matches("no suitable node ");
+        let names: Vec<&str> = unplaced.iter().map(|it| it.task.as_str()).collect();
+        let tasks = super::document::listed(&names);
         risks.push(Risk::new(
             RiskKind::NodeLoss,
-            node,
+            &loss.node,
             format!("{tasks} {why}"),
             message::node_loss(&tasks, why),
         ));
     }
 }
 
-fn one_node(risks: &mut Vec<Risk>, context: &Context, service: &Service, possible: &[String]) {
+/// Adds a risk if the loss of one node takes all tasks of a service. `possible` are the hostnames
+/// of the nodes that may run it.
+fn add_single_node_risk(
+    risks: &mut Vec<Risk>,
+    context: &Context,
+    service: &Service,
+    possible: &[String],
+) {
     let Some(wanted) = replicas(service).filter(|&wanted| wanted > 0) else {
         return;
     };
+
     let name = service.name();
     if let [node] = possible {
         let message = message::one_node(node);
@@ -86,6 +98,7 @@ fn one_node(risks: &mut Vec<Risk>, context: &Context, service: &Service, possibl
         risks.push(Risk::new(RiskKind::OneTask, name, "", message::one_task()));
         return;
     }
+
     let tasks = context.store.tasks_of_service(service.id);
     let running = tasks.filter(|task| task.status.state == TaskState::Running);
     let mut nodes: Vec<_> = running.filter_map(|task| task.node_id).collect();
@@ -94,6 +107,7 @@ fn one_node(risks: &mut Vec<Risk>, context: &Context, service: &Service, possibl
     if (nodes.len() as u64) < wanted {
         return;
     }
+
     nodes.order();
     nodes.dedup();
     if let [node] = nodes.as_slice() {
@@ -106,7 +120,7 @@ fn one_node(risks: &mut Vec<Risk>, context: &Context, service: &Service, possibl
     }
 }
 
-fn managers(risks: &mut Vec<Risk>, context: &Context) {
+fn add_manager_risks(risks: &mut Vec<Risk>, context: &Context) {
     let nodes = context.store.nodes();
     let managers: Vec<_> = nodes
         .filter(|node| node.role == NodeRole::Manager)
@@ -116,12 +130,14 @@ fn managers(risks: &mut Vec<Risk>, context: &Context) {
         let name = manager.hostname();
         risks.push(Risk::new(RiskKind::SingleManager, name, "", message));
     }
+
     let Majority { alive, quorum, all } = Majority::of(context);
     if all > 1 && alive <= quorum {
         let detail = format!("of {all} managers {alive} answer, and {quorum} must");
         let message = message::quorum_at_risk(all as u64, alive as u64, quorum as u64);
         risks.push(Risk::new(RiskKind::Quorum, "the swarm", detail, message));
     }
+
     for manager in managers {
         let tasks = context.store.tasks_of_node(manager.id);
         let running = tasks.filter(|task| task.status.state == TaskState::Running);

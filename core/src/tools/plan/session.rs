@@ -17,32 +17,37 @@ const COPIES: &str = "/stack-files";
 /// are ignored. The files are named as in [`Console::files`].
 pub fn plan_in_session(
     console: &Console,
-    question: &Deployment,
+    deployment: &Deployment,
 ) -> Result<DeploymentPlan, Diagnostics> {
-    let (mut scenario, now) = (console.saved(), console.simulation().moment().time);
+    let now = console.simulation().moment().time;
+    let mut scenario = console.saved();
     scenario.expectations.clear();
     scenario.steps.retain(|step| step.at <= now);
     scenario.lesson = None;
+
     let mut client = console.host();
     for (name, text) in console.files() {
         let path = absolute(COPIES, &name);
         client.give(&path, &*text);
         scenario.files.insert(path, text.to_string());
     }
-    let files = question.files.iter().map(|it| absolute(COPIES, it));
-    let mut question = Deployment {
+
+    let files = deployment.files.iter().map(|it| absolute(COPIES, it));
+    let mut deployment = Deployment {
         files: files.collect(),
-        ..question.clone()
+        ..deployment.clone()
     };
-    question.assumed = assume_unread(&mut scenario, &client, &question.files);
+    deployment.assumed = assume_unread(&mut scenario, &client, &deployment.files);
+
     let budget = console.simulation().budget();
     let mut simulation = SettledCluster::of(&scenario, &budget.into())?.simulation;
     // Start the plan at a whole second, so that the milliseconds that typed lines took do not show
     // in its durations.
     let rested_at = simulation.moment().time.as_nanos();
     simulation.run_until(SimTime(rested_at.next_multiple_of(SECOND)));
-    override_variables(&mut simulation, &mut scenario, &question, &client);
-    let mut plan = question.plan(&simulation, &scenario, &PlanOptions::default());
+
+    override_variables(&mut simulation, &mut scenario, &deployment, &client);
+    let mut plan = deployment.plan(&simulation, &scenario, &PlanOptions::default());
     plan.relative_to(COPIES);
     Ok(plan)
 }
@@ -55,17 +60,25 @@ pub fn likely_stack(console: &Console, files: &[String]) -> Option<String> {
         .map(|it| absolute(WORKING_DIRECTORY, it))
         .collect();
     let config = compose::load_files(&console.host(), &files, Purpose::Deploy).ok()?;
+
     let store = &console.simulation().swarm().kernel.store;
-    let stacks = store.services().filter_map(|service| {
-        let stack = service.spec.annotations.labels.get(LABEL_NAMESPACE)?;
-        let name = service.name().strip_prefix(&**stack)?.strip_prefix('_')?;
-        config
-            .services
-            .iter()
-            .any(|it| it.name == name)
-            .then_some(stack)
-    });
-    let stacks: Vec<&String> = stacks.collect();
-    let size = |stack: &&&String| stacks.iter().filter(|it| it == stack).count();
-    stacks.iter().rev().max_by_key(size).map(|it| (*it).clone())
+    let stacks: Vec<&String> = store
+        .services()
+        .filter_map(|service| {
+            let stack = service.spec.annotations.labels.get(LABEL_NAMESPACE)?;
+            let name = service.name().strip_prefix(&**stack)?.strip_prefix('_')?;
+            config
+                .services
+                .iter()
+                .any(|it| it.name == name)
+                .then_some(stack)
+        })
+        .collect();
+
+    // A stack is listed once for each matching service. Reversing makes the first win a tie.
+    stacks
+        .iter()
+        .rev()
+        .max_by_key(|stack| stacks.iter().filter(|other| other == stack).count())
+        .map(|&stack| stack.clone())
 }

@@ -4,20 +4,42 @@ use super::{Deployment, DeploymentPlan, PlanEvent};
 use crate::base::collections::StableSort as _;
 use crate::shell::HostShells;
 
+/// A stack that has no place in the order of deployment yet.
+struct UnorderedStack<'s> {
+    deployment: &'s Deployment,
+    created_networks: Vec<String>,
+    external_networks: Vec<String>,
+}
+
 impl Deployment {
     /// Sorts stacks by name, but puts each after the stacks whose networks it uses. Which tasks fit
     /// depends on the order of deployment, and the result must not depend on the order of
     /// arguments.
     pub(crate) fn in_order(stacks: &[Self], client: &HostShells) -> Vec<Self> {
-        let mut left: Vec<_> = stacks.iter().map(|it| (it, it.networks(client))).collect();
-        left.order_by(|(a, _), (b, _)| (&a.stack, &a.files).cmp(&(&b.stack, &b.files)));
+        let mut remaining = Vec::new();
+        for deployment in stacks {
+            let (created_networks, external_networks) = deployment.networks(client);
+            remaining.push(UnorderedStack {
+                deployment,
+                created_networks,
+                external_networks,
+            });
+        }
+        remaining.order_by_key(|it| (&it.deployment.stack, &it.deployment.files));
+
         let mut ordered = Vec::new();
-        while !left.is_empty() {
-            let is_to_come = |name: &String| left.iter().any(|(_, (own, _))| own.contains(name));
-            let next = left
+        while !remaining.is_empty() {
+            let is_to_come = |network: &String| {
+                remaining
+                    .iter()
+                    .any(|stack| stack.created_networks.contains(network))
+            };
+            // If the stacks wait for each other, the first one goes ahead.
+            let next = remaining
                 .iter()
-                .position(|(_, (_, external))| !external.iter().any(is_to_come));
-            ordered.push(left.remove(next.unwrap_or(0)).0.clone());
+                .position(|stack| !stack.external_networks.iter().any(is_to_come))
+                .unwrap_or(0);
+            ordered.push(remaining.remove(next).deployment.clone());
         }
         ordered
     }
@@ -27,16 +49,23 @@ impl DeploymentPlan {
     /// Merges this plan with the plan of a deployment that begins once this one has settled.
     pub(crate) fn followed_by(mut self, mut next: Self) -> Self {
         let begin_ns = self.settled_after_ns.unwrap_or(super::WATCH_NS);
-        let later = next.timeline.into_iter().map(|it| PlanEvent {
-            after_ns: begin_ns + it.after_ns,
-            ..it
+        let later = next.timeline.into_iter().map(|event| PlanEvent {
+            after_ns: begin_ns + event.after_ns,
+            ..event
         });
+        let settled_after_ns = match (self.settled_after_ns, next.settled_after_ns) {
+            (Some(first_ns), Some(next_ns)) => Some(first_ns + next_ns),
+            _ => None,
+        };
+
         next.risks
-            .retain(|it| !self.risks.iter().any(|known| known.is_same(it)));
+            .retain(|risk| !self.risks.iter().any(|earlier| earlier.is_same(risk)));
         self.risks.append(&mut next.risks);
         super::risks::sort(&mut self.risks);
+
         self.verdict.join(next.verdict);
         next.warnings.retain(|it| !self.warnings.contains(it));
+
         Self {
             schema_version: self.schema_version,
             stack: format!("{}, {}", self.stack, next.stack),
@@ -50,10 +79,7 @@ impl DeploymentPlan {
             undescribed_images: [self.undescribed_images, next.undescribed_images].concat(),
             unlisted: [self.unlisted, next.unlisted].concat(),
             reruns: [self.reruns, next.reruns].concat(),
-            settled_after_ns: self
-                .settled_after_ns
-                .zip(next.settled_after_ns)
-                .map(|(a, b)| a + b),
+            settled_after_ns,
             timeline: self.timeline.into_iter().chain(later).collect(),
             interruptions: [self.interruptions, next.interruptions].concat(),
             routes: [self.routes, next.routes].concat(),

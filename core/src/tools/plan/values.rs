@@ -11,8 +11,8 @@ use crate::docker::cli::print::binary_size;
 /// The short name of a field, for use below the name of its service.
 pub(super) fn name(path: &str) -> &str {
     let mut name = path;
-    for whole in ["TaskTemplate.", "ContainerSpec."] {
-        name = name.strip_prefix(whole).unwrap_or(name);
+    for prefix in ["TaskTemplate.", "ContainerSpec."] {
+        name = name.strip_prefix(prefix).unwrap_or(name);
     }
     match name {
         "Mode.Replicated.Replicas" => "Replicas",
@@ -23,61 +23,67 @@ pub(super) fn name(path: &str) -> &str {
 
 /// The change of a field as text.
 pub(super) fn change(field: &Field) -> String {
-    let lists = (
-        field.before.as_ref().map_or(Some(&[][..]), as_list),
-        field.after.as_ref().map_or(Some(&[][..]), as_list),
-    );
-    if let (Some(before), Some(after)) = lists {
-        let mut added: Vec<&Value> = after.iter().filter(|one| !before.contains(one)).collect();
-        let mut parts = Vec::new();
-        for old in before.iter().filter(|one| !after.contains(one)) {
-            // If a removed and an added item print alike, show them as one change with the details
-            // that differ, such as a mount option.
-            let Some(index) = added
-                .iter()
-                .position(|new| old.is_object() && item(new) == item(old))
-            else {
-                parts.push(format!("- {}", item(old)));
-                continue;
-            };
-            let mut details = Vec::new();
-            differences(&mut details, "", Some(old), Some(added.remove(index)));
-            let details = details.iter().map(|it| {
-                format!(
-                    "{}: {}",
-                    it.path.rsplit('.').next().unwrap_or_default(),
-                    change(it)
-                )
-            });
-            parts.push(format!(
-                "~ {} ({})",
-                item(old),
-                details.collect::<Vec<_>>().join("; ")
-            ));
-        }
-        parts.extend(added.iter().map(|new| format!("+ {}", item(new))));
-        if !parts.is_empty() {
-            return parts.join(", ");
+    if let Some(before) = as_list(field.before.as_ref())
+        && let Some(after) = as_list(field.after.as_ref())
+    {
+        let changes = item_changes(before, after);
+        if !changes.is_empty() {
+            return changes.join(", ");
         }
         if is_reordered(before, after) {
-            let [before, after] = [before, after].map(|all| {
-                let items: Vec<String> = all.iter().map(item).collect();
-                items.join(", ")
-            });
-            return format!("only the order changes, from {before} to {after}");
+            return format!(
+                "only the order changes, from {} to {}",
+                items(before),
+                items(after)
+            );
         }
     }
-    let last = field.path.rsplit('.').next().unwrap_or_default();
-    let (before, after) = (
-        shown(last, field.before.as_ref()),
-        shown(last, field.after.as_ref()),
-    );
+
+    let before = shown(last_key(field), field.before.as_ref());
+    let after = shown(last_key(field), field.after.as_ref());
     format!("{before} → {after}")
+}
+
+fn last_key(field: &Field) -> &str {
+    field.path.rsplit('.').next().unwrap_or_default()
+}
+
+/// Describes the items of a list that are removed (`-`), changed (`~`) and added (`+`).
+fn item_changes(before: &[Value], after: &[Value]) -> Vec<String> {
+    let mut added: Vec<&Value> = after.iter().filter(|new| !before.contains(new)).collect();
+
+    let mut changes = Vec::new();
+    for old in before.iter().filter(|old| !after.contains(old)) {
+        // If a removed and an added item print alike, show them as one change with the details that
+        // differ, such as a mount option.
+        let lookalike = added
+            .iter()
+            .position(|new| old.is_object() && item(new) == item(old));
+        changes.push(match lookalike {
+            Some(index) => format!("~ {} ({})", item(old), details(old, added.remove(index))),
+            None => format!("- {}", item(old)),
+        });
+    }
+
+    changes.extend(added.iter().map(|new| format!("+ {}", item(new))));
+    changes
+}
+
+/// Lists the fields in which two items differ.
+fn details(old: &Value, new: &Value) -> String {
+    let mut fields = Vec::new();
+    differences(&mut fields, "", Some(old), Some(new));
+
+    let details: Vec<String> = fields
+        .iter()
+        .map(|field| format!("{}: {}", last_key(field), change(field)))
+        .collect();
+    details.join("; ")
 }
 
 /// Whether two lists have the same items, each as often, in another order.
 fn is_reordered(before: &[Value], after: &[Value]) -> bool {
-    let count = |all: &[Value], one: &Value| all.iter().filter(|it| *it == one).count();
+    let count = |list: &[Value], value: &Value| list.iter().filter(|it| *it == value).count();
     before != after
         && before.len() == after.len()
         && before
@@ -85,8 +91,12 @@ fn is_reordered(before: &[Value], after: &[Value]) -> bool {
             .all(|it| count(before, it) == count(after, it))
 }
 
-fn as_list(value: &Value) -> Option<&[Value]> {
-    value.as_array().map(Vec::as_slice)
+/// Returns the items of a list. An absent value counts as an empty list.
+fn as_list(value: Option<&Value>) -> Option<&[Value]> {
+    match value {
+        Some(value) => value.as_array().map(Vec::as_slice),
+        None => Some(&[]),
+    }
 }
 
 /// A value on one line, in the unit that fits the name of its field.
@@ -101,6 +111,7 @@ fn shown(name: &str, value: Option<&Value>) -> String {
         "Timeout",
         "Window",
     ];
+
     let Some(value) = value else {
         return "nothing".to_owned();
     };
@@ -118,20 +129,20 @@ fn shown(name: &str, value: Option<&Value>) -> String {
     }
 }
 
-/// An item of a list.
+fn items(list: &[Value]) -> String {
+    let items: Vec<String> = list.iter().map(item).collect();
+    items.join(", ")
+}
+
+/// Describes an item of a list: a text, a port, a secret, a config, a mount or a network.
 fn item(value: &Value) -> String {
-    let text = |key: &str| value.get(key).and_then(Value::as_str).unwrap_or_default();
-    let number = |key: &str| value.get(key).and_then(Value::as_u64);
-    let file = |name: &str| {
-        let target = value.pointer("/File/Name").and_then(Value::as_str);
-        match target {
-            Some(target) if target != name => format!("{name} at {target}"),
-            _ => name.to_owned(),
-        }
-    };
     if let Value::String(text) = value {
         return text.clone();
     }
+
+    let text = |key: &str| value.get(key).and_then(Value::as_str).unwrap_or_default();
+    let number = |key: &str| value.get(key).and_then(Value::as_u64);
+
     if let Some(target) = number("TargetPort") {
         let published = number("PublishedPort").map_or_else(String::new, |port| format!("{port}:"));
         let on_node = if text("PublishMode") == "host" {
@@ -141,11 +152,17 @@ fn item(value: &Value) -> String {
         };
         return format!("{published}{target}/{}{on_node}", text("Protocol"));
     }
-    for name in ["SecretName", "ConfigName"] {
-        if value.get(name).is_some() {
-            return file(text(name));
+
+    for key in ["SecretName", "ConfigName"] {
+        if value.get(key).is_some() {
+            let name = text(key);
+            return match value.pointer("/File/Name").and_then(Value::as_str) {
+                Some(target) if target != name => format!("{name} at {target}"),
+                _ => name.to_owned(),
+            };
         }
     }
+
     match (text("Source"), text("Target")) {
         ("", "") => value.to_string(),
         ("", target) => target.to_owned(),

@@ -12,33 +12,39 @@ use crate::shell::{HostShells, quoted};
 /// files mention, because they would change the cluster that these steps build. Call this before
 /// the planned files are added.
 pub fn share_variables(cluster: &mut Scenario, caller: &HostShells) {
-    let mut own = used_by_steps(cluster);
+    let mut mentioned = used_by_steps(cluster);
     let in_files = cluster.files.values().flat_map(|text| in_script(text));
-    own.extend(in_files.map(str::to_owned));
-    let shared = caller.shell().variables().filter(|it| !own.contains(it.0));
-    for (name, value) in shared {
-        let known = cluster.environment.entry(name.to_owned());
-        known.or_insert_with(|| value.to_owned());
+    mentioned.extend(in_files.map(str::to_owned));
+
+    for (name, value) in caller.shell().variables() {
+        if !mentioned.contains(name) {
+            cluster
+                .environment
+                .entry(name.to_owned())
+                .or_insert_with(|| value.to_owned());
+        }
     }
 }
 
 /// Returns an `export` command with `caller`'s values of the deployment's variables, or `None` if
 /// `client` already has them.
 pub(crate) fn export_line(
-    question: &Deployment,
+    deployment: &Deployment,
     caller: &HostShells,
     client: &HostShells,
 ) -> Option<String> {
-    let uses = variable_uses(caller, &question.files).unwrap_or_default();
-    let changed = uses.iter().filter_map(|name| {
-        let value = caller
-            .variable(name)
-            .filter(|value| client.variable(name) != Some(value))?;
-        Some(format!("{name}={}", quoted(value)))
-    });
-    let changed: FlatSet<String> = changed.collect();
-    let changed: Vec<String> = changed.into_iter().collect();
-    (!changed.is_empty()).then(|| format!("export {}", changed.join(" ")))
+    let uses = variable_uses(caller, &deployment.files).unwrap_or_default();
+    let mut assignments = FlatSet::new();
+    for name in &uses {
+        if let Some(value) = caller.variable(name)
+            && client.variable(name) != Some(value)
+        {
+            assignments.insert(format!("{name}={}", quoted(value)));
+        }
+    }
+
+    let assignments = Vec::from_iter(assignments);
+    (!assignments.is_empty()).then(|| format!("export {}", assignments.join(" ")))
 }
 
 /// Gives the variables that the stack files use the values of `caller`, where the simulated shell
@@ -47,12 +53,13 @@ pub(crate) fn export_line(
 pub fn override_variables(
     simulation: &mut Simulation,
     cluster: &mut Scenario,
-    question: &Deployment,
+    deployment: &Deployment,
     caller: &HostShells,
 ) {
     let mut client = simulation.swarm().kernel.client.clone();
     client.stand_at(cluster.first_manager());
-    if let Some(line) = export_line(question, caller, &client) {
+
+    if let Some(line) = export_line(deployment, caller, &client) {
         let action = Action::Run {
             on: cluster.first_manager().to_owned(),
             line,
@@ -80,16 +87,23 @@ pub(super) fn used(cluster: &Scenario, stacks: &[Deployment]) -> BTreeSet<String
 fn used_by_steps(cluster: &Scenario) -> BTreeSet<String> {
     let mut names = BTreeSet::new();
     let followed = follow_lines(cluster);
-    let (client, mut others) = (&followed.client, followed.paths.clone());
-    for path in followed.paths.iter().map(std::slice::from_ref) {
-        if let Some(more) = variable_uses(client, path) {
-            names.extend(more);
-            let referred = referred_files(client, path);
-            others.retain(|other| *other != path[0] && !referred.contains_key(other));
+    let client = &followed.client;
+
+    // Take the variables of the stack files among the files that the steps read.
+    let mut other_paths = followed.paths.clone();
+    for path in &followed.paths {
+        let files = std::slice::from_ref(path);
+        if let Some(variables) = variable_uses(client, files) {
+            names.extend(variables);
+            let referred = referred_files(client, files);
+            other_paths.retain(|other| other != path && !referred.contains_key(other));
         }
     }
+
     // Any other file that the steps read may be a script.
-    let scripts = others.iter().filter_map(|path| client.files().read(path));
+    let scripts = other_paths
+        .iter()
+        .filter_map(|path| client.files().read(path));
     let lines = cluster.steps.iter().filter_map(|step| match &step.action {
         Action::Run { line, .. } => Some(line.as_str()),
         _ => None,
@@ -103,18 +117,27 @@ fn used_by_steps(cluster: &Scenario) -> BTreeSet<String> {
 /// Returns the variable names in `$NAME`, `${NAME}` and `--env NAME`. Also returns each whole line,
 /// since an env file can have a bare name.
 fn in_script(script: &str) -> impl Iterator<Item = &str> {
-    let is_of_name = |letter: char| letter.is_ascii_alphanumeric() || letter == '_';
-    let lines = script.lines().map(str::trim);
-    lines
+    script
+        .lines()
+        .map(str::trim)
         .filter(|line| !line.starts_with('#'))
-        .flat_map(move |line| {
-            let expanded = line.split('$').skip(1).filter_map(move |rest| {
-                rest.trim_start_matches('{')
-                    .split(|it| !is_of_name(it))
-                    .next()
-            });
-            let pairs = line.split_whitespace().zip(line.split_whitespace().skip(1));
-            let passed = pairs.filter(|(option, _)| ["-e", "--env", "--env-add"].contains(option));
-            expanded.chain(passed.map(|(_, name)| name)).chain([line])
+        .flat_map(|line| {
+            expanded_names(line)
+                .chain(env_flag_values(line))
+                .chain([line])
         })
+}
+
+fn expanded_names(line: &str) -> impl Iterator<Item = &str> {
+    line.split('$').skip(1).filter_map(|after_dollar| {
+        let ends_name = |letter: char| !letter.is_ascii_alphanumeric() && letter != '_';
+        after_dollar.trim_start_matches('{').split(ends_name).next()
+    })
+}
+
+fn env_flag_values(line: &str) -> impl Iterator<Item = &str> {
+    line.split_whitespace()
+        .zip(line.split_whitespace().skip(1))
+        .filter(|(flag, _)| ["-e", "--env", "--env-add"].contains(flag))
+        .map(|(_, value)| value)
 }
