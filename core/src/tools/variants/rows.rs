@@ -395,6 +395,7 @@ impl OutcomeRow {
     /// `topic_row_count` rows have its topic.
     fn is_informative(&self, rows: &RowsBySubject<'_>, topic_row_count: usize) -> bool {
         let row_on = |topic| rows.get(&(topic, self.subject.as_str())).copied();
+
         match self.topic {
             _ if self.is_detail() => false,
             FactTopic::Failed => true,
@@ -408,6 +409,7 @@ impl OutcomeRow {
                     && !self.is_as_created
                     && self.cells.iter().all(|it| !it.usual().is_absent)
             }
+
             FactTopic::Fewest => self.has_frequent_partial_loss(),
             FactTopic::Zones if self.is_in_one_zone_or_nowhere() => false,
             FactTopic::Tasks if self.is_clear() => !self.is_as_created,
@@ -438,6 +440,7 @@ impl OutcomeRow {
                         .is_some_and(|row| !row.is_clear() && row.has_frequent_partial_loss())
                     && !row_on(FactTopic::Tasks).is_some_and(Self::has_bad_outcome)
             }
+
             // If some variants lack the service, show its data or outage row only for a bad
             // outcome. The row of task counts already shows that the service is missing.
             FactTopic::Data | FactTopic::Outage if !self.is_in_all() => self.has_bad_outcome(),

@@ -66,7 +66,7 @@ fn wrapped(text: &str, width: usize) -> CellLines {
     for part in text.split_inclusive(", ") {
         match lines.last_mut() {
             Some(line) if line.is_empty() || line.len() + part.len() <= width => {
-                line.push_str(part)
+                line.push_str(part);
             }
             _ => lines.push(part.to_owned()),
         }
