@@ -24,6 +24,10 @@ const OPERATORS: [(&str, u8); 18] = [
     ("/", 10),
     ("%", 10),
 ];
+/// The precedence below that of all operators, at which a whole expression is read.
+const LOWEST_PRECEDENCE: u8 = 0;
+/// Unary operators bind more tightly than all of [`OPERATORS`].
+const UNARY_PRECEDENCE: u8 = 11;
 /// The maximum nesting of parentheses.
 const DEPTH_MAX: u32 = 32;
 /// What bash accepts after an operand, beyond the operators that are simulated.
@@ -33,13 +37,13 @@ const UNSUPPORTED: [&str; 11] = [
 
 /// The value of an expression. Assignments change the variables.
 pub(super) fn value(text: &str, shell: &mut Shell) -> Result<i64, Classified> {
-    let mut reader = ArithmeticParser {
+    let mut parser = ArithmeticParser {
         rest: text,
         shell,
         depth: 0,
     };
-    let value = reader.expression(0)?;
-    match reader.rest.trim_start() {
+    let value = parser.expression(LOWEST_PRECEDENCE)?;
+    match parser.rest.trim_start() {
         "" => Ok(value),
         rest => Err(format!("arithmetic syntax error near `{rest}'").into()),
     }
@@ -59,140 +63,165 @@ impl ArithmeticParser<'_> {
         after.is_some()
     }
 
-    fn expression(&mut self, least: u8) -> Result<i64, Classified> {
+    /// Evaluates an expression whose operators bind more tightly than `outer_precedence`.
+    fn expression(&mut self, outer_precedence: u8) -> Result<i64, Classified> {
         self.depth += 1;
         if self.depth > DEPTH_MAX {
             return Err(Classified::unsupported(
                 "arithmetic expression: nested too deeply".to_owned(),
             ));
         }
-        let mut left = self.operand()?;
-        loop {
-            let rest = self.rest.trim_start();
-            if let Some(sign) = UNSUPPORTED.iter().find(|sign| rest.starts_with(**sign)) {
-                return Err(Classified::unsupported(format!(
-                    "`{sign}` in arithmetic is not simulated"
-                )));
-            }
 
-            let found = OPERATORS.iter().find(|(sign, _)| rest.starts_with(sign));
-            let Some(&(sign, strength)) = found.filter(|(_, strength)| *strength > least) else {
-                break;
-            };
+        let mut value = self.operand()?;
+        while let Some((sign, precedence)) = self.peek_operator()?
+            && precedence > outer_precedence
+        {
             self.eat(sign);
-            let right = self.expression(strength)?;
-            left = match sign {
-                "||" => i64::from(left != 0 || right != 0),
-                "&&" => i64::from(left != 0 && right != 0),
-                "==" => i64::from(left == right),
-                "!=" => i64::from(left != right),
-                "<=" => i64::from(left <= right),
-                ">=" => i64::from(left >= right),
-                "<" => i64::from(left < right),
-                ">" => i64::from(left > right),
-                "<<" => left.wrapping_shl(bits(right)),
-                ">>" => left.wrapping_shr(bits(right)),
-                "|" => left | right,
-                "^" => left ^ right,
-                "&" => left & right,
-                "+" => left.wrapping_add(right),
-                "-" => left.wrapping_sub(right),
-                "*" => left.wrapping_mul(right),
-                _ if right == 0 => return Err("division by zero".to_owned().into()),
-                "/" => left.wrapping_div(right),
-                _ => left.wrapping_rem(right),
-            };
+            let right = self.expression(precedence)?;
+            value = apply_binary(value, sign, right)?;
         }
-        if least == 0 && self.eat("?") {
-            let yes = self.expression(0)?;
-            if !self.eat(":") {
-                return Err("arithmetic syntax error: `?` without its `:`"
-                    .to_owned()
-                    .into());
-            }
-            let no = self.expression(0)?;
-            left = if left != 0 { yes } else { no };
+        if outer_precedence == LOWEST_PRECEDENCE && self.eat("?") {
+            value = self.conditional(value)?;
         }
+
         self.depth -= 1;
-        Ok(left)
+        Ok(value)
+    }
+
+    /// The binary operator that comes next, with its precedence.
+    fn peek_operator(&self) -> Result<Option<(&'static str, u8)>, Classified> {
+        let rest = self.rest.trim_start();
+        if let Some(sign) = UNSUPPORTED.iter().find(|sign| rest.starts_with(**sign)) {
+            return Err(Classified::unsupported(format!(
+                "`{sign}` in arithmetic is not simulated"
+            )));
+        }
+
+        Ok(OPERATORS
+            .iter()
+            .find(|(sign, _)| rest.starts_with(sign))
+            .copied())
+    }
+
+    /// Evaluates what follows the `?` of `condition ? a : b`.
+    fn conditional(&mut self, condition: i64) -> Result<i64, Classified> {
+        let if_true = self.expression(LOWEST_PRECEDENCE)?;
+        if !self.eat(":") {
+            return Err("arithmetic syntax error: `?` without its `:`"
+                .to_owned()
+                .into());
+        }
+        let if_false = self.expression(LOWEST_PRECEDENCE)?;
+
+        Ok(if condition == 0 { if_false } else { if_true })
     }
 
     fn operand(&mut self) -> Result<i64, Classified> {
         if self.eat("(") {
-            let value = self.expression(0)?;
-            if self.eat(")") {
-                return Ok(value);
+            let value = self.expression(LOWEST_PRECEDENCE)?;
+            if !self.eat(")") {
+                return Err("arithmetic syntax error: `(` without its `)`"
+                    .to_owned()
+                    .into());
             }
-            return Err("arithmetic syntax error: `(` without its `)`"
-                .to_owned()
-                .into());
+            Ok(value)
+        } else if self.eat("-") {
+            Ok(self.expression(UNARY_PRECEDENCE)?.wrapping_neg())
+        } else if self.eat("+") {
+            self.expression(UNARY_PRECEDENCE)
+        } else if self.eat("!") {
+            Ok(i64::from(self.expression(UNARY_PRECEDENCE)? == 0))
+        } else if self.eat("~") {
+            Ok(!self.expression(UNARY_PRECEDENCE)?)
+        } else {
+            self.number_or_variable()
         }
-        for (sign, apply) in [
-            ("-", i64::wrapping_neg as fn(i64) -> i64),
-            ("+", |value| value),
-            ("!", |value| i64::from(value == 0)),
-            ("~", |value| !value),
-        ] {
-            if self.eat(sign) {
-                return self.expression(11).map(apply);
-            }
-        }
+    }
+
+    fn number_or_variable(&mut self) -> Result<i64, Classified> {
         let rest = self.rest.trim_start();
         let end = rest.find(|letter: char| !letter.is_ascii_alphanumeric() && letter != '_');
         let (word, after) = rest.split_at(end.unwrap_or(rest.len()));
         self.rest = after;
+
         if word.starts_with(|letter: char| letter.is_ascii_digit()) || word.is_empty() {
-            return number(word).ok_or_else(|| {
+            return parse_number(word).ok_or_else(|| {
                 let near = if word.is_empty() { rest } else { word };
                 format!("arithmetic syntax error near `{near}'").into()
             });
         }
-        let text = self.shell.value(word).unwrap_or_default().trim();
-        let own = if text.is_empty() {
-            Some(0)
-        } else {
-            number(text)
+        self.variable(word)
+    }
+
+    /// Evaluates a variable, and the assignment operator after it if there is one.
+    fn variable(&mut self, name: &str) -> Result<i64, Classified> {
+        let old = match self.shell.value(name).unwrap_or_default().trim() {
+            "" => 0,
+            text => parse_number(text).ok_or_else(|| format!("{name}: `{text}' is no number"))?,
         };
-        let own = own.ok_or_else(|| format!("{word}: `{text}' is no number"))?;
-        let after = self.rest.trim_start();
-        let step = ["++", "--"]
-            .into_iter()
-            .find(|sign| after.starts_with(sign));
-        let new = if let Some(sign) = step {
-            self.eat(sign);
-            own.wrapping_add(if sign == "++" { 1 } else { -1 })
-        } else if after.starts_with('=') && !after.starts_with("==") {
-            self.eat("=");
-            self.expression(0)?
-        } else if let Some(sign) = ["+=", "-=", "*="]
-            .iter()
-            .find(|sign| after.starts_with(**sign))
-        {
-            self.eat(sign);
-            let by = self.expression(0)?;
-            match *sign {
-                "+=" => own.wrapping_add(by),
-                "-=" => own.wrapping_sub(by),
-                _ => own.wrapping_mul(by),
+
+        // A postfix operator yields the old value.
+        for (sign, step) in [("++", 1), ("--", -1)] {
+            if self.eat(sign) {
+                self.shell.set(name, old.wrapping_add(step).to_string());
+                return Ok(old);
             }
+        }
+
+        let is_comparison = self.rest.trim_start().starts_with("==");
+        let new = if !is_comparison && self.eat("=") {
+            self.expression(LOWEST_PRECEDENCE)?
+        } else if self.eat("+=") {
+            old.wrapping_add(self.expression(LOWEST_PRECEDENCE)?)
+        } else if self.eat("-=") {
+            old.wrapping_sub(self.expression(LOWEST_PRECEDENCE)?)
+        } else if self.eat("*=") {
+            old.wrapping_mul(self.expression(LOWEST_PRECEDENCE)?)
         } else {
-            return Ok(own);
+            return Ok(old);
         };
-        self.shell.set(word, new.to_string());
-        Ok(if step.is_some() { own } else { new })
+        self.shell.set(name, new.to_string());
+        Ok(new)
     }
 }
 
+/// Applies one of [`OPERATORS`].
+fn apply_binary(left: i64, sign: &str, right: i64) -> Result<i64, Classified> {
+    Ok(match sign {
+        "||" => i64::from(left != 0 || right != 0),
+        "&&" => i64::from(left != 0 && right != 0),
+        "==" => i64::from(left == right),
+        "!=" => i64::from(left != right),
+        "<=" => i64::from(left <= right),
+        ">=" => i64::from(left >= right),
+        "<" => i64::from(left < right),
+        ">" => i64::from(left > right),
+        "<<" => left.wrapping_shl(shift_bits(right)),
+        ">>" => left.wrapping_shr(shift_bits(right)),
+        "|" => left | right,
+        "^" => left ^ right,
+        "&" => left & right,
+        "+" => left.wrapping_add(right),
+        "-" => left.wrapping_sub(right),
+        "*" => left.wrapping_mul(right),
+        "/" | "%" if right == 0 => return Err("division by zero".to_owned().into()),
+        "/" => left.wrapping_div(right),
+        _ => left.wrapping_rem(right),
+    })
+}
+
 /// The number of bits to shift by: only the lowest six bits of the operand count, as on x86-64.
-fn bits(number: i64) -> u32 {
+fn shift_bits(number: i64) -> u32 {
     u32::try_from(number & 63).unwrap_or(0)
 }
 
-fn number(text: &str) -> Option<i64> {
+/// Parses a decimal, hexadecimal or octal number, as C writes them.
+fn parse_number(text: &str) -> Option<i64> {
     let (text, is_negative) = match text.strip_prefix('-') {
         Some(text) => (text, true),
         None => (text, false),
     };
+
     let value = if let Some(digits) = text.strip_prefix("0x") {
         i64::from_str_radix(digits, 16)
     } else if text.len() > 1 && text.starts_with('0') {

@@ -23,38 +23,40 @@ pub(crate) fn literal(text: &str) -> String {
     text.split_inclusive('{').map(quoted).collect()
 }
 
-fn word(text: &str) -> Word {
+fn quoted_word(text: &str) -> Word {
     let mut word = Word::default();
     word.push_text(text, true);
     word
 }
 
 impl BuiltPipeline {
-    fn of(text: String, kind: CommandKind) -> Self {
+    fn new(text: String, kind: CommandKind) -> Self {
         let redirections = Vec::new();
         let commands = vec![Command { kind, redirections }];
         Self { text, commands }
     }
 
     fn simple(words: &[&str], quote: fn(&str) -> String) -> Self {
-        // The format of `printf` needs no quotes.
-        let text = |it: &&str| {
-            if *it == "%s" {
-                (*it).to_owned()
-            } else {
-                quote(it)
-            }
-        };
-        let mut texts: Vec<String> = words.iter().map(text).collect();
+        let mut texts: Vec<String> = words
+            .iter()
+            .map(|&text| match text {
+                // The format of `printf` needs no quotes.
+                "%s" => text.to_owned(),
+                _ => quote(text),
+            })
+            .collect();
         // Without quotes, `if` and `A=b` are no names of programs.
-        if let Some(name) = texts.first_mut().filter(|it| split(it).is_err()) {
+        if let Some(name) = texts.first_mut()
+            && split(name).is_err()
+        {
             *name = format!("'{name}'");
         }
+
         let kind = CommandKind::Simple {
             assignments: Vec::new(),
-            words: words.iter().map(|it| word(it)).collect(),
+            words: words.iter().map(|it| quoted_word(it)).collect(),
         };
-        Self::of(texts.join(" "), kind)
+        Self::new(texts.join(" "), kind)
     }
 
     /// A program with words that a user has typed, in which placeholders count.
@@ -71,36 +73,38 @@ impl BuiltPipeline {
     /// `NAME=VALUE`
     pub(crate) fn assignment(name: &str, value: &str) -> Self {
         let kind = CommandKind::Simple {
-            assignments: vec![(name.to_owned(), word(value))],
+            assignments: vec![(name.to_owned(), quoted_word(value))],
             words: Vec::new(),
         };
-        Self::of(format!("{name}={}", literal(value)), kind)
+        Self::new(format!("{name}={}", literal(value)), kind)
     }
 
     /// Pipelines one after the other in a subshell.
     pub(crate) fn subshell(pipelines: Vec<Self>) -> Self {
         let (text, script) = list(pipelines, ListOperator::Then);
-        Self::of(format!("({text})"), CommandKind::Subshell(script))
+        Self::new(format!("({text})"), CommandKind::Subshell(script))
     }
 
-    /// The same with a standard input, if there is one.
+    /// Pipes a text into the pipeline, if there is one.
     pub(crate) fn reading(self, input: Option<&str>) -> Self {
         let Some(input) = input else {
             return self;
         };
-        let mut whole = Self::exact(&["printf", "%s", input]);
-        let _ = write!(whole.text, " | {}", self.text);
-        whole.commands.extend(self.commands);
-        whole
+
+        let mut pipeline = Self::exact(&["printf", "%s", input]);
+        let _ = write!(pipeline.text, " | {}", self.text);
+        pipeline.commands.extend(self.commands);
+        pipeline
     }
 
-    /// The same with its output in a file.
+    /// Redirects the output of the pipeline to a file.
     pub(crate) fn writing(mut self, path: &str, appends: bool) -> Self {
         let (operator, target) = if appends {
-            (">>", Target::Append(word(path)))
+            (">>", Target::Append(quoted_word(path)))
         } else {
-            (">", Target::Write(word(path)))
+            (">", Target::Write(quoted_word(path)))
         };
+
         let _ = write!(self.text, " {operator} {}", literal(path));
         if let Some(last) = self.commands.last_mut() {
             last.redirections.push(Redirection {
@@ -128,8 +132,10 @@ impl Line {
     }
 }
 
+/// Joins pipelines with an operator, both as text and as a tree.
 fn list(pipelines: Vec<BuiltPipeline>, operator: ListOperator) -> (String, Arc<Script>) {
-    let (mut text, mut items) = (String::new(), Vec::new());
+    let mut text = String::new();
+    let mut items = Vec::new();
     for pipeline in pipelines {
         let (joint, sign) = match operator {
             _ if items.is_empty() => (ListOperator::Then, ""),
@@ -137,6 +143,7 @@ fn list(pipelines: Vec<BuiltPipeline>, operator: ListOperator) -> (String, Arc<S
             ListOperator::And => (operator, " && "),
             ListOperator::Or => (operator, " || "),
         };
+
         text += sign;
         let start = text.len();
         text += &pipeline.text;

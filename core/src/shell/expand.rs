@@ -7,7 +7,8 @@ use std::cell::Cell;
 use std::sync::Arc;
 
 use super::arithmetic;
-use super::files::{Files, absolute};
+use super::files::{Files, absolute, below};
+use super::parse::is_name;
 use super::pattern::matches;
 use super::state::Shell;
 use super::syntax::{Expansion, Part, PartKind, Script, Word};
@@ -16,9 +17,9 @@ use crate::base::classified::Classified;
 
 /// The maximum total length of the words of a command.
 pub(crate) const COMMAND_BYTES_MAX: usize = 1 << 20;
-/// The same for all texts that are made on the way there.
+/// The maximum total length of all texts that the expansion of a command makes.
 const MADE_BYTES_MAX: usize = 8 * COMMAND_BYTES_MAX;
-/// What a list of words needs for each.
+/// The overhead of a word in a list.
 const WORD_BYTES: usize = 16;
 /// The maximum length of a value in `${NAME#...}` and `${NAME%...}`, which try every possible
 /// length.
@@ -43,7 +44,7 @@ impl Stop {
         Self::Unsupported("argument list too long".to_owned())
     }
 
-    fn of_arithmetic(why: Classified) -> Self {
+    fn from_arithmetic_error(why: Classified) -> Self {
         if why.is_unsupported {
             Self::Unsupported(why.error)
         } else {
@@ -59,14 +60,14 @@ pub(super) struct Expander<'e> {
     /// Whether a pattern was matched against the files.
     pub(super) has_listed_files: bool,
     /// The outputs of the substitutions that have run, in order.
-    results: &'e [Arc<str>],
-    /// How many of them have been used.
-    used: usize,
-    /// How many bytes the words have so far.
-    length: usize,
+    substitution_outputs: &'e [Arc<str>],
+    /// The index of the output for the next substitution.
+    next_substitution: usize,
+    /// The total length of the words so far.
+    command_bytes: usize,
     /// Whether the operand of `${NAME:-...}` is expanded.
     is_operand: bool,
-    /// The size of the texts that it has made.
+    /// The total length of all texts so far, including intermediate ones.
     made_bytes: Cell<usize>,
     allowance: &'e Allowance,
 }
@@ -101,7 +102,7 @@ impl ExpandedFields {
         }
     }
 
-    fn end(&mut self) {
+    fn end_field(&mut self) {
         self.done.extend(self.open.take());
     }
 
@@ -110,15 +111,17 @@ impl ExpandedFields {
         if is_quoted || !self.splits {
             return self.push(value, is_quoted);
         }
+
         for part in value.split_inclusive(|letter| separators.contains(letter)) {
             let field = part.trim_end_matches(|letter| separators.contains(letter));
-            let is_visible = part.len() > field.len() && !part.ends_with([' ', '\t', '\n']);
+            let has_separator = part.len() > field.len();
+            let has_visible_separator = has_separator && !part.ends_with([' ', '\t', '\n']);
             // Two adjacent separators other than whitespace enclose an empty field.
-            if !field.is_empty() || is_visible {
+            if !field.is_empty() || has_visible_separator {
                 self.push(field, false);
             }
-            if part.len() > field.len() {
-                self.end();
+            if has_separator {
+                self.end_field();
             }
         }
     }
@@ -128,16 +131,16 @@ impl<'e> Expander<'e> {
     pub(super) fn new(
         shell: &Shell,
         files: &'e Files,
-        results: &'e [Arc<str>],
+        substitution_outputs: &'e [Arc<str>],
         allowance: &'e Allowance,
     ) -> Self {
         Self {
             shell: shell.clone(),
             files,
-            results,
-            used: 0,
+            substitution_outputs,
+            next_substitution: 0,
             has_listed_files: false,
-            length: 0,
+            command_bytes: 0,
             is_operand: false,
             made_bytes: Cell::new(0),
             allowance,
@@ -154,10 +157,14 @@ impl<'e> Expander<'e> {
         self.shell
     }
 
-    /// Notes a text that is about to be made.
-    fn make(&self, bytes: usize) -> Result<(), Stop> {
+    /// Counts a text that is about to be made, and fails if there is no room for it.
+    fn reserve(&self, bytes: usize) -> Result<(), Stop> {
         self.made_bytes
             .set(self.made_bytes.get().saturating_add(bytes));
+        self.check_budget()
+    }
+
+    fn check_budget(&self) -> Result<(), Stop> {
         if self.made_bytes.get() > MADE_BYTES_MAX || !self.allowance.lasts() {
             return Err(Stop::too_long());
         }
@@ -172,108 +179,82 @@ impl<'e> Expander<'e> {
     }
 
     /// Appends the fields of a word: none, one or several.
-    pub(super) fn fields(&mut self, word: &Word, all: &mut Vec<String>) -> Result<(), Stop> {
-        if let Some(text) = word.plain().filter(|_| !self.is_operand) {
-            self.make(text.len() + WORD_BYTES)?;
-            all.push(text.to_owned());
-            self.length += text.len() + 1;
-            return self.check_length();
+    pub(super) fn fields(&mut self, word: &Word, out: &mut Vec<String>) -> Result<(), Stop> {
+        if !self.is_operand
+            && let Some(text) = word.plain()
+        {
+            self.reserve(text.len() + WORD_BYTES)?;
+            out.push(text.to_owned());
+            return self.grow_command(text.len() + 1);
         }
-        let start = all.len();
-        for word in self.braces(word, 0)? {
+
+        let first_new = out.len();
+        for word in self.expand_braces(word, 0)? {
             let mut fields = ExpandedFields {
                 splits: true,
                 ..ExpandedFields::default()
             };
-            self.parts(&word, &mut fields)?;
-            fields.end();
+            self.push_word(&word, &mut fields)?;
+            fields.end_field();
             for field in fields.done {
-                let found = if field.is_pattern {
-                    self.has_listed_files |= field.text != "[";
-                    self.file_names(&field.pattern)?
-                } else {
-                    Vec::new()
-                };
-                if found.is_empty() {
-                    all.push(field.text);
-                } else {
-                    all.extend(found);
-                }
+                self.expand_file_names(field, out)?;
             }
         }
-        self.length += all[start..]
-            .iter()
-            .map(|field| field.len() + 1)
-            .sum::<usize>();
-        self.check_length()
+
+        let new_bytes = out[first_new..].iter().map(|field| field.len() + 1).sum();
+        self.grow_command(new_bytes)
     }
 
     /// Expands a word without splitting it, such as a value or a file name.
     pub(super) fn text(&mut self, word: &Word) -> Result<String, Stop> {
-        let field = self.whole(word)?;
-        self.length += field.text.len();
-        self.check_length()?;
+        let field = self.single_field(word)?;
+        self.grow_command(field.text.len())?;
         Ok(field.text)
     }
 
     /// Expands a word to a pattern.
     pub(super) fn pattern(&mut self, word: &Word) -> Result<String, Stop> {
-        Ok(self.whole(word)?.pattern)
+        Ok(self.single_field(word)?.pattern)
     }
 
-    fn whole(&mut self, word: &Word) -> Result<ExpandedField, Stop> {
+    fn single_field(&mut self, word: &Word) -> Result<ExpandedField, Stop> {
         let mut fields = ExpandedFields::default();
-        self.parts(word, &mut fields)?;
+        self.push_word(word, &mut fields)?;
         Ok(fields.open.unwrap_or_default())
     }
 
-    fn check_length(&self) -> Result<(), Stop> {
-        if self.length > COMMAND_BYTES_MAX {
+    fn grow_command(&mut self, bytes: usize) -> Result<(), Stop> {
+        self.command_bytes += bytes;
+        if self.command_bytes > COMMAND_BYTES_MAX {
             return Err(Stop::too_long());
         }
         Ok(())
     }
 
-    fn parts(&mut self, word: &Word, fields: &mut ExpandedFields) -> Result<(), Stop> {
+    /// Expands the tilde, variables, substitutions and arithmetic of a word.
+    fn push_word(&mut self, word: &Word, fields: &mut ExpandedFields) -> Result<(), Stop> {
         for (index, part) in word.parts.iter().enumerate() {
             let is_quoted = part.is_quoted;
             match &part.kind {
                 PartKind::Text(text) => {
-                    self.make(text.len())?;
-                    let home = text.strip_prefix('~').filter(|_| index == 0 && !is_quoted);
-                    let home = home.filter(|rest| rest.is_empty() || rest.starts_with('/'));
-                    match home.zip(self.shell.value("HOME")) {
-                        Some((rest, home)) => {
-                            self.make(home.len())?;
-                            fields.push(home, true);
-                            fields.push(rest, false);
-                        }
-                        // The operand of `${NAME:-...}` is split like a value.
-                        None if self.is_operand => self.push_value(text, is_quoted, fields)?,
-                        None => fields.push(text, is_quoted),
-                    }
+                    let starts_word = index == 0;
+                    self.push_text(text, starts_word, is_quoted, fields)?;
                 }
-                PartKind::Variable(name, None)
-                    if self.shell.options.refuses_unset
-                        && super::parse::is_name(name)
-                        && self.shell.value(name).is_none() =>
-                {
-                    return Err(Stop::Unset(name.clone()));
-                }
-                PartKind::Variable(name, operation) => {
-                    self.variable(name, operation.as_ref(), is_quoted, fields)?;
+                PartKind::Variable(name, None) => self.push_variable(name, is_quoted, fields)?,
+                PartKind::Variable(name, Some((operation, operand))) => {
+                    self.push_operation(name, *operation, operand, is_quoted, fields)?;
                 }
                 PartKind::Command(script) => {
-                    let Some(result) = self.results.get(self.used) else {
+                    let Some(output) = self.substitution_outputs.get(self.next_substitution) else {
                         return Err(Stop::Needs(Arc::clone(script)));
                     };
-                    self.used += 1;
-                    self.push_value(result, is_quoted, fields)?;
+                    self.next_substitution += 1;
+                    self.push_value(output, is_quoted, fields)?;
                 }
                 PartKind::Arithmetic(expression) => {
                     let text = self.text(expression)?;
-                    let value =
-                        arithmetic::value(&text, &mut self.shell).map_err(Stop::of_arithmetic)?;
+                    let value = arithmetic::value(&text, &mut self.shell)
+                        .map_err(Stop::from_arithmetic_error)?;
                     self.push_value(&value.to_string(), is_quoted, fields)?;
                 }
             }
@@ -281,13 +262,41 @@ impl<'e> Expander<'e> {
         Ok(())
     }
 
-    fn operand(&mut self, word: &Word, fields: &mut ExpandedFields) -> Result<(), Stop> {
-        let before = std::mem::replace(&mut self.is_operand, true);
-        let pushed = self.parts(word, fields);
-        self.is_operand = before;
-        pushed
+    /// Adds literal text. At the start of a word, `~` is the home directory.
+    fn push_text(
+        &self,
+        text: &str,
+        starts_word: bool,
+        is_quoted: bool,
+        fields: &mut ExpandedFields,
+    ) -> Result<(), Stop> {
+        self.reserve(text.len())?;
+
+        if starts_word
+            && !is_quoted
+            && let Some(subpath) = below(text, "~")
+            && let Some(home) = self.shell.value("HOME")
+        {
+            self.reserve(home.len())?;
+            fields.push(home, true);
+            fields.push(subpath, false);
+        } else if self.is_operand {
+            // The operand of `${NAME:-...}` is split like a value.
+            self.push_value(text, is_quoted, fields)?;
+        } else {
+            fields.push(text, is_quoted);
+        }
+        Ok(())
     }
 
+    fn push_operand(&mut self, word: &Word, fields: &mut ExpandedFields) -> Result<(), Stop> {
+        let was_operand = std::mem::replace(&mut self.is_operand, true);
+        let result = self.push_word(word, fields);
+        self.is_operand = was_operand;
+        result
+    }
+
+    /// Adds the result of an expansion, which is split into fields unless it is quoted.
     fn push_value(
         &self,
         value: &str,
@@ -295,191 +304,225 @@ impl<'e> Expander<'e> {
         fields: &mut ExpandedFields,
     ) -> Result<(), Stop> {
         let separators = self.shell.value("IFS").unwrap_or(" \t\n");
-        self.make(value.len())?;
+        self.reserve(value.len())?;
         if !is_quoted && fields.splits {
             self.allowance.spend_product(value.len(), separators.len());
-            self.make(0)?;
-            self.make(value.matches(|it| separators.contains(it)).count() * WORD_BYTES)?;
+            self.check_budget()?;
+            let separator_count = value.matches(|it| separators.contains(it)).count();
+            self.reserve(separator_count * WORD_BYTES)?;
         }
+
         fields.push_value(value, is_quoted, separators);
         Ok(())
     }
 
-    fn variable(
-        &mut self,
+    /// Expands `$NAME` or `${NAME}`.
+    fn push_variable(
+        &self,
         name: &str,
-        operation: Option<&(Expansion, Word)>,
         is_quoted: bool,
         fields: &mut ExpandedFields,
     ) -> Result<(), Stop> {
-        let arguments = Arc::clone(&self.shell.arguments);
-        let arguments = arguments.get(1..).unwrap_or_default();
-        if name == "@" && operation.is_none() && fields.splits {
-            for (index, argument) in arguments.iter().enumerate() {
-                self.make(WORD_BYTES)?;
+        if self.shell.options.refuses_unset && is_name(name) && self.shell.value(name).is_none() {
+            return Err(Stop::Unset(name.to_owned()));
+        }
+
+        // In `$@`, each argument begins a new field, even within quotes.
+        if name == "@" && fields.splits {
+            for (index, argument) in self.positional_parameters().iter().enumerate() {
+                self.reserve(WORD_BYTES)?;
                 if index > 0 {
-                    fields.end();
+                    fields.end_field();
                 }
                 self.push_value(argument, is_quoted, fields)?;
             }
             return Ok(());
         }
-        let value = match name {
+
+        let value = self.parameter(name).unwrap_or_default();
+        self.push_value(&value, is_quoted, fields)
+    }
+
+    /// `$1`, `$2`, ...
+    fn positional_parameters(&self) -> &[String] {
+        self.shell.arguments.get(1..).unwrap_or_default()
+    }
+
+    /// The value of a variable, or of a positional or special parameter.
+    fn parameter(&self, name: &str) -> Option<String> {
+        match name {
             "?" => Some(self.shell.status.to_string()),
-            "#" => Some(arguments.len().to_string()),
-            "@" | "*" => Some(arguments.join(" ")),
+            "#" => Some(self.positional_parameters().len().to_string()),
+            "@" | "*" => Some(self.positional_parameters().join(" ")),
             "$" | "!" => Some("1".to_owned()),
             "-" => Some(String::new()),
             _ => match name.parse::<usize>() {
                 Ok(number) => self.shell.arguments.get(number).cloned(),
                 Err(_) => self.shell.value(name).map(str::to_owned),
             },
-        };
-        let Some((operation, operand)) = operation else {
-            self.push_value(&value.unwrap_or_default(), is_quoted, fields)?;
-            return Ok(());
-        };
-        self.make(value.as_ref().map_or(0, String::len))?;
-        let is_missing = |counts_empty: bool| match &value {
-            None => true,
-            Some(value) => counts_empty && value.is_empty(),
-        };
-        match *operation {
+        }
+    }
+
+    /// Expands a variable with an operation, such as `${NAME:-operand}`.
+    fn push_operation(
+        &mut self,
+        name: &str,
+        operation: Expansion,
+        operand: &Word,
+        is_quoted: bool,
+        fields: &mut ExpandedFields,
+    ) -> Result<(), Stop> {
+        let value = self.parameter(name);
+        let is_unset = value.is_none();
+        let value = value.unwrap_or_default();
+        self.reserve(value.len())?;
+
+        // With a colon before the operator, an empty value counts as missing.
+        let is_missing = |has_colon: bool| is_unset || (has_colon && value.is_empty());
+        match operation {
             Expansion::Length => {
-                let length = value.unwrap_or_default().chars().count();
-                self.push_value(&length.to_string(), is_quoted, fields)?;
+                let length = value.chars().count();
+                self.push_value(&length.to_string(), is_quoted, fields)
             }
-            Expansion::Default(counts_empty) if is_missing(counts_empty) => {
-                self.operand(operand, fields)?;
+            Expansion::Alternative(has_colon) if is_missing(has_colon) => Ok(()),
+            Expansion::Alternative(_) => self.push_operand(operand, fields),
+            Expansion::Default(has_colon) if is_missing(has_colon) => {
+                self.push_operand(operand, fields)
             }
-            Expansion::Alternative(counts_empty) => {
-                if !is_missing(counts_empty) {
-                    self.operand(operand, fields)?;
-                }
-            }
-            Expansion::Assign(counts_empty) if is_missing(counts_empty) => {
+            Expansion::Assign(has_colon) if is_missing(has_colon) => {
                 let text = self.text(operand)?;
                 self.push_value(&text, is_quoted, fields)?;
                 self.shell.set(name, text);
+                Ok(())
             }
-            Expansion::Require(counts_empty) if is_missing(counts_empty) => {
+            Expansion::Require(has_colon) if is_missing(has_colon) => {
                 let text = self.text(operand)?;
                 let why = if text.is_empty() {
                     "parameter not set"
                 } else {
                     &text
                 };
-                return Err(Stop::Fails(format!("{name}: {why}")));
-            }
-            Expansion::CutStart(is_longest) | Expansion::CutEnd(is_longest) => {
-                let value = value.unwrap_or_default();
-                if value.len() > CUT_LENGTH_MAX {
-                    let why = format!("{name}: too long for `#` and `%`");
-                    return Err(Stop::Unsupported(why));
-                }
-                let pattern = self.pattern(operand)?;
-                let is_start = matches!(operation, Expansion::CutStart(_));
-                self.allowance
-                    .spend_product(value.len() * value.len() / 2 + 8, pattern.len() + 1);
-                self.make(0)?;
-                let rest = cut(&value, &pattern, is_start, is_longest);
-                self.push_value(rest, is_quoted, fields)?;
+                Err(Stop::Fails(format!("{name}: {why}")))
             }
             Expansion::Default(_) | Expansion::Assign(_) | Expansion::Require(_) => {
-                self.push_value(&value.unwrap_or_default(), is_quoted, fields)?;
+                self.push_value(&value, is_quoted, fields)
+            }
+            Expansion::CutStart(is_longest) | Expansion::CutEnd(is_longest) => {
+                let pattern = self.pattern_to_cut(name, &value, operand)?;
+                let is_prefix = matches!(operation, Expansion::CutStart(_));
+                let remainder = cut(&value, &pattern, is_prefix, is_longest);
+                self.push_value(remainder, is_quoted, fields)
             }
         }
+    }
+
+    /// Expands the pattern of `#` or `%`, and pays for trying it on every length of the value.
+    fn pattern_to_cut(&mut self, name: &str, value: &str, operand: &Word) -> Result<String, Stop> {
+        if value.len() > CUT_LENGTH_MAX {
+            let why = format!("{name}: too long for `#` and `%`");
+            return Err(Stop::Unsupported(why));
+        }
+
+        let pattern = self.pattern(operand)?;
+        let compared_bytes = value.len() * value.len() / 2;
+        self.allowance
+            .spend_product(compared_bytes + 8, pattern.len() + 1);
+        self.check_budget()?;
+        Ok(pattern)
+    }
+
+    /// Appends the files that a field matches, or the field itself if there are none.
+    fn expand_file_names(
+        &mut self,
+        field: ExpandedField,
+        out: &mut Vec<String>,
+    ) -> Result<(), Stop> {
+        if field.is_pattern {
+            // A lone `[` is the name of a program.
+            self.has_listed_files |= field.text != "[";
+            let paths = self.matching_paths(&field.pattern)?;
+            if !paths.is_empty() {
+                out.extend(paths);
+                return Ok(());
+            }
+        }
+
+        out.push(field.text);
         Ok(())
     }
 
     /// The sorted names of the files that match a pattern.
-    fn file_names(&self, pattern: &str) -> Result<Vec<String>, Stop> {
-        let mut found = vec![String::new()];
+    fn matching_paths(&self, pattern: &str) -> Result<Vec<String>, Stop> {
+        // The paths that match the components so far.
+        let mut paths = vec![String::new()];
         let mut components = pattern.split('/').peekable();
         while let Some(component) = components.next() {
             let is_last = components.peek().is_none();
-            let mut next = Vec::new();
-            for before in found {
-                self.make(self.shell.directory.len() + before.len())?;
-                let place = absolute(&self.shell.directory, &before);
-                let names = if component.contains(['*', '?', '[']) {
-                    self.allowance.spend(Expense::work(self.files.count()));
-                    let mut names = self.files.list(&place);
-                    names.retain(|name| {
-                        (component.starts_with('.') || !name.starts_with('.'))
-                            && self.matches(component, name)
-                    });
-                    names
-                } else {
-                    vec![component.replace('\\', "")]
-                };
-                for name in names {
-                    self.make(before.len() + name.len() + WORD_BYTES)?;
-                    let path = format!("{before}{name}");
-                    if is_last {
-                        if self.files.exists(&absolute(&self.shell.directory, &path)) {
-                            next.push(path);
-                        }
-                    } else {
-                        next.push(path + "/");
+            for parent in std::mem::take(&mut paths) {
+                for name in self.matching_names(&parent, component)? {
+                    self.reserve(parent.len() + name.len() + WORD_BYTES)?;
+                    let path = format!("{parent}{name}");
+                    if !is_last {
+                        paths.push(path + "/");
+                    } else if self.files.exists(&absolute(&self.shell.directory, &path)) {
+                        paths.push(path);
                     }
                 }
             }
-            found = next;
         }
-        Ok(found)
+        Ok(paths)
+    }
+
+    /// The names in a directory that match one component of a pattern. A component without
+    /// wildcards stands for itself, whether or not it exists.
+    fn matching_names(&self, parent: &str, component: &str) -> Result<Vec<String>, Stop> {
+        self.reserve(self.shell.directory.len() + parent.len())?;
+        if !component.contains(['*', '?', '[']) {
+            return Ok(vec![component.replace('\\', "")]);
+        }
+
+        self.allowance.spend(Expense::work(self.files.count()));
+        let mut names = self.files.list(&absolute(&self.shell.directory, parent));
+        names.retain(|name| {
+            let is_hidden = name.starts_with('.') && !component.starts_with('.');
+            !is_hidden && self.matches(component, name)
+        });
+        Ok(names)
     }
 
     /// Brace expansion: `{1..3}` and `{a,b}`.
-    fn braces(&self, word: &Word, depth: usize) -> Result<Vec<Word>, Stop> {
+    fn expand_braces(&self, word: &Word, depth: usize) -> Result<Vec<Word>, Stop> {
         if depth > NESTING_MAX {
             self.allowance
                 .refuse("stopped: braces are over the limit of nesting, 64 levels");
         }
-        let size = size_of_word(word);
-        self.make(size)?;
+        let word_bytes = size_of_word(word);
+        self.reserve(word_bytes)?;
+
         if !self.shell.is_bash {
             return Ok(vec![word.clone()]);
         }
+        let Some(braces) = BraceGroup::first_in(word) else {
+            return Ok(vec![word.clone()]);
+        };
+
         let mut words = Vec::new();
-        for (index, part) in word.parts.iter().enumerate() {
-            let Part {
-                is_quoted: false,
-                kind: PartKind::Text(text),
-            } = part
-            else {
-                continue;
-            };
-            let Some((before, inside, after)) = between_braces(text) else {
-                continue;
-            };
-            for choice in choices(inside)? {
-                self.make(size)?;
-                let mut word = word.clone();
-                word.parts[index].kind = PartKind::Text(before.to_owned());
-                let mut rest = Word {
-                    parts: word.parts.split_off(index + 1),
-                };
-                rest.parts.insert(
-                    0,
-                    Part {
-                        is_quoted: false,
-                        kind: PartKind::Text(format!("{choice}{after}")),
-                    },
-                );
-                for rest in self.braces(&rest, depth + 1)? {
-                    self.make(size)?;
-                    let mut word = word.clone();
-                    word.parts.extend(rest.parts);
-                    words.push(word);
-                }
-                if words.len() > BRACES_MAX {
-                    return Err(Stop::too_long());
-                }
+        for choice in brace_choices(braces.inside)? {
+            self.reserve(word_bytes)?;
+            // Only the tail can have further braces.
+            let (head, tail) = braces.split_with_choice(word, &choice);
+            for expanded_tail in self.expand_braces(&tail, depth + 1)? {
+                self.reserve(word_bytes)?;
+                let mut joined = head.clone();
+                joined.parts.extend(expanded_tail.parts);
+                words.push(joined);
             }
-            return Ok(words);
+
+            if words.len() > BRACES_MAX {
+                return Err(Stop::too_long());
+            }
         }
-        Ok(vec![word.clone()])
+        Ok(words)
     }
 }
 
@@ -494,8 +537,49 @@ fn size_of_word(word: &Word) -> usize {
     sizes.map(|size| size + WORD_BYTES).sum()
 }
 
-/// Splits a text at its first braces that hold a list or a range: before, inside, after.
-fn between_braces(text: &str) -> Option<(&str, &str, &str)> {
+/// An unquoted part of a word that reads `before{inside}after`, with a list or a range inside.
+struct BraceGroup<'w> {
+    part_index: usize,
+    before: &'w str,
+    inside: &'w str,
+    after: &'w str,
+}
+
+impl<'w> BraceGroup<'w> {
+    fn first_in(word: &'w Word) -> Option<Self> {
+        for (part_index, part) in word.parts.iter().enumerate() {
+            if !part.is_quoted
+                && let PartKind::Text(text) = &part.kind
+                && let Some((open, close)) = find_braces(text)
+            {
+                return Some(Self {
+                    part_index,
+                    before: &text[..open],
+                    inside: &text[open + 1..close],
+                    after: &text[close + 1..],
+                });
+            }
+        }
+        None
+    }
+
+    /// Replaces the braces by one of their choices, and splits the word before that choice.
+    fn split_with_choice(&self, word: &Word, choice: &str) -> (Word, Word) {
+        let mut head = word.clone();
+        head.parts[self.part_index].kind = PartKind::Text(self.before.to_owned());
+
+        let mut tail_parts = head.parts.split_off(self.part_index + 1);
+        let chosen = Part {
+            is_quoted: false,
+            kind: PartKind::Text(format!("{choice}{}", self.after)),
+        };
+        tail_parts.insert(0, chosen);
+        (head, Word { parts: tail_parts })
+    }
+}
+
+/// The offsets of the first pair of braces that holds a list or a range.
+fn find_braces(text: &str) -> Option<(usize, usize)> {
     // The start of each open brace, and whether it has a comma of its own.
     let mut open: Vec<(usize, bool)> = Vec::new();
     let mut first: Option<(usize, usize)> = None;
@@ -505,38 +589,35 @@ fn between_braces(text: &str) -> Option<(&str, &str, &str)> {
             (b',', Some((_, is_list))) => *is_list = true,
             (b'}', Some(&mut (start, is_list))) => {
                 open.pop();
-                let is_first = first.is_none_or(|(known, _)| start < known);
-                if is_first && (is_list || range(&text[start + 1..at]).is_some()) {
+                // An outer pair closes later, but begins earlier.
+                let is_first = first.is_none_or(|(first_start, _)| start < first_start);
+                if is_first && (is_list || parse_range(&text[start + 1..at]).is_some()) {
                     first = Some((start, at));
                 }
             }
             _ => {}
         }
     }
-    let (start, end) = first?;
-    Some((&text[..start], &text[start + 1..end], &text[end + 1..]))
+    first
 }
 
 /// The ends of `1..3`.
-fn range(inside: &str) -> Option<(i64, i64)> {
+fn parse_range(inside: &str) -> Option<(i64, i64)> {
     let (from, to) = inside.split_once('.')?;
     Some((from.parse().ok()?, to.strip_prefix('.')?.parse().ok()?))
 }
 
-fn choices(inside: &str) -> Result<Vec<String>, Stop> {
-    let Some((from, to)) = range(inside) else {
-        let mut depth = 0;
-        let is_between = |it| {
-            depth += i32::from(it == '{') - i32::from(it == '}');
-            it == ',' && depth == 0
-        };
-        return Ok(inside.split(is_between).map(str::to_owned).collect());
+/// The numbers of `1..3`, or the items of `a,b`.
+fn brace_choices(inside: &str) -> Result<Vec<String>, Stop> {
+    let Some((from, to)) = parse_range(inside) else {
+        return Ok(split_at_outer_commas(inside));
     };
     if from.abs_diff(to) >= BRACES_MAX as u64 {
         return Err(Stop::too_long());
     }
+
     let mut numbers: Vec<String> = (from.min(to)..=from.max(to))
-        .map(|it| it.to_string())
+        .map(|number| number.to_string())
         .collect();
     if from > to {
         numbers.reverse();
@@ -544,18 +625,38 @@ fn choices(inside: &str) -> Result<Vec<String>, Stop> {
     Ok(numbers)
 }
 
+fn split_at_outer_commas(list: &str) -> Vec<String> {
+    let mut depth = 0;
+    let is_outer_comma = |letter: char| {
+        match letter {
+            '{' => depth += 1,
+            '}' => depth -= 1,
+            _ => {}
+        }
+        letter == ',' && depth == 0
+    };
+    list.split(is_outer_comma).map(str::to_owned).collect()
+}
+
 /// Removes the prefix or suffix that matches a pattern.
-fn cut<'v>(value: &'v str, pattern: &str, is_start: bool, is_longest: bool) -> &'v str {
-    let places = value.char_indices().map(|(at, _)| at).chain([value.len()]);
-    let mut places: Vec<usize> = places.collect();
-    if is_start == is_longest {
-        places.reverse();
+fn cut<'v>(value: &'v str, pattern: &str, is_prefix: bool, is_longest: bool) -> &'v str {
+    let mut offsets: Vec<usize> = value
+        .char_indices()
+        .map(|(at, _)| at)
+        .chain([value.len()])
+        .collect();
+    // The longest prefix and the shortest suffix are found from the end.
+    if is_prefix == is_longest {
+        offsets.reverse();
     }
-    let parts = places.into_iter().map(|at| value.split_at(at));
-    for (start, end) in parts {
-        let (cut, rest) = if is_start { (start, end) } else { (end, start) };
-        if matches(pattern, cut) {
-            return rest;
+
+    for offset in offsets {
+        let (prefix, suffix) = value.split_at(offset);
+        if is_prefix && matches(pattern, prefix) {
+            return suffix;
+        }
+        if !is_prefix && matches(pattern, suffix) {
+            return prefix;
         }
     }
     value

@@ -33,9 +33,11 @@ impl Files {
         self.read("/etc/hosts")?.lines().find_map(|line| {
             let mut words = line.split('#').next()?.split_whitespace();
             let address = words.next()?;
-            words
-                .any(|it| it.eq_ignore_ascii_case(name))
-                .then(|| address.parse().ok())?
+            if words.any(|it| it.eq_ignore_ascii_case(name)) {
+                address.parse().ok()
+            } else {
+                None
+            }
         })
     }
 
@@ -47,7 +49,7 @@ impl Files {
     /// Removes a file, or a directory with its contents.
     pub fn remove(&mut self, name: &str) {
         let inside = format!("{name}/");
-        Arc::make_mut(&mut self.0).retain(|own, _| own != name && !own.starts_with(&inside));
+        Arc::make_mut(&mut self.0).retain(|path, _| path != name && !path.starts_with(&inside));
     }
 
     /// Creates a directory.
@@ -58,10 +60,10 @@ impl Files {
     /// Whether there is a directory with this name.
     pub fn is_directory(&self, name: &str) -> bool {
         let inside = format!("{}/", name.trim_end_matches('/'));
-        let is_usual = [
+        let always_present = [
             "/", "/root", "/tmp", "/etc", "/srv", "/var", "/home", "/opt", "/usr",
         ];
-        is_usual.contains(&name) || self.names_from(&inside).next().is_some()
+        always_present.contains(&name) || self.names_from(&inside).next().is_some()
     }
 
     /// Whether a directory of this name was made, and has nothing in it.
@@ -72,8 +74,9 @@ impl Files {
 
     /// The paths that begin with a text.
     fn names_from(&self, start: &str) -> impl Iterator<Item = &String> {
-        let from = self.0.range(start.to_owned()..);
-        from.map(|(name, _)| name)
+        self.0
+            .range(start.to_owned()..)
+            .map(|(name, _)| name)
             .take_while(move |name| name.starts_with(start))
     }
 
@@ -94,15 +97,18 @@ impl Files {
         if self.is_directory(name) {
             tree.insert("/", Arc::from(""));
         }
+
         for (path, content) in self.0.iter() {
-            let rest = path.strip_prefix(name.trim_end_matches('/'));
-            if let Some(rest) = rest.filter(|rest| rest.is_empty() || rest.starts_with('/')) {
-                for (slash, _) in rest.match_indices('/') {
-                    tree.insert(&rest[..=slash], Arc::from(""));
-                }
-                tree.insert(rest, Arc::clone(content));
+            let Some(subpath) = below(path, name.trim_end_matches('/')) else {
+                continue;
+            };
+            // The directories on the way need not have entries of their own.
+            for (slash, _) in subpath.match_indices('/') {
+                tree.insert(&subpath[..=slash], Arc::from(""));
             }
+            tree.insert(subpath, Arc::clone(content));
         }
+
         tree.into_iter()
             .map(|(path, content)| (path.to_owned(), content))
             .collect()
@@ -111,14 +117,14 @@ impl Files {
     /// The names in a directory, in order.
     pub fn list(&self, directory: &str) -> Vec<String> {
         let inside = format!("{}/", directory.trim_end_matches('/'));
-        let names = self
+        let mut names: Vec<String> = self
             .names_from(&inside)
-            .filter_map(|name| name.strip_prefix(&inside));
-        let names = names.filter_map(|name| name.split('/').next());
-        let mut names: Vec<String> = names
+            .filter_map(|path| path.strip_prefix(&inside))
+            .filter_map(|subpath| subpath.split('/').next())
             .filter(|name| !name.is_empty())
             .map(str::to_owned)
             .collect();
+
         // Paths are sorted differently: `a.b` comes between `a` and `a/b`.
         crate::base::collections::StableSort::order(&mut names[..]);
         names.dedup();
@@ -158,6 +164,7 @@ pub fn file_text(bytes: &[u8]) -> String {
     for chunk in bytes.utf8_chunks() {
         for letter in chunk.valid().chars() {
             match raw_byte(letter) {
+                // A real character of the reserved range must not be read back as one byte.
                 Some(_) => text.extend(letter.to_string().bytes().filter_map(raw)),
                 None => text.push(letter),
             }
@@ -187,11 +194,12 @@ impl ReadOnlyPaths {
     /// Takes mount points, inner ones last, and whether each is read-only. The root is the empty
     /// path.
     pub(crate) fn new(mounts: Vec<(String, bool)>) -> Self {
-        Self(if mounts.iter().any(|(_, is_read_only)| *is_read_only) {
-            mounts
+        let has_read_only_mount = mounts.iter().any(|(_, is_read_only)| *is_read_only);
+        if has_read_only_mount {
+            Self(mounts)
         } else {
-            Vec::new()
-        })
+            Self::default()
+        }
     }
 
     pub(super) fn is_empty(&self) -> bool {
@@ -203,7 +211,7 @@ impl ReadOnlyPaths {
         mount.is_some_and(|(_, is_read_only)| *is_read_only)
     }
 
-    /// The first of them that differs between two states.
+    /// The first read-only path that differs between two states.
     pub(super) fn first_changed(&self, before: &Files, after: &Files) -> Option<String> {
         let path = differing(before, after).find(|path| self.covers(path))?;
         Some(path.trim_end_matches('/').to_owned())
@@ -219,9 +227,8 @@ pub(crate) fn below<'p>(path: &'p str, top: &str) -> Option<&'p str> {
 /// The paths whose content differs, deleted ones first.
 pub(crate) fn differing<'f>(before: &'f Files, after: &'f Files) -> impl Iterator<Item = &'f str> {
     let deleted = before.names().filter(|name| after.read(name).is_none());
-    deleted.chain(
-        after
-            .names()
-            .filter(|name| before.read(name) != after.read(name)),
-    )
+    let written = after
+        .names()
+        .filter(|name| before.read(name) != after.read(name));
+    deleted.chain(written)
 }

@@ -8,16 +8,18 @@
 use std::sync::Arc;
 
 use super::expand::Expander;
-use super::programs::{ProgramKind, find, find_script};
-use super::syntax::{Command, CommandKind, ListOperator, PartKind, Script, Target, Word};
-use super::{Call, Files, Line, Shell, parse};
+use super::programs::{ParsedOptions, ProgramKind, find, find_script};
+use super::syntax::{
+    Command, CommandKind, ListOperator, PartKind, Redirection, Script, Target, Word,
+};
+use super::{Call, Files, Line, Outside, Shell, parse};
 use crate::base::budget::{Allowance, Budget, Expense, Meter};
 
 /// Stands for a value that only a run can tell.
 pub(crate) const UNKNOWN: &str = "\0";
 /// A line that needs more than this may call anything.
 const BUDGET: Budget = Budget::new(500_000, 64 << 20);
-/// So may one in which programs call programs more deeply.
+/// A line in which programs call programs more deeply than this may call anything.
 const DEPTH_MAX: u8 = 8;
 
 /// What a line will do.
@@ -43,22 +45,22 @@ impl Forecast {
 }
 
 impl Line {
-    /// What it will do in a shell. `is_meant` is asked about the programs outside of the shell.
+    /// What the line will do in a shell. `matches_call` tests the programs outside of the shell.
     pub(crate) fn forecast(
         &self,
         (shell, files): (&Shell, &Files),
         has_input: bool,
-        is_meant: &dyn Fn(&Call) -> bool,
+        matches_call: &dyn Fn(&Call) -> bool,
     ) -> Forecast {
         let mut reader = LineReader {
-            is_meant,
+            matches_call,
             files,
             allowance: &Allowance::new(Meter::new(BUDGET).left()),
-            found: Forecast::default(),
-            known: KnownState {
+            forecast: Forecast::default(),
+            state: KnownState {
                 shell: shell.clone(),
-                has_variables: true,
-                has_files: true,
+                knows_variables: true,
+                knows_files: true,
             },
             place: PlaceInLine {
                 is_certain: true,
@@ -67,19 +69,22 @@ impl Line {
             },
             has_status: false,
         };
+
         if let Ok(script) = self.script() {
-            reader.found.heads = reader.script(script);
+            reader.forecast.heads = reader.read_script(script);
         }
-        reader.found
+        reader.forecast
     }
 }
 
+/// Walks through a line. The methods that read a command return its head, as
+/// [`Forecast::heads`] defines it.
 struct LineReader<'r> {
-    is_meant: &'r dyn Fn(&Call) -> bool,
+    matches_call: &'r dyn Fn(&Call) -> bool,
     files: &'r Files,
     allowance: &'r Allowance,
-    found: Forecast,
-    known: KnownState,
+    forecast: Forecast,
+    state: KnownState,
     place: PlaceInLine,
     /// Whether a command of the line has set `$?`.
     has_status: bool,
@@ -90,9 +95,9 @@ struct LineReader<'r> {
 struct KnownState {
     shell: Shell,
     /// False once any variable may have changed.
-    has_variables: bool,
+    knows_variables: bool,
     /// False once a file or the directory may have changed.
-    has_files: bool,
+    knows_files: bool,
 }
 
 #[derive(Clone, Copy)]
@@ -100,276 +105,342 @@ struct PlaceInLine {
     /// Whether a command there runs exactly once, and not in a subshell.
     is_certain: bool,
     has_input: bool,
+    /// How many programs, such as `sudo` or `sh`, have led to the command.
     depth: u8,
 }
 
+#[derive(Clone, Copy)]
+enum FieldSplitting {
+    On,
+    Off,
+}
+
 impl LineReader<'_> {
-    /// Returns the heads of its pipelines.
-    fn script(&mut self, script: &Script) -> Vec<Vec<String>> {
-        let (place, mut heads) = (self.place, Vec::new());
+    /// Returns the heads of the pipelines of a script.
+    fn read_script(&mut self, script: &Script) -> Vec<Vec<String>> {
+        let outer_place = self.place;
+        let mut heads = Vec::new();
+
         for item in &script.items {
+            let is_certain = item.joint == ListOperator::Then && item.commands.len() == 1;
             for (index, command) in item.commands.iter().enumerate() {
-                self.place.is_certain &=
-                    item.joint == ListOperator::Then && item.commands.len() == 1;
+                self.place.is_certain &= is_certain;
                 if index > 0 {
                     self.place.has_input = true;
-                    self.found.texts.push(UNKNOWN.to_owned());
+                    self.forecast.texts.push(UNKNOWN.to_owned());
                 }
-                let words = self.command(command);
+
+                let head = self.read_command(command);
                 if index == 0 {
-                    heads.push(if item.is_negated { Vec::new() } else { words });
+                    heads.push(if item.is_negated { Vec::new() } else { head });
                 }
-                self.place = place;
+                self.place = outer_place;
             }
             self.has_status = true;
         }
         heads
     }
 
-    /// Commands that may not run, or that run in a subshell.
-    fn branch(&mut self, script: &Script) {
-        let place = self.place;
+    /// Reads commands that may not run, or that run in a subshell.
+    fn read_branch(&mut self, script: &Script) {
+        let outer_place = self.place;
         self.place.is_certain = false;
-        self.script(script);
-        self.place = place;
+        self.read_script(script);
+        self.place = outer_place;
     }
 
-    /// Later rounds of a loop see what earlier ones have changed.
-    fn repeat(&mut self, scripts: &[&Script]) {
+    /// Reads a loop until the state is stable: later rounds see what earlier ones have changed.
+    fn read_loop(&mut self, scripts: &[&Script]) {
         let mut before = None;
-        while before.as_ref() != Some(&self.known) {
-            before = Some(self.known.clone());
+        while before.as_ref() != Some(&self.state) {
+            before = Some(self.state.clone());
             for script in scripts {
-                self.branch(script);
+                self.read_branch(script);
             }
         }
     }
 
-    /// Returns its head.
-    fn command(&mut self, command: &Command) -> Vec<String> {
+    fn read_command(&mut self, command: &Command) -> Vec<String> {
         if !self.allowance.spend(Expense::steps(1)) {
             return self.give_up();
         }
-        let (mut writes, mut head) = (false, Vec::new());
-        for redirection in &command.redirections {
-            match &redirection.target {
-                Target::Read(word) | Target::Text(word) => {
-                    self.expand(word, false);
-                    self.place.has_input = true;
-                }
-                Target::Write(word) | Target::Append(word) => {
-                    writes |= !self.expand(word, false).concat().starts_with("/dev/");
-                }
-                Target::Copy(_) => {}
-            }
-        }
+        let writes_files = self.read_redirections(&command.redirections);
+
+        let mut head = Vec::new();
         match &command.kind {
             CommandKind::Simple { assignments, words } => {
-                let words = self.fields(words);
-                for (name, word) in assignments {
-                    let value = self.expand(word, false).concat();
-                    if words.is_empty() && self.place.is_certain {
-                        self.known.shell.set(name, value);
-                    } else {
-                        self.forget(name);
-                    }
-                }
-                head = self.call(words);
+                head = self.read_simple(assignments, words);
             }
-            CommandKind::Group(body) | CommandKind::Subshell(body) => self.branch(body),
+            CommandKind::Group(body) | CommandKind::Subshell(body) => self.read_branch(body),
             CommandKind::If(branches) => {
                 for (condition, body) in branches.iter() {
-                    self.branch(condition);
-                    self.branch(body);
+                    self.read_branch(condition);
+                    self.read_branch(body);
                 }
             }
             CommandKind::While {
                 condition, body, ..
-            } => self.repeat(&[condition, body]),
+            } => self.read_loop(&[condition, body]),
             CommandKind::For { name, words, body } => {
-                self.fields(words);
+                self.expand_fields(words);
                 self.forget(name);
-                self.repeat(&[body]);
+                self.read_loop(&[body]);
             }
             CommandKind::Case { word, arms } => {
-                self.substitutions(word);
+                self.read_substitutions(word);
                 for (patterns, body) in arms {
-                    self.fields(patterns);
-                    self.branch(body);
+                    self.expand_fields(patterns);
+                    self.read_branch(body);
                 }
             }
         }
-        self.known.has_files &= !writes;
+
+        if writes_files {
+            self.state.knows_files = false;
+        }
         head
     }
 
-    /// Follows a program into those that it calls. Returns its head.
-    fn call(&mut self, words: Vec<String>) -> Vec<String> {
+    /// Returns whether any of the redirections writes a file.
+    fn read_redirections(&mut self, redirections: &[Redirection]) -> bool {
+        let mut writes_files = false;
+        for redirection in redirections {
+            match &redirection.target {
+                Target::Read(word) | Target::Text(word) => {
+                    self.expand(word, FieldSplitting::Off);
+                    self.place.has_input = true;
+                }
+                Target::Write(word) | Target::Append(word) => {
+                    let path = self.expand(word, FieldSplitting::Off).concat();
+                    writes_files |= !path.starts_with("/dev/");
+                }
+                Target::Copy(_) => {}
+            }
+        }
+        writes_files
+    }
+
+    fn read_simple(&mut self, assignments: &[(String, Word)], words: &[Word]) -> Vec<String> {
+        let words = self.expand_fields(words);
+        for (name, word) in assignments {
+            let value = self.expand(word, FieldSplitting::Off).concat();
+            if words.is_empty() && self.place.is_certain {
+                self.state.shell.set(name, value);
+            } else {
+                self.forget(name);
+            }
+        }
+        self.read_call(words)
+    }
+
+    /// Follows a program into those that it calls.
+    fn read_call(&mut self, words: Vec<String>) -> Vec<String> {
         let Some(name) = words.first() else {
             return words;
         };
         if name.contains(UNKNOWN) || self.place.depth >= DEPTH_MAX {
             return self.give_up();
         }
-        let program = find(name);
-        let writes = match program.map_or("", |it| it.name) {
-            "cd" | "cp" | "curl" | "mv" | "sed" | "tee" | "wget" => true,
-            "docker" => words.iter().any(|word| word == "cp"),
-            _ => false,
-        };
-        self.known.has_files &= !writes;
-        let shell = &self.known.shell;
-        let program = match program.map(|it| (it.name, &it.kind)) {
-            Some((_, ProgramKind::Outside(program))) => Some(*program),
-            Some((name, ProgramKind::Inside(_))) => return self.call_inside(name, words),
-            None if !self.known.has_files
-                && (name.contains('/') || shell.value("PATH").is_some()) =>
-            {
-                return self.give_up();
+
+        if let Some(program) = find(name) {
+            if may_change_files(program.name, &words) {
+                self.state.knows_files = false;
             }
-            None if let Some(text) = find_script(name, shell, self.files) => {
-                return self.text(text, Some(words));
-            }
-            None => None,
-        };
+            return match program.kind {
+                ProgramKind::Outside(outside) => self.test_call(Some(outside), words),
+                ProgramKind::Inside(_) => self.read_inside_call(program.name, words),
+            };
+        }
+
+        // Any other name may be that of a script, even of one that the line has written.
+        let shell = &self.state.shell;
+        if !self.state.knows_files && (name.contains('/') || shell.value("PATH").is_some()) {
+            return self.give_up();
+        }
+        match find_script(name, shell, self.files) {
+            Some(text) => self.read_text(text, Some(words)),
+            None => self.test_call(None, words),
+        }
+    }
+
+    /// Applies the caller's test to a program outside of the shell.
+    fn test_call(&mut self, program: Option<Outside>, words: Vec<String>) -> Vec<String> {
         let call = Call {
             program,
             words,
             input: self.place.has_input.then(Arc::default),
-            shell: shell.clone(),
+            shell: self.state.shell.clone(),
         };
-        self.found.may_call |= (self.is_meant)(&call);
+        self.forecast.may_call |= (self.matches_call)(&call);
         call.words
     }
 
-    /// The same for a program of the shell.
-    fn call_inside(&mut self, name: &str, words: Vec<String>) -> Vec<String> {
+    /// Follows a program of the shell into the commands that it runs.
+    fn read_inside_call(&mut self, name: &str, words: Vec<String>) -> Vec<String> {
         let Some(Ok(options)) = find(name).map(|it| it.options.read(&words[1..])) else {
             return words;
         };
-        let mut rest = options.operands.clone();
-        let first = options.operands.first().filter(|it| *it != "-");
-        match (name, first) {
+        let operands = &options.operands;
+        let first_operand = operands.first().filter(|it| *it != "-");
+
+        match (name, first_operand) {
             ("ash" | "bash" | "dash" | "sh", None) if self.place.has_input => self.give_up(),
             ("ash" | "bash" | "dash" | "sh", Some(text)) if options.has("-c") => {
-                self.text(text, Some(rest.split_off(1)))
+                self.read_text(text, Some(operands[1..].to_vec()))
             }
-            ("ash" | "bash" | "dash" | "sh", Some(file)) => self.file(file, Some(rest)),
-            ("." | "source", Some(file)) => self.file(file, None),
-            ("eval" | "watch", _) => self.text(&rest.join(" "), None),
+            ("ash" | "bash" | "dash" | "sh", Some(file)) => {
+                self.read_file(file, Some(operands.clone()))
+            }
+            ("." | "source", Some(file)) => self.read_file(file, None),
+            ("eval" | "watch", _) => self.read_text(&operands.join(" "), None),
             ("trap", Some(text)) => {
-                // It runs after all other commands.
-                (self.known.has_variables, self.known.has_files) = (false, false);
-                self.text(text, None)
+                // The handler runs after all other commands, which may change anything.
+                self.state.knows_variables = false;
+                self.state.knows_files = false;
+                self.read_text(text, None)
             }
             ("command", _) if options.has("-v") || options.has("-V") => words,
             ("command" | "env" | "exec" | "sudo" | "xargs", Some(_)) => {
-                while let Some((variable, _)) = rest.first().and_then(|it| it.split_once('=')) {
-                    self.forget(variable);
-                    rest.remove(0);
-                }
-                if let Some(placeholder) = options.value("-I") {
-                    for word in &mut rest {
-                        *word = word.replace(placeholder, UNKNOWN);
-                    }
-                } else if name == "xargs" {
-                    rest.push(UNKNOWN.to_owned());
-                }
-                self.place.depth += 1;
-                let head = self.call(rest);
-                if name == "sudo" { head } else { Vec::new() }
+                self.read_wrapped_call(name, &options)
             }
             ("read" | "shift", _) | ("export" | "set" | "unset", Some(_)) => {
-                self.known.has_variables = false;
+                self.state.knows_variables = false;
                 words
             }
             _ => words,
         }
     }
 
-    /// The same as [`Self::text`] for a file.
-    fn file(&mut self, name: &str, arguments: Option<Vec<String>>) -> Vec<String> {
-        if !self.known.has_files || name.contains(UNKNOWN) || name.starts_with("/dev/") {
+    /// Follows a program such as `sudo` or `xargs` into the call that its operands make up.
+    fn read_wrapped_call(&mut self, wrapper: &str, options: &ParsedOptions) -> Vec<String> {
+        let mut words = options.operands.clone();
+        while let Some((variable, _)) = words.first().and_then(|it| it.split_once('=')) {
+            self.forget(variable);
+            words.remove(0);
+        }
+
+        // `xargs` puts its input in place of a placeholder, or else at the end.
+        if let Some(placeholder) = options.value("-I") {
+            for word in &mut words {
+                *word = word.replace(placeholder, UNKNOWN);
+            }
+        } else if wrapper == "xargs" {
+            words.push(UNKNOWN.to_owned());
+        }
+
+        self.place.depth += 1;
+        let head = self.read_call(words);
+        if wrapper == "sudo" { head } else { Vec::new() }
+    }
+
+    /// Reads the commands of a file, as [`Self::read_text`] does.
+    fn read_file(&mut self, name: &str, arguments: Option<Vec<String>>) -> Vec<String> {
+        if !self.state.knows_files || name.contains(UNKNOWN) || name.starts_with("/dev/") {
             return self.give_up();
         }
-        let path = super::absolute(&self.known.shell.directory, name);
-        self.text(self.files.read(&path).map_or("", |it| it), arguments)
+        let path = super::absolute(&self.state.shell.directory, name);
+        self.read_text(self.files.read(&path).map_or("", |it| it), arguments)
     }
 
     /// Reads commands: in a new shell if they have arguments. They have no head.
-    fn text(&mut self, text: &str, arguments: Option<Vec<String>>) -> Vec<String> {
+    fn read_text(&mut self, text: &str, arguments: Option<Vec<String>>) -> Vec<String> {
         if !self.allowance.spend(Expense::work(text.len() as u64)) {
             return self.give_up();
         }
-        let outer = arguments.map(|arguments| {
-            let inner = self.known.shell.inherited(arguments);
-            (self.place.is_certain, self.has_status) = (true, true);
-            std::mem::replace(&mut self.known.shell, inner)
-        });
+
+        let mut outer_shell = None;
+        if let Some(arguments) = arguments {
+            let inner_shell = self.state.shell.inherited(arguments);
+            outer_shell = Some(std::mem::replace(&mut self.state.shell, inner_shell));
+            self.place.is_certain = true;
+            self.has_status = true;
+        }
+
         self.place.depth += 1;
-        self.script(&parse(text).unwrap_or_default());
-        if let Some(outer) = outer {
-            self.known.shell = outer;
+        self.read_script(&parse(text).unwrap_or_default());
+
+        if let Some(outer_shell) = outer_shell {
+            self.state.shell = outer_shell;
         }
         Vec::new()
     }
 
+    /// Assumes that a command may call anything. Returns its head, which is empty.
     fn give_up(&mut self) -> Vec<String> {
-        self.found.may_call = true;
+        self.forecast.may_call = true;
         Vec::new()
     }
 
+    /// Makes the value of a variable unknown.
     fn forget(&mut self, name: &str) {
-        // Unknown values stay whole words.
+        // `IFS` is kept, so that unknown values stay whole words.
         if name != "IFS" {
-            self.known.shell.set(name, UNKNOWN);
-            self.known.shell.export(name);
+            self.state.shell.set(name, UNKNOWN);
+            self.state.shell.export(name);
         }
     }
 
-    fn fields(&mut self, words: &[Word]) -> Vec<String> {
-        let fields = words.iter().flat_map(|word| self.expand(word, true));
-        fields.collect()
+    fn expand_fields(&mut self, words: &[Word]) -> Vec<String> {
+        words
+            .iter()
+            .flat_map(|word| self.expand(word, FieldSplitting::On))
+            .collect()
     }
 
-    fn expand(&mut self, word: &Word, splits: bool) -> Vec<String> {
-        let results = vec![Arc::from(UNKNOWN); self.substitutions(word)];
-        let known = &mut self.known;
-        let mut expander = Expander::new(&known.shell, self.files, &results, self.allowance);
+    /// Expands a word, and adds the result to [`Forecast::texts`].
+    fn expand(&mut self, word: &Word, splitting: FieldSplitting) -> Vec<String> {
+        let outputs = vec![Arc::from(UNKNOWN); self.read_substitutions(word)];
+        let state = &mut self.state;
+        let mut expander = Expander::new(&state.shell, self.files, &outputs, self.allowance);
         let mut fields = Vec::new();
-        let expanded = if splits {
-            expander.fields(word, &mut fields)
-        } else {
-            expander.text(word).map(|text| fields.push(text))
+        let result = match splitting {
+            FieldSplitting::On => expander.fields(word, &mut fields),
+            FieldSplitting::Off => expander.text(word).map(|text| fields.push(text)),
         };
+
         // `${NAME:=value}` assigns.
-        known.has_variables &= expander.finish() == known.shell;
-        if expanded.is_err() || !known.has_variables && word.literal().is_none() {
+        if expander.finish() != state.shell {
+            state.knows_variables = false;
+        }
+        if result.is_err() || (!state.knows_variables && word.literal().is_none()) {
             fields = vec![UNKNOWN.to_owned()];
         }
-        self.found.texts.extend_from_slice(&fields);
+
+        self.forecast.texts.extend_from_slice(&fields);
         fields
     }
 
     /// Reads the commands inside a word, and counts them.
-    fn substitutions(&mut self, word: &Word) -> usize {
+    fn read_substitutions(&mut self, word: &Word) -> usize {
         let mut count = 0;
         for part in &word.parts {
             match &part.kind {
                 PartKind::Text(_) => {}
                 PartKind::Variable(name, operation) => {
-                    self.found.reads_status |= name == "?" && !self.has_status;
-                    count += operation.as_ref().map_or(0, |it| self.substitutions(&it.1));
+                    self.forecast.reads_status |= name == "?" && !self.has_status;
+                    if let Some((_, operand)) = operation {
+                        count += self.read_substitutions(operand);
+                    }
                 }
-                PartKind::Arithmetic(word) => count += self.substitutions(word),
+                PartKind::Arithmetic(word) => count += self.read_substitutions(word),
                 PartKind::Command(script) => {
-                    let has_status = self.has_status;
-                    self.branch(script);
-                    (count, self.has_status) = (count + 1, has_status);
+                    let had_status = self.has_status;
+                    self.read_branch(script);
+                    self.has_status = had_status;
+                    count += 1;
                 }
             }
         }
         count
+    }
+}
+
+/// Whether a call may change a file or the working directory.
+fn may_change_files(program: &str, words: &[String]) -> bool {
+    match program {
+        "cd" | "cp" | "curl" | "mv" | "sed" | "tee" | "wget" => true,
+        "docker" => words.iter().any(|word| word == "cp"),
+        _ => false,
     }
 }
 

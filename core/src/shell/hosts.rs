@@ -18,18 +18,38 @@ struct HostState {
     shell: Shell,
 }
 
+impl HostState {
+    /// A copy of this state with the files and variables that identify a host.
+    fn for_host(&self, hostname: &str, address: Option<&String>) -> Self {
+        let mut host = self.clone();
+        host.files.write("/etc/hostname", format!("{hostname}\n"));
+        host.files.write("/etc/docker/", "");
+
+        if let Some(address) = address
+            && host.files.read("/etc/hosts").is_none()
+        {
+            let hosts = format!("127.0.0.1\tlocalhost\n{address}\t{hostname}\n");
+            host.files.write("/etc/hosts", hosts);
+        }
+        if host.shell.value("HOSTNAME").is_none() {
+            host.shell.set("HOSTNAME", hostname);
+        }
+        host
+    }
+}
+
 /// The hosts, and the environment of the current program. Clones share their contents.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HostShells {
     /// The hostname of the current host.
     name: Arc<str>,
     /// The initial state of every host.
-    first: HostState,
+    initial: HostState,
     /// Hosts on which a command has run, by hostname.
     machines: Arc<FlatMap<Arc<str>, HostState>>,
     /// The shell that called the current program.
     shell: Shell,
-    /// Its standard input.
+    /// The standard input of the current program.
     input: Option<Arc<str>>,
     /// The addresses of the hosts, by hostname.
     addresses: Arc<BTreeMap<String, String>>,
@@ -44,9 +64,10 @@ impl Default for HostShells {
             shell.set(name, WORKING_DIRECTORY);
             shell.export(name);
         }
+
         Self {
             name: "".into(),
-            first: HostState {
+            initial: HostState {
                 files: Files::default(),
                 shell: shell.clone(),
             },
@@ -70,8 +91,10 @@ impl HostShells {
     /// Selects the host on which the next command line runs.
     pub fn stand_at(&mut self, hostname: &str) {
         if !self.machines.contains_key(hostname) {
+            // The first access creates the state of the host.
             self.files_at_mut(hostname);
         }
+
         if *self.name != *hostname {
             self.name = hostname.into();
         }
@@ -105,17 +128,17 @@ impl HostShells {
     }
 
     fn here(&self) -> &HostState {
-        self.machines.get(&self.name).unwrap_or(&self.first)
+        self.machines.get(&self.name).unwrap_or(&self.initial)
     }
 
     fn here_mut(&mut self) -> &mut HostState {
         let machines = Arc::make_mut(&mut self.machines);
-        machines.get_mut(&self.name).unwrap_or(&mut self.first)
+        machines.get_mut(&self.name).unwrap_or(&mut self.initial)
     }
 
     /// Changes all hosts, and the initial state of further ones.
     fn everywhere(&mut self, change: impl Fn(&mut HostState)) {
-        change(&mut self.first);
+        change(&mut self.initial);
         if !self.machines.is_empty() {
             Arc::make_mut(&mut self.machines)
                 .values_mut()
@@ -126,9 +149,10 @@ impl HostShells {
 
     /// Writes a file on every host. A name that ends with a slash is a directory.
     pub fn give(&mut self, name: &str, content: impl Into<Arc<str>>) {
-        let end = if name.ends_with('/') { "/" } else { "" };
-        let (name, content) = (absolute(WORKING_DIRECTORY, name) + end, content.into());
-        self.everywhere(|machine| machine.files.write(name.as_str(), Arc::clone(&content)));
+        let slash = if name.ends_with('/') { "/" } else { "" };
+        let path = absolute(WORKING_DIRECTORY, name) + slash;
+        let content = content.into();
+        self.everywhere(|machine| machine.files.write(path.as_str(), Arc::clone(&content)));
     }
 
     /// Writes or overwrites a file on the current host.
@@ -139,10 +163,7 @@ impl HostShells {
 
     /// The content of a file, or the error that a program prints if it does not exist.
     pub fn read(&self, name: &str) -> Result<&Arc<str>, String> {
-        let content = self
-            .here()
-            .files
-            .read(&absolute(&self.shell.directory, name));
+        let content = self.files().read(&self.path(name));
         content.ok_or_else(|| format!("open {name}: no such file or directory"))
     }
 
@@ -155,34 +176,21 @@ impl HostShells {
     pub(crate) fn changed_paths(&self) -> impl Iterator<Item = &str> {
         self.machines
             .values()
-            .flat_map(|it| super::differing(&self.first.files, &it.files))
+            .flat_map(|machine| super::differing(&self.initial.files, &machine.files))
     }
 
     /// The files of a host.
     pub fn files_at(&self, hostname: &str) -> &Files {
-        &self.machines.get(hostname).unwrap_or(&self.first).files
+        &self.machines.get(hostname).unwrap_or(&self.initial).files
     }
 
-    /// The same, for changes.
+    /// The files of a host, to be changed.
     pub fn files_at_mut(&mut self, hostname: &str) -> &mut Files {
         let machine = Arc::make_mut(&mut self.machines)
             .entry(hostname.into())
             .or_insert_with(|| {
-                let mut machine = self.first.clone();
-                machine
-                    .files
-                    .write("/etc/hostname", format!("{hostname}\n"));
-                machine.files.write("/etc/docker/", "");
-                if let Some(address) = self.addresses.get(hostname)
-                    && machine.files.read("/etc/hosts").is_none()
-                {
-                    let hosts = format!("127.0.0.1\tlocalhost\n{address}\t{hostname}\n");
-                    machine.files.write("/etc/hosts", hosts);
-                }
-                if machine.shell.value("HOSTNAME").is_none() {
-                    machine.shell.set("HOSTNAME", hostname);
-                }
-                machine
+                self.initial
+                    .for_host(hostname, self.addresses.get(hostname))
             });
         &mut machine.files
     }

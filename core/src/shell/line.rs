@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::parse::{SyntaxError, parse_script};
-use super::syntax::{Item, ListOperator, Part, PartKind, Script};
+use super::syntax::{Item, ListOperator, Part, PartKind, Script, Word};
 use super::words::simple_words;
 use crate::base::classified::Classified;
 
@@ -33,23 +33,22 @@ impl Line {
         self.parsed().map_err(|it| &it.error)
     }
 
-    /// The same with the kind of the error.
+    /// The parsed script, or the syntax error with its kind.
     pub(crate) fn parsed(&self) -> Result<&Arc<Script>, &Classified<SyntaxError>> {
         self.script.as_ref()
     }
 
     /// Its words, if it is one command of which a shell expands nothing.
     pub(crate) fn plain_words(&self) -> Option<Vec<String>> {
-        let is_plain = |part: &Part| match &part.kind {
-            PartKind::Text(text) if !part.is_quoted => {
-                let has_braces = text.contains('{') && (text.contains(',') || text.contains(".."));
-                !has_braces && !text.contains(['*', '?', '[', '~'])
-            }
-            _ => true,
-        };
-        let words = simple_words(self.script.as_ref().ok()?)?.iter();
-        let words = words.map(|word| word.literal().filter(|_| word.parts.iter().all(is_plain)));
-        words.collect()
+        let words = simple_words(self.script.as_ref().ok()?)?;
+        if words
+            .iter()
+            .flat_map(|word| &word.parts)
+            .any(is_expandable_text)
+        {
+            return None;
+        }
+        words.iter().map(Word::literal).collect()
     }
 
     /// The pipelines of a one-line list, each with the operator before it. Anything else is
@@ -60,20 +59,42 @@ impl Line {
         if !is_list || items.iter().any(|item| item.is_background) {
             return vec![(ListOperator::Then, self.clone())];
         }
-        let alone = |item: &Item| {
-            let text = &self.text[item.range.clone()];
-            // A blank at the end counts only after a backslash.
-            let trimmed = Some(text.trim_end_matches([' ', '\t'])).filter(|it| !it.ends_with('\\'));
-            let text = trimmed.unwrap_or(text).into();
-            let joint = ListOperator::Then;
-            let items = vec![Item {
-                joint,
-                ..item.clone()
-            }];
-            let script = Ok(Arc::new(Script { items }));
-            (item.joint, Self { text, script })
+
+        items
+            .iter()
+            .map(|item| (item.joint, self.pipeline_as_line(item)))
+            .collect()
+    }
+
+    fn pipeline_as_line(&self, item: &Item) -> Self {
+        let text = &self.text[item.range.clone()];
+        // A blank at the end counts only after a backslash.
+        let trimmed = text.trim_end_matches([' ', '\t']);
+        let text = if trimmed.ends_with('\\') {
+            text
+        } else {
+            trimmed
         };
-        items.iter().map(alone).collect()
+
+        let items = vec![Item {
+            joint: ListOperator::Then,
+            ..item.clone()
+        }];
+        Self {
+            text: text.into(),
+            script: Ok(Arc::new(Script { items })),
+        }
+    }
+}
+
+/// Whether a part is unquoted text with braces, wildcards or a tilde.
+fn is_expandable_text(part: &Part) -> bool {
+    match &part.kind {
+        PartKind::Text(text) if !part.is_quoted => {
+            let has_braces = text.contains('{') && (text.contains(',') || text.contains(".."));
+            has_braces || text.contains(['*', '?', '[', '~'])
+        }
+        _ => false,
     }
 }
 

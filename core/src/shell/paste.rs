@@ -25,71 +25,89 @@ pub fn paste(text: &str) -> Paste {
 pub(crate) fn paste_with(text: &str, prompt_length: fn(&str) -> Option<usize>) -> Paste {
     let text = text.replace("\r\n", "\n").replace(['\r', '\u{a0}'], " ");
     let lines: Vec<&str> = text.lines().collect();
-    let has_commands = lines.iter().any(|line| begins_with_program(line));
-    let prompt = |line: &str| {
-        let as_root = line.trim_start().strip_prefix("# ");
-        let as_root = as_root.filter(|it| !has_commands && begins_with_program(it));
-        prompt_length(line).or_else(|| Some(line.len() - as_root?.len()))
+    let has_bare_commands = lines.iter().any(|line| begins_with_program(line));
+    let command_start = |line: &str| match prompt_length(line) {
+        // Next to commands without a prompt, `#` begins a comment.
+        None if !has_bare_commands => root_prompt_length(line),
+        length => length,
     };
-    let has_prompts = lines.iter().any(|line| prompt(line).is_some());
-    // Each prompt begins a block: a command, then its output.
+
+    if lines.iter().any(|line| command_start(line).is_some()) {
+        split_transcript(&blocks_at_prompts(&lines, command_start))
+    } else {
+        split_script(&lines.join("\n"))
+    }
+}
+
+/// The length of a lone `# ` before a known program.
+fn root_prompt_length(line: &str) -> Option<usize> {
+    let command = line.trim_start().strip_prefix("# ")?;
+    begins_with_program(command).then_some(line.len() - command.len())
+}
+
+/// Removes the prompts, and begins a block at each: a command, then its output. Text before the
+/// first prompt is dropped, as it is output too.
+fn blocks_at_prompts(lines: &[&str], command_start: impl Fn(&str) -> Option<usize>) -> Vec<String> {
     let mut blocks: Vec<String> = Vec::new();
-    for line in lines {
-        let start = prompt(line);
-        let line = match start {
-            Some(length) => &line[length..],
-            None if has_prompts => line.strip_prefix("> ").unwrap_or(line),
-            None => line,
-        };
-        match blocks.last_mut() {
-            Some(block) if start.is_none() => {
-                block.push('\n');
-                block.push_str(line);
-            }
-            // Text before the first prompt is output, too.
-            None if has_prompts && start.is_none() => {}
-            _ => blocks.push(line.to_owned()),
+    for &line in lines {
+        if let Some(start) = command_start(line) {
+            blocks.push(line[start..].to_owned());
+        } else if let Some(block) = blocks.last_mut() {
+            block.push('\n');
+            block.push_str(line.strip_prefix("> ").unwrap_or(line));
         }
     }
+    blocks
+}
+
+/// Takes the command at the start of each block.
+fn split_transcript(blocks: &[String]) -> Paste {
     let mut paste = Paste::default();
     for (index, block) in blocks.iter().enumerate() {
-        let mut rest = block.as_str();
-        while !rest.trim().is_empty() {
-            let length = match parse_line(rest) {
-                Ok((script, length)) => {
-                    // The ranges of the items do not include here-documents, which follow the line.
-                    let mut items = script.items.iter();
-                    if items.any(|item| has_placeholder(&rest[item.range.clone()])) {
-                        None
-                    } else {
-                        // A comment alone is not a command.
-                        if !script.items.is_empty() {
-                            paste.commands.push(rest[..length].trim().to_owned());
-                        }
-                        Some(length)
-                    }
-                }
-                Err(_) => None,
-            };
-            let Some(length) = length else {
-                let later = &blocks[index + 1..];
-                let later = later.iter().map(|block| first_command(block));
-                let own = if has_prompts {
-                    first_command(rest)
-                } else {
-                    rest
-                };
-                let all: Vec<&str> = std::iter::once(own).chain(later).collect();
-                all.join("\n").trim().clone_into(&mut paste.rest);
-                return paste;
-            };
-            if has_prompts {
-                break;
-            }
-            rest = &rest[length..];
+        if block.trim().is_empty() {
+            continue;
+        }
+        if paste.take_command(block).is_none() {
+            let remaining: Vec<&str> = blocks[index..].iter().map(|it| first_command(it)).collect();
+            remaining.join("\n").trim().clone_into(&mut paste.rest);
+            break;
         }
     }
     paste
+}
+
+/// Takes the commands of a text without prompts.
+fn split_script(mut text: &str) -> Paste {
+    let mut paste = Paste::default();
+    while !text.trim().is_empty()
+        && let Some(length) = paste.take_command(text)
+    {
+        text = &text[length..];
+    }
+    text.trim().clone_into(&mut paste.rest);
+    paste
+}
+
+impl Paste {
+    /// Adds the command at the start of a text, and returns its length. None if the user has to
+    /// complete it.
+    fn take_command(&mut self, text: &str) -> Option<usize> {
+        let (script, length) = parse_line(text).ok()?;
+        // The ranges of the items do not include here-documents, which follow the line.
+        if script
+            .items
+            .iter()
+            .any(|item| has_placeholder(&text[item.range.clone()]))
+        {
+            return None;
+        }
+
+        // A comment alone is not a command.
+        if !script.items.is_empty() {
+            self.commands.push(text[..length].trim().to_owned());
+        }
+        Some(length)
+    }
 }
 
 /// The command at the start of a block, without the output after it.
@@ -111,24 +129,25 @@ pub(crate) fn command_length(text: &str) -> usize {
 
 /// Whether a command has a placeholder in angle brackets, such as `<NODE>`.
 fn has_placeholder(command: &str) -> bool {
-    // Quoted text is literal.
     let mut quote = None;
-    let mut opened = None;
-    let mut before = ' ';
+    let mut opened_at = None;
+    let mut previous = ' ';
+
     for (at, letter) in command.char_indices() {
         match letter {
             '\'' | '"' if quote.is_none() => quote = Some(letter),
             letter if quote == Some(letter) => quote = None,
+            // Quoted text is literal.
             _ if quote.is_some() => {}
-            '>' if opened.is_some() && !before.is_whitespace() => return true,
+            '>' if opened_at.is_some() && !previous.is_whitespace() => return true,
             // Placeholders may contain spaces: `<worker node>`.
-            '<' if before != '<' && !command[at + 1..].starts_with([' ', '<', '>']) => {
-                opened = Some(at);
+            '<' if previous != '<' && !command[at + 1..].starts_with([' ', '<', '>']) => {
+                opened_at = Some(at);
             }
-            '\n' | '&' | '|' | ';' | '<' | '>' | '(' | '/' => opened = None,
+            '\n' | '&' | '|' | ';' | '<' | '>' | '(' | '/' => opened_at = None,
             _ => {}
         }
-        before = letter;
+        previous = letter;
     }
     false
 }

@@ -1,44 +1,46 @@
 //! Pattern matching for file names, `case` and `${NAME%...}` (POSIX.1 2.13).
 
-/// A pattern with the wildcards `*`, `?` and `[...]`; a backslash escapes a character.
+/// Whether a text matches a pattern with the wildcards `*`, `?` and `[...]`. A backslash escapes a
+/// character.
 pub(crate) fn matches(pattern: &str, text: &str) -> bool {
     let pattern: Vec<char> = pattern.chars().collect();
     let text: Vec<char> = text.chars().collect();
-    let (mut p, mut t) = (0, 0);
+    let mut pattern_at = 0;
+    let mut text_at = 0;
     // The last `*`, and the end of the text that it matches so far.
-    let mut star = None;
+    let mut last_star = None;
+
     loop {
-        if pattern.get(p) == Some(&'*') {
-            star = Some((p, t));
-            p += 1;
-            continue;
-        }
-        match (text.get(t), one(&pattern[p..], text.get(t).copied())) {
-            (Some(_), Some(length)) => {
-                p += length;
-                t += 1;
-            }
-            (None, _) if p == pattern.len() => return true,
-            _ => match star {
-                Some((at, end)) if end < text.len() => {
-                    star = Some((at, end + 1));
-                    p = at + 1;
-                    t = end + 1;
-                }
-                _ => return false,
-            },
+        if pattern.get(pattern_at) == Some(&'*') {
+            last_star = Some((pattern_at, text_at));
+            pattern_at += 1;
+        } else if let Some(&letter) = text.get(text_at)
+            && let Some(length) = match_letter(&pattern[pattern_at..], letter)
+        {
+            pattern_at += length;
+            text_at += 1;
+        } else if text_at == text.len() && pattern_at == pattern.len() {
+            return true;
+        } else if let Some((star_at, matched_end)) = last_star
+            && matched_end < text.len()
+        {
+            // Backtrack: the `*` takes one more character.
+            pattern_at = star_at + 1;
+            text_at = matched_end + 1;
+            last_star = Some((star_at, text_at));
+        } else {
+            return false;
         }
     }
 }
 
-/// The length of the part of a pattern that matches one character, if it matches this one.
-fn one(pattern: &[char], letter: Option<char>) -> Option<usize> {
-    let letter = letter?;
+/// The length of the first element of a pattern, if that matches a character.
+fn match_letter(pattern: &[char], letter: char) -> Option<usize> {
     match pattern {
         ['?', ..] => Some(1),
         ['\\', escaped, ..] => (*escaped == letter).then_some(2),
         ['[', ..] if let Some((length, is_in)) = class(pattern, letter) => is_in.then_some(length),
-        [own, ..] => (*own == letter).then_some(1),
+        [literal, ..] => (*literal == letter).then_some(1),
         [] => None,
     }
 }
@@ -47,9 +49,12 @@ fn one(pattern: &[char], letter: Option<char>) -> Option<usize> {
 pub(super) fn class(pattern: &[char], letter: char) -> Option<(usize, bool)> {
     let is_negated = matches!(pattern.get(1), Some('!' | '^'));
     let first = if is_negated { 2 } else { 1 };
-    let (mut at, mut is_in) = (first, false);
+    let mut at = first;
+    let mut is_in = false;
+
     loop {
         match pattern.get(at..)? {
+            // In the first place, `]` is an ordinary member.
             [']', ..] if at > first => return Some((at + 1, is_in != is_negated)),
             ['[', ':', rest @ ..] => {
                 let end = rest.iter().position(|&letter| letter == ':')?;
@@ -57,16 +62,16 @@ pub(super) fn class(pattern: &[char], letter: char) -> Option<(usize, bool)> {
                 is_in |= is_of_class(&name, letter);
                 at += end + "[::]".len();
             }
-            ['\\', own, ..] => {
-                is_in |= *own == letter;
+            ['\\', escaped, ..] => {
+                is_in |= *escaped == letter;
                 at += 2;
             }
             [from, '-', to, ..] if *to != ']' => {
                 is_in |= (*from..=*to).contains(&letter);
                 at += 3;
             }
-            [own, ..] => {
-                is_in |= *own == letter;
+            [member, ..] => {
+                is_in |= *member == letter;
                 at += 1;
             }
             [] => return None,

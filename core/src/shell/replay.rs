@@ -11,11 +11,14 @@ pub(crate) fn shell_changes(from: &Shell, to: &Shell) -> Vec<BuiltPipeline> {
     if from.directory != to.directory {
         commands.push(BuiltPipeline::exact(&["cd", &to.directory]));
     }
-    let is_lost = |name: &str| {
-        to.value(name).is_none() || from.exported(name).is_some() && to.exported(name).is_none()
-    };
-    let lost = from.variables().filter(|(name, _)| is_lost(name));
-    commands.extend(lost.map(|(name, _)| BuiltPipeline::exact(&["unset", name])));
+
+    for (name, _) in from.variables() {
+        let loses_export = from.exported(name).is_some() && to.exported(name).is_none();
+        if to.value(name).is_none() || loses_export {
+            commands.push(BuiltPipeline::exact(&["unset", name]));
+        }
+    }
+
     for (name, value) in to.variables() {
         if from.value(name) != Some(value) || from.exported(name) != to.exported(name) {
             commands.push(match to.exported(name) {
@@ -32,19 +35,24 @@ pub(crate) fn file_changes(from: &Files, to: &Files) -> Vec<BuiltPipeline> {
     let with_path = |program, option, name: &str| {
         BuiltPipeline::exact(&[program, option, name.trim_end_matches('/')])
     };
+
     let removed = from
         .names()
         .filter(|name| to.read(name).is_none() && !(name.ends_with('/') && to.is_directory(name)));
     let mut commands: Vec<_> = removed.map(|name| with_path("rm", "-rf", name)).collect();
+
     for name in to.names() {
-        match to.read(name).filter(|&text| from.read(name) != Some(text)) {
-            None => {}
-            Some(_) if name.ends_with('/') => commands.push(with_path("mkdir", "-p", name)),
-            Some(text) => {
-                let appended = from.read(name).and_then(|old| text.strip_prefix(&**old));
-                let print = BuiltPipeline::exact(&["printf", "%s", appended.unwrap_or(text)]);
-                commands.push(print.writing(name, appended.is_some()));
-            }
+        let old_text = from.read(name);
+        let Some(text) = to.read(name).filter(|&text| old_text != Some(text)) else {
+            continue;
+        };
+
+        if name.ends_with('/') {
+            commands.push(with_path("mkdir", "-p", name));
+        } else {
+            let appended = old_text.and_then(|old| text.strip_prefix(&**old));
+            let print = BuiltPipeline::exact(&["printf", "%s", appended.unwrap_or(text)]);
+            commands.push(print.writing(name, appended.is_some()));
         }
     }
     commands

@@ -69,21 +69,21 @@ impl Shell {
 
     /// The value of an exported variable.
     pub fn exported(&self, name: &str) -> Option<&str> {
-        let variable = self.variables.get(name).filter(|own| own.is_exported);
-        variable.map(|own| &*own.value)
+        let variable = self.variables.get(name)?;
+        variable.is_exported.then_some(&*variable.value)
     }
 
     /// Sets a variable. It stays exported if it was.
     pub fn set(&mut self, name: &str, value: impl Into<Arc<str>>) {
         let value = value.into();
-        let is_exported = self.variables.get(name).is_some_and(|own| own.is_exported);
+        let is_exported = self.variables.get(name).is_some_and(|old| old.is_exported);
         self.variables
             .put(name, Some(Variable { value, is_exported }));
     }
 
     /// Exports a variable, and creates it if necessary.
     pub fn export(&mut self, name: &str) {
-        let value = self.variables.get(name).map(|own| Arc::clone(&own.value));
+        let value = self.variables.get(name).map(|old| Arc::clone(&old.value));
         let variable = Variable {
             value: value.unwrap_or_default(),
             is_exported: true,
@@ -111,21 +111,24 @@ impl Shell {
 
     /// All variables, in order of name.
     pub fn variables(&self) -> impl Iterator<Item = (&str, &str)> {
-        let variables = self.variables.iter();
-        variables.map(|(name, own)| (name, &*own.value))
+        self.variables
+            .iter()
+            .map(|(name, variable)| (name, &*variable.value))
     }
 
-    /// The variables that another shell lacks, or has otherwise.
+    /// The variables that another shell lacks, or has with another value or export flag.
     pub(crate) fn variables_beyond(&self, other: &Self) -> impl Iterator<Item = (&str, &str)> {
         self.variables
             .beyond(&other.variables)
-            .map(|(name, own)| (name, &*own.value))
+            .map(|(name, variable)| (name, &*variable.value))
     }
 
     /// The exported variables, in order of name.
     pub fn environment(&self) -> impl Iterator<Item = (&str, &str)> {
-        let exported = self.variables.iter().filter(|(_, own)| own.is_exported);
-        exported.map(|(name, own)| (name, &*own.value))
+        self.variables
+            .iter()
+            .filter(|(_, variable)| variable.is_exported)
+            .map(|(name, variable)| (name, &*variable.value))
     }
 
     /// Whether both have the same variables and directory.
@@ -142,9 +145,11 @@ impl Shell {
         if after.options == before.options {
             after.options = self.options;
         }
-        let (now, then) = (&self.variables, &before.variables);
-        for (name, _) in now.beyond(then).chain(then.beyond(now)) {
-            if after.variables.get(name) == then.get(name) {
+
+        let set_meanwhile = self.variables.beyond(&before.variables);
+        let lost_meanwhile = before.variables.beyond(&self.variables);
+        for (name, _) in set_meanwhile.chain(lost_meanwhile) {
+            if after.variables.get(name) == before.variables.get(name) {
                 after.put_back(name, self.variable(name));
             }
         }
@@ -154,9 +159,12 @@ impl Shell {
     /// The state that a new shell inherits.
     pub(crate) fn inherited(&self, arguments: Vec<String>) -> Self {
         let mut variables = self.variables.clone();
-        for (name, _) in self.variables.iter().filter(|(_, own)| !own.is_exported) {
-            variables.put(name, None);
+        for (name, variable) in self.variables.iter() {
+            if !variable.is_exported {
+                variables.put(name, None);
+            }
         }
+
         let mut shell = Self {
             variables,
             directory: Arc::clone(&self.directory),
@@ -166,8 +174,10 @@ impl Shell {
             user: self.user.clone(),
             ..Self::default()
         };
-        // Each bash sets it, and none exports it.
-        if let Some(name) = self.value("HOSTNAME").filter(|_| self.is_bash)
+
+        // Each bash sets `HOSTNAME`, and none exports it.
+        if self.is_bash
+            && let Some(name) = self.value("HOSTNAME")
             && shell.value("HOSTNAME").is_none()
         {
             shell.set("HOSTNAME", name);

@@ -175,6 +175,7 @@ impl Word {
         else {
             return None;
         };
+
         let is_special = |byte| matches!(byte, b'*' | b'?' | b'[' | b'{' | b'~');
         (!text.is_empty() && !text.bytes().any(is_special)).then_some(text)
     }
@@ -203,10 +204,10 @@ impl Word {
 
     pub(super) fn push_text(&mut self, text: &str, is_quoted: bool) {
         if let Some(Part {
-            is_quoted: before,
+            is_quoted: is_last_quoted,
             kind: PartKind::Text(last),
         }) = self.parts.last_mut()
-            && *before == is_quoted
+            && *is_last_quoted == is_quoted
         {
             last.push_str(text);
         } else {

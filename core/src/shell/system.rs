@@ -36,7 +36,7 @@ const ONLY_SERVICE: &str =
 /// The beginnings of the paths that set up the services of a machine.
 const SERVICE_PATHS: &str = "/etc/systemd/ /lib/systemd/ /usr/lib/systemd/ /run/systemd/ /etc/init /etc/rc. /etc/default/ \
     /etc/sysconfig/";
-/// Such a path is refused if it has one of these words.
+/// A path of [`SERVICE_PATHS`] is refused if it has one of these words.
 const SIMULATED_SERVICES: &str = "docker containerd network resolved ufw firewall tables mount";
 /// The beginnings of the other paths that only a real machine acts on.
 const INERT_PATHS: &str = "/boot/ /proc/ /sys/ /lib/modules/ /etc/sysctl /etc/modules /etc/modprobe /etc/udev/ /etc/security/ \
@@ -44,7 +44,7 @@ const INERT_PATHS: &str = "/boot/ /proc/ /sys/ /lib/modules/ /etc/sysctl /etc/mo
     /etc/ssh/ssh_config /etc/ssh/sshd_config /etc/apt/ /etc/yum /etc/dnf/ /etc/apk/ /etc/logrotate /etc/chrony /etc/ntp \
     /etc/machine-id /etc/cron /var/spool/cron/";
 const ENGINE_DIRECTORY: &str = "/var/lib/docker";
-/// What is simulated of it.
+/// The parts of [`ENGINE_DIRECTORY`] that are simulated.
 const ENGINE_PARTS: [&str; 3] = ["/image", "/swarm", "/volumes"];
 const ENGINE_PROGRAMS: [&str; 3] = ["dockerd", "containerd", "runc"];
 const PROGRAM_DIRECTORIES: [&str; 5] = ["/bin", "/sbin", "/usr/bin", "/usr/sbin", "/usr/local/bin"];
@@ -53,66 +53,92 @@ const PROGRAM_DIRECTORIES: [&str; 5] = ["/bin", "/sbin", "/usr/bin", "/usr/sbin"
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum PathChange {
     Write,
-    /// With everything below it.
+    /// The path is removed, with everything below it.
     Removal,
 }
 
 impl PathChange {
-    /// Why this is not simulated for a path of a machine. The path of a new directory ends with a
-    /// slash.
+    /// Fails if this change to a path of a machine is not simulated. The path of a new directory
+    /// ends with a slash.
     pub(crate) fn check(self, path: &str) -> Result<(), String> {
         let verb = match self {
             Self::Write => "changing",
             Self::Removal => "removing",
         };
-        self.alternative(path).map_or(Ok(()), |instead| {
-            Err(format!("{verb} {path} is not simulated; {instead}"))
-        })
+        match self.alternative(path) {
+            Some(instead) => Err(format!("{verb} {path} is not simulated; {instead}")),
+            None => Ok(()),
+        }
     }
 
+    /// The advice with which this change is refused. None if the change is allowed.
     fn alternative(self, path: &str) -> Option<&'static str> {
-        let is_simulated = below(path, ENGINE_DIRECTORY).is_some_and(|rest| {
-            rest.is_empty() || ENGINE_PARTS.iter().any(|it| below(rest, it).is_some())
-        });
-        if is_simulated || self == Self::Write && path.ends_with('/') {
+        let is_new_directory = self == Self::Write && path.ends_with('/');
+        if is_simulated_engine_data(path) || is_new_directory {
             return None;
         }
-        if PROGRAM_DIRECTORIES.contains(&super::directory(path))
-            && (find(path).is_some() || ENGINE_PROGRAMS.contains(&name_of(path)))
-        {
+
+        if is_simulated_program(path) {
             return Some("its programs are part of the simulator");
         }
-        let starts = || {
-            let rows = SYSTEM_PATHS.iter();
-            rows.flat_map(|(starts, instead)| starts.split(' ').map(move |it| (it, *instead)))
-        };
-        if let Some((_, instead)) = starts().find(|it| path.starts_with(it.0)) {
+        if let Some((_, instead)) = refused_prefixes().find(|&(prefix, _)| path.starts_with(prefix))
+        {
             return Some(instead);
         }
-        if SERVICE_PATHS.split(' ').any(|it| path.starts_with(it))
-            && SIMULATED_SERVICES.split(' ').any(|it| path.contains(it))
-        {
+        if configures_simulated_service(path) {
             return Some(ONLY_SERVICE);
         }
-        // A machine has the files of a home directory, and its own programs, only if a user writes
-        // them.
-        let mut given = (starts()
-            .map(|it| it.0)
-            .chain(inert_starts())
-            .chain(PROGRAM_DIRECTORIES))
-        .filter(|it| !it.starts_with("/root/") && !it.starts_with("/usr/local/"));
-        (self == Self::Removal && given.any(|it| below(it, path.trim_end_matches('/')).is_some()))
-            .then_some("it holds files of the system")
+        if self == Self::Removal && holds_system_files(path) {
+            return Some("it holds files of the system");
+        }
+        None
     }
 }
 
-fn inert_starts() -> impl Iterator<Item = &'static str> {
+fn is_simulated_engine_data(path: &str) -> bool {
+    below(path, ENGINE_DIRECTORY).is_some_and(|subpath| {
+        subpath.is_empty()
+            || ENGINE_PARTS
+                .iter()
+                .any(|part| below(subpath, part).is_some())
+    })
+}
+
+fn is_simulated_program(path: &str) -> bool {
+    PROGRAM_DIRECTORIES.contains(&super::directory(path))
+        && (find(path).is_some() || ENGINE_PROGRAMS.contains(&name_of(path)))
+}
+
+fn configures_simulated_service(path: &str) -> bool {
+    SERVICE_PATHS.split(' ').any(|it| path.starts_with(it))
+        && SIMULATED_SERVICES.split(' ').any(|it| path.contains(it))
+}
+
+fn holds_system_files(directory: &str) -> bool {
+    // A machine has the files of a home directory, and its own programs, only if a user writes
+    // them.
+    refused_prefixes()
+        .map(|(prefix, _)| prefix)
+        .chain(inert_prefixes())
+        .chain(PROGRAM_DIRECTORIES)
+        .filter(|prefix| !prefix.starts_with("/root/") && !prefix.starts_with("/usr/local/"))
+        .any(|prefix| below(prefix, directory.trim_end_matches('/')).is_some())
+}
+
+/// Each prefix of [`SYSTEM_PATHS`], with what to do instead.
+fn refused_prefixes() -> impl Iterator<Item = (&'static str, &'static str)> {
+    SYSTEM_PATHS
+        .iter()
+        .flat_map(|(prefixes, instead)| prefixes.split(' ').map(move |prefix| (prefix, *instead)))
+}
+
+fn inert_prefixes() -> impl Iterator<Item = &'static str> {
     INERT_PATHS.split(' ').chain(SERVICE_PATHS.split(' '))
 }
 
 /// Whether a path is that of a system file which has no effect once it is written.
 pub(crate) fn is_inert_system_file(path: &str) -> bool {
-    !path.ends_with('/') && inert_starts().any(|it| path.starts_with(it))
+    !path.ends_with('/') && inert_prefixes().any(|it| path.starts_with(it))
 }
 
 /// Checks all files that were written between two states.

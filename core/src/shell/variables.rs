@@ -14,38 +14,49 @@ pub(super) struct Variable {
     pub(super) is_exported: bool,
 }
 
-/// It is in order of name, and never empty.
+/// Variables in order of name. A chunk is never empty.
 type VariableChunk = Arc<Vec<(Arc<str>, Variable)>>;
+
+fn first_name(chunk: &VariableChunk) -> &str {
+    let (name, _) = &chunk[0];
+    name
+}
 
 /// Variables in order of name.
 #[derive(Clone, Debug, Default)]
-pub(super) struct VariableTable(Arc<Vec<VariableChunk>>);
+pub(super) struct VariableTable {
+    chunks: Arc<Vec<VariableChunk>>,
+}
 
 impl VariableTable {
     /// Returns the chunk that has a name or would get it, and the place in that chunk.
     fn find(&self, name: &str) -> (usize, Result<usize, usize>) {
         let index = self
-            .0
-            .partition_point(|it| *it[0].0 <= *name)
+            .chunks
+            .partition_point(|chunk| first_name(chunk) <= name)
             .saturating_sub(1);
-        let place = self.0.get(index).map_or(Err(0), |chunk| {
-            chunk.binary_search_by(|it| (*it.0).cmp(name))
-        });
+        let place = match self.chunks.get(index) {
+            Some(chunk) => chunk.binary_search_by(|(key, _)| (**key).cmp(name)),
+            None => Err(0),
+        };
         (index, place)
     }
 
     pub(super) fn get(&self, name: &str) -> Option<&Variable> {
         let (index, place) = self.find(name);
-        place.ok().map(|place| &self.0[index][place].1)
+        let place = place.ok()?;
+        let (_, variable) = &self.chunks[index][place];
+        Some(variable)
     }
 
     /// Sets or removes a variable.
     pub(super) fn put(&mut self, name: &str, variable: Option<Variable>) {
         let (index, place) = self.find(name);
-        let chunks = Arc::make_mut(&mut self.0);
+        let chunks = Arc::make_mut(&mut self.chunks);
         if chunks.is_empty() {
             chunks.push(Arc::default());
         }
+
         let chunk = Arc::make_mut(&mut chunks[index]);
         match (place, variable) {
             (Ok(place), Some(variable)) => chunk[place].1 = variable,
@@ -53,38 +64,48 @@ impl VariableTable {
             (Err(place), Some(variable)) => chunk.insert(place, (name.into(), variable)),
             (Err(_), None) => {}
         }
+
         if chunk.is_empty() {
             chunks.remove(index);
         } else if chunk.len() > CHUNK_LENGTH_MAX {
-            let later = chunk.split_off(CHUNK_LENGTH_MAX / 2);
-            chunks.insert(index + 1, Arc::new(later));
+            let second_half = chunk.split_off(CHUNK_LENGTH_MAX / 2);
+            chunks.insert(index + 1, Arc::new(second_half));
         }
     }
 
     pub(super) fn count(&self) -> usize {
-        self.0.iter().map(|it| it.len()).sum()
+        self.chunks.iter().map(|chunk| chunk.len()).sum()
     }
 
     pub(super) fn iter(&self) -> impl Iterator<Item = (&str, &Variable)> {
-        self.0
+        self.chunks
             .iter()
-            .flat_map(|it| it.iter())
-            .map(|(name, it)| (&**name, it))
+            .flat_map(|chunk| chunk.iter())
+            .map(|(name, variable)| (&**name, variable))
     }
 
-    /// Returns the variables that another table lacks, or has otherwise.
+    /// Returns the variables that another table lacks, or has with another value or export flag.
     pub(super) fn beyond(&self, other: &Self) -> impl Iterator<Item = (&str, &Variable)> {
-        let mut others = other.0.iter().peekable();
-        let own = self.0.iter().filter(move |chunk| {
-            while others
-                .next_if(|it| !Arc::ptr_eq(it, chunk) && it[0].0 <= chunk[0].0)
-                .is_some()
-            {}
-            others.next_if(|it| Arc::ptr_eq(it, chunk)).is_none()
+        // Both tables are sorted, so one pass finds the chunks that they share.
+        let mut other_chunks = other.chunks.iter().peekable();
+        let unshared_chunks = self.chunks.iter().filter(move |chunk| {
+            while let Some(candidate) = other_chunks.peek() {
+                if Arc::ptr_eq(candidate, chunk) {
+                    other_chunks.next();
+                    return false;
+                }
+                if first_name(candidate) > first_name(chunk) {
+                    break;
+                }
+                other_chunks.next();
+            }
+            true
         });
-        own.flat_map(|it| it.iter())
-            .map(|(name, it)| (&**name, it))
-            .filter(|(name, it)| other.get(name) != Some(it))
+
+        unshared_chunks
+            .flat_map(|chunk| chunk.iter())
+            .map(|(name, variable)| (&**name, variable))
+            .filter(|(name, variable)| other.get(name) != Some(variable))
     }
 }
 

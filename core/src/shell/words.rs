@@ -10,6 +10,7 @@ pub fn split(text: &str) -> Result<Vec<String>, SyntaxError> {
     if script.items.is_empty() {
         return Ok(Vec::new());
     }
+
     let words = simple_words(&script).and_then(|words| words.iter().map(Word::literal).collect());
     words.ok_or_else(|| SyntaxError {
         message: "this is more than one plain command".to_owned(),
@@ -21,9 +22,11 @@ pub fn split(text: &str) -> Result<Vec<String>, SyntaxError> {
 /// Whether a text begins like a script: with a program, an assignment or a reserved word.
 pub fn is_script(text: &str) -> bool {
     const RESERVED: [&str; 8] = ["!", "case", "for", "if", "until", "while", "{", "[["];
+
     let end = text.find(|letter: char| letter.is_whitespace() || ";&|<>(".contains(letter));
     let word = &text[..end.unwrap_or(text.len())];
     let is_assignment = || word.split_once('=').is_some_and(|(name, _)| is_name(name));
+
     find(word).is_some()
         || RESERVED.contains(&word)
         || word.starts_with(['.', '/', '$'])
@@ -42,6 +45,7 @@ pub(super) fn simple_words(script: &Script) -> Option<&[Word]> {
     let CommandKind::Simple { assignments, words } = &command.kind else {
         return None;
     };
+
     let is_plain = assignments.is_empty() && command.redirections.is_empty();
     (is_plain && !item.is_background && !item.is_negated).then_some(words)
 }

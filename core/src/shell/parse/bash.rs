@@ -10,7 +10,7 @@ const ARRAYS: &str = "arrays are not simulated: keep the words in one variable, 
 impl Parser<'_> {
     /// Checks the beginning of a command.
     pub(super) fn refuse_bash_command(&self) -> ParseResult<()> {
-        let word = self.reserved();
+        let word = self.peek_word();
         let after = self.rest()[word.len()..].trim_start_matches([' ', '\t']);
         let next_word = after.split(is_end_of_word).next().unwrap_or_default();
         let is_compound = after.starts_with('(')

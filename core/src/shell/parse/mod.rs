@@ -16,6 +16,11 @@ use crate::base::classified::Classified;
 
 /// The maximum nesting of commands, quotes and substitutions.
 const DEPTH_MAX: u32 = 48;
+/// `2>&1`
+const STDERR_TO_STDOUT: Redirection = Redirection {
+    descriptor: 2,
+    target: Target::Copy(1),
+};
 
 /// A syntax error.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -53,14 +58,9 @@ pub fn parse(text: &str) -> Result<Script, SyntaxError> {
     parse_script(text).map_err(|it| it.error)
 }
 
-/// The same with the kind of its error.
+/// Parses a whole text. The error also tells whether a real shell would take the text.
 pub(super) fn parse_script(text: &str) -> ParseResult<Script> {
-    let mut parser = Parser::new(text);
-    let script = parser.list(&[])?;
-    match parser.peek() {
-        None => Ok(script),
-        Some(_) => Err(parser.unexpected()),
-    }
+    Parser::new(text).whole_script()
 }
 
 /// Parses the commands that begin on the first line, and returns the length of their text.
@@ -72,7 +72,7 @@ pub(super) fn parse_line(text: &str) -> ParseResult<(Script, usize)> {
     let script = parser.list(&[])?;
     match parser.peek() {
         None | Some(b'\n') => {
-            parser.newline();
+            parser.eat_newline();
             Ok((script, parser.at))
         }
         Some(_) => Err(parser.unexpected()),
@@ -160,6 +160,7 @@ impl<'t> Parser<'t> {
             None if rest.starts_with('\n') => "newline",
             None => rest.split(is_end_of_word).next().unwrap_or_default(),
         };
+
         let message = match token {
             "" => "syntax error: unexpected end of file".to_owned(),
             token => format!("syntax error near unexpected token `{token}'"),
@@ -173,7 +174,7 @@ impl<'t> Parser<'t> {
     }
 
     /// Skips blanks, comments and line continuations.
-    fn blanks(&mut self) {
+    fn skip_blanks(&mut self) {
         loop {
             match self.peek() {
                 Some(b' ' | b'\t' | b'\r') => self.at += 1,
@@ -185,7 +186,7 @@ impl<'t> Parser<'t> {
     }
 
     /// Consumes a newline and the here-documents that follow it.
-    fn newline(&mut self) -> bool {
+    fn eat_newline(&mut self) -> bool {
         let is_next = self.peek() == Some(b'\n');
         if is_next {
             self.at = self.documents_end.take().unwrap_or(self.at + 1);
@@ -194,22 +195,22 @@ impl<'t> Parser<'t> {
     }
 
     /// Skips blanks, comments and newlines between commands.
-    fn gaps(&mut self) {
-        self.blanks();
-        while self.newline() {
-            self.blanks();
+    fn skip_blank_lines(&mut self) {
+        self.skip_blanks();
+        while self.eat_newline() {
+            self.skip_blanks();
         }
     }
 
     /// The text up to the next blank or operator, to compare with reserved words.
-    fn reserved(&self) -> &'t str {
+    fn peek_word(&self) -> &'t str {
         let rest = self.rest();
         let end = rest.find(is_end_of_word).unwrap_or(rest.len());
         &rest[..end]
     }
 
-    fn keyword(&mut self, word: &str) -> bool {
-        let is_next = self.reserved() == word;
+    fn eat_keyword(&mut self, word: &str) -> bool {
+        let is_next = self.peek_word() == word;
         if is_next {
             self.at += word.len();
         }
@@ -217,78 +218,109 @@ impl<'t> Parser<'t> {
     }
 
     fn expect(&mut self, word: &str) -> ParseResult<()> {
-        self.gaps();
-        if self.keyword(word) {
+        self.skip_blank_lines();
+        if self.eat_keyword(word) {
             Ok(())
         } else {
             Err(self.unexpected())
         }
     }
 
-    /// Parses commands up to one of the given reserved words, which is not consumed, or up to `)`,
-    /// `;;` or the end of the text.
-    fn list(&mut self, ends: &[&str]) -> ParseResult<Script> {
-        let is_line = std::mem::take(&mut self.is_line);
+    /// Counts one more level of nesting. The caller takes it back when it succeeds.
+    fn descend(&mut self) -> ParseResult<()> {
         self.depth += 1;
         if self.depth > DEPTH_MAX {
             return self.unsupported("syntax error: nested too deeply");
         }
+        Ok(())
+    }
+
+    /// Parses commands up to the end of the text.
+    fn whole_script(&mut self) -> ParseResult<Script> {
+        let script = self.list(&[])?;
+        match self.peek() {
+            None => Ok(script),
+            Some(_) => Err(self.unexpected()),
+        }
+    }
+
+    /// Parses commands up to one of the given reserved words, which is not consumed, or up to `)`,
+    /// `;;` or the end of the text.
+    fn list(&mut self, ends: &[&str]) -> ParseResult<Script> {
+        // Only the outermost list may end with its line, so nested ones must not see the flag.
+        let is_line = std::mem::take(&mut self.is_line);
+        self.descend()?;
+
         let mut items: Vec<Item> = Vec::new();
         let mut joint = ListOperator::Then;
         loop {
             // The command after `&&` or `||` may be on the next line.
             if is_line && joint == ListOperator::Then {
-                self.blanks();
+                self.skip_blanks();
                 if self.peek() == Some(b'\n') {
                     break;
                 }
             } else {
-                self.gaps();
+                self.skip_blank_lines();
             }
-            let is_over = matches!(self.peek(), None | Some(b')'))
+
+            let is_at_end = matches!(self.peek(), None | Some(b')'))
                 || self.rest().starts_with(";;")
-                || ends.contains(&self.reserved());
-            if is_over {
+                || ends.contains(&self.peek_word());
+            if is_at_end {
                 if joint != ListOperator::Then {
                     return Err(self.unexpected());
                 }
                 break;
             }
+
             let mut item = self.pipeline(joint)?;
-            self.blanks();
-            joint = if self.eat("&&") {
-                ListOperator::And
-            } else if self.eat("||") {
-                ListOperator::Or
-            } else {
-                if !self.rest().starts_with(";;") && !self.eat(";") {
-                    item.is_background = self.eat("&");
-                    let is_end = matches!(self.peek(), None | Some(b'\n' | b')'));
-                    if !item.is_background && !is_end {
-                        return Err(self.unexpected());
-                    }
-                }
-                ListOperator::Then
-            };
+            joint = self.operator_after(&mut item)?;
             items.push(item);
         }
+
         self.depth -= 1;
         Ok(Script { items })
+    }
+
+    /// Consumes the operator after a pipeline. `&` puts the pipeline in the background.
+    fn operator_after(&mut self, item: &mut Item) -> ParseResult<ListOperator> {
+        self.skip_blanks();
+        if self.eat("&&") {
+            return Ok(ListOperator::And);
+        }
+        if self.eat("||") {
+            return Ok(ListOperator::Or);
+        }
+        // `;;` is left for the enclosing `case`.
+        if self.rest().starts_with(";;") || self.eat(";") {
+            return Ok(ListOperator::Then);
+        }
+
+        item.is_background = self.eat("&");
+        let is_at_end = matches!(self.peek(), None | Some(b'\n' | b')'));
+        if !item.is_background && !is_at_end {
+            return Err(self.unexpected());
+        }
+        Ok(ListOperator::Then)
     }
 
     fn pipeline(&mut self, joint: ListOperator) -> ParseResult<Item> {
         let start = self.at;
         let mut is_negated = false;
-        while self.keyword("!") {
+        while self.eat_keyword("!") {
             is_negated = !is_negated;
-            self.blanks();
+            self.skip_blanks();
         }
+
         let mut commands = Vec::new();
         loop {
             let mut command = self.command()?;
             let end = self.at;
-            self.blanks();
-            if self.rest().starts_with("||") || !self.eat("|") {
+            self.skip_blanks();
+
+            let has_pipe = !self.rest().starts_with("||") && self.eat("|");
+            if !has_pipe {
                 commands.push(Arc::new(command));
                 return Ok(Item {
                     joint,
@@ -298,14 +330,13 @@ impl<'t> Parser<'t> {
                     range: start..end,
                 });
             }
+
+            // `|&` sends standard error through the pipe, too.
             if self.eat("&") {
-                command.redirections.push(Redirection {
-                    descriptor: 2,
-                    target: Target::Copy(1),
-                });
+                command.redirections.push(STDERR_TO_STDOUT);
             }
             commands.push(Arc::new(command));
-            self.gaps();
+            self.skip_blank_lines();
         }
     }
 
@@ -313,21 +344,21 @@ impl<'t> Parser<'t> {
         self.refuse_bash_command()?;
         self.refuse_fallthrough()?;
 
-        let word = self.reserved();
+        let word = self.peek_word();
         let kind = match word {
             "{" => {
-                self.keyword(word);
+                self.eat_keyword(word);
                 let body = self.body(&["}"])?;
                 self.expect("}")?;
                 CommandKind::Group(body)
             }
-            "if" => self.branches()?,
+            "if" => self.if_clause()?,
             "while" | "until" => {
-                self.keyword(word);
+                self.eat_keyword(word);
                 CommandKind::While {
                     is_until: word == "until",
                     condition: self.body(&["do"])?,
-                    body: self.rounds()?,
+                    body: self.loop_body()?,
                 }
             }
             "for" => self.for_loop()?,
@@ -344,10 +375,11 @@ impl<'t> Parser<'t> {
             }
             _ => return self.simple(),
         };
+
         let mut redirections = Vec::new();
-        self.blanks();
+        self.skip_blanks();
         while self.redirection(&mut redirections)? {
-            self.blanks();
+            self.skip_blanks();
         }
         Ok(Command { kind, redirections })
     }
@@ -361,24 +393,25 @@ impl<'t> Parser<'t> {
         Ok(Arc::new(script))
     }
 
-    fn rounds(&mut self) -> ParseResult<Arc<Script>> {
+    fn loop_body(&mut self) -> ParseResult<Arc<Script>> {
         self.expect("do")?;
         let body = self.body(&["done"])?;
         self.expect("done")?;
         Ok(body)
     }
 
-    fn branches(&mut self) -> ParseResult<CommandKind> {
+    fn if_clause(&mut self) -> ParseResult<CommandKind> {
         let mut branches = Vec::new();
-        self.keyword("if");
+        self.eat_keyword("if");
         loop {
             let condition = self.body(&["then"])?;
             self.expect("then")?;
             branches.push((condition, self.body(&["elif", "else", "fi"])?));
-            if self.keyword("elif") {
+            if self.eat_keyword("elif") {
                 continue;
             }
-            if self.keyword("else") {
+
+            if self.eat_keyword("else") {
                 branches.push((Arc::default(), self.body(&["fi"])?));
             }
             self.expect("fi")?;
@@ -387,88 +420,105 @@ impl<'t> Parser<'t> {
     }
 
     fn for_loop(&mut self) -> ParseResult<CommandKind> {
-        self.keyword("for");
-        self.blanks();
-        let name = self.reserved();
+        self.eat_keyword("for");
+        self.skip_blanks();
+        let name = self.peek_word();
         if !is_name(name) {
             return Err(self.unexpected());
         }
         self.at += name.len();
-        self.gaps();
+        self.skip_blank_lines();
+
         let mut words = Vec::new();
-        if self.keyword("in") {
-            self.blanks();
+        if self.eat_keyword("in") {
+            self.skip_blanks();
             while self.peek().is_some_and(|byte| !is_operator(byte)) {
                 words.push(self.word()?);
-                self.blanks();
+                self.skip_blanks();
             }
         } else {
             // Without `in`, a loop iterates over `"$@"`.
-            let all = PartKind::Variable("@".to_owned(), None);
+            let arguments = Part {
+                is_quoted: true,
+                kind: PartKind::Variable("@".to_owned(), None),
+            };
             words.push(Word {
-                parts: vec![Part {
-                    is_quoted: true,
-                    kind: all,
-                }],
+                parts: vec![arguments],
             });
         }
+
         self.eat(";");
         Ok(CommandKind::For {
             name: name.to_owned(),
             words,
-            body: self.rounds()?,
+            body: self.loop_body()?,
         })
     }
 
     fn case(&mut self) -> ParseResult<CommandKind> {
-        self.keyword("case");
-        self.blanks();
+        self.eat_keyword("case");
+        self.skip_blanks();
         let word = self.word()?;
         self.expect("in")?;
+
         let was_in_case = std::mem::replace(&mut self.is_in_case, true);
         let mut arms = Vec::new();
         loop {
-            self.gaps();
-            if self.keyword("esac") {
+            self.skip_blank_lines();
+            if self.eat_keyword("esac") {
                 self.is_in_case = was_in_case;
                 return Ok(CommandKind::Case { word, arms });
             }
-            self.eat("(");
-            let mut patterns = Vec::new();
-            loop {
-                self.blanks();
-                patterns.push(self.word()?);
-                self.blanks();
-                if self.eat(")") {
-                    break;
-                }
-                if !self.eat("|") {
-                    return Err(self.unexpected());
-                }
-            }
+
+            let patterns = self.case_patterns()?;
             arms.push((patterns, Arc::new(self.list(&["esac"])?)));
             self.eat(";;");
             self.refuse_fallthrough()?;
         }
     }
 
-    fn simple(&mut self) -> ParseResult<Command> {
-        let (mut assignments, mut words) = (Vec::new(), Vec::new());
-        let mut redirections = Vec::new();
+    /// Parses `PATTERN|PATTERN)`, which may begin with `(`.
+    fn case_patterns(&mut self) -> ParseResult<Vec<Word>> {
+        self.eat("(");
+        let mut patterns = Vec::new();
         loop {
-            self.blanks();
+            self.skip_blanks();
+            patterns.push(self.word()?);
+            self.skip_blanks();
+            if self.eat(")") {
+                return Ok(patterns);
+            }
+            if !self.eat("|") {
+                return Err(self.unexpected());
+            }
+        }
+    }
+
+    fn simple(&mut self) -> ParseResult<Command> {
+        let mut assignments = Vec::new();
+        let mut words = Vec::new();
+        let mut redirections = Vec::new();
+
+        loop {
+            self.skip_blanks();
             if self.redirection(&mut redirections)? {
                 continue;
             }
             if self.peek().is_none_or(is_operator) {
                 break;
             }
+
+            // After the name of the program, `NAME=value` is an ordinary argument.
             let word = self.word()?;
-            match assignment(&word).filter(|_| words.is_empty()) {
-                Some(assignment) => assignments.push(assignment),
-                None => words.push(word),
+            if words.is_empty()
+                && let Some(assignment) = assignment(&word)
+            {
+                assignments.push(assignment);
+            } else {
+                words.push(word);
             }
         }
+
         self.refuse_definition(&words)?;
         if assignments.is_empty() && words.is_empty() && redirections.is_empty() {
             return Err(self.unexpected());
@@ -482,18 +532,20 @@ impl<'t> Parser<'t> {
     /// Consumes a redirection, if there is one.
     fn redirection(&mut self, redirections: &mut Vec<Redirection>) -> ParseResult<bool> {
         let rest = self.rest();
-        let digits = rest.bytes().take_while(u8::is_ascii_digit).count();
-        if rest.starts_with("&>") {
-            self.at += 1;
-        } else if !rest[digits..].starts_with(['<', '>']) {
+        let digit_count = rest.bytes().take_while(u8::is_ascii_digit).count();
+        let (digits, operator) = rest.split_at(digit_count);
+        let includes_stderr = rest.starts_with("&>");
+        if includes_stderr {
+            self.eat("&");
+        } else if !operator.starts_with(['<', '>']) {
             return Ok(false);
         }
         self.refuse_bash_redirection()?;
-        let takes_both = rest.starts_with('&');
-        let descriptor = match &rest[..digits] {
-            "" => u8::from(takes_both || rest.starts_with('>')),
+
+        let descriptor = match digits {
+            "" if operator.starts_with('<') => 0,
             "0" => 0,
-            "1" => 1,
+            "" | "1" => 1,
             "2" => 2,
             other => {
                 return self.unsupported(format!(
@@ -501,64 +553,77 @@ impl<'t> Parser<'t> {
                 ));
             }
         };
-        self.at += digits;
-        let mut push = |descriptor, target| {
-            redirections.push(Redirection { descriptor, target });
-            Ok(true)
-        };
-        if self.eat("<<<") {
-            let mut text = self.operand()?;
-            text.push_text("\n", true);
-            return push(descriptor, Target::Text(text));
-        }
-        if self.eat("<<") {
-            return push(descriptor, Target::Text(self.document()?));
-        }
+        self.at += digit_count;
+
         if self.eat(">&") || self.eat("<&") {
-            let target = self.operand()?;
-            return match target.bare() {
-                Some("0") => push(descriptor, Target::Copy(0)),
-                Some("1") => push(descriptor, Target::Copy(1)),
-                Some("2") => push(descriptor, Target::Copy(2)),
-                Some("-") => {
-                    let mut null = Word::default();
-                    null.push_text("/dev/null", true);
-                    push(descriptor, Target::Write(null))
-                }
-                _ => {
-                    push(1, Target::Write(target))?;
-                    push(2, Target::Copy(1))
-                }
-            };
+            push_duplication(descriptor, self.operand()?, redirections);
+            return Ok(true);
         }
-        let target = if self.eat("<") {
-            Target::Read(self.operand()?)
-        } else if self.eat(">>") {
-            Target::Append(self.operand()?)
-        } else {
-            self.at += 1;
-            self.eat("|");
-            Target::Write(self.operand()?)
-        };
-        push(descriptor, target)?;
-        if takes_both {
-            push(2, Target::Copy(1))?;
+
+        let target = self.redirection_target()?;
+        redirections.push(Redirection { descriptor, target });
+        if includes_stderr {
+            redirections.push(STDERR_TO_STDOUT);
         }
         Ok(true)
     }
 
+    /// Parses a redirection operator other than `>&` and `<&`, with its operand.
+    fn redirection_target(&mut self) -> ParseResult<Target> {
+        if self.eat("<<<") {
+            let mut text = self.operand()?;
+            text.push_text("\n", true);
+            Ok(Target::Text(text))
+        } else if self.eat("<<") {
+            Ok(Target::Text(self.here_document()?))
+        } else if self.eat("<") {
+            Ok(Target::Read(self.operand()?))
+        } else if self.eat(">>") {
+            Ok(Target::Append(self.operand()?))
+        } else {
+            // Without `set -C`, `>|` is the same as `>`.
+            self.eat(">");
+            self.eat("|");
+            Ok(Target::Write(self.operand()?))
+        }
+    }
+
     /// Parses the word after an operator.
     fn operand(&mut self) -> ParseResult<Word> {
-        self.blanks();
+        self.skip_blanks();
         self.refuse_bash_redirection()?;
-        if self.peek().is_none_or(is_operator) {
-            return match self.peek() {
-                None => self.error("syntax error near unexpected token `newline'"),
-                Some(_) => Err(self.unexpected()),
-            };
+
+        match self.peek() {
+            None => self.error("syntax error near unexpected token `newline'"),
+            Some(byte) if is_operator(byte) => Err(self.unexpected()),
+            Some(_) => self.word(),
         }
-        self.word()
     }
+}
+
+/// Adds the redirections that `>&` or `<&` stands for.
+fn push_duplication(descriptor: u8, operand: Word, redirections: &mut Vec<Redirection>) {
+    let target = match operand.bare() {
+        Some("0") => Target::Copy(0),
+        Some("1") => Target::Copy(1),
+        Some("2") => Target::Copy(2),
+        // A closed descriptor is simulated by one that discards its output.
+        Some("-") => {
+            let mut null = Word::default();
+            null.push_text("/dev/null", true);
+            Target::Write(null)
+        }
+        // In bash, `>& FILE` means `> FILE 2>&1`.
+        _ => {
+            redirections.push(Redirection {
+                descriptor: 1,
+                target: Target::Write(operand),
+            });
+            redirections.push(STDERR_TO_STDOUT);
+            return;
+        }
+    };
+    redirections.push(Redirection { descriptor, target });
 }
 
 fn is_operator(byte: u8) -> bool {
@@ -571,17 +636,21 @@ fn is_end_of_word(letter: char) -> bool {
 
 /// `NAME=value`, where the name is not quoted.
 fn assignment(word: &Word) -> Option<(String, Word)> {
-    let (first, rest) = word.parts.split_first()?;
+    let (first, later_parts) = word.parts.split_first()?;
     let PartKind::Text(text) = &first.kind else {
         return None;
     };
-    let (name, value) = text.split_once('=').filter(|_| !first.is_quoted)?;
-    let mut values = Word::default();
-    if !value.is_empty() {
-        values.push_text(value, false);
+    let (name, value_start) = text.split_once('=')?;
+    if first.is_quoted || !is_name(name) {
+        return None;
     }
-    values.parts.extend_from_slice(rest);
-    is_name(name).then(|| (name.to_owned(), values))
+
+    let mut value = Word::default();
+    if !value_start.is_empty() {
+        value.push_text(value_start, false);
+    }
+    value.parts.extend_from_slice(later_parts);
+    Some((name.to_owned(), value))
 }
 
 #[cfg(test)]

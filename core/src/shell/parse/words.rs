@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::{DEPTH_MAX, ParseResult, Parser, SyntaxError, incomplete, is_name_byte, is_operator};
+use super::{ParseResult, Parser, SyntaxError, incomplete, is_name_byte, is_operator};
 use crate::shell::syntax::{Expansion, Part, PartKind, Word};
 
 /// The end of a word or of a part of it.
@@ -20,46 +20,49 @@ enum WordEnd {
 
 impl<'t> Parser<'t> {
     /// Parses the here-document whose operator has been consumed. Its text begins on the next line.
-    pub(super) fn document(&mut self) -> ParseResult<Word> {
+    pub(super) fn here_document(&mut self) -> ParseResult<Word> {
         let strips_tabs = self.eat("-");
-        let (start, delimiter) = (self.at, self.operand()?);
-        let end = delimiter.literal().unwrap_or_default();
-        let is_quoted = delimiter.parts.iter().any(|part| part.is_quoted);
+        let start = self.at;
+        let operand = self.operand()?;
+        let delimiter = operand.literal().unwrap_or_default();
+
+        // The here-documents of one line follow each other.
         let mut at = match self.documents_end {
             Some(end) => end,
             None => self.at + end_of_line(self.rest()),
         };
         let mut text = String::new();
         loop {
-            let Some(line) = self.text[at.min(self.text.len())..]
-                .split_inclusive('\n')
-                .next()
-            else {
-                let message = format!("here-document without its end: a line `{end}`");
+            let unread = &self.text[at.min(self.text.len())..];
+            let Some(line) = unread.split_inclusive('\n').next() else {
+                let message = format!("here-document without its end: a line `{delimiter}`");
                 return incomplete(message, start);
             };
             at += line.len();
+
             let line = if strips_tabs {
                 line.trim_start_matches('\t')
             } else {
                 line
             };
-            if line.trim_end_matches(['\r', '\n']) == end {
+            if line.trim_end_matches(['\r', '\n']) == delimiter {
                 break;
             }
             text.push_str(line);
         }
         self.documents_end = Some(at);
-        if is_quoted {
+
+        // Quotes in the delimiter switch off expansion in the text.
+        if operand.parts.iter().any(|part| part.is_quoted) {
             let mut word = Word::default();
             word.push_text(&text, true);
             return Ok(word);
         }
-        self.inner(&text)
+        self.embedded_text(&text)
     }
 
     /// Parses a separate text in which only `$`, `` ` `` and `\` are special.
-    fn inner(&self, text: &str) -> ParseResult<Word> {
+    fn embedded_text(&self, text: &str) -> ParseResult<Word> {
         let mut word = Word::default();
         let mut parser = Parser {
             depth: self.depth + 1,
@@ -89,10 +92,8 @@ impl<'t> Parser<'t> {
     /// Parses the parts of a word up to its end. A closing quote or brace is consumed.
     fn parts(&mut self, word: &mut Word, end: WordEnd, is_quoted: bool) -> ParseResult<()> {
         let start = self.at;
-        self.depth += 1;
-        if self.depth > DEPTH_MAX {
-            return self.unsupported("syntax error: nested too deeply");
-        }
+        self.descend()?;
+
         loop {
             let Some(byte) = self.peek() else {
                 match end {
@@ -116,6 +117,7 @@ impl<'t> Parser<'t> {
                 }
                 _ => {}
             }
+
             match byte {
                 b'\\' => self.escaped(word, end, is_quoted),
                 b'$' => {
@@ -123,35 +125,42 @@ impl<'t> Parser<'t> {
                     self.dollar(word, is_quoted)?;
                 }
                 b'`' => self.backquoted(word, is_quoted)?,
-                b'\'' if !is_quoted => {
-                    let inside = &self.rest()[1..];
-                    let Some(length) = inside.find('\'') else {
-                        let message = "unterminated quote: the ' is not closed";
-                        return incomplete(message, self.at);
-                    };
-                    word.push_text(&inside[..length], true);
-                    self.at += length + 2;
-                }
+                b'\'' if !is_quoted => self.single_quoted(word)?,
                 b'"' if end != WordEnd::Text => {
                     self.at += 1;
                     // `""` is a word, too.
                     word.push_text("", true);
                     self.parts(word, WordEnd::Quote, true)?;
                 }
-                _ => {
-                    let start = self.at;
-                    self.next_char();
-                    self.at += self
-                        .rest()
-                        .bytes()
-                        .take_while(u8::is_ascii_alphanumeric)
-                        .count();
-                    word.push_text(&self.text[start..self.at], is_quoted);
-                }
+                _ => self.plain_text(word, is_quoted),
             }
         }
+
         self.depth -= 1;
         Ok(())
+    }
+
+    fn single_quoted(&mut self, word: &mut Word) -> ParseResult<()> {
+        let inside = &self.rest()[1..];
+        let Some(length) = inside.find('\'') else {
+            return incomplete("unterminated quote: the ' is not closed", self.at);
+        };
+
+        word.push_text(&inside[..length], true);
+        self.at += length + "''".len();
+        Ok(())
+    }
+
+    /// Takes one character, and the letters and digits after it, which are never special.
+    fn plain_text(&mut self, word: &mut Word, is_quoted: bool) {
+        let start = self.at;
+        self.next_char();
+        self.at += self
+            .rest()
+            .bytes()
+            .take_while(u8::is_ascii_alphanumeric)
+            .count();
+        word.push_text(&self.text[start..self.at], is_quoted);
     }
 
     /// Parses a backslash and the character that it escapes.
@@ -160,6 +169,7 @@ impl<'t> Parser<'t> {
         if self.eat("\n") || self.eat("\r\n") {
             return;
         }
+
         let is_special = match self.peek() {
             // At the end of the text, a backslash is literal.
             None => false,
@@ -172,6 +182,7 @@ impl<'t> Parser<'t> {
             word.push_text("\\", true);
             return;
         }
+
         let start = self.at;
         self.next_char();
         word.push_text(&self.text[start..self.at], true);
@@ -181,7 +192,7 @@ impl<'t> Parser<'t> {
     fn dollar(&mut self, word: &mut Word, is_quoted: bool) -> ParseResult<()> {
         let kind = if let Some(length) = length_of_arithmetic(self.rest()) {
             let inside = &self.rest()["((".len()..length - "))".len()];
-            let inside = self.inner(inside)?;
+            let inside = self.embedded_text(inside)?;
             self.at += length;
             PartKind::Arithmetic(inside)
         } else if self.eat("(") {
@@ -201,6 +212,7 @@ impl<'t> Parser<'t> {
                 name => PartKind::Variable(name.to_owned(), None),
             }
         };
+
         word.parts.push(Part { is_quoted, kind });
         Ok(())
     }
@@ -216,10 +228,11 @@ impl<'t> Parser<'t> {
         &rest[..length]
     }
 
+    /// Parses what follows `${`, including the closing brace.
     fn braces(&mut self, is_quoted: bool) -> ParseResult<PartKind> {
         let start = self.at;
-        let is_length = self.rest().starts_with('#') && !self.rest().starts_with("#}");
-        self.at += usize::from(is_length);
+        // `${#NAME}` is a length, but `${#}` is the parameter `#`.
+        let is_length = !self.rest().starts_with("#}") && self.eat("#");
         let name = self.name().to_owned();
         if is_length && self.eat("}") {
             let operation = Some((Expansion::Length, Word::default()));
@@ -228,33 +241,38 @@ impl<'t> Parser<'t> {
         if self.eat("}") && !name.is_empty() {
             return Ok(PartKind::Variable(name, None));
         }
-        let counts_empty = self.eat(":");
-        let sign = self.peek();
-        self.at += usize::from(sign.is_some_and(|sign| sign.is_ascii()));
-        let operation = match sign {
-            Some(b'-') => Expansion::Default(counts_empty),
-            Some(b'=') => Expansion::Assign(counts_empty),
-            Some(b'?') => Expansion::Require(counts_empty),
-            Some(b'+') => Expansion::Alternative(counts_empty),
-            Some(b'#') if !counts_empty => Expansion::CutStart(self.eat("#")),
-            Some(b'%') if !counts_empty => Expansion::CutEnd(self.eat("%")),
-            None => return incomplete("`${` without its `}`", start),
-            Some(_) => {
-                self.at = start;
-                let inside = self.rest().split(['}', '\n']).next().unwrap_or_default();
-                self.refuse_bash_expansion(inside)?;
-                return self.error(format!("${{{inside}}}: bad substitution"));
-            }
-        };
+
+        let operation = self.expansion_operator(start)?;
         if name.is_empty() || is_length {
             self.at = start;
             return self.error("${...}: bad substitution");
         }
+
         // Quotes in a pattern are special even within double quotes.
         let is_pattern = matches!(operation, Expansion::CutStart(_) | Expansion::CutEnd(_));
         let mut operand = Word::default();
         self.parts(&mut operand, WordEnd::Brace, is_quoted && !is_pattern)?;
         Ok(PartKind::Variable(name, Some((operation, operand))))
+    }
+
+    /// Parses the operator after the name in a `${...}` whose inside begins at `start`.
+    fn expansion_operator(&mut self, start: usize) -> ParseResult<Expansion> {
+        let has_colon = self.eat(":");
+        match self.next_char() {
+            Some('-') => Ok(Expansion::Default(has_colon)),
+            Some('=') => Ok(Expansion::Assign(has_colon)),
+            Some('?') => Ok(Expansion::Require(has_colon)),
+            Some('+') => Ok(Expansion::Alternative(has_colon)),
+            Some('#') if !has_colon => Ok(Expansion::CutStart(self.eat("#"))),
+            Some('%') if !has_colon => Ok(Expansion::CutEnd(self.eat("%"))),
+            None => incomplete("`${` without its `}`", start),
+            Some(_) => {
+                self.at = start;
+                let inside = self.rest().split(['}', '\n']).next().unwrap_or_default();
+                self.refuse_bash_expansion(inside)?;
+                self.error(format!("${{{inside}}}: bad substitution"))
+            }
+        }
     }
 
     /// `` `...` ``: backslashes are resolved once before the commands are parsed.
@@ -274,21 +292,20 @@ impl<'t> Parser<'t> {
                 Some(letter) => text.push(letter),
             }
         }
+
         let mut parser = Parser {
             depth: self.depth + 1,
             ..Parser::new(&text)
         };
-        let script = parser.list(&[]).and_then(|script| match parser.peek() {
-            None => Ok(script),
-            Some(_) => Err(parser.unexpected()),
-        });
-        let script = script.map_err(|error| {
+        let script = parser.whole_script().map_err(|error| {
+            // The quotes are closed, so more text cannot complete the commands in them.
             error.map(|error| SyntaxError {
                 at: start,
                 is_incomplete: false,
                 ..error
             })
         })?;
+
         word.parts.push(Part {
             is_quoted,
             kind: PartKind::Command(Arc::new(script)),
