@@ -56,7 +56,7 @@ pub fn document(plan: &DeploymentPlan) -> Document {
         add_section(&mut parts, heading, lines.map(ListItem::new).collect());
     } else {
         add_problems(&mut parts, plan);
-        add_course(&mut parts, plan);
+        add_outcome(&mut parts, plan);
     }
 
     plan.verdict.append_to_rehearsal(Document {
@@ -103,7 +103,7 @@ fn add_problems(parts: &mut Vec<DocumentPart>, plan: &DeploymentPlan) {
 }
 
 /// Adds the picture of the cluster, the timeline, and the room that is left if a node fails.
-fn add_course(parts: &mut Vec<DocumentPart>, plan: &DeploymentPlan) {
+fn add_outcome(parts: &mut Vec<DocumentPart>, plan: &DeploymentPlan) {
     parts.push(DocumentPart::Picture {
         svg: plan.picture.clone(),
         caption: "The cluster after the deployment".to_owned(),

@@ -34,6 +34,7 @@ impl RemedyInput for StackReview<'_> {
         if self.takes_settings() {
             return change.set_in(scenario);
         }
+
         let mut changed = change.applied_to(scenario)?;
         if let Some(nodes) = self.project.regenerated(scenario, &changed.edits) {
             changed.nodes = nodes;
@@ -54,16 +55,16 @@ impl RemedyInput for StackReview<'_> {
     }
 
     fn stack_edits(&self, change: &RemedyChange, shown: &RemedyChange) -> Vec<StackEdit> {
-        let pairs = change.spec_edits().into_iter().zip(shown.spec_edits());
-        let edits = pairs
-            .filter_map(|((service, edit), (_, shown))| self.write_edit(&service, &edit, &shown));
-        let keys: Vec<String> = change
-            .spec_edits()
-            .iter()
-            .map(|(name, it)| it.forms(name).keys)
-            .collect();
-        let version = self.write_version(change.service().unwrap_or_default(), &keys.join(", "));
-        edits.flatten().chain(version).collect()
+        let mut stack_edits = Vec::new();
+        let mut keys = Vec::new();
+        for ((service, edit), (_, shown)) in change.spec_edits().iter().zip(shown.spec_edits()) {
+            stack_edits.extend(self.write_edit(service, edit, &shown).unwrap_or_default());
+            keys.push(edit.forms(service).keys);
+        }
+
+        let service = change.service().unwrap_or_default();
+        stack_edits.extend(self.write_version(service, &keys.join(", ")));
+        stack_edits
     }
 }
 
@@ -81,7 +82,7 @@ impl StackReview<'_> {
         scenario: &ParsedScenario,
         options: &RunOptions,
     ) {
-        let question = MaintenanceOptions {
+        let maintenance_options = MaintenanceOptions {
             reboot_ns: maintenance.reboot_ns,
             order: match maintenance.order_by {
                 maintenance::OrderBy::Given => {
@@ -90,22 +91,27 @@ impl StackReview<'_> {
                 _ => Order::Best,
             },
         };
-        self.test(
+
+        let mut maintain_with = |change: &RemedyChange| {
+            let changed = self.changed(scenario, change)?;
+            let rehearsal = Rehearsal::prepare(&changed, options, &maintenance_options).ok()?;
+            let results = rehearsal
+                .orders()
+                .iter()
+                .map(|(order_by, nodes)| rehearsal.play(*order_by, nodes));
+            let (mut best, _) = maintenance::best(results.collect());
+
+            let review = self.project.review(&changed, options).ok()?;
+            review.judge(&mut best.verdict, &changed);
+            Some((best.verdict, review.simulation))
+        };
+
+        let swarm = self.simulation.swarm();
+        self.test_remedies(
             &mut maintenance.verdict,
             scenario,
-            self.simulation.swarm(),
-            &mut |change| {
-                let changed = self.changed(scenario, change)?;
-                let rehearsal = Rehearsal::prepare(&changed, options, &question).ok()?;
-                let played = rehearsal
-                    .orders()
-                    .iter()
-                    .map(|(by, nodes)| rehearsal.play(*by, nodes));
-                let (mut best, _) = maintenance::best(played.collect());
-                let review = self.project.review(&changed, options).ok()?;
-                review.judge(&mut best.verdict, &changed);
-                Some((best.verdict, review.simulation))
-            },
+            swarm,
+            &mut maintain_with,
         );
     }
 
@@ -117,22 +123,19 @@ impl StackReview<'_> {
         scenario: &ParsedScenario,
         options: &RunOptions,
     ) {
-        let mut deployed = self.baseline_verdict(scenario);
-        self.test(
-            &mut deployed,
-            scenario,
-            self.simulation.swarm(),
-            &mut |change| {
-                let changed = self.changed(scenario, change)?;
-                let review = self.project.review(&changed, options).ok()?;
-                Some((review.baseline_verdict(&changed), review.simulation))
-            },
-        );
-        for (finding, review) in deployed
-            .findings
-            .iter()
-            .filter_map(|it| Some((it, it.review.as_ref()?)))
-        {
+        let mut deploy_with = |change: &RemedyChange| {
+            let changed = self.changed(scenario, change)?;
+            let review = self.project.review(&changed, options).ok()?;
+            Some((review.baseline_verdict(&changed), review.simulation))
+        };
+        let mut baseline = self.baseline_verdict(scenario);
+        let swarm = self.simulation.swarm();
+        self.test_remedies(&mut baseline, scenario, swarm, &mut deploy_with);
+
+        for finding in &baseline.findings {
+            let Some(review) = &finding.review else {
+                continue;
+            };
             verdict.note_trial(
                 &|it| it.weakness() == finding.weakness(),
                 review.change.as_ref(),
@@ -144,38 +147,43 @@ impl StackReview<'_> {
     /// Tests remedies for the worst findings of [`super::StackProject::size`], and adds the results
     /// to `sizing`.
     pub fn test_size(&self, sizing: &mut Sizing, cluster: &ResizableCluster, lose: &Lose) {
-        let (needed, mut larger) = (sizing.workers, Vec::new());
-        let found = self.test(
+        let needed_workers = sizing.workers;
+
+        // The changes with which the cluster needs more workers, each with that number.
+        let mut growing_changes = Vec::new();
+        let mut size_with = |change: &RemedyChange| {
+            let (resized, review) = self.project.size(&cluster.changed(change)?, lose).ok()?;
+            if let Some(count) = resized.workers
+                && needed_workers.is_none_or(|needed| count > needed)
+            {
+                growing_changes.push((change.clone(), count));
+            }
+            Some((resized.verdict, review.simulation))
+        };
+        let swarm = self.simulation.swarm();
+        let remedies = self.test_remedies(
             &mut sizing.verdict,
             &cluster.scenario,
-            self.simulation.swarm(),
-            &mut |change| {
-                let (other, review) = self.project.size(&cluster.changed(change)?, lose).ok()?;
-                larger.extend(
-                    other
-                        .workers
-                        .filter(|_| other.workers > needed)
-                        .map(|it| (change.clone(), it)),
-                );
-                Some((other.verdict, review.simulation))
-            },
+            swarm,
+            &mut size_with,
         );
-        for (id, change) in found {
-            let cost = larger
-                .iter()
-                .find(|(it, _)| *it == change)
-                .map(|(_, count)| format!("the cluster then needs {count} workers"));
-            for advice in sizing
-                .verdict
-                .reviews(&|it| it.id == id)
-                .filter_map(|it| it.change.as_mut())
-            {
-                advice.costs.extend(cost.clone());
+
+        for (finding_id, change) in remedies {
+            let Some((_, count)) = growing_changes.iter().find(|(it, _)| *it == change) else {
+                continue;
+            };
+            for review in sizing.verdict.reviews(&|it| it.id == finding_id) {
+                if let Some(advice) = &mut review.change {
+                    advice
+                        .costs
+                        .push(format!("the cluster then needs {count} workers"));
+                }
             }
         }
+
         // Offer the needed number of workers as a remedy without another test, because `size` has
         // already tested it.
-        let grown = needed.map(|count| Advice {
+        let grown = needed_workers.map(|count| Advice {
             what: format!("run {count} workers"),
             ..Advice::default()
         });
@@ -198,25 +206,25 @@ impl StackReview<'_> {
     /// Returns the findings and assumptions for the deployed stacks while nothing fails.
     fn baseline_verdict(&self, scenario: &ParsedScenario) -> Verdict {
         let mut verdict = Verdict::empty();
-        let found = SwarmObserver::of(&self.simulation)
+        let findings = SwarmObserver::of(&self.simulation)
             .after_waiting(true)
             .findings();
-        verdict.add_findings(found.into_iter().map(RatedFinding::from).collect());
+        verdict.add_findings(findings.into_iter().map(RatedFinding::from).collect());
         self.judge(&mut verdict, scenario);
         verdict
     }
 
-    /// Tests remedies for a command other than `check`. `ask` repeats the command with a change,
+    /// Tests remedies for a command other than `check`. `rerun` repeats the command with a change,
     /// and returns the verdict and the cluster. Returns the IDs of the findings that have a remedy,
     /// each with its change.
-    pub(super) fn test(
+    pub(super) fn test_remedies(
         &self,
         verdict: &mut Verdict,
         scenario: &ParsedScenario,
         before: &Swarm,
-        ask: &mut dyn FnMut(&RemedyChange) -> Option<(Verdict, Simulation)>,
+        rerun: &mut dyn FnMut(&RemedyChange) -> Option<(Verdict, Simulation)>,
     ) -> Vec<(String, RemedyChange)> {
-        let mut found = Vec::new();
+        let mut remedies = Vec::new();
         for finding in verdict.findings_to_remedy() {
             let cluster = TrialCluster {
                 input: self,
@@ -230,14 +238,19 @@ impl StackReview<'_> {
                 has_update: self.is_of_deployment,
                 ..RemedyNeed::of(&finding)
             };
+
             let trials = cluster.try_changes(&need, &mut |change, probe| {
-                let (verdict, settled) = ask(change).ok_or(TrialFailure::Rejected)?;
-                probe(&settled).map(|()| verdict)
+                let (verdict, settled) = rerun(change).ok_or(TrialFailure::Rejected)?;
+                probe(&settled)?;
+                Ok(verdict)
             });
+
             let (change, advice) = trials.found.unzip();
             verdict.note_trial(&|it| it.id == finding.id, advice.as_ref(), &trials.rejected);
-            found.extend(change.map(|it| (finding.id, it)));
+            if let Some(change) = change {
+                remedies.push((finding.id, change));
+            }
         }
-        found
+        remedies
     }
 }

@@ -15,7 +15,6 @@ use crate::tools::explore::sequences::GoOn;
 pub fn conclude_reviewed<S: PlayedSearch>(
     search: &S,
     results: &[S::Run],
-
     remedies: Option<GoOn<'_>>,
 ) -> S::Findings {
     StackProject::default().conclude(search, results, Extent::FULL, remedies)

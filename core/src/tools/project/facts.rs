@@ -87,7 +87,8 @@ impl ProjectFacts {
             let is_allowed = |it: char| it.is_ascii_alphanumeric() || matches!(it, '-' | '_');
             if !name.starts_with(char::is_alphanumeric) || !name.chars().all(is_allowed) {
                 return Err(format!(
-                    "stacks: {name:?} cannot name a stack; expected letters and digits, with `-` or `_` between them"
+                    "stacks: {name:?} cannot name a stack; expected letters and digits, \
+                     with `-` or `_` between them"
                 ));
             }
             if files.is_empty() {
@@ -105,7 +106,8 @@ fn validate_paths(key: &str, paths: &[String]) -> Result<(), String> {
             path.starts_with(['/', '\\']) || path.split(['/', '\\']).any(|it| it == "..");
         if path.is_empty() || leaves_folder {
             return Err(format!(
-                "{key}: {path:?} is not below the folder of this file; expected a relative path without `..`"
+                "{key}: {path:?} is not below the folder of this file; \
+                 expected a relative path without `..`"
             ));
         }
         if path.contains(['*', '?']) {

@@ -17,6 +17,8 @@ const FIRST_COMPOSE_NAME: usize = 2;
 const SWARM_WORDS: [&str; 4] = ["swarm", "stack", "prod", "production"];
 /// The longest name of a service or a network.
 const NAME_BYTES_MAX: usize = 63;
+/// The room that is kept free in the name of a stack for a suffix such as `-2`.
+const NUMBER_SUFFIX_BYTES: usize = 4;
 
 /// A path, absolute or relative to the current directory, and the text of that file.
 pub type ProjectFile = (String, String);
@@ -35,7 +37,7 @@ pub fn is_stack_candidate(path: &str, text: &str) -> bool {
 /// Whether a file that was not recognized may be a broken stack file: it has a usual name, or it
 /// mentions `image` and has a top-level `services` or `version`.
 fn resembles_stack(path: &str, text: &str) -> bool {
-    let has = |wanted: &str| {
+    let has_key = |wanted: &str| {
         text.lines()
             .filter_map(|it| it.split_once(':'))
             .any(|(key, _)| {
@@ -44,14 +46,18 @@ fn resembles_stack(path: &str, text: &str) -> bool {
                     .eq_ignore_ascii_case(wanted)
             })
     };
-    plain_rank(path).is_some() || text.contains("image") && (has("services") || has("version"))
+    plain_rank(path).is_some()
+        || text.contains("image") && (has_key("services") || has_key("version"))
 }
 
 impl StackProject {
     /// Adds a stack, whose later files override earlier ones. Without `name`, the stack is named
     /// after its first file.
     pub fn add_stack(&mut self, name: Option<&str>, files: Vec<ProjectFile>) {
-        let files: Vec<String> = files.into_iter().map(|it| self.keep(it)).collect();
+        let files: Vec<String> = files
+            .into_iter()
+            .map(|(path, text)| self.store_file(&path, text))
+            .collect();
         let stack = Deployment {
             stack: name.unwrap_or_default().to_owned(),
             files,
@@ -81,23 +87,37 @@ impl StackProject {
         Some(&self.stacks[self.stack_of_checkout()?].stack)
     }
 
-    /// Returns the index of that stack. None if files were named beside folders, because a name is
-    /// then for those files.
+    /// Returns the index of the stack that is named after the checkout. None if files were named
+    /// beside folders, because a name is then for those files.
     fn stack_of_checkout(&self) -> Option<usize> {
+        if !self.stacks.iter().all(|it| self.is_discovered(it)) {
+            return None;
+        }
+
         let here = format!("{}/", self.folder);
-        let index = self.stacks.iter().position(|it| {
-            let path = &it.files[0];
+        self.stacks.iter().position(|stack| {
+            let path = &stack.files[0];
             family(path).is_empty() && here.starts_with(&format!("{}/", directory(path)))
-        });
-        index.filter(|_| {
-            self.stacks
-                .iter()
-                .all(|it| self.found.contains(&it.files[0]))
         })
     }
 
-    fn keep(&mut self, (path, text): ProjectFile) -> String {
-        let path = absolute(&self.folder, &path);
+    /// Whether a stack was found in a folder, and not named by the user.
+    pub(super) fn is_discovered(&self, stack: &Deployment) -> bool {
+        self.discovered.contains(&stack.files[0])
+    }
+
+    /// Parses each file of a stack.
+    pub(super) fn outlines_of(&self, stack: &Deployment) -> impl Iterator<Item = StackOutline> {
+        stack
+            .files
+            .iter()
+            .filter_map(|path| self.files.get(path))
+            .map(|text| StackOutline::of(text))
+    }
+
+    /// Adds a file to the project, and returns its absolute path.
+    fn store_file(&mut self, path: &str, text: String) -> String {
+        let path = absolute(&self.folder, path);
         self.give(&path, text);
         path
     }
@@ -105,42 +125,42 @@ impl StackProject {
     /// Adds files that are each a stack, or an override of another: `shop.prod.yml` overrides
     /// `shop.yml` beside it, and a file that lacks images overrides the stack that has its
     /// services.
-    pub fn add_files(&mut self, files: Vec<ProjectFile>) {
-        let files = files.into_iter().map(|(path, text)| {
-            (
-                StackOutline::of(&text),
-                (absolute(&self.folder, &path), text),
-            )
-        });
-        let mut files: Vec<(StackOutline, ProjectFile)> = files.collect();
-        let paths: Vec<String> = files.iter().map(|it| it.1.0.clone()).collect();
+    pub fn add_files(&mut self, mut files: Vec<ProjectFile>) {
+        for (path, _) in &mut files {
+            *path = absolute(&self.folder, path);
+        }
+
         // Move overrides behind their base files, since `*.yml` lists `shop.prod.yml` before
         // `shop.yml`.
-        files.order_by_key(|(_, (path, _))| {
-            paths
-                .iter()
-                .skip_while(|it| *it != path)
-                .any(|it| is_version_of(path, it))
+        let paths: Vec<String> = files.iter().map(|(path, _)| path.clone()).collect();
+        files.order_by_key(|(path, _)| {
+            let mut later_paths = paths.iter().skip_while(|it| *it != path);
+            later_paths.any(|base| is_version_of(path, base))
         });
-        let mut stacks: Vec<(StackOutline, Vec<ProjectFile>)> = Vec::new();
-        for (outline, file) in files {
-            let completes = |base: &StackOutline| {
-                outline.services().next().is_none()
-                    || (outline.is_partial() || base.is_partial())
-                        && outline
-                            .services()
-                            .any(|a| base.services().any(|b| a.0 == b.0 && !(a.1 && b.1)))
-            };
-            let named = stacks
+
+        let mut groups: Vec<OverriddenFile> = Vec::new();
+        for (path, text) in files {
+            let outline = StackOutline::of(&text);
+            let overridden = groups
                 .iter()
-                .rposition(|it| is_version_of(&file.0, &it.1[0].0));
-            match named.or_else(|| stacks.iter().rposition(|it| completes(&it.0))) {
-                Some(index) => stacks[index].1.push(file),
-                None => stacks.push((outline, vec![file])),
+                .rposition(|group| is_version_of(&path, &group.base_path))
+                .or_else(|| {
+                    groups
+                        .iter()
+                        .rposition(|group| completes(&outline, &group.base_outline))
+                });
+            match overridden {
+                Some(index) => groups[index].files.push((path, text)),
+                None => groups.push(OverriddenFile {
+                    base_path: path.clone(),
+                    base_outline: outline,
+                    files: vec![(path, text)],
+                }),
             }
         }
-        for (_, files) in stacks {
-            self.add_stack(None, files);
+
+        for group in groups {
+            self.add_stack(None, group.files);
         }
     }
 
@@ -167,117 +187,202 @@ impl StackProject {
 
     /// Adds the stack files among the YAML files of one folder. If a stack has several variants,
     /// the one that is named for a swarm is preferred, such as `compose.prod.yml`.
-    pub fn add_folder(&mut self, mut files: Vec<ProjectFile>) {
-        for file in &mut files {
-            file.0 = absolute(&self.folder, &file.0);
-        }
-        files.retain(|(path, text)| {
-            let is_stack = is_stack_file(text);
-            if is_stack.is_none() && resembles_stack(path, text) {
-                // Report a syntax error only if the file has a usual stack file name or mentions
-                // `services`. Another program's template may have a `version` too, and need not be
-                // valid YAML.
-                let is_meant = plain_rank(path).is_some() || text.contains("services");
-                match StackOutline::syntax_error(text).filter(|_| is_meant) {
-                    // As a stack, the file gets docker's error at its line, where a comment can
-                    // accept it.
-                    Some(_) if self.takes_versions => {
-                        self.add_stack(None, vec![(path.clone(), text.clone())]);
-                    }
-                    Some(why) => self.add_unreadable(path, &why),
-                    None => self.left_out.push(path.clone()),
-                }
+    pub fn add_folder(&mut self, files: Vec<ProjectFile>) {
+        let mut stack_files = Vec::new();
+        for (path, text) in files {
+            let path = absolute(&self.folder, &path);
+            match is_stack_file(&text) {
+                Some(true) => stack_files.push((path, text)),
+                None if resembles_stack(&path, &text) => self.add_unrecognized(path, text),
+                _ => {}
             }
-            is_stack == Some(true)
-        });
-        files.order_by_key(|(path, _)| (family(path).to_owned(), precedence(path), path.clone()));
-        for versions in files.chunk_by(|a, b| family(&a.0) == family(&b.0)) {
-            let (base, others) = (&versions[0], &versions[1..]);
-            let says = |word: &&str| {
-                others.iter().find(|it| {
-                    plain_rank(&it.0) == plain_rank(&base.0)
-                        && stem(&it.0).rsplit(['.', '-', '_']).next() == Some(word)
-                })
-            };
-            let chosen = match SWARM_WORDS.iter().find_map(says) {
-                Some(file) if StackOutline::of(&file.1).is_partial() => {
-                    vec![base.clone(), file.clone()]
-                }
-                Some(file) => vec![file.clone()],
-                // Skip a file with an unusual name and no images, because other programs' settings
-                // have a `services` key too.
-                None if plain_rank(&base.0).is_none()
-                    && StackOutline::of(&base.1).lacks_all_images() =>
-                {
-                    Vec::new()
-                }
-                None => vec![base.clone()],
-            };
-            for other in versions.iter().filter(|it| !chosen.contains(it)) {
-                if self.takes_versions && stands_alone(other, &chosen) {
-                    self.add_stack(None, vec![other.clone()]);
-                } else {
-                    self.left_out.push(other.0.clone());
-                }
-            }
-            self.found.extend(chosen.first().map(|it| it.0.clone()));
-            self.add_stack(None, chosen);
         }
+
+        stack_files
+            .order_by_key(|(path, _)| (family(path).to_owned(), precedence(path), path.clone()));
+        for versions in stack_files.chunk_by(|(a, _), (b, _)| family(a) == family(b)) {
+            self.add_versions(versions);
+        }
+    }
+
+    /// Handles a file of a folder that resembles a stack file, but was not recognized as one.
+    fn add_unrecognized(&mut self, path: String, text: String) {
+        // Report a syntax error only if the file has a usual stack file name or mentions
+        // `services`. Another program's template may have a `version` too, and need not be valid
+        // YAML.
+        let is_probably_stack = plain_rank(&path).is_some() || text.contains("services");
+        if !is_probably_stack {
+            self.left_out.push(path);
+            return;
+        }
+
+        match StackOutline::syntax_error(&text) {
+            // As a stack, the file gets docker's error at its line, where a comment can accept it.
+            Some(_) if self.takes_versions => self.add_stack(None, vec![(path, text)]),
+            Some(why) => self.add_unreadable(&path, &why),
+            None => self.left_out.push(path),
+        }
+    }
+
+    /// Adds the stack that the versions of one file describe. The base file comes first.
+    fn add_versions(&mut self, versions: &[ProjectFile]) {
+        let chosen = choose_versions(versions);
+        for (path, text) in versions.iter().filter(|it| !chosen.contains(it)) {
+            if self.takes_versions && stands_alone(text, &chosen) {
+                self.add_stack(None, vec![(path.clone(), text.clone())]);
+            } else {
+                self.left_out.push(path.clone());
+            }
+        }
+
+        if let Some((path, _)) = chosen.first() {
+            self.discovered.insert(path.clone());
+        }
+        self.add_stack(None, chosen);
     }
 
     /// Gives each unnamed stack a unique name that docker accepts.
     pub(super) fn name_stacks(&mut self) {
         let mut taken: FlatSet<String> = self.stacks.iter().map(|it| it.stack.clone()).collect();
         let nameless = self.stacks.iter().filter(|it| it.stack.is_empty());
-        let named =
-            Deployment::of_files(&nameless.map(|it| it.files[0].clone()).collect::<Vec<_>>());
-        for stack in self.stacks.iter_mut().filter(|it| it.stack.is_empty()) {
-            let path = &stack.files[0];
-            let own = match family(path) {
-                _ if !self.found.contains(path) => None,
-                "" => valid_name(file_name(directory(path))),
-                family => valid_name(family),
-            };
-            let mut name = own
-                .or_else(|| Some(named.iter().find(|it| it.files[0] == *path)?.stack.clone()))
-                .unwrap_or_default();
-            let outlines = stack
-                .files
-                .iter()
-                .filter_map(|it| self.files.get(it))
-                .map(|it| StackOutline::of(it));
-            let longest = outlines
-                .filter_map(|it| it.services().map(|it| it.0.len()).max())
-                .fold("default".len(), usize::max);
-            let room = NAME_BYTES_MAX.saturating_sub(longest + 1).max(1);
-            name.truncate(room);
-            let numbered = (2..taken.len() + 3)
-                .map(|it| format!("{name:.0$}-{it}", room.saturating_sub(4).max(1)));
-            stack.stack = [name.clone()]
-                .into_iter()
-                .chain(numbered)
-                .find(|it| !taken.contains(it))
-                .unwrap_or_default();
-            taken.insert(stack.stack.clone());
-            self.guessed_names.insert(stack.stack.clone());
+        let first_files: Vec<String> = nameless.map(|it| it.files[0].clone()).collect();
+        let named_after_files = Deployment::of_files(&first_files);
+
+        for index in 0..self.stacks.len() {
+            let stack = &self.stacks[index];
+            if !stack.stack.is_empty() {
+                continue;
+            }
+
+            let preferred = self.name_of_discovered(stack).or_else(|| {
+                let named = named_after_files
+                    .iter()
+                    .find(|it| it.files[0] == stack.files[0])?;
+                Some(named.stack.clone())
+            });
+            let name = unique_name(
+                preferred.unwrap_or_default(),
+                self.name_bytes_max(stack),
+                &taken,
+            );
+
+            taken.insert(name.clone());
+            self.guessed_names.insert(name.clone());
+            self.stacks[index].stack = name;
         }
     }
+
+    /// Names a stack that was found in a folder: after its files, or after the folder if they have
+    /// a generic name.
+    fn name_of_discovered(&self, stack: &Deployment) -> Option<String> {
+        if !self.is_discovered(stack) {
+            return None;
+        }
+
+        let path = &stack.files[0];
+        match family(path) {
+            "" => valid_name(file_name(directory(path))),
+            family => valid_name(family),
+        }
+    }
+
+    /// Returns how long the name of a stack may be. It becomes a prefix of the names of its
+    /// services and of its default network.
+    fn name_bytes_max(&self, stack: &Deployment) -> usize {
+        let longest_name = self
+            .outlines_of(stack)
+            .filter_map(|outline| outline.services().map(|(name, _)| name.len()).max())
+            .fold("default".len(), usize::max);
+        NAME_BYTES_MAX
+            .saturating_sub(longest_name + "_".len())
+            .max(1)
+    }
+}
+
+/// A stack file and the files that override it.
+struct OverriddenFile {
+    base_path: String,
+    base_outline: StackOutline,
+    /// All files, beginning with the base file.
+    files: Vec<ProjectFile>,
+}
+
+/// Whether a file belongs with `base` by its content: it has no services, or the two share a
+/// service for which one of them lacks the image.
+fn completes(outline: &StackOutline, base: &StackOutline) -> bool {
+    if outline.services().next().is_none() {
+        return true;
+    }
+    if !outline.is_partial() && !base.is_partial() {
+        return false;
+    }
+
+    outline.services().any(|(name, has_image)| {
+        base.services()
+            .any(|(base_name, base_has_image)| name == base_name && !(has_image && base_has_image))
+    })
+}
+
+/// Returns the files to deploy among the versions of a stack file, whose base file comes first.
+fn choose_versions(versions: &[ProjectFile]) -> Vec<ProjectFile> {
+    let base @ (base_path, base_text) = &versions[0];
+    let swarm_version = SWARM_WORDS.iter().find_map(|&word| {
+        versions[1..].iter().find(|(path, _)| {
+            let last_word = stem(path).rsplit(['.', '-', '_']).next();
+            plain_rank(path) == plain_rank(base_path) && last_word == Some(word)
+        })
+    });
+
+    match swarm_version {
+        Some(file @ (_, text)) if StackOutline::of(text).is_partial() => {
+            vec![base.clone(), file.clone()]
+        }
+        Some(file) => vec![file.clone()],
+        // Skip a file with an unusual name and no images, because other programs' settings have a
+        // `services` key too.
+        None if plain_rank(base_path).is_none()
+            && StackOutline::of(base_text).lacks_all_images() =>
+        {
+            Vec::new()
+        }
+        None => vec![base.clone()],
+    }
+}
+
+/// Cuts a name to `bytes_max`, and numbers it if it is taken.
+fn unique_name(mut name: String, bytes_max: usize, taken: &FlatSet<String>) -> String {
+    name.truncate(bytes_max);
+    if !taken.contains(&name) {
+        return name;
+    }
+
+    // One of these names is free, since they outnumber those that are taken.
+    name.truncate(bytes_max.saturating_sub(NUMBER_SUFFIX_BYTES).max(1));
+    (2..taken.len() + 3)
+        .map(|number| format!("{name}-{number}"))
+        .find(|numbered| !taken.contains(numbered))
+        .unwrap_or_default()
 }
 
 /// Whether a file is a whole stack for a swarm, and not an override or a version for
 /// `docker compose`. It is if it has the keys of a swarm, or other services than the `chosen`
 /// version.
-fn stands_alone((_, text): &ProjectFile, chosen: &[ProjectFile]) -> bool {
+fn stands_alone(text: &str, chosen: &[ProjectFile]) -> bool {
     let outline = StackOutline::of(text);
-    let shares = |other: &StackOutline| {
-        other
-            .services()
-            .any(|a| outline.services().any(|b| a.0 == b.0))
-    };
-    !outline.is_partial()
-        && (outline.has_swarm_keys()
-            || !outline.has_compose_keys()
-                && !chosen.iter().any(|it| shares(&StackOutline::of(&it.1))))
+    if outline.is_partial() {
+        return false;
+    }
+    if outline.has_swarm_keys() {
+        return true;
+    }
+
+    let mut chosen_outlines = chosen.iter().map(|(_, text)| StackOutline::of(text));
+    !outline.has_compose_keys() && !chosen_outlines.any(|other| share_service(&outline, &other))
+}
+
+fn share_service(one: &StackOutline, other: &StackOutline) -> bool {
+    one.services()
+        .any(|(name, _)| other.services().any(|(other_name, _)| name == other_name))
 }
 
 fn file_name(path: &str) -> &str {
@@ -286,7 +391,7 @@ fn file_name(path: &str) -> &str {
 
 fn stem(path: &str) -> &str {
     let name = file_name(path);
-    name.rsplit_once('.').map_or(name, |it| it.0)
+    name.rsplit_once('.').map_or(name, |(stem, _)| stem)
 }
 
 /// Whether a file is named like `shop.prod.yml` beside `shop.yml`.
@@ -300,11 +405,11 @@ fn is_version_of(path: &str, base: &str) -> bool {
 /// Returns the index of a file's name in [`PLAIN_NAMES`]. A suffix is allowed, as in
 /// `docker-compose.dev.yml` or `docker-compose-prod.yml`.
 fn plain_rank(path: &str) -> Option<usize> {
-    let is_suffix = |rest: &str| {
-        rest.is_empty()
-            || rest.starts_with('.')
-            || rest.strip_prefix(['-', '_']).is_some_and(|it| {
-                SWARM_WORDS.contains(&it) || ["dev", "local", "test"].contains(&it)
+    let is_suffix = |ending: &str| {
+        ending.is_empty()
+            || ending.starts_with('.')
+            || ending.strip_prefix(['-', '_']).is_some_and(|word| {
+                SWARM_WORDS.contains(&word) || ["dev", "local", "test"].contains(&word)
             })
     };
     PLAIN_NAMES
@@ -322,11 +427,13 @@ pub(super) fn is_named_for_compose(path: &str) -> bool {
 
 /// Returns the sort key for the variants of a stack file. The first variant is the base file.
 fn precedence(path: &str) -> impl Ord + use<> {
-    let (rank, stem) = (plain_rank(path), stem(path));
+    let rank = plain_rank(path);
+    let stem = stem(path);
     let has_suffix = !PLAIN_NAMES.contains(&stem);
     // Compose prefers `.yaml` to `.yml`, except that it prefers `docker-compose.yml` to
     // `docker-compose.yaml`.
     let is_last = file_name(path) == "docker-compose.yaml";
+
     (
         rank.map(|it| it.min(FIRST_COMPOSE_NAME)),
         has_suffix,

@@ -29,20 +29,20 @@ pub use review::{ReportSubject, StackReview};
 
 use crate::base::collections::{BTreeMap, FlatSet};
 use crate::base::diagnostic::Diagnostics;
-use crate::base::time::SimTime;
-use crate::base::time::{MINUTE, SECOND};
+use crate::base::time::{MINUTE, SECOND, SimTime};
 use crate::docker::compose::{self, FileUse};
 use crate::run::mask::KnownValues;
 use crate::run::report::verdict::{Assumption, AssumptionKind, Verdict};
 use crate::run::scenario::{NodeSetup, ParsedScenario};
-use crate::run::simulation::RunOptions;
-use crate::run::simulation::{RunLimit, Simulation};
+use crate::run::simulation::{RunLimit, RunOptions, Simulation};
 use crate::shell::{HostShells, absolute, directory, quoted};
 use crate::state::message::listed;
 use crate::tools::plan::{self, Deployment, PlanOptions, SettledCluster};
 
 /// The placeholder content of a secret or a config whose file is missing.
 const MISSING_FILE_PLACEHOLDER: &str = "stand-in-for-a-missing-file\n";
+/// How long [`StackProject::list_when_started`] waits for a deployment to settle.
+const START_WAIT_NS: u64 = 3 * MINUTE;
 
 /// Stacks with their files and the caller's variables. Add the files, call [`Self::read_further`],
 /// and then choose the cluster.
@@ -57,7 +57,7 @@ pub struct StackProject {
     facts: Option<ProjectFacts>,
     shared_files: shared_files::SharedFiles,
     /// The first files of the stacks that were found in folders.
-    found: FlatSet<String>,
+    discovered: FlatSet<String>,
     /// The names of stacks that were made from the name of a file or a folder.
     guessed_names: FlatSet<String>,
     /// The stack files in folders that are not deployed.
@@ -113,7 +113,7 @@ impl StackProject {
     pub fn all_stacks(&self) -> impl Iterator<Item = &Deployment> {
         self.stacks
             .iter()
-            .chain(self.refused.iter().map(|it| &it.0))
+            .chain(self.refused.iter().map(|(stack, _)| stack))
     }
 
     /// Returns a docker client that has the project's files and variables.
@@ -124,8 +124,8 @@ impl StackProject {
     /// Adds the values in the project's files to those that reports mask. Generated placeholder
     /// values stay visible.
     pub fn add_values_to(&self, values: &mut KnownValues) {
-        for it in self.all_stacks() {
-            values.add_stack(&self.client, &it.files, &it.stack);
+        for stack in self.all_stacks() {
+            values.add_stack(&self.client, &stack.files, &stack.stack);
         }
         for name in &self.made_up_variables {
             values.keep(name);
@@ -146,11 +146,12 @@ impl StackProject {
     pub fn refusals(&self) -> impl Iterator<Item = &str> {
         self.refused
             .iter()
-            .map(|it| &it.1.text)
+            .map(|(_, refusal)| &refusal.text)
             .chain(&self.unreadable)
             .map(String::as_str)
     }
 
+    /// Stores a file under its absolute path, in the project and in its docker client.
     fn give(&mut self, path: &str, text: String) {
         self.client.give(path, text.as_str());
         self.files.insert(path.to_owned(), text);
@@ -180,6 +181,7 @@ impl StackProject {
                     None => self.missing.push((path, usage)),
                 }
             }
+
             let dot_env = absolute(directory(&stack.files[0]), ".env");
             if self.dot_env.is_none()
                 && exists(&dot_env)
@@ -188,6 +190,7 @@ impl StackProject {
                 self.dot_env = Some(dot_env);
             }
         }
+
         self.name_stacks();
         self.shared_files = shared_files::SharedFiles::new(self);
         Ok(())
@@ -218,26 +221,29 @@ impl StackProject {
 
     /// Creates placeholders for the missing files that have one of these uses.
     fn add_placeholder_files(&mut self, cluster: &ParsedScenario, uses: &[FileUse]) {
-        for (path, usage) in std::mem::take(&mut self.missing)
-            .into_iter()
-            .filter(|it| uses.contains(&it.1))
-        {
+        for (path, usage) in std::mem::take(&mut self.missing) {
+            if !uses.contains(&usage) {
+                continue;
+            }
+
             // Prefer the cluster's copy of the file, because docker refuses to change the content
             // of an existing secret.
-            let known = cluster
+            let cluster_copy = cluster
                 .files
                 .get(&path)
                 .or(cluster.files.get(&self.relative(&path)));
-            let text = if usage == FileUse::Variables {
-                ""
-            } else {
-                MISSING_FILE_PLACEHOLDER
+            let text = match cluster_copy {
+                Some(text) => text.as_str(),
+                None if usage == FileUse::Variables => "",
+                None => MISSING_FILE_PLACEHOLDER,
             };
-            self.give(&path, known.map_or(text, String::as_str).to_owned());
+            self.give(&path, text.to_owned());
             self.stand_ins.push((path, usage));
         }
     }
 
+    /// Decides which stacks are deployed and in which order, and gives the cluster their files and
+    /// variables.
     fn share_with(&mut self, cluster: &mut ParsedScenario) {
         self.skip_files_for_compose();
         self.leave_out_refused();
@@ -254,18 +260,15 @@ impl StackProject {
         options: &RunOptions,
         varied: &[&str],
     ) -> Result<ParsedScenario, Diagnostics> {
-        let (mut simulation, mut scenario) = (
-            SettledCluster::of(cluster, options)?.simulation,
-            cluster.clone(),
-        );
+        let mut simulation = SettledCluster::of(cluster, options)?.simulation;
+        let mut scenario = cluster.clone();
+
+        // Export the caller's variables, except those that the scenario is going to set.
         let mut caller = HostShells::default();
-        for (name, value) in self
-            .client
-            .shell()
-            .variables()
-            .filter(|it| !varied.contains(&it.0))
-        {
-            caller.set_variable(name, value);
+        for (name, value) in self.client.shell().variables() {
+            if !varied.contains(&name) {
+                caller.set_variable(name, value);
+            }
         }
         for (path, text) in &self.files {
             caller.give(path, text.as_str());
@@ -273,6 +276,7 @@ impl StackProject {
         for stack in &self.stacks {
             plan::override_variables(&mut simulation, &mut scenario, stack, &caller);
         }
+
         let names: Vec<&str> = self.stacks.iter().map(|it| it.stack.as_str()).collect();
         scenario.title = Some(format!("Stack {}", listed(&names)));
         Ok(self.rehearsal(&scenario, &PlanOptions::default(), simulation.moment().time))
@@ -285,15 +289,14 @@ impl StackProject {
         at: SimTime,
     ) -> ParsedScenario {
         let mut scenario = plan::rehearsal_of(&self.stacks, cluster, options, at, &self.folder);
+
         // `rehearsal_of` drops unused variables. Put back those set by the user's cluster scenario
         // or the command line.
-        let own = cluster
-            .environment
-            .iter()
-            .filter(|it| self.set_elsewhere.contains(it.0));
-        scenario
-            .environment
-            .extend(own.map(|(name, value)| (name.clone(), value.clone())));
+        for (name, value) in &cluster.environment {
+            if self.set_elsewhere.contains(name) {
+                scenario.environment.insert(name.clone(), value.clone());
+            }
+        }
         scenario
     }
 
@@ -303,13 +306,17 @@ impl StackProject {
         deployment: &mut ParsedScenario,
         options: &RunOptions,
     ) -> Result<(), Diagnostics> {
-        let from = deployment.last_step_at();
-        let mut run = Simulation::start(
-            &deployment.edited(|it| (it.until, it.traffic) = (None, Vec::new())),
-            options,
-        )?;
-        run.run_while(RunLimit::until(from + 3 * MINUTE), |it| !it.is_settled());
-        let at = SimTime((run.moment().time.max(from).0 + 1).next_multiple_of(SECOND));
+        let deployed_at = deployment.last_step_at();
+        let without_traffic = deployment.edited(|scenario| {
+            scenario.until = None;
+            scenario.traffic = Vec::new();
+        });
+        let mut run = Simulation::start(&without_traffic, options)?;
+        let limit = RunLimit::until(deployed_at + START_WAIT_NS);
+        run.run_while(limit, |run| !run.is_settled());
+
+        let settled_at = run.moment().time.max(deployed_at);
+        let at = SimTime((settled_at.as_nanos() + 1).next_multiple_of(SECOND));
         deployment.add_command(at, None, "docker service ls".to_owned());
         Ok(())
     }
@@ -318,14 +325,24 @@ impl StackProject {
     pub fn assumed(&self) -> Vec<Assumption> {
         let mut verdict = Verdict::empty();
         verdict.assume(AssumptionKind::Cluster, self.made_up.clone());
+        self.assume_about_variables(&mut verdict);
+        self.assume_about_files(&mut verdict);
+        verdict.assume(
+            AssumptionKind::Existing,
+            self.stacks.iter().flat_map(|it| it.assumed.clone()),
+        );
+        verdict.assumed
+    }
+
+    fn assume_about_variables(&self, verdict: &mut Verdict) {
+        // A variable that the cluster or the command line sets does not count as unset.
         let mut client = self.client.clone();
-        for name in self
-            .set_elsewhere
-            .iter()
-            .filter(|it| self.client.variable(it).is_none())
-        {
-            client.set_variable(name, "");
+        for name in &self.set_elsewhere {
+            if self.client.variable(name).is_none() {
+                client.set_variable(name, "");
+            }
         }
+
         let unset = self
             .all_stacks()
             .flat_map(|it| compose::unset_variables(&client, &it.files));
@@ -334,26 +351,29 @@ impl StackProject {
             AssumptionKind::MadeUpVariable,
             self.made_up_variables.clone(),
         );
-        if let Some((path, unset)) = self
-            .dot_env
-            .as_ref()
-            .zip(verdict.assumed.iter_mut().find(|it| it.is_of_variables()))
+
+        if let Some(path) = &self.dot_env
+            && let Some(assumption) = verdict.assumed.iter_mut().find(|it| it.is_of_variables())
         {
-            let inside = path
-                .strip_prefix(&self.folder)
-                .filter(|it| it.starts_with('/'));
-            let path = quoted(&inside.map_or(path.clone(), |it| format!(".{it}")));
-            unset.remedy =
+            let path = match path.strip_prefix(&self.folder) {
+                Some(inside) if inside.starts_with('/') => quoted(&format!(".{inside}")),
+                _ => quoted(path),
+            };
+            assumption.remedy =
                 format!("`docker stack deploy` does not read .env: run `set -a; . {path}` first");
         }
+
         let dollars = self.all_stacks().flat_map(|it| &it.files).flat_map(|file| {
             let lines = compose::stray_dollar_lines(&client, file).into_iter();
             lines.map(|line| format!("{}:{line}", self.relative(file)))
         });
         verdict.assume(AssumptionKind::Dollar, dollars);
+    }
+
+    fn assume_about_files(&self, verdict: &mut Verdict) {
         verdict.assume(
             AssumptionKind::StandIn,
-            self.stand_ins.iter().map(|it| self.relative(&it.0)),
+            self.stand_ins.iter().map(|(path, _)| self.relative(path)),
         );
         verdict.assume(
             AssumptionKind::OtherFiles,
@@ -368,11 +388,6 @@ impl StackProject {
             AssumptionKind::Unsearched,
             self.unsearched.iter().map(|it| self.relative(it)),
         );
-        verdict.assume(
-            AssumptionKind::Existing,
-            self.stacks.iter().flat_map(|it| it.assumed.clone()),
-        );
-        verdict.assumed
     }
 
     /// A text with its paths relative to the current directory.

@@ -90,24 +90,34 @@ impl From<String> for StackMistake {
 impl StackProject {
     /// Returns the project of one stack. See [`CheckedInput::of_stack`] for the order of the files.
     pub(super) fn of_texts(name: &str, files: &[ProjectFile]) -> Result<Self, String> {
+        let Some((first, others)) = files.split_first() else {
+            return Err("there is no stack file".to_owned());
+        };
+        let overrides = others
+            .iter()
+            .filter(|(path, text)| !path.contains('/') && is_stack_file(text) == Some(true));
+        let stack_files = std::iter::once(first).chain(overrides).cloned().collect();
+
         let mut project = Self::new(WORKING_DIRECTORY, &[]);
-        let stacks = files.iter().enumerate().filter(|(index, (path, text))| {
-            *index == 0 || !path.contains('/') && is_stack_file(text) == Some(true)
-        });
-        project.add_stack(Some(name), stacks.map(|it| it.1.clone()).collect());
+        project.add_stack(Some(name), stack_files);
         // The playground does not ask what the stack is called in the real swarm.
         project.guessed_names.insert(name.to_owned());
-        if files.is_empty() {
-            return Err("there is no stack file".to_owned());
-        }
+
         let texts: FlatMap<_, _> = files
             .iter()
             .map(|(path, text)| (absolute(WORKING_DIRECTORY, path), text))
             .collect();
-        project.read_further(&|path| Ok(texts.get(path).map(|&it| it.clone())), &|path| {
-            texts.contains_key(path)
-        })?;
+        let read = |path: &str| Ok(texts.get(path).map(|&text| text.clone()));
+        project.read_further(&read, &|path| texts.contains_key(path))?;
         Ok(project)
+    }
+
+    /// Returns the line at which docker refuses the first stack, if that has only one file.
+    fn refused_line(&self) -> Option<u32> {
+        let stack = self.stacks.first().filter(|it| it.files.len() == 1)?;
+        let error = compose::load_files(&self.client, &stack.files, Purpose::Deploy).err()?;
+        let line = error.span?.line;
+        (line > 0).then_some(line)
     }
 }
 
@@ -116,22 +126,26 @@ impl ReportView {
     /// harm comes first, within a row and among the rows. What a run has shown is worse than a
     /// warning, unless no random run has had it.
     pub fn rows(&self) -> Vec<Vec<usize>> {
-        let mut all: Vec<_> = self.findings.iter().enumerate().collect();
-        all.order_by_key(|(_, view)| {
-            let it = &view.finding;
-            let is_observed = it.fails || view.run.is_some();
+        let mut worst_first: Vec<_> = self.findings.iter().enumerate().collect();
+        worst_first.order_by_key(|(_, view)| {
+            let finding = &view.finding;
+            let is_observed = finding.fails || view.run.is_some();
             (
                 view.is_minor,
-                it.is_minor(),
-                Reverse((is_observed, it.severity, it.lasting_ns)),
+                finding.is_minor(),
+                Reverse((is_observed, finding.severity, finding.lasting_ns)),
             )
         });
-        let (mut places, mut rows) = (FlatMap::new(), Vec::<Vec<usize>>::new());
-        for (index, FindingView { finding, .. }) in all {
+
+        let mut row_of_subject = FlatMap::new();
+        let mut rows: Vec<Vec<usize>> = Vec::new();
+        for (index, FindingView { finding, .. }) in worst_first {
             let subject = finding.service().unwrap_or(&finding.subject.name);
-            let place = *places.entry(subject).or_insert(rows.len());
-            rows.resize(places.len(), Vec::new());
-            rows[place].push(index);
+            let row = *row_of_subject.entry(subject).or_insert(rows.len());
+            if row == rows.len() {
+                rows.push(Vec::new());
+            }
+            rows[row].push(index);
         }
         rows
     }
@@ -151,26 +165,20 @@ impl CheckedInput {
     pub fn of_stack(name: &str, files: &[ProjectFile]) -> Result<Self, StackMistake> {
         let mut project = StackProject::of_texts(name, files)?;
         project.allow_made_up_variables();
+
         let options = RunOptions::default();
         let scenario = project
             .make_up(None)
-            .and_then(|it| project.deployed_on(&it, &options, &[]))
+            .and_then(|cluster| project.deployed_on(&cluster, &options, &[]))
             // Parse the scenario from its YAML, because the playground runs that text and the
             // search must start from the same.
-            .and_then(|it| ParsedScenario::parse(&it.to_yaml()));
+            .and_then(|deployed| ParsedScenario::parse(&deployed.to_yaml()));
         let (scenario, _) = scenario.map_err(|it| it.to_string())?;
+
         if let Err(text) = project.review(&scenario, &options) {
-            let single = project.stacks.first().filter(|it| it.files.len() == 1);
-            let error = single.and_then(|it| {
-                compose::load_files(&project.client, &it.files, Purpose::Deploy).err()
-            });
-            let line = error
-                .and_then(|it| it.span)
-                .map(|it| it.line)
-                .filter(|it| *it > 0);
             return Err(StackMistake {
                 text: project.relative(&text),
-                line,
+                line: project.refused_line(),
             });
         }
         Ok(Self { project, scenario })
@@ -199,66 +207,82 @@ impl CheckedInput {
         tries_remedies: bool,
     ) -> (Findings, ReportView) {
         let remedies = tries_remedies.then_some::<GoOn<'_>>(&|_, _| true);
-        let all = self
+        let findings = self
             .project
             .conclude(check, results, Extent::BRIEF, remedies);
-        let findings = all
-            .verdict
-            .finding_list()
-            .into_iter()
-            .map(|(finding, is_minor)| {
-                // An expectation that repeats a built-in requirement has neither its cause nor its
-                // remedies.
-                let is_repeated = |it: &&RatedFinding| {
-                    finding.repeats.is_some()
-                        && it.fails == finding.fails
-                        && (it.kind, &it.subject) == finding.weakness()
-                };
-                let finding = all
-                    .verdict
-                    .findings
-                    .iter()
-                    .find(is_repeated)
-                    .unwrap_or(finding);
-                let review = finding.review.as_deref();
-                let fix = review.and_then(|it| it.change.as_ref());
-                FindingView {
-                    finding: with_failure(finding, &all).unwrap_or_else(|| finding.clone()),
-                    is_minor,
-                    cause: finding.cause.as_deref().map(CauseChain::summary),
-                    untested: finding.untested_remedy().cloned(),
-                    run: all.violated_by(finding).map(|requirement| FindingRun {
-                        requirement,
-                        counterexample: all.reported_failure_set(requirement),
-                    }),
-                    fixed_files: fix
-                        .and_then(|it| self.project.edited_files(&it.edits))
-                        .unwrap_or_default(),
-                }
-            });
+
+        let listed = findings.verdict.finding_list().into_iter();
         let view = ReportView {
-            findings: findings.collect(),
-            verdict: all.verdict.clone(),
+            findings: listed
+                .map(|(finding, is_minor)| self.finding_view(finding, is_minor, &findings))
+                .collect(),
+            verdict: findings.verdict.clone(),
         };
-        (all, view)
+        (findings, view)
     }
+
+    fn finding_view(
+        &self,
+        finding: &RatedFinding,
+        is_minor: bool,
+        findings: &Findings,
+    ) -> FindingView {
+        let finding = original_of(finding, &findings.verdict);
+        let review = finding.review.as_deref();
+        let fix = review.and_then(|it| it.change.as_ref());
+
+        FindingView {
+            finding: with_failure(finding, findings).unwrap_or_else(|| finding.clone()),
+            is_minor,
+            cause: finding.cause.as_deref().map(CauseChain::summary),
+            untested: finding.untested_remedy().cloned(),
+            run: findings.violated_by(finding).map(|requirement| FindingRun {
+                requirement,
+                counterexample: findings.reported_failure_set(requirement),
+            }),
+            fixed_files: fix
+                .and_then(|fix| self.project.edited_files(&fix.edits))
+                .unwrap_or_default(),
+        }
+    }
+}
+
+/// Returns the finding that `finding` repeats, or else `finding` itself. An expectation that
+/// repeats a built-in requirement has neither its cause nor its remedies.
+fn original_of<'f>(finding: &'f RatedFinding, verdict: &'f Verdict) -> &'f RatedFinding {
+    if finding.repeats.is_none() {
+        return finding;
+    }
+
+    verdict
+        .findings
+        .iter()
+        .find(|other| {
+            other.fails == finding.fails && (other.kind, &other.subject) == finding.weakness()
+        })
+        .unwrap_or(finding)
 }
 
 /// Returns a finding that only says that a requirement is violated, with the failure of the run
 /// that shows it.
-fn with_failure(finding: &RatedFinding, all: &Findings) -> Option<RatedFinding> {
-    let index = all.violated_by(finding)?;
-    let broken = &all.promises[index];
-    let way = &broken.ways[all.reported_failure_set(index)];
-    let violated = message::finding::violated(broken.promise.title(), way.cost.message.clone());
+fn with_failure(finding: &RatedFinding, findings: &Findings) -> Option<RatedFinding> {
+    let index = findings.violated_by(finding)?;
+    let requirement = &findings.promises[index];
+    let counterexample = &requirement.ways[findings.reported_failure_set(index)];
+    let violated = message::finding::violated(
+        requirement.promise.title(),
+        counterexample.cost.message.clone(),
+    );
+    if finding.message.code() != violated.code() {
+        return None;
+    }
+
     let failure = joined(
-        way.mishaps.iter().map(Mishap::message),
+        counterexample.mishaps.iter().map(Mishap::message),
         message::check::failures,
     )?;
-    (finding.message.code() == violated.code()).then(|| {
-        let mut told = finding.clone();
-        told.message = message::finding::after(violated, failure);
-        told.text = told.message.to_string();
-        told
-    })
+    let mut explained = finding.clone();
+    explained.message = message::finding::after(violated, failure);
+    explained.text = explained.message.to_string();
+    Some(explained)
 }

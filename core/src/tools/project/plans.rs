@@ -9,14 +9,16 @@ use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::{RunOptions, Simulation};
 use crate::state::model::TaskName;
 use crate::tools::plan::{self, DeploymentPlan, PlanOptions, SettledCluster};
-use crate::tools::remedy::RemedyInput as _;
+use crate::tools::remedy::{RemedyChange, RemedyInput as _};
 
 /// The plans of the stacks of a project, up to the first that docker refuses.
 #[derive(Debug)]
 pub struct ProjectPlans<'p> {
     project: &'p StackProject,
-    /// The cluster and its options as they were given.
-    given: (ParsedScenario, RunOptions),
+    /// The cluster as it was given.
+    given_cluster: ParsedScenario,
+    run_options: RunOptions,
+    /// The cluster with the caller's variables, and without its steps after the deployment.
     cluster: ParsedScenario,
     /// The cluster before the first stack.
     start: Simulation,
@@ -41,12 +43,14 @@ impl StackProject {
         run: &RunOptions,
         options: PlanOptions,
     ) -> Result<ProjectPlans<'_>, Diagnostics> {
-        let given = (cluster.clone(), run.clone());
+        let given_cluster = cluster.clone();
         let start = self.settle(&mut cluster, run)?;
         let (plans, review) = self.plan_from(&start, &cluster, &options);
+
         Ok(ProjectPlans {
             project: self,
-            given,
+            given_cluster,
+            run_options: run.clone(),
             cluster,
             start,
             options,
@@ -80,33 +84,39 @@ impl StackProject {
         let (mut plans, simulation) = plan::plan_in_turn(&self.stacks, start, cluster, options);
         let mut review = StackReview::new(self, simulation);
         review.is_of_deployment = true;
+
         for plan in &mut plans {
             plan.relative_to(&self.folder);
-            plan.risks
-                .retain(|it| !self.is_sound || !OF_CLUSTER.contains(&it.kind.finding()));
-            plan.verdict
-                .add_findings(review.large_machines(&|it| it == plan.stack));
-            review.mark(&mut plan.verdict);
-            for finding in plan
-                .verdict
-                .findings
-                .iter_mut()
-                .filter(|it| it.lasting_ns == 0 && !it.fails)
-            {
-                let is_about = |subject: &str| {
-                    finding.place.is_none()
-                        || TaskName::parse(subject).service == finding.subject.name
-                };
-                let mut risks = plan
-                    .risks
-                    .iter()
-                    .filter(|it| it.kind.finding() == finding.kind && is_about(&it.subject))
-                    .peekable();
-                let is_old = risks.peek().is_some() && risks.all(|it| !it.is_new);
-                finding.review.get_or_insert_default().is_old = is_old;
+            if self.is_sound {
+                plan.risks
+                    .retain(|risk| !OF_CLUSTER.contains(&risk.kind.finding()));
             }
+            plan.verdict
+                .add_findings(review.large_machines(&|stack| stack == plan.stack));
+            review.mark(&mut plan.verdict);
+            mark_old_findings(plan);
         }
         (plans, review)
+    }
+}
+
+/// Marks the findings that only stem from risks which the cluster had before the deployment.
+fn mark_old_findings(plan: &mut DeploymentPlan) {
+    for finding in &mut plan.verdict.findings {
+        if finding.lasting_ns != 0 || finding.fails {
+            continue;
+        }
+
+        let is_about = |subject: &str| {
+            finding.place.is_none() || TaskName::parse(subject).service == finding.subject.name
+        };
+        let mut risks = plan
+            .risks
+            .iter()
+            .filter(|risk| risk.kind.finding() == finding.kind && is_about(&risk.subject))
+            .peekable();
+        let is_old = risks.peek().is_some() && risks.all(|risk| !risk.is_new);
+        finding.review.get_or_insert_default().is_old = is_old;
     }
 }
 
@@ -125,34 +135,36 @@ impl<'p> ProjectPlans<'p> {
 
     /// Merges the plans of all stacks. None if there is no stack. With `tests_changes`, remedies
     /// are tested for the worst findings.
-    pub fn joined(self, tests_changes: bool) -> Option<(DeploymentPlan, StackReview<'p>)> {
-        let mut plan = self.plans.into_iter().reduce(DeploymentPlan::followed_by)?;
+    pub fn joined(mut self, tests_changes: bool) -> Option<(DeploymentPlan, StackReview<'p>)> {
+        let plans = std::mem::take(&mut self.plans);
+        let mut plan = plans.into_iter().reduce(DeploymentPlan::followed_by)?;
+
         if tests_changes && plan.refusal.is_none() {
-            let (project, (given, run)) = (self.project, &self.given);
-            self.review.test(
+            self.review.test_remedies(
                 &mut plan.verdict,
-                given,
+                &self.given_cluster,
                 self.start.swarm(),
-                &mut |change| {
-                    // Apply the spec edits only to the new deployment, not to the services that are
-                    // already running.
-                    let mut cluster = given.clone();
-                    cluster.nodes = self.review.changed(given, change)?.scenario.nodes;
-                    let start = project
-                        .settle(&mut cluster, run)
-                        .ok()?
-                        .with_edits(&change.spec_edits());
-                    let (plans, review) = project.plan_from(&start, &cluster, &self.options);
-                    Some((
-                        plans
-                            .into_iter()
-                            .reduce(DeploymentPlan::followed_by)?
-                            .verdict,
-                        review.simulation,
-                    ))
-                },
+                &mut |change| self.plan_with(change),
             );
         }
         Some((plan, self.review))
+    }
+
+    /// Plans the stacks again with a change. Returns the verdict and the resulting cluster.
+    fn plan_with(&self, change: &RemedyChange) -> Option<(Verdict, Simulation)> {
+        // Apply the spec edits only to the new deployment, not to the services that are already
+        // running.
+        let changed = self.review.changed(&self.given_cluster, change)?;
+        let mut cluster = self.given_cluster.clone();
+        cluster.nodes = changed.scenario.nodes;
+        let start = self
+            .project
+            .settle(&mut cluster, &self.run_options)
+            .ok()?
+            .with_edits(&change.spec_edits());
+
+        let (plans, review) = self.project.plan_from(&start, &cluster, &self.options);
+        let plan = plans.into_iter().reduce(DeploymentPlan::followed_by)?;
+        Some((plan.verdict, review.simulation))
     }
 }

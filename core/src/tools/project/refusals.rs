@@ -6,7 +6,7 @@ use super::files::is_named_for_compose;
 use crate::base::go_template::is_unsupported;
 use crate::base::mask::ValueMask;
 use crate::base::time::MINUTE;
-use crate::docker::compose::{self, StackOutline, StackText};
+use crate::docker::compose::{self, StackText};
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::{RunLimit, RunOptions, Simulation};
 use crate::shell::HostShells;
@@ -39,22 +39,21 @@ impl StackProject {
         self.makes_up_variables = true;
     }
 
+    /// Gives placeholders to the unset variables of each stack that docker only accepts with them.
     pub(super) fn generate_unset_variables(&mut self) {
         for stack in self.stacks.clone() {
             let unset = compose::unset_variables(&self.client, &stack.files);
             if unset.is_empty() || self.refusal(&stack, &self.client).is_none() {
                 continue;
             }
-            let (mut client, (texts, _)) = (
-                self.client.clone(),
-                compose::stack_texts(&self.client, &stack.files),
-            );
+
+            let (texts, _) = compose::stack_texts(&self.client, &stack.files);
+            let mut client = self.client.clone();
             for (index, name) in unset.iter().enumerate() {
-                client.set_variable(
-                    name,
-                    stand_in(name, "", &texts, self.made_up_variables.len() + index),
-                );
+                let number = self.made_up_variables.len() + index;
+                client.set_variable(name, placeholder(name, "", &texts, number));
             }
+
             if self.refusal(&stack, &client).is_none() {
                 self.client = client;
                 self.made_up_variables.extend(unset);
@@ -63,34 +62,22 @@ impl StackProject {
     }
 
     /// Skips stacks found in folders that are only meant for Compose, if another stack is left.
-    /// Their files have Compose's names and keys, and no swarm keys. Either docker refuses them, or
-    /// they build images while another file is not named for Compose.
     pub(super) fn skip_files_for_compose(&mut self) {
+        if self.stacks.len() <= 1 {
+            return;
+        }
+
         let has_swarm_file = self
             .stacks
             .iter()
             .flat_map(|it| &it.files)
             .any(|it| !is_named_for_compose(it));
-        let is_for_compose = |stack: &Deployment| {
-            let outlines = || {
-                stack
-                    .files
-                    .iter()
-                    .filter_map(|it| self.files.get(it))
-                    .map(|it| StackOutline::of(it))
-            };
-            self.found.contains(&stack.files[0])
-                && stack.files.iter().all(|it| is_named_for_compose(it))
-                && outlines().any(|it| it.has_compose_keys())
-                && !outlines().any(|it| it.has_swarm_keys())
-                && (has_swarm_file && outlines().any(|it| it.builds_images())
-                    || self.refusal(stack, &self.client).is_some())
-        };
         let (skipped, kept): (Vec<_>, Vec<_>) = self
             .stacks
             .iter()
             .cloned()
-            .partition(|it| self.stacks.len() > 1 && is_for_compose(it));
+            .partition(|stack| self.is_for_compose(stack, has_swarm_file));
+
         if !kept.is_empty() {
             self.for_compose
                 .extend(skipped.into_iter().flat_map(|it| it.files));
@@ -98,59 +85,85 @@ impl StackProject {
         }
     }
 
+    /// Whether a stack from a folder is only meant for Compose. Its files have Compose's names and
+    /// keys, and no swarm keys. Either docker refuses them, or they build images while the project
+    /// has a file that is not named for Compose (`has_swarm_file`).
+    fn is_for_compose(&self, stack: &Deployment, has_swarm_file: bool) -> bool {
+        let outlines = || self.outlines_of(stack);
+        let looks_like_compose = self.is_discovered(stack)
+            && stack.files.iter().all(|it| is_named_for_compose(it))
+            && outlines().any(|it| it.has_compose_keys())
+            && !outlines().any(|it| it.has_swarm_keys());
+        if !looks_like_compose {
+            return false;
+        }
+
+        has_swarm_file && outlines().any(|it| it.builds_images())
+            || self.refusal(stack, &self.client).is_some()
+    }
+
     /// Leaves out the stacks that were found in folders and that docker refuses, unless no stack
     /// would be left.
     pub(super) fn leave_out_refused(&mut self) {
-        let refusal = |stack: &Deployment| {
-            let is_optional = self.stacks.len() > 1 && self.found.contains(&stack.files[0]);
-            let why = is_optional.then(|| self.refusal(stack, &self.client))??;
-            // An error about an unsupported template quotes the whole template, so keep only its
-            // last clause.
-            let (because, error) = match why.rsplit_once(": ").filter(|_| is_unsupported(&why)) {
-                Some((_, what)) => ("a template in it is not simulated", what),
-                None => ("docker refuses it", why.as_str()),
-            };
-            let beginning = format!(
-                "{} is left out, because {because}: ",
-                self.relative(&stack.files[0])
-            );
-            Some(StackRefusal {
-                error_at: beginning.len(),
-                text: beginning + &self.relative(error),
-            })
-        };
-        let all: Vec<Option<StackRefusal>> = self.stacks.iter().map(refusal).collect();
-        if all.iter().any(Option::is_none) {
-            for (stack, why) in std::mem::take(&mut self.stacks).into_iter().zip(all) {
-                match why {
-                    Some(why) => self.refused.push((stack, why)),
-                    None => self.stacks.push(stack),
-                }
+        let refusals: Vec<Option<StackRefusal>> = self
+            .stacks
+            .iter()
+            .map(|stack| self.reason_to_leave_out(stack))
+            .collect();
+        if refusals.iter().all(Option::is_some) {
+            return;
+        }
+
+        for (stack, refusal) in std::mem::take(&mut self.stacks).into_iter().zip(refusals) {
+            match refusal {
+                Some(refusal) => self.refused.push((stack, refusal)),
+                None => self.stacks.push(stack),
             }
         }
     }
 
+    fn reason_to_leave_out(&self, stack: &Deployment) -> Option<StackRefusal> {
+        let is_optional = self.stacks.len() > 1 && self.is_discovered(stack);
+        if !is_optional {
+            return None;
+        }
+
+        let refusal = self.refusal(stack, &self.client)?;
+        let (because, error) = match refusal.rsplit_once(": ") {
+            // An error about an unsupported template quotes the whole template, so keep only its
+            // last clause.
+            Some((_, last_clause)) if is_unsupported(&refusal) => {
+                ("a template in it is not simulated", last_clause)
+            }
+            _ => ("docker refuses it", refusal.as_str()),
+        };
+
+        let file = self.relative(&stack.files[0]);
+        let beginning = format!("{file} is left out, because {because}: ");
+        Some(StackRefusal {
+            error_at: beginning.len(),
+            text: beginning + &self.relative(error),
+        })
+    }
+
     /// Why docker refuses a stack even on a swarm that has nothing else.
     fn refusal(&self, stack: &Deployment, client: &HostShells) -> Option<String> {
-        let (mut alone, _) = ParsedScenario::parse("cluster: {managers: 1}").ok()?;
-        plan::share_variables(&mut alone, client);
-        let named = compose::file_uses(client, &stack.files)
-            .into_iter()
-            .map(|it| it.0);
-        for path in named.chain(stack.files.iter().cloned()) {
-            alone
-                .files
-                .extend(self.files.get(&path).map(|text| (path, text.clone())));
+        let (mut cluster, _) = ParsedScenario::parse("cluster: {managers: 1}").ok()?;
+        plan::share_variables(&mut cluster, client);
+        let referred = compose::file_uses(client, &stack.files);
+        for path in referred.keys().chain(&stack.files) {
+            if let Some(text) = self.files.get(path) {
+                cluster.files.insert(path.clone(), text.clone());
+            }
         }
-        plan::assume_external(&mut alone, client, &stack.files, &[]);
-        let mut run = Simulation::start(&alone, &RunOptions::default()).ok()?;
-        let process = run.type_line(
-            alone.first_manager(),
-            &stack.line(&alone, &PlanOptions::default()),
-        );
-        run.run_while(RunLimit::until(run.moment().time + MINUTE), |it| {
-            it.is_waiting(process)
-        });
+        plan::assume_external(&mut cluster, client, &stack.files, &[]);
+
+        let mut run = Simulation::start(&cluster, &RunOptions::default()).ok()?;
+        let line = stack.line(&cluster, &PlanOptions::default());
+        let process = run.type_line(cluster.first_manager(), &line);
+        let limit = RunLimit::until(run.moment().time + MINUTE);
+        run.run_while(limit, |run| run.is_waiting(process));
+
         let error = &run.failed_lines().first()?.error;
         Some(error.split_whitespace().collect::<Vec<_>>().join(" "))
     }
@@ -159,36 +172,46 @@ impl StackProject {
 /// Returns a placeholder for an unset variable that is valid where the stack files use it. Where
 /// any word will do, that is `prefix` and the variable's name. Placeholders with different numbers
 /// are different ports.
-pub(super) fn stand_in(name: &str, prefix: &str, texts: &[StackText], number: usize) -> String {
-    let word = prefix.to_owned()
-        + &name
-            .trim_matches('_')
-            .to_ascii_lowercase()
-            .replace('_', "-");
-    let special = texts.iter().find_map(|text| {
-        let (_, place) = text.variables.iter().find(|it| it.0 == name)?;
-        let (before, after) = text.expanded.split_at_checked(place.start)?;
-        let is_free = text
-            .path
-            .iter()
-            .any(|it| it == "environment" || it == "labels");
-        Some(match text.path.last().filter(|_| !is_free)?.as_str() {
-            "ports" if after.matches(':').count() > 1 => "0.0.0.0".to_owned(),
-            "ports" | "published" => (FIRST_PORT + number).to_string(),
-            "replicas"
-            | "cpus"
-            | "parallelism"
-            | "max_attempts"
-            | "max_replicas_per_node"
-            | "retries" => "1".to_owned(),
-            "delay" | "interval" | "monitor" | "start_period" | "stop_grace_period" | "timeout"
-            | "window" => "30s".to_owned(),
-            "memory" => "256M".to_owned(),
-            "volumes" | "device" if before.is_empty() || before.ends_with(':') => {
-                format!("/srv/{word}")
-            }
-            _ => return None,
-        })
-    });
-    special.unwrap_or(word)
+pub(super) fn placeholder(name: &str, prefix: &str, texts: &[StackText], number: usize) -> String {
+    let lowercase = name.trim_matches('_').to_ascii_lowercase();
+    let word = format!("{prefix}{}", lowercase.replace('_', "-"));
+    texts
+        .iter()
+        .find_map(|text| typed_placeholder(name, text, &word, number))
+        .unwrap_or(word)
+}
+
+/// Returns a placeholder for a variable in `text`, if its key takes no plain word, but a port, a
+/// number, a duration, a size or a path.
+fn typed_placeholder(name: &str, text: &StackText, word: &str, number: usize) -> Option<String> {
+    let (_, place) = text.variables.iter().find(|(used, _)| used == name)?;
+    let (before, after) = text.expanded.split_at_checked(place.start)?;
+
+    // The keys of variables and labels are the user's, and say nothing about the type.
+    if text
+        .path
+        .iter()
+        .any(|key| key == "environment" || key == "labels")
+    {
+        return None;
+    }
+
+    Some(match text.path.last()?.as_str() {
+        // The variable is the first part of `ADDRESS:PUBLISHED:TARGET`.
+        "ports" if after.matches(':').count() > 1 => "0.0.0.0".to_owned(),
+        "ports" | "published" => (FIRST_PORT + number).to_string(),
+        "replicas"
+        | "cpus"
+        | "parallelism"
+        | "max_attempts"
+        | "max_replicas_per_node"
+        | "retries" => "1".to_owned(),
+        "delay" | "interval" | "monitor" | "start_period" | "stop_grace_period" | "timeout"
+        | "window" => "30s".to_owned(),
+        "memory" => "256M".to_owned(),
+        "volumes" | "device" if before.is_empty() || before.ends_with(':') => {
+            format!("/srv/{word}")
+        }
+        _ => return None,
+    })
 }

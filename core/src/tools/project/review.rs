@@ -11,7 +11,7 @@ use crate::run::report::finding::{
 };
 use crate::run::report::verdict::{Assumption, AssumptionKind, Verdict};
 use crate::run::scenario::ParsedScenario;
-use crate::run::simulation::{RunOptions, Simulation};
+use crate::run::simulation::{FailedLine, RunOptions, Simulation};
 use crate::shell::quoted;
 use crate::state::context::GapKind;
 use crate::state::engine::WellKnownImage;
@@ -99,31 +99,35 @@ impl StackProject {
         let simulation = SettledCluster::of(scenario, &options)
             .map_err(|it| it.to_string())?
             .simulation;
-        let last = self.stacks.last().map(|it| quoted(&it.stack));
-        match simulation.failed_lines().iter().rfind(|it| {
-            it.command.contains("stack deploy")
-                && last.as_ref().is_some_and(|last| it.command.ends_with(last))
-        }) {
-            Some(line) => {
-                let line = line.masked(simulation.mask());
-                let hint = line
-                    .hint
-                    .as_ref()
-                    .map(|it| format!("\n  {it}"))
-                    .unwrap_or_default();
-                Err(format!(
-                    "docker refuses the stack: {}{hint}",
-                    line.error.trim_end()
-                ))
-            }
-            None => Ok(StackReview::new(self, simulation)),
+
+        if let Some(line) = self.failed_deployment(&simulation) {
+            let line = line.masked(simulation.mask());
+            let error = line.error.trim_end();
+            return Err(match &line.hint {
+                Some(hint) => format!("docker refuses the stack: {error}\n  {hint}"),
+                None => format!("docker refuses the stack: {error}"),
+            });
         }
+        Ok(StackReview::new(self, simulation))
+    }
+
+    /// Returns the line that deploys the stacks, if it has failed. It ends with the last stack.
+    fn failed_deployment<'s>(&self, simulation: &'s Simulation) -> Option<&'s FailedLine> {
+        let last_stack = quoted(&self.stacks.last()?.stack);
+        simulation
+            .failed_lines()
+            .iter()
+            .rfind(|line| {
+                line.command.contains("stack deploy") && line.command.ends_with(&last_stack)
+            })
+            .map(|line| &**line)
     }
 }
 
 impl<'p> StackReview<'p> {
     pub(super) fn new(project: &'p StackProject, simulation: Simulation) -> Self {
-        let (mut outlines, mut services) = (FlatMap::new(), FlatMap::new());
+        let mut outlines = FlatMap::new();
+        let mut services = FlatMap::new();
         for stack in &project.stacks {
             for path in &stack.files {
                 let outline = StackOutline::of(project.files.get(path).map_or("", String::as_str));
@@ -139,6 +143,7 @@ impl<'p> StackReview<'p> {
                 outlines.insert(path.as_str(), outline);
             }
         }
+
         Self {
             project,
             assumed: project.assumed(),
@@ -153,44 +158,49 @@ impl<'p> StackReview<'p> {
     /// Adds the findings that the service specs alone show to the result of `check` or `maintain`,
     /// and relates all findings to lines of the stack files.
     pub fn judge(&self, verdict: &mut Verdict, scenario: &ParsedScenario) {
-        verdict.add_findings(self.of_specs(scenario));
+        verdict.add_findings(self.spec_findings(scenario));
         self.mark(verdict);
+
         // Without stack files or imported services, do not play down findings that follow from a
         // single replica. Such a scenario was written to show that risk.
         if self.project.stacks.is_empty() && scenario.existing.services.is_empty() {
-            verdict
-                .reviews(&|_| true)
-                .for_each(|it| it.is_obvious = false);
+            for review in verdict.reviews(&|_| true) {
+                review.is_obvious = false;
+            }
         }
     }
 
     /// Returns the findings that the stack files show without any failure.
-    pub(super) fn of_specs(&self, scenario: &ParsedScenario) -> Vec<RatedFinding> {
-        let (swarm, is_own) = (self.simulation.swarm(), |it: &Service| {
-            self.services.contains_key(it.name())
-        });
-        let mut found = spec_findings(swarm, scenario, &is_own);
-        found.extend(self.large_machines(&|_| true));
+    pub(super) fn spec_findings(&self, scenario: &ParsedScenario) -> Vec<RatedFinding> {
+        let swarm = self.simulation.swarm();
+        let is_in_files = |service: &Service| self.services.contains_key(service.name());
+        let mut findings = spec_findings(swarm, scenario, &is_in_files);
+        findings.extend(self.large_machines(&|_| true));
+
+        let client = &self.project.client;
         for stack in &self.project.stacks {
-            let config = compose::load_files(&self.project.client, &stack.files, Purpose::Deploy);
-            let risks = config
-                .iter()
-                .flat_map(|it| depends_on(&swarm.kernel, &stack.stack, it));
-            found.extend(risks.map(|it| RatedFinding::from(it.finding(&it.subject))));
-            found.extend(config.iter().flat_map(|it| dropped_ports(&stack.stack, it)));
+            let Ok(config) = compose::load_files(client, &stack.files, Purpose::Deploy) else {
+                continue;
+            };
+            for risk in depends_on(&swarm.kernel, &stack.stack, &config) {
+                findings.push(risk.finding(&risk.subject).into());
+            }
+            findings.extend(dropped_ports(&stack.stack, &config));
         }
-        found
+        findings
     }
 
     /// Finds the services of some stacks for which the generated nodes had to be unusually large.
-    pub(super) fn large_machines(&self, is_meant: &dyn Fn(&str) -> bool) -> Vec<RatedFinding> {
-        let own = self
-            .services
+    pub(super) fn large_machines(&self, selects_stack: &dyn Fn(&str) -> bool) -> Vec<RatedFinding> {
+        if !self.project.has_fitted_nodes() {
+            return Vec::new();
+        }
+
+        let store = &self.simulation.swarm().kernel.store;
+        self.services
             .iter()
-            .filter(|(_, it)| self.project.has_fitted_nodes() && is_meant(&it.stack.stack));
-        let own =
-            own.filter_map(|(name, _)| self.simulation.swarm().kernel.store.service_by_name(name));
-        own.filter_map(|it| large_machine(it))
+            .filter(|(_, written)| selects_stack(&written.stack.stack))
+            .filter_map(|(name, _)| large_machine(store.service_by_name(name)?))
             .map(Into::into)
             .collect()
     }
@@ -199,109 +209,115 @@ impl<'p> StackReview<'p> {
     /// intended. Drops findings that only stem from a generated cluster or a limit of the
     /// simulator, and adds the project's assumptions and refusals.
     pub(super) fn mark(&self, verdict: &mut Verdict) {
-        let project = self.project;
-        verdict.findings.retain(|it| {
-            it.fails
-                || !(project.is_sound && OF_CLUSTER.contains(&it.kind)
-                    || it.kind == FindingKind::Exits && self.lacks_env_file(&it.subject.name))
-        });
-        // Drop outages and missing replicas of services whose tasks only end because they cannot be
-        // simulated. The report already says that they are not simulated.
-        let gaps = self.simulation.swarm().kernel.gaps.iter();
-        let stopped: Vec<&str> = gaps
-            .filter(|it| it.0 == GapKind::NotSimulated)
-            .map(|it| it.1)
-            .collect();
-        verdict.findings.retain(|it| {
-            !((it.kind.is_shortage() || it.kind == FindingKind::Outage)
-                && stopped.contains(&it.subject.name.as_str()))
-        });
+        self.drop_artificial_findings(verdict);
         for finding in &mut verdict.findings {
-            let services = self.services_of(finding);
-            let single = services.iter().find(|it| self.is_single(it));
-            let service = single.or(services.first()).map(|it| it.name());
-            finding.place = service.and_then(|it| self.place(it, keys_of(finding.kind)));
-            finding.review = Some(Box::new(FindingReview {
-                service: service.map(str::to_owned),
-                file: finding.place.as_ref().map(|it| it.file.clone()),
-                line: finding.place.as_ref().and_then(|it| it.line),
-                is_obvious: single.is_some_and(|it| self.follows_from_one_node(finding, it)),
-                may_scale: single.is_some_and(|it| {
-                    may_run_twice(it) && self.simulation.swarm().eligible_nodes(it).nth(1).is_some()
-                }),
-                ..FindingReview::default()
-            }));
-            if let Some(service) = services.first() {
-                // With several replicas, advise a shared volume instead of pinning, because no
-                // single node has all their data.
-                if finding.remedy == Some(message::keep_with_data()) && replicas(service) > Some(1)
-                {
-                    finding.remedy = Some(message::share_volume());
-                }
-                // This advice moves a task or changes its volume, which is why it is no tested fix.
-                if matches!(
-                    finding.kind,
-                    FindingKind::NeedsManager | FindingKind::SharedData
-                ) && has_local_data(&service.spec.task)
-                {
-                    finding.remedy = finding.kind.remedy().map(message::copy_data_first);
-                }
-                // For a possible one-off task, replace the usual advice of a forced update, which
-                // would run the task again.
-                if finding.kind == FindingKind::RestartsUsedUp && may_be_one_off(service) {
-                    finding.remedy = Some(message::restart_always());
-                }
-                // A label with an unset variable is not what will be deployed. Only `plan` asks
-                // about this very shell.
-                if finding.kind == FindingKind::Route && !self.is_of_deployment {
-                    finding.fails &= !self
-                        .written_items(service, &["deploy", "labels"])
-                        .iter()
-                        .any(|it| self.is_incomplete(it));
-                }
-                self.mark_if_intended(finding, service);
-                self.restore_relative_paths(finding, service);
-            }
+            self.mark_finding(finding);
         }
         verdict
             .findings
             .order_by_key(|it| std::cmp::Reverse(it.severity));
         verdict.count_findings();
-        let ending = verdict
+
+        let one_offs: Vec<String> = verdict
             .findings
             .iter()
-            .filter(|it| it.is_intended() && it.kind != FindingKind::Exits);
-        let ending: Vec<String> = ending.map(|it| it.subject.name.clone()).collect();
-        verdict.assume(AssumptionKind::OneOff, ending);
-        let later = std::mem::replace(&mut verdict.assumed, self.assumed.clone());
-        for one in later {
-            one.merge_into(&mut verdict.assumed);
+            .filter(|finding| finding.is_intended() && finding.kind != FindingKind::Exits)
+            .map(|finding| finding.subject.name.clone())
+            .collect();
+        verdict.assume(AssumptionKind::OneOff, one_offs);
+
+        // The project's assumptions come before those of the command.
+        let command_assumptions = std::mem::replace(&mut verdict.assumed, self.assumed.clone());
+        for assumption in command_assumptions {
+            assumption.merge_into(&mut verdict.assumed);
         }
-        verdict.fail(project.refusals().map(str::to_owned));
+        verdict.fail(self.project.refusals().map(str::to_owned));
+    }
+
+    /// Drops the findings that only stem from a generated cluster, a missing env file or a limit of
+    /// the simulator.
+    fn drop_artificial_findings(&self, verdict: &mut Verdict) {
+        let stems_from_setup = |finding: &RatedFinding| match finding.kind {
+            FindingKind::Exits => self.lacks_env_file(&finding.subject.name),
+            kind => self.project.is_sound && OF_CLUSTER.contains(&kind),
+        };
+        verdict
+            .findings
+            .retain(|finding| finding.fails || !stems_from_setup(finding));
+
+        // Drop outages and missing replicas of services whose tasks only end because they cannot be
+        // simulated. The report already says that they are not simulated.
+        let gaps = self.simulation.swarm().kernel.gaps.iter();
+        let unsimulated: Vec<&str> = gaps
+            .filter(|(kind, ..)| *kind == GapKind::NotSimulated)
+            .map(|(_, service, ..)| service)
+            .collect();
+        verdict.findings.retain(|finding| {
+            let lacks_tasks = finding.kind.is_shortage() || finding.kind == FindingKind::Outage;
+            !(lacks_tasks && unsimulated.contains(&finding.subject.name.as_str()))
+        });
+    }
+
+    /// Gives a finding its line and its review, and fits it to what the files say of its service.
+    fn mark_finding(&self, finding: &mut RatedFinding) {
+        // Of the services behind a route, blame one that runs on a single node.
+        let services = self.services_of(finding);
+        let single = services.iter().find(|it| self.runs_on_one_node(it));
+        let blamed = single.or(services.first()).map(|it| it.name());
+
+        finding.place = blamed.and_then(|name| self.place(name, keys_of(finding.kind)));
+        finding.review = Some(Box::new(FindingReview {
+            service: blamed.map(str::to_owned),
+            file: finding.place.as_ref().map(|it| it.file.clone()),
+            line: finding.place.as_ref().and_then(|it| it.line),
+            is_obvious: single.is_some_and(|it| self.follows_from_one_node(finding, it)),
+            may_scale: single.is_some_and(|it| self.may_scale(it)),
+            ..FindingReview::default()
+        }));
+
+        let Some(service) = services.first() else {
+            return;
+        };
+        adapt_remedy(finding, service);
+
+        // A label with an unset variable is not what will be deployed. Only `plan` asks about this
+        // very shell.
+        if finding.kind == FindingKind::Route && !self.is_of_deployment {
+            let labels = self.written_items(service, &["deploy", "labels"]);
+            if labels.iter().any(|label| self.has_unset_variable(label)) {
+                finding.fails = false;
+            }
+        }
+
+        self.mark_if_intended(finding, service);
+        self.restore_relative_paths(finding, service);
+    }
+
+    /// Whether a service could have another replica on another node.
+    fn may_scale(&self, service: &Service) -> bool {
+        let swarm = self.simulation.swarm();
+        may_run_twice(service) && swarm.eligible_nodes(service).nth(1).is_some()
     }
 
     /// Shows a relative path of a mount as it is written. Docker has resolved it against the folder
     /// of the simulated client.
     fn restore_relative_paths(&self, finding: &mut RatedFinding, service: &Service) {
-        for item in self
-            .written_items(service, &["volumes"])
-            .iter()
-            .filter(|it| it.starts_with(['.', '~']))
-        {
+        let mounts = &service.spec.task.container.mounts;
+        let items = self.written_items(service, &["volumes"]);
+        for item in items.iter().filter(|item| item.starts_with(['.', '~'])) {
             let mut parts = item.split(':');
-            let (written, target) = (
-                parts.next().unwrap_or_default(),
-                parts.next().unwrap_or_default(),
-            );
-            let mut mounts = service.spec.task.container.mounts.iter();
-            if let Some(mount) = mounts.find(|it| it.target == target) {
-                finding.message.edit_texts(&|text| {
-                    if *text == mount.source {
-                        written.clone_into(text);
-                    }
-                });
-                finding.text = finding.message.to_string().replace('\n', " / ");
-            }
+            let written_source = parts.next().unwrap_or_default();
+            let target = parts.next().unwrap_or_default();
+            let Some(mount) = mounts.iter().find(|it| it.target == target) else {
+                continue;
+            };
+
+            finding.message.edit_texts(&|text| {
+                if *text == mount.source {
+                    written_source.clone_into(text);
+                }
+            });
+            finding.text = finding.message.to_string().replace('\n', " / ");
         }
     }
 
@@ -310,34 +326,31 @@ impl<'p> StackReview<'p> {
         let Some(WrittenService { name, stack }) = self.services.get(service.name()) else {
             return Vec::new();
         };
-        let keys = stack.files.iter().filter_map(|it| {
-            self.outlines
-                .get(it.as_str())?
-                .key(&[&["services", name], keys].concat())
-        });
-        keys.flat_map(|it| it.items).collect()
+
+        let path = [&["services", name], keys].concat();
+        stack
+            .files
+            .iter()
+            .filter_map(|file| self.outlines.get(file.as_str())?.key(&path))
+            .flat_map(|key| key.items)
+            .collect()
     }
 
     /// Whether a text of the stack files names a variable that is not set.
-    fn is_incomplete(&self, text: &str) -> bool {
+    fn has_unset_variable(&self, text: &str) -> bool {
         let mut unset = self
             .assumed
             .iter()
             .filter(|it| it.is_of_variables())
             .flat_map(|it| &it.subjects);
-        unset.any(|it| text.contains(&format!("${it}")) || text.contains(&format!("${{{it}")))
+        unset.any(|name| text.contains(&format!("${name}")) || text.contains(&format!("${{{it}")))
     }
 
     /// Marks a finding as intended if the stack files ask for the behaviour, as with a one-off
     /// task.
     fn mark_if_intended(&self, finding: &mut RatedFinding, service: &Service) {
         use FindingKind as Kind;
-        let has_trouble = || {
-            SwarmObserver::of(&self.simulation)
-                .troubles(service)
-                .iter()
-                .any(|it| it.kind.is_shortage())
-        };
+
         match finding.kind {
             Kind::Outage
             | Kind::Short
@@ -347,23 +360,34 @@ impl<'p> StackReview<'p> {
             | Kind::EndsIfUnhealthy
             | Kind::OneTask
             | Kind::RunsTwice
-                if self.services.contains_key(service.name())
-                    && is_one_off(service)
-                    && !has_trouble() =>
+                if self.is_working_one_off(service) =>
             {
-                (finding.severity, finding.fails, finding.remedy) =
-                    (FindingSeverity::Low, false, None);
+                finding.severity = FindingSeverity::Low;
+                finding.fails = false;
+                finding.remedy = None;
             }
             Kind::Exits
-                if let Some(variable) =
-                    self.password_from_shell(service).filter(|_| !finding.fails) =>
+                if !finding.fails
+                    && let Some(variable) = self.password_from_shell(service) =>
             {
                 finding.remedy = Some(message::export_value(variable));
             }
             _ => return,
         }
+
         let review = finding.review.get_or_insert_default();
-        (review.is_intended, review.is_obvious) = (true, false);
+        review.is_intended = true;
+        review.is_obvious = false;
+    }
+
+    /// Whether a service of the files is meant to end, and lacks no tasks while nothing fails.
+    fn is_working_one_off(&self, service: &Service) -> bool {
+        if !self.services.contains_key(service.name()) || !is_one_off(service) {
+            return false;
+        }
+
+        let problems = SwarmObserver::of(&self.simulation).troubles(service);
+        !problems.iter().any(|problem| problem.kind.is_shortage())
     }
 
     /// Returns the variable that a well-known image lacks, if the files take it from the shell that
@@ -372,49 +396,47 @@ impl<'p> StackReview<'p> {
         let container = &service.spec.task.container;
         let image = WellKnownImage::of(container.origin())?;
         image.lacking(container)?;
-        self.written_items(service, &["environment"])
-            .into_iter()
-            .find_map(|entry| {
-                let (key, value) = entry.split_once('=').unwrap_or((&entry, "$"));
-                image
-                    .needs
-                    .iter()
-                    .find(|it| *it == key.trim_end_matches("_FILE") && value.contains('$'))
-                    .map(String::as_str)
-            })
+
+        let entries = self.written_items(service, &["environment"]);
+        entries.iter().find_map(|entry| {
+            let key = match entry.split_once('=') {
+                Some((key, value)) if value.contains('$') => key,
+                Some(_) => return None,
+                // An entry without a value takes it from the shell.
+                None => entry.as_str(),
+            };
+            let mut needed = image.needs.iter().map(String::as_str);
+            needed.find(|&variable| variable == key.trim_end_matches("_FILE"))
+        })
     }
 
     /// Whether a service may get a variable from a file that is missing here.
     pub(super) fn lacks_env_file(&self, service: &str) -> bool {
-        self.services
-            .get(service)
-            .is_some_and(|WrittenService { name, stack }| {
-                let files = compose::env_files(&self.project.client, &stack.files, name);
-                self.project
-                    .stand_ins
-                    .iter()
-                    .any(|it| files.contains(&it.0))
-            })
+        let Some(WrittenService { name, stack }) = self.services.get(service) else {
+            return false;
+        };
+
+        let env_files = compose::env_files(&self.project.client, &stack.files, name);
+        let mut missing = self.project.stand_ins.iter();
+        missing.any(|(path, _)| env_files.contains(path))
     }
 
     /// Returns the services that a finding is about. For a route, these are the service behind the
     /// proxy and then the proxy.
     fn services_of(&self, finding: &RatedFinding) -> Vec<&Service> {
         let name = finding.subject.name.as_str();
-        let names = match finding.subject.kind {
-            SubjectKind::Service => vec![name],
+        let mut names = Vec::new();
+        match finding.subject.kind {
+            SubjectKind::Service => names.push(name),
             SubjectKind::Client => {
-                let own = self.entrances.iter().filter(|it| it.name == name);
-                own.flat_map(|it| {
-                    it.upstream
-                        .as_deref()
-                        .into_iter()
-                        .chain([it.service.as_str()])
-                })
-                .collect()
+                for entrance in self.entrances.iter().filter(|it| it.name == name) {
+                    names.extend(entrance.upstream.as_deref());
+                    names.push(entrance.service.as_str());
+                }
             }
-            _ => Vec::new(),
-        };
+            _ => {}
+        }
+
         let store = &self.simulation.swarm().kernel.store;
         names
             .into_iter()
@@ -423,7 +445,7 @@ impl<'p> StackReview<'p> {
             .collect()
     }
 
-    fn is_single(&self, service: &Service) -> bool {
+    fn runs_on_one_node(&self, service: &Service) -> bool {
         service.spec.mode == ServiceMode::Replicated { replicas: 1 }
             || self.simulation.swarm().eligible_nodes(service).count() == 1
     }
@@ -461,9 +483,11 @@ impl<'p> StackReview<'p> {
         let WrittenService { name, stack } = self.services.get(service)?;
         let lines = stack.files.iter().filter_map(|file| {
             let path = [name.as_str()].into_iter().chain(keys.iter().copied());
-            Some((self.outlines.get(file.as_str())?.line_of(path)?, file))
+            let (depth, line) = self.outlines.get(file.as_str())?.line_of(path)?;
+            Some((depth, file, line))
         });
-        let ((_, line), file) = lines.max_by_key(|it| it.0.0)?;
+
+        let (_, file, line) = lines.max_by_key(|&(depth, ..)| depth)?;
         Some(FileLocation {
             file: self.project.relative(file),
             line: Some(line),
@@ -479,57 +503,93 @@ impl<'p> StackReview<'p> {
     ) -> (Document, Document) {
         let verdict = match subject {
             ReportSubject::Plan(plan) if plan.refusal.is_some() => {
-                let left_out: Vec<_> = self
-                    .project
-                    .refusals()
-                    .map(|it| ListItem::judged(Rating::Bad, it))
-                    .collect();
-                if !left_out.is_empty() {
-                    document.parts.insert(0, DocumentPart::List(left_out));
-                }
+                self.prepend_refusals(&mut document);
                 return (document.clone(), document);
             }
             ReportSubject::Plan(plan) => &plan.verdict,
             ReportSubject::Size(sizing) => &sizing.verdict,
             ReportSubject::Other(verdict, _) => verdict,
         };
-        let first = self.project.stacks.first().map(|it| FileLocation {
-            file: self.project.relative(&it.files[0]),
-            line: Some(1),
-        });
-        if let count @ 1.. = self.project.refusals().count() {
-            let all = self.project.stacks.len() + count;
-            document.headline = format!("Without {count} of {all} stacks: {}", document.headline);
+
+        let refused_count = self.project.refusals().count();
+        if refused_count > 0 {
+            let total = self.project.stacks.len() + refused_count;
+            document.headline = format!(
+                "Without {refused_count} of {total} stacks: {}",
+                document.headline
+            );
         }
-        // Point the report's test cases at the stack files, because the user has never seen the
-        // generated scenario.
-        for case in document
-            .cases
-            .iter_mut()
-            .filter(|it| first.is_some() && it.place.as_ref().is_none_or(|it| it.file.is_empty()))
-        {
-            let own = case
-                .name
-                .split([' ', ':'])
-                .find_map(|it| self.place(it, &[]));
-            case.place = own.or_else(|| first.clone());
-        }
-        let own = |is_tight| match subject {
+        self.place_test_cases(&mut document);
+
+        let kept_parts = |is_tight| match subject {
             ReportSubject::Plan(plan) => plan::folded_parts(plan, is_tight),
             ReportSubject::Size(sizing) => sizing::folded_parts(sizing),
-            ReportSubject::Other(_, note) => {
-                Vec::from_iter((!note.is_empty()).then(|| DocumentPart::Paragraph(note.to_owned())))
-            }
+            ReportSubject::Other(_, "") => Vec::new(),
+            ReportSubject::Other(_, note) => vec![DocumentPart::Paragraph(note.to_owned())],
         };
-        let folded = verdict.folded(document.clone(), &own);
-        (
-            if first.is_some() {
-                verdict.with_worst_first(document)
-            } else {
-                document
-            },
-            folded,
-        )
+        let short = verdict.folded(document.clone(), &kept_parts);
+        let full = if self.project.stacks.is_empty() {
+            document
+        } else {
+            verdict.with_worst_first(document)
+        };
+        (full, short)
+    }
+
+    /// Lists the stacks that were left out at the top of a report.
+    fn prepend_refusals(&self, document: &mut Document) {
+        let items: Vec<_> = self
+            .project
+            .refusals()
+            .map(|text| ListItem::judged(Rating::Bad, text))
+            .collect();
+        if !items.is_empty() {
+            document.parts.insert(0, DocumentPart::List(items));
+        }
+    }
+
+    /// Points the test cases of a report at the stack files, because the user has never seen the
+    /// generated scenario.
+    fn place_test_cases(&self, document: &mut Document) {
+        let Some(first_stack) = self.project.stacks.first() else {
+            return;
+        };
+        let first_line = FileLocation {
+            file: self.project.relative(&first_stack.files[0]),
+            line: Some(1),
+        };
+
+        for case in &mut document.cases {
+            if case.place.as_ref().is_none_or(|it| it.file.is_empty()) {
+                let mut words = case.name.split([' ', ':']);
+                let service_place = words.find_map(|word| self.place(word, &[]));
+                case.place = service_place.or_else(|| Some(first_line.clone()));
+            }
+        }
+    }
+}
+
+/// Replaces the general advice of a finding where it does not suit the service.
+fn adapt_remedy(finding: &mut RatedFinding, service: &Service) {
+    // With several replicas, advise a shared volume instead of pinning, because no single node has
+    // all their data.
+    if finding.remedy == Some(message::keep_with_data()) && replicas(service) > Some(1) {
+        finding.remedy = Some(message::share_volume());
+    }
+
+    match finding.kind {
+        // This advice moves a task or changes its volume, which is why it is no tested fix.
+        FindingKind::NeedsManager | FindingKind::SharedData
+            if has_local_data(&service.spec.task) =>
+        {
+            finding.remedy = finding.kind.remedy().map(message::copy_data_first);
+        }
+        // For a possible one-off task, replace the usual advice of a forced update, which would run
+        // the task again.
+        FindingKind::RestartsUsedUp if may_be_one_off(service) => {
+            finding.remedy = Some(message::restart_always());
+        }
+        _ => {}
     }
 }
 

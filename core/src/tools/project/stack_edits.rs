@@ -10,31 +10,39 @@ use crate::run::report::finding::StackEdit;
 use crate::shell::absolute;
 use crate::state::model::{MountType, SpecEdit, SpecRepair};
 
+/// The number of keys in the path of a service: `services` and its name.
+const SERVICE_DEPTH: usize = 2;
+
 impl StackProject {
     /// Returns the text of each file with its edits typed in, by the name that the edits give it.
     /// None if one of them has to be typed by hand.
     pub(super) fn edited_files(&self, edits: &[StackEdit]) -> Option<BTreeMap<String, String>> {
         let mut files = BTreeMap::new();
         for file in edits.iter().map(|it| &it.file).collect::<FlatSet<_>>() {
-            let own = edits
+            let tree_edits: Vec<_> = edits
                 .iter()
-                .filter(|it| it.file == *file)
-                .map(|it| TreeEdit {
-                    path: &it.path,
-                    yaml: match (it.is_flow, it.is_list) {
-                        (true, true) => format!("[{}]", it.yaml),
-                        (true, false) => format!("{{{}}}", it.yaml),
-                        (false, _) => it.yaml.clone(),
-                    },
-                    removed: it.removed_item.map(|it| it - 1),
-                });
+                .filter(|edit| edit.file == *file)
+                .map(tree_edit)
+                .collect();
             let text = self.files.get(&absolute(&self.folder, file))?;
-            files.insert(
-                file.clone(),
-                compose::rewrite(text, &own.collect::<Vec<_>>())?,
-            );
+            files.insert(file.clone(), compose::rewrite(text, &tree_edits)?);
         }
         Some(files)
+    }
+}
+
+fn tree_edit(edit: &StackEdit) -> TreeEdit<'_> {
+    let yaml = if !edit.is_flow {
+        edit.yaml.clone()
+    } else if edit.is_list {
+        format!("[{}]", edit.yaml)
+    } else {
+        format!("{{{}}}", edit.yaml)
+    };
+    TreeEdit {
+        path: &edit.path,
+        yaml,
+        removed: edit.removed_item.map(|number| number - 1),
     }
 }
 
@@ -49,100 +57,87 @@ impl StackReview<'_> {
         shown: &SpecEdit,
     ) -> Option<Vec<StackEdit>> {
         let written = self.services.get(service)?;
-        let mut keys: Value = serde_yaml::from_str(&shown.forms(service).keys).ok()?;
-        let spec = self
-            .simulation
-            .swarm()
-            .kernel
-            .store
-            .service_by_name(service)
-            .map(|it| &it.spec);
-        // A file need not spell out the order that its rollbacks have already.
-        if spec.is_some_and(|it| *edit == SpecEdit::Order(it.rollback.unwrap_or_default().order)) {
-            keys.get_mut("deploy")?
-                .as_object_mut()?
-                .remove("rollback_config");
-        }
+        let keys = self.keys_to_write(service, edit, shown)?;
+
+        // Follow the last key of each mapping down to the value that the edit sets.
         let mut path = vec!["services", written.name.as_str()];
         let mut leaf = &keys;
         while let Some((key, value)) = leaf.as_object().and_then(|it| it.iter().next_back()) {
             path.push(key);
             leaf = value;
         }
-        // Edit the file that has most of the key path. On a tie, take the last, because it
-        // overrides the earlier ones.
-        let files = written
-            .stack
-            .files
-            .iter()
-            .filter_map(|it| Some((it, self.outlines.get(it.as_str())?)));
-        let (file, outline) = files.max_by_key(|(_, it)| {
-            it.line_of(path[1..].iter().copied())
-                .map(|(depth, _)| depth)
-        })?;
-        if self
-            .project
-            .shared_files
-            .endangers_data(file, &written.name)
-        {
+
+        let file = self.file_to_edit(&written.stack.files, &path[1..])?;
+        let shared_files = &self.project.shared_files;
+        if shared_files.endangers_data(file, &written.name) {
             return None;
         }
 
+        // Old items are looked up by their real values, and new ones are written masked.
         let mut writer = self.writer(file)?;
-        let position = |path: &[&str], is_meant: &dyn Fn(&str) -> bool| {
-            outline.key(path)?.items.iter().position(|it| is_meant(it))
-        };
         match (edit, shown) {
             (
                 SpecEdit::Repair(SpecRepair::Constraint { old, .. }),
                 SpecEdit::Repair(SpecRepair::Constraint { new, .. }),
             ) => {
-                writer.push(
-                    &path,
-                    &json!(new.as_slice()),
-                    Some(position(&path, &|it| it == old)?),
-                );
+                let index = writer.item_index(&path, &|item| item == old)?;
+                writer.push(&path, &json!(new.as_slice()), Some(index));
             }
             (
                 SpecEdit::Repair(SpecRepair::Remount { old_target, .. }),
                 SpecEdit::Repair(SpecRepair::Remount { new, written, .. }),
             ) => {
-                writer.push(
-                    &path,
-                    leaf,
-                    Some(position(&path, &|it| {
-                        it.split(':').skip(1).any(|it| it == old_target)
-                    })?),
-                );
-                if new.kind == MountType::Volume && outline.key(&["volumes", written]).is_none() {
-                    let options = if *written == new.source {
-                        json!({"name": written})
-                    } else {
-                        json!({})
-                    };
-                    writer.merge(&[], &json!({"volumes": {written: options}}));
+                let index = writer.item_index(&path, &|item| mounts_at(item, old_target))?;
+                writer.push(&path, leaf, Some(index));
+                if new.kind == MountType::Volume {
+                    writer.declare_volume(written, &new.source);
                 }
             }
-            (SpecEdit::Repair(SpecRepair::Variable(name)), _)
-                if outline.key(&path[..3]).is_some_and(|it| it.is_list) =>
-            {
-                let old = position(&path[..3], &|it| it.split('=').next() == Some(name));
-                writer.push(&path[..3], &json!([format!("{name}=${{{name}}}")]), old);
+            (SpecEdit::Repair(SpecRepair::Variable(name)), _) => {
+                writer.pass_variable(&written.name, name, &keys);
             }
-            _ => writer.merge(&path[..2], &keys),
+            _ => writer.merge(&path[..SERVICE_DEPTH], &keys),
         }
         Some(writer.edits)
+    }
+
+    /// Returns the keys that an edit sets below its service in a stack file.
+    fn keys_to_write(&self, service: &str, edit: &SpecEdit, shown: &SpecEdit) -> Option<Value> {
+        let mut keys: Value = serde_yaml::from_str(&shown.forms(service).keys).ok()?;
+
+        // A file need not spell out the order that its rollbacks have already.
+        let store = &self.simulation.swarm().kernel.store;
+        if let Some(deployed) = store.service_by_name(service)
+            && *edit == SpecEdit::Order(deployed.spec.rollback.unwrap_or_default().order)
+        {
+            let deploy = keys.get_mut("deploy")?.as_object_mut()?;
+            deploy.remove("rollback_config");
+        }
+        Some(keys)
+    }
+
+    /// Returns the file that has most of a path below `services`. On a tie, that is the last,
+    /// because it overrides the earlier ones.
+    fn file_to_edit<'f>(&self, files: &'f [String], path: &[&str]) -> Option<&'f String> {
+        let (file, _) = files
+            .iter()
+            .filter_map(|file| Some((file, self.outlines.get(file.as_str())?)))
+            .max_by_key(|(_, outline)| {
+                outline
+                    .line_of(path.iter().copied())
+                    .map(|(depth, _)| depth)
+            })?;
+        Some(file)
     }
 
     /// Returns edits that raise the `version` of a service's stack files, if it is too old for
     /// `keys`. Docker requires the same version in all files of a stack.
     pub(super) fn write_version(&self, service: &str, keys: &str) -> Vec<StackEdit> {
-        let files = self
-            .services
-            .get(service)
-            .into_iter()
-            .flat_map(|it| &it.stack.files);
-        let edits = files.filter_map(|file| {
+        let Some(written) = self.services.get(service) else {
+            return Vec::new();
+        };
+
+        let edits = written.stack.files.iter().filter_map(|file| {
             let mut writer = self.writer(file)?;
             let version = writer
                 .outline
@@ -163,6 +158,11 @@ impl StackReview<'_> {
     }
 }
 
+/// Whether an item of `volumes`, such as `data:/var/lib/mysql:ro`, is mounted at `target`.
+pub(super) fn mounts_at(item: &str, target: &str) -> bool {
+    item.split(':').skip(1).any(|part| part == target)
+}
+
 /// Collects the edits of one file.
 struct EditWriter<'o> {
     file: String,
@@ -172,26 +172,65 @@ struct EditWriter<'o> {
 }
 
 impl EditWriter<'_> {
-    /// Writes keys into the mapping at a path. It descends into keys that the file has already,
-    /// because a user who pasted such a key would lose the values below it.
-    fn merge(&mut self, path: &[&str], keys: &Value) {
-        let mut own = Map::new();
-        for (key, value) in keys.as_object().into_iter().flatten() {
-            let below = [path, &[key]].concat();
-            match self.outline.key(&below) {
-                Some(known) if known.is_map && value.is_object() => self.merge(&below, value),
-                Some(known) if known.is_list && value.is_array() => self.push(&below, value, None),
-                _ => _ = own.insert(key.clone(), value.clone()),
-            }
+    /// Returns the index of the first matching item of the list at a path.
+    fn item_index(&self, path: &[&str], matches: &dyn Fn(&str) -> bool) -> Option<usize> {
+        let list = self.outline.key(path)?;
+        list.items.iter().position(|item| matches(item))
+    }
+
+    /// Adds the volume `key` at the top level, unless the file has it.
+    fn declare_volume(&mut self, key: &str, name_in_swarm: &str) {
+        if self.outline.key(&["volumes", key]).is_some() {
+            return;
         }
-        if !own.is_empty() {
-            self.push(path, &own.into(), None);
+
+        // Without `name`, the volume gets the prefix of the stack.
+        let options = if key == name_in_swarm {
+            json!({"name": key})
+        } else {
+            json!({})
+        };
+        self.merge(&[], &json!({"volumes": {key: options}}));
+    }
+
+    /// Passes a variable of the shell on to a service. `keys` do that if its `environment` is no
+    /// list.
+    fn pass_variable(&mut self, service: &str, name: &str, keys: &Value) {
+        let path = ["services", service, "environment"];
+        if self.outline.key(&path).is_some_and(|key| key.is_list) {
+            let old = self.item_index(&path, &|item| item.split('=').next() == Some(name));
+            self.push(&path, &json!([format!("{name}=${{{name}}}")]), old);
+        } else {
+            self.merge(&path[..SERVICE_DEPTH], keys);
         }
     }
 
+    /// Writes keys into the mapping at a path. It descends into keys that the file has already,
+    /// because a user who pasted such a key would lose the values below it.
+    fn merge(&mut self, path: &[&str], keys: &Value) {
+        let mut new_keys = Map::new();
+        for (key, value) in keys.as_object().into_iter().flatten() {
+            let below = [path, &[key]].concat();
+            match self.outline.key(&below) {
+                Some(existing) if existing.is_map && value.is_object() => self.merge(&below, value),
+                Some(existing) if existing.is_list && value.is_array() => {
+                    self.push(&below, value, None)
+                }
+                _ => {
+                    new_keys.insert(key.clone(), value.clone());
+                }
+            }
+        }
+
+        if !new_keys.is_empty() {
+            self.push(path, &new_keys.into(), None);
+        }
+    }
+
+    /// Adds an edit that writes `value` below a path, in the style that the file has there.
+    /// `removed` is the index of a list item that the value replaces.
     fn push(&mut self, path: &[&str], value: &Value, removed: Option<usize>) {
         let key = self.outline.key(path);
-        let owner = self.outline.key(&path[..path.len().min(2)]);
         let is_flow = key
             .as_ref()
             .and_then(|it| self.text.get(it.value_start..))
@@ -201,6 +240,14 @@ impl EditWriter<'_> {
         } else {
             serde_yaml::to_string(value).unwrap_or_default()
         };
+
+        // A value that stands above its service comes from an anchor.
+        let service = self.outline.key(&path[..path.len().min(SERVICE_DEPTH)]);
+        let is_shared = match (&key, service) {
+            (Some(key), Some(service)) => key.value_line < service.line,
+            _ => false,
+        };
+
         self.edits.push(StackEdit {
             file: self.file.clone(),
             path: path.iter().map(|&it| it.to_owned()).collect(),
@@ -209,25 +256,28 @@ impl EditWriter<'_> {
             is_flow,
             is_list: value.is_array(),
             removed_item: removed.map(|index| index + 1),
-            is_shared: key
-                .zip(owner)
-                .is_some_and(|(key, owner)| key.value_line < owner.line),
+            is_shared,
         });
     }
 }
 
 /// Returns what stands between the brackets of a list or a mapping in flow style.
 fn flow_entries(value: &Value) -> String {
-    let whole = |value: &Value| match value {
+    let entries: Vec<String> = match value {
+        Value::Array(items) => items.iter().map(flow_value).collect(),
+        Value::Object(fields) => fields
+            .iter()
+            .map(|(key, value)| format!("{key}: {}", flow_value(value)))
+            .collect(),
+        _ => Vec::new(),
+    };
+    entries.join(", ")
+}
+
+fn flow_value(value: &Value) -> String {
+    match value {
         Value::Array(_) => format!("[{}]", flow_entries(value)),
         Value::Object(_) => format!("{{{}}}", flow_entries(value)),
         _ => value.to_string(),
-    };
-    let items = value.as_array().into_iter().flatten().map(whole);
-    let entries = value
-        .as_object()
-        .into_iter()
-        .flatten()
-        .map(|(key, it)| format!("{key}: {}", whole(it)));
-    items.chain(entries).collect::<Vec<_>>().join(", ")
+    }
 }

@@ -283,7 +283,7 @@ impl RemedyChange {
 
         match self {
             Self::Pin { service, .. } => {
-                assumptions.extend(shared_volume_assumption(swarm, service))
+                assumptions.extend(shared_volume_assumption(swarm, service));
             }
             Self::ForcedUpdate(service) if has_one_replica(swarm, service) => {
                 assumptions.push(restart_assumption(service));

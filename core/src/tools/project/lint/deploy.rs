@@ -16,12 +16,14 @@ use crate::state::message::finding as message;
 use crate::tools::plan::{self, Deployment, PlanOptions, WATCH_NS};
 use crate::tools::project::StackProject;
 use crate::tools::project::cluster::cluster_for;
-use crate::tools::project::refusals::stand_in;
+use crate::tools::project::refusals::placeholder;
 
 /// What a made-up word begins with, so that it can be told from the words of the files.
 const PLACEHOLDER_PREFIX: &str = "unset-";
+/// The length of a made-up port number.
+const PLACEHOLDER_PORT_DIGITS: usize = 5;
 
-/// All files that a stack names get a stand-in if they are missing, so that the rest of it can be
+/// All files that a stack names get a placeholder if they are missing, so that the rest of it can be
 /// checked.
 pub(super) const FILE_USES: [FileUse; 3] = [FileUse::Secret, FileUse::Config, FileUse::Variables];
 
@@ -39,48 +41,31 @@ pub(super) struct LoneStack {
 }
 
 impl LoneStack {
-    /// `placeholder_count` counts the placeholders of all stacks, so that no two get the same port.
-    pub(super) fn of(
+    /// Takes one stack out of a project. `placeholder_count` counts the placeholders of all stacks,
+    /// so that no two get the same port.
+    pub(super) fn new(
         whole: &StackProject,
         stack: &Deployment,
         placeholder_count: &mut usize,
     ) -> Self {
-        let variables = whole.client.shell().variables();
-        let variables: Vec<_> = variables
+        let variables: Vec<_> = whole
+            .client
+            .shell()
+            .variables()
             .map(|(name, value)| (name.to_owned(), value.to_owned()))
             .collect();
+
         let (mut incomplete, _) = compose::stack_texts(&whole.client, &stack.files);
         incomplete.retain(|it| it.empty_variables().next().is_some());
         let unset: FlatSet<&String> = incomplete.iter().flat_map(StackText::unset).collect();
-        let placeholders = unset.into_iter().map(|name| {
+        let mut placeholders = Vec::new();
+        for name in unset {
             *placeholder_count += 1;
-            (
-                name.clone(),
-                stand_in(name, PLACEHOLDER_PREFIX, &incomplete, *placeholder_count),
-            )
-        });
-        let placeholders: Vec<_> = placeholders.collect();
-        let mut project =
-            StackProject::new(&whole.folder, &[&variables[..], &placeholders].concat());
-        project.stacks.push(stack.clone());
-        project.guessed_names.clone_from(&whole.guessed_names);
-        project.facts.clone_from(&whole.facts);
-        project.shared_files.clone_from(&whole.shared_files);
-        let named = compose::file_uses(&whole.client, &stack.files);
-        for path in stack.files.iter().chain(named.keys()) {
-            if let Some(text) = whole.files.get(path) {
-                project.give(path, text.clone());
-            }
+            let value = placeholder(name, PLACEHOLDER_PREFIX, &incomplete, *placeholder_count);
+            placeholders.push((name.clone(), value));
         }
-        project.stand_ins = (whole.stand_ins.iter())
-            .filter(|it| named.contains_key(&it.0))
-            .cloned()
-            .collect();
-        // A path with an unset variable names a file that could not be read, and may well exist.
-        let mut unread = compose::file_uses(&project.client, &stack.files);
-        unread.retain(|path, _| !named.contains_key(path));
-        project.missing = unread.into_iter().collect();
-        project.add_placeholder_files(&ParsedScenario::default(), &FILE_USES);
+
+        let project = project_of_stack(whole, stack, &[&variables[..], &placeholders].concat());
         Self {
             project,
             variables,
@@ -116,14 +101,21 @@ impl LoneStack {
 
     /// Returns a text with `${NAME}` in place of each made-up word, path and port.
     pub(super) fn with_variables(&self, text: &str) -> String {
-        let is_port = |value: &str| value.len() == 5 && value.parse::<u16>().is_ok();
-        let mut all: Vec<_> = (self.placeholders.iter())
-            .filter(|it| it.1.contains(PLACEHOLDER_PREFIX) || is_port(&it.1))
+        let is_port =
+            |value: &str| value.len() == PLACEHOLDER_PORT_DIGITS && value.parse::<u16>().is_ok();
+        let mut recognizable: Vec<_> = self
+            .placeholders
+            .iter()
+            .filter(|(_, value)| value.contains(PLACEHOLDER_PREFIX) || is_port(value))
             .collect();
-        all.order_by_key(|it| std::cmp::Reverse(it.1.len()));
-        all.iter().fold(text.to_owned(), |text, (name, value)| {
-            text.replace(value, &format!("${{{name}}}"))
-        })
+        // Replace the longest first, since one placeholder may contain another.
+        recognizable.order_by_key(|(_, value)| std::cmp::Reverse(value.len()));
+
+        let mut text = text.to_owned();
+        for (name, value) in recognizable {
+            text = text.replace(value, &format!("${{{name}}}"));
+        }
+        text
     }
 
     /// Returns the unset variables whose placeholder word or path is in a text.
@@ -131,11 +123,15 @@ impl LoneStack {
         &'s self,
         text: &'s str,
     ) -> impl Iterator<Item = &'s String> {
-        let used = self
-            .placeholders
+        self.placeholders
             .iter()
-            .filter(|it| it.1.contains(PLACEHOLDER_PREFIX) && text.contains(&it.1));
-        used.map(|it| &it.0)
+            .filter(|(_, value)| value.contains(PLACEHOLDER_PREFIX) && text.contains(value))
+            .map(|(name, _)| name)
+    }
+
+    /// Whether a text has the placeholder word or path of an unset variable.
+    pub(super) fn has_placeholder(&self, text: &str) -> bool {
+        self.placeholder_variables_in(text).next().is_some()
     }
 
     fn without_placeholders(&self) -> Self {
@@ -155,95 +151,126 @@ impl LoneStack {
             Ok(config) => config,
             Err(error) => return Some(error),
         };
+        if let Err(error) = compose::require_images(&config) {
+            return Some(error);
+        }
+
         let mut services = config.services.iter();
-        compose::require_images(&config)
-            .err()
-            .or_else(|| services.find_map(|it| compose::convert_service(stack, it, &config).err()))
+        services.find_map(|service| compose::convert_service(stack, service, &config).err())
     }
 
     /// Returns the finding for a failed deployment. It is a mistake unless a placeholder or the
     /// simulator may be to blame.
     fn refusal(&self, line: &FailedLine, options: &LintOptions) -> RatedFinding {
-        let (line, error) = (line.masked(&options.mask), self.file_error());
-        let text = self
-            .project
-            .relative(&line.error.split_whitespace().collect::<Vec<_>>().join(" "));
-        let refused = error
-            .as_ref()
-            .filter(|it| !it.file.is_empty())
-            .and_then(|it| Some((&it.file, it.span?.line)));
-        let (file, number) = refused
-            .filter(|it| it.1 > 0)
-            .unwrap_or((&self.deployment().files[0], 1));
-        let place = self.place(file, number);
+        let line = line.masked(&options.mask);
+        let words: Vec<&str> = line.error.split_whitespace().collect();
+        let text = self.project.relative(&words.join(" "));
+
+        let error = self.file_error();
+        let (file, line_number) = self.file_and_line_of(error.as_ref());
+        let place = self.place(file, line_number);
+        let unset = self.blamed_variables(line_number, &text);
+
+        let mut finding = if !unset.is_empty() {
+            let message = message::for_lack_of(message::not_checked(&text), &unset);
+            SwarmFinding::new(FindingKind::NotChecked, "", message)
+        } else if line.failure == Some(Failure::NotSimulated) {
+            SwarmFinding::new(FindingKind::NotChecked, "", message::not_checked(&text))
+        } else {
+            SwarmFinding::new(FindingKind::Refused, "", message::refused(&text))
+        };
+
+        let help = match error {
+            _ if !unset.is_empty() => None,
+            Some(error) => error.help.map(|help| options.mask.text(&help).into_owned()),
+            None => line.hint,
+        };
+        finding.remedy = help.map(|help| message::hint(&self.project.relative(&help)));
+
+        let is_mistake = finding.kind == FindingKind::Refused;
+        RatedFinding::from(finding)
+            .failing(is_mistake)
+            .at(Some(place))
+    }
+
+    /// Returns where an error is, or the start of the first file if that is not known.
+    fn file_and_line_of<'e>(&'e self, error: Option<&'e ComposeError>) -> (&'e str, u32) {
+        if let Some(error) = error
+            && let Some(span) = error.span
+            && !error.file.is_empty()
+            && span.line > 0
+        {
+            return (&error.file, span.line);
+        }
+        (&self.deployment().files[0], 1)
+    }
+
+    /// Returns the unset variables that are on the line of an error or in its text, sorted.
+    fn blamed_variables(&self, line_number: u32, error: &str) -> Vec<String> {
         // No value mends a `$` that docker cannot read.
-        let blamed = self
+        let on_line = self
             .incomplete
             .iter()
-            .filter(|it| it.line == number && !it.is_refused)
+            .filter(|text| text.line == line_number && !text.is_refused)
             .flat_map(StackText::unset);
-        let unset: FlatSet<String> = blamed
-            .chain(self.placeholder_variables_in(&text))
+        let names: FlatSet<String> = on_line
+            .chain(self.placeholder_variables_in(error))
             .cloned()
             .collect();
-        let unset: Vec<String> = unset.into_iter().collect();
-        let (kind, message) = match &unset[..] {
-            [] if line.failure != Some(Failure::NotSimulated) => {
-                (FindingKind::Refused, message::refused(&text))
-            }
-            [] => (FindingKind::NotChecked, message::not_checked(&text)),
-            _ => (
-                FindingKind::NotChecked,
-                message::for_lack_of(message::not_checked(&text), &unset),
-            ),
-        };
-        let help = error.map_or(line.hint, |it| {
-            it.help.map(|it| options.mask.text(&it).into_owned())
-        });
-        let finding = SwarmFinding {
-            remedy: help
-                .filter(|_| unset.is_empty())
-                .map(|it| message::hint(&self.project.relative(&it))),
-            ..SwarmFinding::new(kind, "", message)
-        };
-        RatedFinding::from(finding)
-            .failing(kind == FindingKind::Refused)
-            .at(Some(place))
+        names.into_iter().collect()
     }
 
     /// Returns docker's refusal for each config whose file is missing, unless its path has an unset
     /// variable.
     pub(super) fn missing_configs(&self) -> Vec<RatedFinding> {
-        let (files, mut found) = (&self.deployment().files, Vec::new());
-        let missing = || {
-            self.project
-                .stand_ins
-                .iter()
-                .filter(|it| it.1 == FileUse::Config)
-        };
-        for file in files.iter().filter(|_| missing().next().is_some()) {
-            for text in compose::stack_texts(&self.project.client, std::slice::from_ref(file)).0 {
+        let missing: Vec<&String> = self
+            .project
+            .stand_ins
+            .iter()
+            .filter(|(_, usage)| *usage == FileUse::Config)
+            .map(|(path, _)| path)
+            .collect();
+        if missing.is_empty() {
+            return Vec::new();
+        }
+
+        let files = &self.deployment().files;
+        let mut findings = Vec::new();
+        for file in files {
+            let (texts, _) = compose::stack_texts(&self.project.client, std::slice::from_ref(file));
+            for text in texts {
+                let is_in_configs = text.path.first().is_some_and(|key| key == "configs");
                 let path = absolute(directory(&files[0]), &text.expanded);
-                if text.path.first().is_some_and(|it| it == "configs")
-                    && missing().any(|it| it.0 == path)
-                    && self.placeholder_variables_in(&path).next().is_none()
-                {
-                    let error = format!(
-                        "open {}: no such file or directory",
-                        self.project.relative(&path)
-                    );
-                    let mut finding =
-                        SwarmFinding::new(FindingKind::Refused, "", message::refused(&error));
-                    finding.remedy = Some(message::create_config());
-                    found.push(
-                        RatedFinding::from(finding)
-                            .failing(true)
-                            .at(Some(self.place(file, text.line))),
-                    );
+                if is_in_configs && missing.contains(&&path) && !self.has_placeholder(&path) {
+                    findings.push(self.missing_config(&path, self.place(file, text.line)));
                 }
             }
         }
-        found
+        findings
+    }
+
+    fn missing_config(&self, path: &str, place: FileLocation) -> RatedFinding {
+        let path = self.project.relative(path);
+        let error = format!("open {path}: no such file or directory");
+        let mut finding = SwarmFinding::new(FindingKind::Refused, "", message::refused(&error));
+        finding.remedy = Some(message::create_config());
+        RatedFinding::from(finding).failing(true).at(Some(place))
+    }
+
+    /// Deploys the stack to a swarm of its own. The error is the finding that says why it does not
+    /// run.
+    fn deploy(&self, options: &LintOptions) -> Result<LintSwarm, Box<RatedFinding>> {
+        let swarm = LintSwarm::deploy(&[self], options).map_err(|why| {
+            let message = message::not_checked(&options.mask.text(&why));
+            let finding = SwarmFinding::new(FindingKind::NotChecked, "", message);
+            let place = self.place(&self.deployment().files[0], 1);
+            Box::new(RatedFinding::from(finding).at(Some(place)))
+        })?;
+
+        match &swarm.failures[0] {
+            Some(line) => Err(Box::new(self.refusal(line, options))),
+            None => Ok(swarm),
+        }
     }
 
     pub(super) fn place(&self, path: &str, line: u32) -> FileLocation {
@@ -252,6 +279,39 @@ impl LoneStack {
             line: Some(line),
         }
     }
+}
+
+/// Returns a project with only one stack of `whole`, its files, and these variables.
+fn project_of_stack(
+    whole: &StackProject,
+    stack: &Deployment,
+    variables: &[(String, String)],
+) -> StackProject {
+    let mut project = StackProject::new(&whole.folder, variables);
+    project.stacks.push(stack.clone());
+    project.guessed_names.clone_from(&whole.guessed_names);
+    project.facts.clone_from(&whole.facts);
+    project.shared_files.clone_from(&whole.shared_files);
+
+    let referred = compose::file_uses(&whole.client, &stack.files);
+    for path in stack.files.iter().chain(referred.keys()) {
+        if let Some(text) = whole.files.get(path) {
+            project.give(path, text.clone());
+        }
+    }
+    project.stand_ins = whole
+        .stand_ins
+        .iter()
+        .filter(|(path, _)| referred.contains_key(path))
+        .cloned()
+        .collect();
+
+    // A path with an unset variable names a file that could not be read, and may well exist.
+    let mut unread = compose::file_uses(&project.client, &stack.files);
+    unread.retain(|path, _| !referred.contains_key(path));
+    project.missing = unread.into_iter().collect();
+    project.add_placeholder_files(&ParsedScenario::default(), &FILE_USES);
+    project
 }
 
 /// A swarm on which stacks were deployed, and which has settled.
@@ -264,39 +324,21 @@ pub(super) struct LintSwarm {
 
 impl LintSwarm {
     /// Deploys stacks in this order. The error says why no swarm could be made for them.
-    pub(super) fn of(stacks: &[&LoneStack], options: &LintOptions) -> Result<Self, String> {
-        let parts = || {
-            stacks
-                .iter()
-                .map(|it| (&it.project.client, it.deployment()))
-        };
-        let specs: Vec<_> = parts()
-            .flat_map(|(client, it)| plan::specs_of(client, &it.stack, &it.files))
-            .collect();
-        let (mut cluster, _) =
-            cluster_for(&specs, options.nodes, options.node_size).map_err(|it| it.to_string())?;
-        cluster.set_mask(options.mask.clone());
-        let mut created = Vec::new();
-        for stack in stacks {
-            let (client, deployment) = (&stack.project.client, stack.deployment());
-            plan::assume_external(&mut cluster, client, &deployment.files, &created);
-            created.extend(deployment.networks(client).0);
-            cluster.files.extend(stack.project.files.clone());
-        }
-        cluster
-            .environment
-            .extend(stacks.iter().take(1).flat_map(|it| it.variables.clone()));
+    pub(super) fn deploy(stacks: &[&LoneStack], options: &LintOptions) -> Result<Self, String> {
+        let cluster = generate_cluster(stacks, options)?;
         let run = RunOptions {
             untraced: true,
             forget_past: true,
             ..RunOptions::default()
         };
         let mut simulation = Simulation::start(&cluster, &run).map_err(|it| it.to_string())?;
+
         let failures = stacks
             .iter()
             .map(|stack| run_line(&mut simulation, &cluster, &stack.deploy_line(&cluster)))
             .collect();
         settle(&mut simulation);
+
         match simulation.over_budget() {
             Some((_, why)) => Err(why),
             None => Ok(Self {
@@ -306,6 +348,37 @@ impl LintSwarm {
             }),
         }
     }
+}
+
+/// Generates a cluster with the nodes, external objects, files and variables that stacks need.
+fn generate_cluster(
+    stacks: &[&LoneStack],
+    options: &LintOptions,
+) -> Result<ParsedScenario, String> {
+    let mut specs = Vec::new();
+    for lone in stacks {
+        let Deployment { stack, files, .. } = lone.deployment();
+        specs.extend(plan::specs_of(&lone.project.client, stack, files));
+    }
+    let (mut cluster, _) =
+        cluster_for(&specs, options.nodes, options.node_size).map_err(|it| it.to_string())?;
+    cluster.set_mask(options.mask.clone());
+
+    let mut created_networks = Vec::new();
+    for lone in stacks {
+        let client = &lone.project.client;
+        let deployment = lone.deployment();
+        plan::assume_external(&mut cluster, client, &deployment.files, &created_networks);
+        let (networks, _) = deployment.networks(client);
+        created_networks.extend(networks);
+        cluster.files.extend(lone.project.files.clone());
+    }
+
+    // The caller's variables are the same for all stacks.
+    if let Some(first) = stacks.first() {
+        cluster.environment.extend(first.variables.clone());
+    }
+    Ok(cluster)
 }
 
 /// Types a line at the first manager, and waits for its end. Returns it if it has failed.
@@ -321,8 +394,8 @@ pub(super) fn run_line(
 }
 
 pub(super) fn settle(simulation: &mut Simulation) {
-    simulation.run_while(watch_limit(simulation), |it| {
-        !it.is_quiet() && !it.has_only_endless_loops()
+    simulation.run_while(watch_limit(simulation), |run| {
+        !run.is_quiet() && !run.has_only_endless_loops()
     });
 }
 
@@ -340,29 +413,17 @@ pub(super) struct DeployedStack {
 impl DeployedStack {
     /// Deploys a stack with placeholders for its unset variables. If docker refuses those, the
     /// variables stay empty.
-    pub(super) fn of(mut lone: LoneStack, options: &LintOptions) -> Self {
+    pub(super) fn deploy(mut lone: LoneStack, options: &LintOptions) -> Self {
         lone.project.is_sound = options.nodes.is_none();
         lone.project.node_size = Some(options.node_size);
-        let swarm = match LintSwarm::of(&[&lone], options) {
-            Ok(swarm) => match &swarm.failures[0] {
-                Some(line) => Err(lone.refusal(line, options)),
-                None => Ok(swarm),
-            },
-            Err(why) => {
-                let finding = SwarmFinding::new(
-                    FindingKind::NotChecked,
-                    "",
-                    message::not_checked(&options.mask.text(&why)),
-                );
-                Err(RatedFinding::from(finding)
-                    .at(Some(lone.place(&lone.deployment().files[0], 1))))
+
+        let swarm = lone.deploy(options);
+        if swarm.is_err() && !lone.placeholders.is_empty() {
+            let with_empty_variables = Self::deploy(lone.without_placeholders(), options);
+            if with_empty_variables.swarm.is_ok() {
+                return with_empty_variables;
             }
-        };
-        let plain = (swarm.is_err() && !lone.placeholders.is_empty())
-            .then(|| Self::of(lone.without_placeholders(), options));
-        plain.filter(|it| it.swarm.is_ok()).unwrap_or(Self {
-            lone,
-            swarm: swarm.map_err(Box::new),
-        })
+        }
+        Self { lone, swarm }
     }
 }

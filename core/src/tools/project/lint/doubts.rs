@@ -142,10 +142,10 @@ pub(super) fn may_need_no_password(service: &Service) -> bool {
                     | [12, ..=1, _]
             )
         }),
-        // It restores a backup from there, with the passwords in it.
+        // MariaDB restores a backup from its folder of init scripts, with the passwords in it.
         Some("mariadb") => container.mounts.iter().any(|mount| {
-            let rest = mount.target.strip_prefix("/docker-entrypoint-initdb.d");
-            rest.is_some_and(|it| matches!(it, "" | "/") || it.contains(".tar"))
+            let below = mount.target.strip_prefix("/docker-entrypoint-initdb.d");
+            below.is_some_and(|it| matches!(it, "" | "/") || it.contains(".tar"))
         }),
         _ => false,
     }

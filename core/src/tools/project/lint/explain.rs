@@ -33,6 +33,7 @@ pub fn explanation(kind: FindingKind) -> String {
     let examples: Vec<KindExample> =
         serde_yaml::from_str(include_str!("examples.yaml")).unwrap_or_default();
     let example = examples.into_iter().find(|it| it.kind == kind);
+
     let mut text = format!("{}: {}\n\n", kind.as_str(), kind.about());
     let unless = example.as_ref().and_then(|it| it.unless.as_ref());
     let _ = match unless {
@@ -52,22 +53,29 @@ pub fn explanation(kind: FindingKind) -> String {
     if let Some(remedy) = kind.remedy() {
         let _ = writeln!(text, "What helps: {remedy}.");
     }
-    if let Some(KindExample {
-        stack,
-        beside,
-        command,
-        shows,
-        ..
-    }) = example
-    {
-        for (name, file) in [("shop.yml".to_owned(), stack)].into_iter().chain(beside) {
-            let _ = writeln!(text, "\nSave this as {name}:\n");
-            text.extend(file.lines().flat_map(|it| ["    ", it, "\n"]));
-        }
-        let _ = writeln!(
-            text,
-            "\nThis command plays it, and says \"{shows}\":\n\n    swarmlab {command}"
-        );
+
+    if let Some(example) = &example {
+        write_example(&mut text, example);
     }
     text
+}
+
+fn write_example(text: &mut String, example: &KindExample) {
+    write_file(text, "shop.yml", &example.stack);
+    if let Some((name, content)) = &example.beside {
+        write_file(text, name, content);
+    }
+
+    let KindExample { command, shows, .. } = example;
+    let _ = writeln!(
+        text,
+        "\nThis command plays it, and says \"{shows}\":\n\n    swarmlab {command}"
+    );
+}
+
+fn write_file(text: &mut String, name: &str, content: &str) {
+    let _ = writeln!(text, "\nSave this as {name}:\n");
+    for line in content.lines() {
+        let _ = writeln!(text, "    {line}");
+    }
 }

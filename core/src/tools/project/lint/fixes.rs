@@ -11,11 +11,16 @@ use crate::base::collections::FlatMap;
 use crate::docker::compose;
 use crate::run::report::finding::{Advice, FindingKind, RatedFinding, StackEdit};
 use crate::run::report::verdict::Verdict;
+use crate::run::simulation::Simulation;
 use crate::shell::absolute;
 use crate::tools::remedy::{ProposedFix, RestartRisk, TrialCluster, updates_and_drains};
 
 /// A change, and the mistake that it is meant to remove.
-type FixAttempt = (Weakness, Advice);
+#[derive(Clone, PartialEq)]
+struct FixAttempt {
+    mistake: Weakness,
+    advice: Advice,
+}
 
 /// A version of a stack's files.
 struct StackVersion<'s> {
@@ -23,7 +28,7 @@ struct StackVersion<'s> {
     edited: Option<DeployedStack>,
     given: &'s DeployedStack,
     mistakes: Vec<RatedFinding>,
-    /// The changes that have led to it.
+    /// The changes that have led to this version.
     fixes: Vec<FixAttempt>,
     /// Whether the fixes are applied together, and not chosen one by one.
     is_for_patch: bool,
@@ -50,80 +55,44 @@ pub(super) fn test_selected(
         return Vec::new();
     }
 
-    let is_meant = &|mistake: &Weakness| only.is_none_or(|it| it == mistake);
-    let mut version = StackVersion {
+    let given = StackVersion {
         edited: None,
         given: stack,
         mistakes: mistakes(stack),
         fixes: Vec::new(),
         is_for_patch: only.is_none(),
     };
-    let (mut rejected, mut has_changed) = (Vec::new(), false);
-    loop {
-        let attempts = version.attempts(is_meant, &rejected);
-        // A success may have cleared the way for a change that has failed. Each removes a mistake,
-        // so this ends.
-        if attempts.is_empty() && has_changed && !rejected.is_empty() {
-            (rejected, has_changed) = (Vec::new(), false);
-        } else if attempts.is_empty() {
-            break;
-        }
-        let mut batches = vec![&attempts[..]];
-        while let Some(batch) = batches.pop().filter(|it| !it.is_empty()) {
-            let edited = version.edited_by(batch, options);
-            let futile = edited
-                .as_ref()
-                .map(|it| it.still_looping(batch))
-                .unwrap_or_default();
-            if !futile.is_empty() {
-                rejected.extend(futile);
-                break;
-            }
+    let fixed = given.fix_all(&|mistake| only.is_none_or(|it| it == mistake), options);
 
-            match (
-                edited.and_then(|it| version.fixed(it, batch, options)),
-                batch,
-            ) {
-                (Some(fixed), _) => {
-                    (version, has_changed) = (fixed, true);
-                    // The other attempts were worked out for the files before this change.
-                    break;
-                }
-                (None, [one]) => rejected.push(one.clone()),
-                (None, _) => batches.extend(<[_; 2]>::from(batch.split_at(batch.len() / 2))),
-            }
-        }
-    }
-    for finding in findings
-        .iter_mut()
-        .filter(|it| it.fails && !version.has(&weakness(it)))
-    {
-        let own = weakness(finding);
-        let exact = version.fixes.iter().find(|it| it.0 == own);
-        let advice = exact.or(version.fixes.iter().find(|it| it.0.1 == own.1));
-        if let (Some(review), Some((_, advice))) = (
-            &mut finding.review,
-            advice.filter(|_| own.0 != FindingKind::Route),
-        ) {
+    for finding in findings.iter_mut().filter(|it| it.fails) {
+        if let Some(advice) = fixed.advice_against(&weakness(finding))
+            && let Some(review) = &mut finding.review
+        {
             review.change = Some(advice.clone());
         }
     }
-    let (old, new) = (&stack.lone.project, &version.stack().lone.project);
-    let files = stack.lone.deployment().files.iter().filter_map(|path| {
-        let texts = (old.files.get(path)?.clone(), new.files.get(path)?.clone());
-        (texts.0 != texts.1).then(|| FixedFile {
-            path: old.relative(path),
-            old: texts.0,
-            new: texts.1,
+    changed_files(&stack.lone, &fixed.stack().lone)
+}
+
+fn changed_files(given: &LoneStack, fixed: &LoneStack) -> Vec<FixedFile> {
+    let paths = given.deployment().files.iter();
+    paths
+        .filter_map(|path| {
+            let old = given.project.files.get(path)?;
+            let new = fixed.project.files.get(path)?;
+            (old != new).then(|| FixedFile {
+                path: given.project.relative(path),
+                old: old.clone(),
+                new: new.clone(),
+            })
         })
-    });
-    files.collect()
+        .collect()
 }
 
 fn mistakes(stack: &DeployedStack) -> Vec<RatedFinding> {
-    let mut found = stack.findings(&mut Verdict::empty(), CrossStackContext::default());
-    found.retain(|it| it.fails);
-    found
+    let mut findings = stack.findings(&mut Verdict::empty(), CrossStackContext::default());
+    findings.retain(|it| it.fails);
+    findings
 }
 
 impl StackVersion<'_> {
@@ -131,8 +100,81 @@ impl StackVersion<'_> {
         self.edited.as_ref().unwrap_or(self.given)
     }
 
-    fn has(&self, meant: &Weakness) -> bool {
-        self.mistakes.iter().any(|it| weakness(it) == *meant)
+    fn has(&self, mistake: &Weakness) -> bool {
+        self.mistakes.iter().any(|it| weakness(it) == *mistake)
+    }
+
+    fn has_new_mistake(&self, earlier: &Self) -> bool {
+        self.mistakes.iter().any(|it| !earlier.has(&weakness(it)))
+    }
+
+    /// Applies fixes for the selected mistakes until no further one passes.
+    fn fix_all(mut self, is_selected: &dyn Fn(&Weakness) -> bool, options: &LintOptions) -> Self {
+        let mut rejected = Vec::new();
+        let mut has_changed = false;
+        loop {
+            let attempts = self.attempts(is_selected, &rejected);
+            if attempts.is_empty() {
+                if !has_changed || rejected.is_empty() {
+                    return self;
+                }
+                // A success may have cleared the way for a change that has failed. Each removes a
+                // mistake, so this ends.
+                rejected.clear();
+                has_changed = false;
+            } else if let Some(fixed) = self.bisect(&attempts, &mut rejected, options) {
+                self = fixed;
+                has_changed = true;
+            }
+        }
+    }
+
+    /// Tries the attempts together, and halves each batch that fails. Returns the version with the
+    /// first batch that passes, and adds the attempts that fail by themselves to `rejected`.
+    fn bisect(
+        &self,
+        attempts: &[FixAttempt],
+        rejected: &mut Vec<FixAttempt>,
+        options: &LintOptions,
+    ) -> Option<Self> {
+        let mut batches = vec![attempts];
+        while let Some(batch) = batches.pop() {
+            if let Some(edited) = self.edited_by(batch, options) {
+                let futile = edited.still_looping(batch);
+                if !futile.is_empty() {
+                    rejected.extend(futile);
+                    return None;
+                }
+                if let Some(fixed) = self.accept(edited, batch, options) {
+                    // The other attempts were worked out for the files before this change.
+                    return Some(fixed);
+                }
+            }
+
+            if let [attempt] = batch {
+                rejected.push(attempt.clone());
+            } else {
+                let (first_half, second_half) = batch.split_at(batch.len() / 2);
+                batches.push(first_half);
+                batches.push(second_half);
+            }
+        }
+        None
+    }
+
+    /// Returns the change that has removed a mistake: its own fix, or else another of its service.
+    /// A mistake in a route gets none.
+    fn advice_against(&self, mistake: &Weakness) -> Option<&Advice> {
+        if self.has(mistake) || mistake.kind == FindingKind::Route {
+            return None;
+        }
+
+        let exact = self.fixes.iter().find(|fix| fix.mistake == *mistake);
+        let of_service = self
+            .fixes
+            .iter()
+            .find(|fix| fix.mistake.subject == mistake.subject);
+        exact.or(of_service).map(|fix| &fix.advice)
     }
 
     /// Whether a fix may be offered. A patch is piped into git unread, so it must risk no data. A
@@ -151,7 +193,7 @@ impl StackVersion<'_> {
         let commands: Vec<&str> = self
             .fixes
             .iter()
-            .filter_map(|(_, advice)| advice.preparation.as_deref())
+            .filter_map(|fix| fix.advice.preparation.as_deref())
             .collect();
         let running = self.given.swarm.as_ref();
         running.is_ok_and(|it| redeploy::is_harmless(it, &commands, &self.stack().lone))
@@ -160,13 +202,14 @@ impl StackVersion<'_> {
     /// Returns the next change to try for each service that has one of the selected mistakes.
     fn attempts(
         &self,
-        is_meant: &dyn Fn(&Weakness) -> bool,
+        is_selected: &dyn Fn(&Weakness) -> bool,
         rejected: &[FixAttempt],
     ) -> Vec<FixAttempt> {
         let Ok(deployed) = &self.stack().swarm else {
             return Vec::new();
         };
-        let (review, verdict) = (self.stack().review(deployed), Verdict::empty());
+        let review = self.stack().review(deployed);
+        let verdict = Verdict::empty();
         let cluster = TrialCluster {
             input: &review,
             scenario: &deployed.cluster,
@@ -174,25 +217,35 @@ impl StackVersion<'_> {
             before: deployed.simulation.swarm(),
             verdict: &verdict,
         };
+
         let mut attempts: FlatMap<&str, FixAttempt> = FlatMap::new();
-        for finding in self.mistakes.iter().filter(|it| is_meant(&weakness(it))) {
-            // Of the databases that share their data, one can keep it.
+        for finding in self.mistakes.iter().filter(|it| is_selected(&weakness(it))) {
+            let service = finding.subject.name.as_str();
+            // Of the databases that share their data, one can keep it. So they share one key, and
+            // are fixed one at a time.
             let key = if finding.kind == FindingKind::SharedData {
                 ""
             } else {
-                &finding.subject.name
+                service
             };
-            if attempts.contains_key(key)
-                || attempts.values().any(|it| it.0.1 == finding.subject.name)
-            {
+            let has_attempt = attempts.contains_key(key)
+                || attempts.values().any(|it| it.mistake.subject == service);
+            if has_attempt {
                 continue;
             }
-            let mut all = cluster
+
+            let untried = cluster
                 .proposals(finding)
                 .into_iter()
                 .filter(|fix| self.may_offer(fix, finding))
-                .map(|fix| (weakness(finding), fix.advice));
-            attempts.extend(all.find(|it| !rejected.contains(it)).map(|it| (key, it)));
+                .map(|fix| FixAttempt {
+                    mistake: weakness(finding),
+                    advice: fix.advice,
+                })
+                .find(|attempt| !rejected.contains(attempt));
+            if let Some(attempt) = untried {
+                attempts.insert(key, attempt);
+            }
         }
         attempts.into_values().collect()
     }
@@ -202,65 +255,74 @@ impl StackVersion<'_> {
     fn still_looping(&self, attempts: &[FixAttempt]) -> Vec<FixAttempt> {
         attempts
             .iter()
-            .filter(|(mistake, _)| mistake.0 == FindingKind::Loop && self.has(mistake))
+            .filter(|it| it.mistake.kind == FindingKind::Loop && self.has(&it.mistake))
             .cloned()
             .collect()
     }
 
     /// Returns `next`, the version with these changes, if they pass. A mistake that only shows with
     /// them has to go as well, as when a service can run for the first time.
-    fn fixed(
+    fn accept(
         &self,
         mut next: Self,
         attempts: &[FixAttempt],
         options: &LintOptions,
     ) -> Option<Self> {
-        let is_new = |it: &Weakness| !self.has(it);
-        if next.mistakes.iter().any(|it| is_new(&weakness(it))) {
-            let more = Some(next.attempts(&is_new, &[])).filter(|it| !it.is_empty())?;
-            next = next.edited_by(&more, options)?;
-            next.fixes.truncate(self.fixes.len() + attempts.len());
-            for ((_, service), advice) in more {
-                let mut causes = next.fixes[self.fixes.len()..].iter_mut();
-                let (_, cause) = causes.find(|it| it.0.1 == service)?;
-                cause.what = format!("{}, and {}", cause.what, advice.what);
-                cause.preparation = cause.preparation.take().or(advice.preparation);
-                cause.edits.extend(advice.edits);
-                cause.costs.extend(advice.costs);
-                cause.assumes = [cause.assumes.take(), advice.assumes]
-                    .into_iter()
-                    .flatten()
-                    .reduce(|first, second| format!("{first}, and that {second}"));
-            }
+        if next.has_new_mistake(self) {
+            next = self.with_follow_up_fixes(&next, options)?;
         }
-        let [before, after] =
-            [self, &next].map(|it| it.stack().swarm.as_ref().ok().map(|it| &it.simulation));
-        let (before, after) = before.zip(after)?;
-        let is_cured = |((kind, service), _): &FixAttempt| {
-            !next.has(&(*kind, service.clone()))
-                && (updates_and_drains(after, service)
-                    || *kind != FindingKind::UpdateStuck && !updates_and_drains(before, service))
+
+        let before = &self.stack().swarm.as_ref().ok()?.simulation;
+        let after = &next.stack().swarm.as_ref().ok()?.simulation;
+        let is_cured = |attempt: &FixAttempt| {
+            !next.has(&attempt.mistake) && stays_operable(&attempt.mistake, before, after)
         };
-        let adds_mistake = next.mistakes.iter().any(|it| is_new(&weakness(it)));
-        (!adds_mistake && attempts.iter().all(is_cured) && next.is_harmless()).then_some(next)
+
+        let passes =
+            !next.has_new_mistake(self) && attempts.iter().all(is_cured) && next.is_harmless();
+        passes.then_some(next)
     }
 
+    /// Fixes the mistakes that are new in `next`. Each such fix becomes a part of the change to its
+    /// service that has led to `next`. Returns `None` if there is no fix, or no such change.
+    fn with_follow_up_fixes(&self, next: &Self, options: &LintOptions) -> Option<Self> {
+        let follow_ups = next.attempts(&|mistake| !self.has(mistake), &[]);
+        if follow_ups.is_empty() {
+            return None;
+        }
+
+        let mut version = next.edited_by(&follow_ups, options)?;
+        version.fixes.truncate(next.fixes.len());
+        let new_fixes = &mut version.fixes[self.fixes.len()..];
+        for follow_up in follow_ups {
+            let cause = new_fixes
+                .iter_mut()
+                .find(|fix| fix.mistake.subject == follow_up.mistake.subject)?;
+            append_advice(&mut cause.advice, follow_up.advice);
+        }
+        Some(version)
+    }
+
+    /// Types the attempts into the files, each with its comment, and lints the result. Returns
+    /// `None` if an edit has to be typed by hand.
     fn edited_by(&self, attempts: &[FixAttempt], options: &LintOptions) -> Option<Self> {
         let mut lone = self.stack().lone.clone();
-        let edits = attempts.iter().flat_map(|it| &it.1.edits);
-        let edits: Vec<_> = edits
-            .map(|it| StackEdit {
-                yaml: lone.with_variables(&it.yaml),
-                ..it.clone()
+        let edits: Vec<_> = attempts
+            .iter()
+            .flat_map(|attempt| &attempt.advice.edits)
+            .map(|edit| StackEdit {
+                yaml: lone.with_variables(&edit.yaml),
+                ..edit.clone()
             })
             .collect();
         let mut files = lone.project.edited_files(&edits)?;
 
-        for (_, advice) in attempts {
+        for FixAttempt { advice, .. } in attempts {
             let edit = advice.edits.first()?;
+            let service = edit.path.get(1)?;
             let lines = comment_lines(advice, &lone);
             let lines: Vec<&str> = lines.iter().map(String::as_str).collect();
-            let text = compose::comment_on(files.get(&edit.file)?, edit.path.get(1)?, &lines)?;
+            let text = compose::comment_on(files.get(&edit.file)?, service, &lines)?;
             files.insert(edit.file.clone(), text);
         }
 
@@ -268,7 +330,7 @@ impl StackVersion<'_> {
             lone.project
                 .give(&absolute(&lone.project.folder, &file), text);
         }
-        let edited = DeployedStack::of(lone, options);
+        let edited = DeployedStack::deploy(lone, options);
         Some(Self {
             mistakes: mistakes(&edited),
             edited: Some(edited),
@@ -277,6 +339,26 @@ impl StackVersion<'_> {
             is_for_patch: self.is_for_patch,
         })
     }
+}
+
+/// Whether the service of a mistake gets through an update and a drain after its fix. If it did
+/// not before either, only the fix of a stuck update is blamed for that.
+fn stays_operable(mistake: &Weakness, before: &Simulation, after: &Simulation) -> bool {
+    if updates_and_drains(after, &mistake.subject) {
+        return true;
+    }
+    mistake.kind != FindingKind::UpdateStuck && !updates_and_drains(before, &mistake.subject)
+}
+
+fn append_advice(advice: &mut Advice, more: Advice) {
+    advice.what = format!("{}, and {}", advice.what, more.what);
+    advice.preparation = advice.preparation.take().or(more.preparation);
+    advice.edits.extend(more.edits);
+    advice.costs.extend(more.costs);
+    advice.assumes = match (advice.assumes.take(), more.assumes) {
+        (Some(first), Some(second)) => Some(format!("{first}, and that {second}")),
+        (first, second) => first.or(second),
+    };
 }
 
 /// Returns what the reader of a patch has to know about a fix: what it costs and assumes, and what

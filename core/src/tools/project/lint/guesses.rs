@@ -24,8 +24,8 @@ pub(super) fn assumed_nodes() -> Assumption {
 /// or if a file in the current directory would not apply to its stacks.
 pub(super) fn as_facts(project: &StackProject, options: &LintOptions) -> Vec<String> {
     let is_elsewhere = |path: &String| project.relative(path) == *path;
-    if project.facts.is_some() || project.found.is_empty() || project.found.iter().any(is_elsewhere)
-    {
+    let discovered = &project.discovered;
+    if project.facts.is_some() || discovered.is_empty() || discovered.iter().any(is_elsewhere) {
         return Vec::new();
     }
 

@@ -16,7 +16,7 @@ struct IgnoredKind<'s> {
     word: &'s str,
     reason: &'s str,
     place: FileLocation,
-    /// The services that it is about, by their names in the swarm.
+    /// The services that the comment is about, by their names in the swarm.
     services: Vec<String>,
 }
 
@@ -30,77 +30,87 @@ impl IgnoredKind<'_> {
     }
 }
 
-fn read(stack: &LoneStack) -> Vec<IgnoredKind<'_>> {
-    let (deployment, mut all) = (stack.deployment(), Vec::new());
-    let files = deployment
+/// What follows `swarmlab: ignore` in a comment.
+struct IgnoreDirective<'s> {
+    kinds: Vec<&'s str>,
+    reason: &'s str,
+}
+
+impl<'s> IgnoreDirective<'s> {
+    fn parse(comment: &'s str) -> Option<Self> {
+        let mut unread = comment.split('#').find_map(|part| {
+            let after_marker = part.trim().strip_prefix(MARKER)?;
+            after_marker.trim_start().strip_prefix("ignore")
+        })?;
+
+        // The list of kinds ends with the first word that no comma follows.
+        let mut kinds = Vec::new();
+        loop {
+            unread = unread.trim_start();
+            let word_end = unread.find([' ', '\t', ',', ':']).unwrap_or(unread.len());
+            let (word, after) = unread.split_at(word_end);
+            kinds.push(word);
+
+            if !after.starts_with(',') {
+                let reason = after.trim_start_matches([' ', '\t', ':', '-']);
+                return Some(Self { kinds, reason });
+            }
+            unread = after.trim_start_matches(',');
+        }
+    }
+}
+
+/// Returns the kinds that the comments in a stack's files name.
+fn ignored_kinds(stack: &LoneStack) -> Vec<IgnoredKind<'_>> {
+    let deployment = stack.deployment();
+    let marked_files = deployment
         .files
         .iter()
-        .filter_map(|it| Some((it, stack.project.files.get(it)?)));
-    for (path, text) in files.filter(|it| it.1.contains(MARKER)) {
+        .filter_map(|path| Some((path, stack.project.files.get(path)?)))
+        .filter(|(_, text)| text.contains(MARKER));
+
+    let mut ignored = Vec::new();
+    for (path, text) in marked_files {
         for comment in StackOutline::of(text).comments_with(text, MARKER) {
-            let mut parts = comment.text.split('#').map(str::trim);
-            let Some(mut rest) =
-                parts.find_map(|it| it.strip_prefix(MARKER)?.trim_start().strip_prefix("ignore"))
-            else {
+            let Some(directive) = IgnoreDirective::parse(comment.text) else {
                 continue;
             };
-            let mut words = Vec::new();
-            loop {
-                let start = rest.trim_start();
-                let (word, after) =
-                    start.split_at(start.find([' ', '\t', ',', ':']).unwrap_or(start.len()));
-                words.push(word);
-                rest = after.trim_start_matches(',');
-                if rest.len() == after.len() {
-                    break;
-                }
-            }
-            all.extend(words.into_iter().map(|word| {
-                IgnoredKind {
-                    word,
-                    reason: rest.trim_start_matches([' ', '\t', ':', '-']),
-                    place: stack.place(path, comment.line),
-                    services: comment
-                        .services
-                        .iter()
-                        .map(|it| compose::scoped(&deployment.stack, it))
-                        .collect(),
-                }
+
+            let services = comment
+                .services
+                .iter()
+                .map(|name| compose::scoped(&deployment.stack, name));
+            ignored.extend(directive.kinds.iter().map(|&word| IgnoredKind {
+                word,
+                reason: directive.reason,
+                place: stack.place(path, comment.line),
+                services: services.clone().collect(),
             }));
         }
     }
-    all
+    ignored
 }
 
 /// Fails if a comment names a kind that does not exist, since its author believes that it accepts
 /// something.
 pub(super) fn refuse_unknown_kinds(stack: &LoneStack) -> Result<(), String> {
-    let Some(IgnoredKind { word, place, .. }) = read(stack)
+    let Some(IgnoredKind { word, place, .. }) = ignored_kinds(stack)
         .into_iter()
         .find(|it| FindingKind::named(it.word).is_none())
     else {
         return Ok(());
     };
-    let what = match (
-        word,
-        nearest(word, reported_kinds().map(FindingKind::as_str)),
-    ) {
-        ("", _) => {
-            "the comment has to name what it ignores, as in `# swarmlab: ignore local-volume`"
-                .to_owned()
-        }
-        (_, Some(meant)) => {
-            format!("there is no kind of finding `{word}`; did you mean `{meant}`?")
-        }
-        (_, None) => {
-            format!("there is no kind of finding `{word}`; `swarmlab diagnostic` lists them")
-        }
+
+    let problem = if word.is_empty() {
+        "the comment has to name what it ignores, as in `# swarmlab: ignore local-volume`"
+            .to_owned()
+    } else if let Some(similar) = nearest(word, reported_kinds().map(FindingKind::as_str)) {
+        format!("there is no kind of finding `{word}`; did you mean `{similar}`?")
+    } else {
+        format!("there is no kind of finding `{word}`; `swarmlab diagnostic` lists them")
     };
-    Err(format!(
-        "{}:{}: {what}",
-        place.file,
-        place.line.unwrap_or(1)
-    ))
+    let line = place.line.unwrap_or(1);
+    Err(format!("{}:{line}: {problem}", place.file))
 }
 
 /// Returns the findings, with a reason on each that a comment or the owner's facts accept.
@@ -112,10 +122,13 @@ pub(super) fn accepted(stack: &LoneStack, mut findings: Vec<RatedFinding>) -> Ve
         }
     }
 
-    for ignored in read(stack) {
+    for ignored in ignored_kinds(stack) {
+        let reason = match ignored.reason {
+            "" => "a comment ignores it",
+            reason => reason,
+        };
         for finding in findings.iter_mut().filter(|it| ignored.accepts(it)) {
-            let reason = Some(ignored.reason).filter(|it| !it.is_empty());
-            finding.accepted = Some(reason.unwrap_or("a comment ignores it").to_owned());
+            finding.accepted = Some(reason.to_owned());
             finding.fails = false;
         }
     }
@@ -125,17 +138,14 @@ pub(super) fn accepted(stack: &LoneStack, mut findings: Vec<RatedFinding>) -> Ve
 /// Returns a warning for each comment that accepts nothing. Of a stack that does not run, only the
 /// refusal is known.
 pub(super) fn unused(stack: &DeployedStack, findings: &[RatedFinding]) -> Vec<RatedFinding> {
-    let known = read(&stack.lone)
+    ignored_kinds(&stack.lone)
         .into_iter()
-        .filter(|it| stack.swarm.is_ok() || it.word == FindingKind::Refused.as_str());
-    let unused = known.filter(|ignored| !findings.iter().any(|it| ignored.accepts(it)));
-    let findings = unused.map(|it| {
-        let finding = SwarmFinding::new(
-            FindingKind::UnusedIgnore,
-            "",
-            message::unused_ignore(it.word),
-        );
-        RatedFinding::from(finding).at(Some(it.place))
-    });
-    findings.collect()
+        .filter(|ignored| stack.swarm.is_ok() || ignored.word == FindingKind::Refused.as_str())
+        .filter(|ignored| !findings.iter().any(|it| ignored.accepts(it)))
+        .map(|ignored| {
+            let message = message::unused_ignore(ignored.word);
+            let finding = SwarmFinding::new(FindingKind::UnusedIgnore, "", message);
+            RatedFinding::from(finding).at(Some(ignored.place))
+        })
+        .collect()
 }

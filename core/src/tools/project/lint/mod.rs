@@ -107,70 +107,43 @@ impl StackProject {
     ) -> Result<LintReport, String> {
         options.node_size = NodeSizing::for_option(options.nodes);
         options.nodes = options.nodes.or(self.stated_nodes());
+        // Refuse impossible numbers of nodes once, and not for each stack.
         cluster_for(&[], options.nodes, options.node_size)
             .map_err(|it| format!("--nodes: {it}"))?;
-        self.add_placeholder_files(&ParsedScenario::default(), &deploy::FILE_USES);
-        self.skip_files_for_compose();
-        self.stacks.order_by(|a, b| a.files.cmp(&b.files));
-        let (mut stacks, mut placeholder_count) = (Vec::new(), 0);
-        for stack in &self.stacks {
-            let lone = LoneStack::of(&self, stack, &mut placeholder_count);
-            ignores::refuse_unknown_kinds(&lone)?;
-            stacks.push(DeployedStack::of(lone, &options));
-        }
+
+        let stacks = self.deploy_each_alone(&options)?;
         // A missing config is a finding, and not an assumption.
-        self.stand_ins.retain(|it| it.1 != FileUse::Config);
-        let (mut verdict, mut unchecked_count) = (self.lint_assumptions(), 0);
-        let mut fixed_files: Vec<FixedFile> = Vec::new();
-        for (stack, neighbourhood) in stacks.iter().zip(neighbours::of(&stacks, &options)) {
-            let mut found = stack.findings(&mut verdict, neighbourhood);
+        self.stand_ins
+            .retain(|(_, usage)| *usage != FileUse::Config);
+
+        let mut verdict = self.lint_assumptions();
+        let mut fixed_files = Vec::new();
+        let mut unchecked_count = 0;
+        for (stack, neighbourhood) in stacks.iter().zip(neighbours::compare(&stacks, &options)) {
+            let mut findings = stack.findings(&mut verdict, neighbourhood);
             // Stacks may share a base file. Its next fixes wait until the first are in, since they
             // were tested without.
-            let is_free =
-                |path: &String| fixed_files.iter().all(|it| it.path != self.relative(path));
-            if stack.lone.deployment().files.iter().all(is_free) {
-                fixed_files.extend(test_fixes(stack, &mut found, &options));
+            if !self.has_fixed_file(&stack.lone, &fixed_files) {
+                fixed_files.extend(test_fixes(stack, &mut findings, &options));
             }
-            unchecked_count +=
-                usize::from(stack.swarm.is_err() && !found.iter().any(|it| it.fails));
-            found.extend(ignores::accepted(
-                &stack.lone,
-                ignores::unused(stack, &found),
-            ));
-            found.order_by_key(|it| it.place.as_ref().map(|it| (it.file.clone(), it.line)));
-            verdict.findings.extend(
-                found
-                    .into_iter()
-                    .map(|it| report::published(it, &stack.lone)),
-            );
+            if stack.swarm.is_err() && !findings.iter().any(|it| it.fails) {
+                unchecked_count += 1;
+            }
+            add_stack_findings(&mut verdict, stack, findings);
         }
 
-        // Stacks that are deployed from one file have the same findings in it.
-        let mut seen = FlatSet::new();
-        verdict.findings.retain(|finding| {
-            let place = finding.place.clone().map(|it| (it.file, it.line));
-            seen.insert((
-                finding.id.clone(),
-                finding.text.clone(),
-                place,
-                finding.fails,
-            ))
-        });
-
-        if let Some(least) = options.fail_on {
-            for finding in &mut verdict.findings {
-                finding.fails = finding.accepted.is_none()
-                    && !finding.kind.is_remark()
-                    && finding.severity >= least;
-            }
+        remove_duplicates(&mut verdict.findings);
+        if let Some(severity) = options.fail_on {
+            fail_from(severity, &mut verdict.findings);
         }
         advise_without_scenario(&mut verdict);
         verdict.fail(self.refusals().map(str::to_owned));
         verdict.count_findings();
+
         let files = self
             .stacks
             .iter()
-            .map(|it| it.files.iter().map(|it| self.relative(it)).collect());
+            .map(|stack| stack.files.iter().map(|file| self.relative(file)).collect());
         Ok(LintReport {
             schema_version: SCHEMA_VERSION,
             stacks: files.collect(),
@@ -180,6 +153,28 @@ impl StackProject {
             guessed_facts: guesses::as_facts(&self, &options),
             options,
         })
+    }
+
+    /// Deploys each stack that is meant for a swarm to a swarm of its own, in the order of their
+    /// files.
+    fn deploy_each_alone(&mut self, options: &LintOptions) -> Result<Vec<DeployedStack>, String> {
+        self.add_placeholder_files(&ParsedScenario::default(), &deploy::FILE_USES);
+        self.skip_files_for_compose();
+        self.stacks.order_by(|a, b| a.files.cmp(&b.files));
+
+        let mut deployed = Vec::new();
+        let mut placeholder_count = 0;
+        for stack in &self.stacks {
+            let lone = LoneStack::new(self, stack, &mut placeholder_count);
+            ignores::refuse_unknown_kinds(&lone)?;
+            deployed.push(DeployedStack::deploy(lone, options));
+        }
+        Ok(deployed)
+    }
+
+    fn has_fixed_file(&self, stack: &LoneStack, fixed_files: &[FixedFile]) -> bool {
+        let mut paths = stack.deployment().files.iter();
+        paths.any(|path| fixed_files.iter().any(|it| it.path == self.relative(path)))
     }
 
     /// Returns a verdict with the project's assumptions. Its unset variables get placeholders, so
@@ -196,6 +191,47 @@ impl StackProject {
                 .clone_into(&mut unset.what);
         }
         verdict
+    }
+}
+
+/// Adds the findings of a stack and the warnings about its unused comments, in the order of files
+/// and lines.
+fn add_stack_findings(
+    verdict: &mut Verdict,
+    stack: &DeployedStack,
+    mut findings: Vec<RatedFinding>,
+) {
+    let unused_comments = ignores::unused(stack, &findings);
+    findings.extend(ignores::accepted(&stack.lone, unused_comments));
+    findings.order_by_key(|finding| finding.place.clone().map(|it| (it.file, it.line)));
+
+    for finding in findings {
+        verdict
+            .findings
+            .push(report::published(finding, &stack.lone));
+    }
+}
+
+/// Keeps the first of equal findings. Stacks that are deployed from one file have the same findings
+/// in it.
+fn remove_duplicates(findings: &mut Vec<RatedFinding>) {
+    let mut seen = FlatSet::new();
+    findings.retain(|finding| {
+        let place = finding.place.clone().map(|it| (it.file, it.line));
+        seen.insert((
+            finding.id.clone(),
+            finding.text.clone(),
+            place,
+            finding.fails,
+        ))
+    });
+}
+
+/// Lets the findings of at least this severity fail, instead of the mistakes.
+fn fail_from(severity: FindingSeverity, findings: &mut [RatedFinding]) {
+    for finding in findings {
+        finding.fails =
+            finding.accepted.is_none() && !finding.kind.is_remark() && finding.severity >= severity;
     }
 }
 
@@ -220,8 +256,16 @@ type FixTest<'t> =
     &'t mut dyn FnMut(&DeployedStack, &mut [RatedFinding], &LintOptions) -> Vec<FixedFile>;
 
 /// What makes two findings of a stack the same weakness, also after the files have been edited.
-type Weakness = (FindingKind, String);
+#[derive(Clone, PartialEq, Eq)]
+struct Weakness {
+    kind: FindingKind,
+    /// The name of what the finding is about, usually a service.
+    subject: String,
+}
 
 fn weakness(finding: &RatedFinding) -> Weakness {
-    (finding.kind, finding.subject.name.clone())
+    Weakness {
+        kind: finding.kind,
+        subject: finding.subject.name.clone(),
+    }
 }

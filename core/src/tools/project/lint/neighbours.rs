@@ -29,22 +29,21 @@ enum ExclusiveName {
 }
 
 fn exclusive_names(service: &Service) -> Vec<ExclusiveName> {
-    // Host ports can be on different nodes, but two Traefiks that both have one are two ways to
-    // deploy.
-    let ports = service
-        .spec
-        .endpoint
-        .iter()
-        .flat_map(|it| &it.ports)
-        .filter(|it| {
-            it.published_port != 0
-                && (it.publish_mode == PublishMode::Ingress || ProxyView::runs_traefik(service))
-        });
-    let routers = named_routers(service.spec.annotations.labels.iter()).into_iter();
-    let ports = ports.map(|it| ExclusiveName::Port(it.published_port, it.protocol));
-    ports
-        .chain(routers.map(|it| ExclusiveName::Router(it.0)))
-        .collect()
+    let mut names = Vec::new();
+    for port in service.spec.endpoint.iter().flat_map(|it| &it.ports) {
+        // Host ports can be on different nodes, but two Traefiks that both have one are two ways to
+        // deploy.
+        let is_exclusive = port.published_port != 0
+            && (port.publish_mode == PublishMode::Ingress || ProxyView::runs_traefik(service));
+        if is_exclusive {
+            names.push(ExclusiveName::Port(port.published_port, port.protocol));
+        }
+    }
+
+    for (router, _) in named_routers(service.spec.annotations.labels.iter()) {
+        names.push(ExclusiveName::Router(router));
+    }
+    names
 }
 
 fn services(stack: &DeployedStack) -> impl Iterator<Item = &Service> {
@@ -64,24 +63,47 @@ fn claims(stack: &DeployedStack) -> impl Iterator<Item = (&str, ExclusiveName)> 
     });
     names.filter(|(_, name)| match name {
         // Each stack may get another value for a variable.
-        ExclusiveName::Router(it) => stack.lone.placeholder_variables_in(it).next().is_none(),
+        ExclusiveName::Router(router) => !stack.lone.has_placeholder(router),
         ExclusiveName::Port(..) => true,
     })
 }
 
-/// Returns the neighbourhood of each stack.
-pub(super) fn of(stacks: &[DeployedStack], options: &LintOptions) -> Vec<CrossStackContext> {
-    let mut all: Vec<CrossStackContext> = stacks
+/// Returns for each stack what the other stacks add to its findings.
+pub(super) fn compare(stacks: &[DeployedStack], options: &LintOptions) -> Vec<CrossStackContext> {
+    let mut contexts: Vec<CrossStackContext> = stacks
         .iter()
         .map(|_| CrossStackContext::default())
         .collect();
-    let (mut owners, mut pairs) = (FlatMap::new(), FlatSet::new());
+    add_conflicts(&mut contexts, stacks, options);
+
+    for group in proxy_groups(stacks) {
+        for (index, routes) in routes_together(stacks, group, options) {
+            let context = &mut contexts[index];
+            match &mut context.routes {
+                Some(earlier) => earlier.keep_common(&routes),
+                None => context.routes = Some(routes),
+            }
+        }
+    }
+    contexts
+}
+
+/// Adds a conflict to each stack that has a port or a router of an earlier one, once for each pair
+/// of stacks.
+fn add_conflicts(
+    contexts: &mut [CrossStackContext],
+    stacks: &[DeployedStack],
+    options: &LintOptions,
+) {
+    let mut owners = FlatMap::new();
+    let mut reported_pairs = FlatSet::new();
     for (index, stack) in stacks.iter().enumerate() {
         for (service, name) in claims(stack) {
             let owner = *owners.entry(name.clone()).or_insert(index);
-            if owner == index || !pairs.insert((owner, index)) {
+            if owner == index || !reported_pairs.insert((owner, index)) {
                 continue;
             }
+
             let other = &stacks[owner].lone;
             let file = other.project.relative(&other.deployment().files[0]);
             let message = match name {
@@ -90,21 +112,11 @@ pub(super) fn of(stacks: &[DeployedStack], options: &LintOptions) -> Vec<CrossSt
                     message::router_conflict(service, &router, &file).masked(&options.mask)
                 }
             };
-            all[index]
+            contexts[index]
                 .conflicts
                 .push(SwarmFinding::new(FindingKind::Conflict, service, message).into());
         }
     }
-
-    for group in proxy_groups(stacks) {
-        for (index, routes) in routes_together(stacks, group, options) {
-            match &mut all[index].routes {
-                Some(known) => known.keep_common(&routes),
-                unknown => *unknown = Some(routes),
-            }
-        }
-    }
-    all
 }
 
 /// Returns groups of stacks that can run in one swarm, by their indexes. Each stack with routes
@@ -118,16 +130,12 @@ fn proxy_groups(stacks: &[DeployedStack]) -> Vec<Vec<usize>> {
         let mut taken = group.iter().flat_map(|&member| names[member].iter());
         !group.contains(&new) && !taken.any(|it| names[new].contains(it))
     };
-    let having = |is_wanted: fn(&Service) -> bool| -> Vec<usize> {
-        (0..stacks.len())
-            .filter(|&it| services(&stacks[it]).any(is_wanted))
-            .collect()
-    };
-    let proxies = having(ProxyView::runs_traefik);
-    let routed = having(is_routed);
+    let proxies = stacks_with(stacks, ProxyView::runs_traefik);
+    let routed = stacks_with(stacks, is_routed);
 
     let mut groups: Vec<Vec<usize>> = Vec::new();
     for &proxy in &proxies {
+        // The stacks with routes that fit beside this proxy, and share no group with it yet.
         let mut unmet = routed.clone();
         unmet.retain(|&it| can_join(&[proxy], it));
         loop {
@@ -151,6 +159,13 @@ fn proxy_groups(stacks: &[DeployedStack]) -> Vec<Vec<usize>> {
     groups
 }
 
+/// Returns the indexes of the stacks that have a matching service.
+fn stacks_with(stacks: &[DeployedStack], matches: fn(&Service) -> bool) -> Vec<usize> {
+    (0..stacks.len())
+        .filter(|&index| services(&stacks[index]).any(matches))
+        .collect()
+}
+
 /// Deploys a group of stacks to one swarm, and returns the routes of each with its index.
 fn routes_together(
     stacks: &[DeployedStack],
@@ -168,15 +183,18 @@ fn routes_together(
     }
     group.order_by_key(|index| {
         let mut networks = created.get(index).into_iter().flatten();
-        (!networks.any(|it| joined.contains(it)), *index)
+        let provides_network = networks.any(|it| joined.contains(it));
+        (!provides_network, *index)
     });
 
-    // If docker refuses one of them here, the others may lack its routers and middlewares.
-    let members: Vec<&LoneStack> = group.iter().map(|&it| &stacks[it].lone).collect();
-    let joint = LintSwarm::of(&members, options).ok();
-    let Some(joint) = joint.filter(|it| it.failures.iter().all(Option::is_none)) else {
+    let members: Vec<&LoneStack> = group.iter().map(|&index| &stacks[index].lone).collect();
+    let Ok(joint) = LintSwarm::deploy(&members, options) else {
         return Vec::new();
     };
+    // If docker refuses one of the stacks here, the others may lack its routers and middlewares.
+    if joint.failures.iter().any(Option::is_some) {
+        return Vec::new();
+    }
 
     let routes = SwarmRoutes::new(joint.simulation.swarm());
     group

@@ -15,20 +15,22 @@ use crate::run::report::finding::{
 use crate::run::report::problems::loops_of;
 use crate::run::report::routes::route_assumptions;
 use crate::run::report::verdict::{AssumptionKind, Verdict};
+use crate::run::simulation::Simulation;
 use crate::state::constraint::{Constraint, Operator};
 use crate::state::context::GapKind;
 use crate::state::message::{Argument, Message, finding as message, risk};
 use crate::state::model::{Service, TaskState};
 use crate::swarm::Swarm;
 use crate::swarm::local_data::has_local_data;
+use crate::tools::project::stack_edits::mounts_at;
 use crate::tools::project::{MISSING_FILE_PLACEHOLDER, StackReview};
 use crate::tools::rehearse::{
     Risk, RiskKind, is_database, is_self_contained, may_be_one_off, may_lack_manager, replicas,
     seems_shared,
 };
 
-/// The kinds that fail, unless [`StackRating::doubt`] finds that the owner may want what they
-/// describe.
+/// The kinds that fail, unless [`StackRating::may_be_wanted`] finds that the owner may want what
+/// they describe.
 pub(super) const MISTAKES: [FindingKind; 15] = {
     use FindingKind as Kind;
     [
@@ -101,82 +103,95 @@ impl DeployedStack {
         let routes = neighbourhood
             .routes
             .unwrap_or_else(|| SwarmRoutes::new(swarm).of_stack(&self.lone));
-        let mut own = Verdict::empty();
-        own.findings = [
-            rating.review.of_specs(&deployed.cluster),
-            rating.of_tasks(),
+
+        let mut observed = Verdict::empty();
+        observed.findings = [
+            rating.review.spec_findings(&deployed.cluster),
+            rating.task_findings(),
             routes.findings,
             neighbourhood.conflicts,
         ]
         .concat();
+
         // A doubt about an image that is certain has a finding already.
         let mut warnings = doubts::warnings(&self.lone, &swarm.kernel);
-        warnings.retain(|warning| own.findings.iter().all(|it| it.message != warning.message));
-        own.findings.extend(warnings);
-        own.findings
-            .retain(|it| MISTAKES.contains(&it.kind) || WARNINGS.contains(&it.kind));
-        rating.review.mark(&mut own);
-        let unintended = own
-            .findings
-            .iter()
-            .filter(|it| !it.is_intended() || it.fails);
-        let mut found: Vec<RatedFinding> = unintended
-            .filter_map(|it| rating.rated(it.clone()))
-            .collect();
-        let of_host_data = found.iter().filter(|it| it.kind == FindingKind::HostData);
-        let of_host_data: Vec<String> = of_host_data.map(|it| it.subject.name.clone()).collect();
-        found.retain(|it| {
-            it.kind != FindingKind::BindMount || !of_host_data.contains(&it.subject.name)
+        warnings.retain(|warning| {
+            observed
+                .findings
+                .iter()
+                .all(|it| it.message != warning.message)
         });
-        found.extend(self.lone.missing_configs());
-        let mut seen = FlatSet::new();
-        found.retain(|it| seen.insert((it.kind, it.subject.name.clone(), it.text.clone())));
+        observed.findings.extend(warnings);
 
-        let shown = |it: &String| self.lone.as_written(it);
-        let one_offs = own
+        observed
+            .findings
+            .retain(|it| MISTAKES.contains(&it.kind) || WARNINGS.contains(&it.kind));
+        rating.review.mark(&mut observed);
+        self.add_assumptions(verdict, &observed, &deployed.simulation, routes.unproxied);
+
+        let mut findings: Vec<RatedFinding> = observed
+            .findings
+            .into_iter()
+            .filter(|finding| !finding.is_intended() || finding.fails)
+            .filter_map(|finding| rating.rated(finding))
+            .collect();
+        findings.extend(self.lone.missing_configs());
+        remove_redundant(&mut findings);
+        ignores::accepted(&self.lone, findings)
+    }
+
+    /// Adds what the findings in `observed` assume to `verdict`, in the words of the stack files.
+    fn add_assumptions(
+        &self,
+        verdict: &mut Verdict,
+        observed: &Verdict,
+        simulation: &Simulation,
+        unproxied_routes: Vec<String>,
+    ) {
+        let swarm = simulation.swarm();
+        let one_offs = observed
             .assumed
             .iter()
-            .filter(|it| it.is(AssumptionKind::OneOff))
-            .flat_map(|it| it.subjects.clone());
-        let proxies = swarm.kernel.store.services().filter(|it| {
-            needs_manager(&it.spec.task)
-                && !may_lack_manager(swarm, it)
-                && selects(it, &["node.labels.", "engine.labels.", "node.hostname"])
-                && !selects(it, &["node.role"])
-        });
-        let mut endless = Vec::new();
-        if deployed.simulation.has_only_endless_loops() {
-            let services = swarm.kernel.store.services();
-            let looping = services.filter(|it| !loops_of(&deployed.simulation, it).is_empty());
-            endless.extend(looping.map(|it| it.name().to_owned()));
+            .filter(|assumption| assumption.is(AssumptionKind::OneOff))
+            .flat_map(|assumption| assumption.subjects.clone());
+        let doubtful_routes = route_assumptions(swarm).into_iter();
+
+        let mut of_stack = Verdict::empty();
+        for (kind, subjects) in [
+            (AssumptionKind::EndlessLoop, endlessly_looping(simulation)),
+            (AssumptionKind::OneOff, one_offs.collect()),
+            (AssumptionKind::ManagerLabel, on_managers_by_label(swarm)),
+            (AssumptionKind::PinLabel, pinned_by_label(swarm)),
+            (AssumptionKind::Proxy, unproxied_routes),
+            (AssumptionKind::Route, doubtful_routes.collect()),
+        ] {
+            of_stack.assume(kind, subjects.iter().map(|it| self.lone.as_written(it)));
         }
 
-        for (kind, subjects) in [
-            (AssumptionKind::EndlessLoop, endless),
-            (AssumptionKind::OneOff, one_offs.collect()),
-            (
-                AssumptionKind::ManagerLabel,
-                proxies.map(|it| it.name().to_owned()).collect(),
-            ),
-            (AssumptionKind::PinLabel, pinned_by_label(swarm)),
-            (AssumptionKind::Proxy, routes.unproxied),
-            (
-                AssumptionKind::Route,
-                route_assumptions(swarm).into_iter().collect(),
-            ),
-        ] {
-            let mut own = Verdict::empty();
-            own.assume(kind, subjects.iter().map(shown));
-            own.assumed
-                .into_iter()
-                .for_each(|it| it.merge_into(&mut verdict.assumed));
+        for assumption in of_stack.assumed {
+            assumption.merge_into(&mut verdict.assumed);
         }
-        ignores::accepted(&self.lone, found)
     }
 
     pub(super) fn review<'s>(&'s self, deployed: &LintSwarm) -> StackReview<'s> {
         StackReview::new(&self.lone.project, deployed.simulation.fork())
     }
+}
+
+/// Drops repeated findings, and those about the bind mounts of a service that already has a finding
+/// about its data on the host.
+fn remove_redundant(findings: &mut Vec<RatedFinding>) {
+    let with_host_data: Vec<String> = findings
+        .iter()
+        .filter(|finding| finding.kind == FindingKind::HostData)
+        .map(|finding| finding.subject.name.clone())
+        .collect();
+    findings.retain(|finding| {
+        finding.kind != FindingKind::BindMount || !with_host_data.contains(&finding.subject.name)
+    });
+
+    let mut seen = FlatSet::new();
+    findings.retain(|it| seen.insert((it.kind, it.subject.name.clone(), it.text.clone())));
 }
 
 struct StackRating<'s> {
@@ -191,38 +206,46 @@ impl StackRating<'_> {
 
     /// Returns the findings about the tasks of each service: that some are missing, or that there
     /// is only one.
-    fn of_tasks(&self) -> Vec<RatedFinding> {
-        let (swarm, mut found) = (self.swarm(), Vec::new());
+    fn task_findings(&self) -> Vec<RatedFinding> {
+        let swarm = self.swarm();
         let observer = SwarmObserver::of(&self.review.simulation).after_waiting(true);
+
+        let mut findings = Vec::new();
         for service in swarm.kernel.store.services() {
-            let troubles = observer.troubles(service).into_iter();
-            let troubles = troubles.filter(|it| it.kind.is_shortage() && self.is_real(it, service));
-            found.extend(troubles.map(|it| {
-                // How many nodes there are for the other tasks is only known if the caller says it.
-                let is_certain = if it.is_unplaced {
-                    it.running == 0 || !self.stack.lone.project.is_sound
-                } else {
-                    // A process on a shared network may only fail for lack of another stack.
-                    let mut tasks = swarm.kernel.store.tasks_of_service(service.id);
-                    tasks.any(|it| it.status.state == TaskState::Rejected)
-                        || is_self_contained(swarm, service, None)
-                };
-                RatedFinding::from(self.shortage(&it, service)).failing(is_certain)
-            }));
+            for problem in observer.troubles(service) {
+                if problem.kind.is_shortage() && self.is_real(&problem, service) {
+                    let finding = RatedFinding::from(self.shortage(&problem, service));
+                    findings.push(finding.failing(self.is_certain(&problem, service)));
+                }
+            }
+
             if replicas(service) == Some(1) && swarm.kernel.store.nodes().nth(1).is_some() {
                 let risk = Risk::new(RiskKind::OneTask, service.name(), "", risk::one_task());
-                found.push(risk.finding(service.name()).into());
+                findings.push(risk.finding(service.name()).into());
             }
         }
-        found
+        findings
+    }
+
+    /// Whether a service lacks tasks whatever else the real swarm has.
+    fn is_certain(&self, problem: &ServiceProblem, service: &Service) -> bool {
+        if problem.is_unplaced {
+            // How many nodes there are for the other tasks is only known if the caller says it.
+            return problem.running == 0 || !self.stack.lone.project.is_sound;
+        }
+
+        // A process on a shared network may only fail for lack of another stack.
+        let mut tasks = self.swarm().kernel.store.tasks_of_service(service.id);
+        tasks.any(|task| task.status.state == TaskState::Rejected)
+            || is_self_contained(self.swarm(), service, None)
     }
 
     /// Returns the finding about missing tasks without what only holds in this run: its advice, and
     /// its number of nodes.
-    fn shortage(&self, trouble: &ServiceProblem, service: &Service) -> SwarmFinding {
+    fn shortage(&self, problem: &ServiceProblem, service: &Service) -> SwarmFinding {
         let mut finding = SwarmFinding {
             remedy: None,
-            ..trouble.finding()
+            ..problem.finding()
         };
         if self.swarm().eligible_nodes(service).next().is_none() {
             let constraints = service.spec.task.placement.constraints.join(", ");
@@ -230,62 +253,69 @@ impl StackRating<'_> {
                 message::no_node(service.name(), &constraints).masked(&self.swarm().kernel.mask);
             finding.remedy = Some(message::compare_constraints());
         }
-        let count = self.swarm().kernel.store.nodes().count();
+
+        let node_count = self.swarm().kernel.store.nodes().count();
         finding.message.edit_texts(&|text| {
-            *text = (2..=count).fold(text.replace(" on 1 node", ""), |text, it| {
-                text.replace(&format!(" on {it} nodes"), "")
-            });
+            *text = text.replace(" on 1 node", "");
+            for count in 2..=node_count {
+                *text = text.replace(&format!(" on {count} nodes"), "");
+            }
         });
         finding
     }
 
     /// Whether the tasks that a service lacks here would be missing in a real swarm too, against
     /// the owner's wish.
-    fn is_real(&self, trouble: &ServiceProblem, service: &Service) -> bool {
-        let context = &self.swarm().kernel;
-        let mut gaps = context.gaps.iter().filter(|it| it.0 != GapKind::Route);
-        let has_failed = context
-            .store
-            .tasks_of_service(service.id)
-            .any(|it| !it.status.err.is_empty());
-        // An external config is empty here, and a missing one has a stand-in.
-        let has_unknown_config = (service.spec.task.container.runtime.configs.iter()).any(|own| {
-            context.store.configs().any(|it| {
-                it.annotations.name == own.source
-                    && [&b""[..], MISSING_FILE_PLACEHOLDER.as_bytes()].contains(&&*it.data)
-            })
-        });
-        match trouble.kind {
-            _ if trouble.is_unplaced => !names_machine(service),
-            _ if trouble.awaits_health
-                || has_unknown_config
-                || gaps.any(|it| it.1 == service.name()) =>
-            {
-                false
-            }
-            kind => kind == FindingKind::Loop || has_failed,
+    fn is_real(&self, problem: &ServiceProblem, service: &Service) -> bool {
+        if problem.is_unplaced {
+            return !names_machine(service);
         }
+
+        let context = &self.swarm().kernel;
+        let is_partly_simulated = context
+            .gaps
+            .iter()
+            .any(|(kind, subject, ..)| kind != GapKind::Route && subject == service.name());
+        if problem.awaits_health || is_partly_simulated || self.has_unknown_config(service) {
+            return false;
+        }
+
+        let mut tasks = context.store.tasks_of_service(service.id);
+        problem.kind == FindingKind::Loop || tasks.any(|task| !task.status.err.is_empty())
+    }
+
+    /// Whether a service uses a config whose real content is not known. An external config is empty
+    /// here, and a missing one has a placeholder.
+    fn has_unknown_config(&self, service: &Service) -> bool {
+        let references = &service.spec.task.container.runtime.configs;
+        self.swarm().kernel.store.configs().any(|config| {
+            let is_used = references
+                .iter()
+                .any(|it| config.annotations.name == it.source);
+            let data: &[u8] = &config.data;
+            is_used && (data.is_empty() || data == MISSING_FILE_PLACEHOLDER.as_bytes())
+        })
     }
 
     /// Decides whether a finding fails. None for a path that all nodes seem to share, which is
     /// hardly missing on one.
     fn rated(&self, mut finding: RatedFinding) -> Option<RatedFinding> {
         use FindingKind as Kind;
-        let service = self
-            .swarm()
-            .kernel
-            .store
-            .service_by_name(&finding.subject.name)?;
+
+        let store = &self.swarm().kernel.store;
+        let service = store.service_by_name(&finding.subject.name)?;
         if finding.kind == Kind::BindMount
             && text_argument(&finding.message, "path").is_some_and(|it| seems_shared(&it))
         {
             return None;
         }
+
         // The run has rated the findings that come from it.
-        let is_of_run = finding.kind.is_shortage() || finding.kind == Kind::Route;
+        let comes_from_run = finding.kind.is_shortage() || finding.kind == Kind::Route;
         finding.fails = MISTAKES.contains(&finding.kind)
-            && (finding.fails || !is_of_run)
-            && !self.doubt(&finding, service);
+            && (finding.fails || !comes_from_run)
+            && !self.may_be_wanted(&finding, service);
+
         self.restate(&mut finding, service);
         if finding.kind == Kind::IgnoredKey {
             finding.place = match text_argument(&finding.message, "key") {
@@ -295,73 +325,99 @@ impl StackRating<'_> {
                     .place(service.name(), &["deploy", "placement", "preferences"]),
             };
         }
-        let unset = self.unset_variables(&finding, service);
-        let is_of_data = matches!(finding.kind, Kind::LocalVolume | Kind::HostData);
-        if finding.fails && !unset.is_empty() {
-            (finding.message, finding.fails) =
-                (message::for_lack_of(finding.message, &unset), false);
-        } else if finding.fails
-            && is_of_data
-            && selects(service, &["node.labels.", "engine.labels."])
-        {
-            (finding.message, finding.fails) =
-                (message::if_label_is_shared(finding.message), false);
+
+        if finding.fails {
+            self.soften_if_conditional(&mut finding, service);
         }
         finding.text = finding.message.to_string().replace('\n', " / ");
         Some(finding)
+    }
+
+    /// Turns a mistake into a warning if it depends on an unset variable, or on how many nodes have
+    /// a label.
+    fn soften_if_conditional(&self, finding: &mut RatedFinding, service: &Service) {
+        let unset = self.unset_variables(finding, service);
+        let is_about_data = matches!(
+            finding.kind,
+            FindingKind::LocalVolume | FindingKind::HostData
+        );
+
+        if !unset.is_empty() {
+            finding.message = message::for_lack_of(finding.message.clone(), &unset);
+            finding.fails = false;
+        } else if is_about_data && selects(service, &["node.labels.", "engine.labels."]) {
+            finding.message = message::if_label_is_shared(finding.message.clone());
+            finding.fails = false;
+        }
     }
 
     /// Gives a finding about a mount or a route the line of that item, and words that name its
     /// service but not the size of the generated cluster.
     fn restate(&self, finding: &mut RatedFinding, service: &Service) {
         use FindingKind as Kind;
-        let (name, old) = (service.name(), &finding.message);
-        let [volume, path, target] = ["volume", "path", "target"].map(|it| text_argument(old, it));
-        let label = ["label", "name", "router"]
-            .iter()
-            .find_map(|it| text_argument(old, it));
-        let is_mount = |item: &str| {
-            item.split(':')
-                .skip(1)
-                .any(|it| Some(it) == target.as_deref())
-        };
-        let is_label = |item: &str| label.as_ref().is_some_and(|it| item.contains(it));
-        finding.message = match (finding.kind, volume, path) {
-            (Kind::LocalVolume, Some(it), _) if replicas(service) > Some(1) => {
-                message::splits_volume(name, &it)
+
+        let name = service.name();
+        let old = &finding.message;
+        let restated = match finding.kind {
+            Kind::LocalVolume if let Some(volume) = text_argument(old, "volume") => {
+                if replicas(service) > Some(1) {
+                    message::splits_volume(name, &volume)
+                } else {
+                    message::leaves_volume(name, &volume)
+                }
             }
-            (Kind::LocalVolume, Some(it), _) => message::leaves_volume(name, &it),
-            (Kind::BindMount, _, Some(it)) => message::needs_path(name, &it),
-            (Kind::Route, ..) => message::within(name, old.clone()),
+            Kind::BindMount if let Some(path) = text_argument(old, "path") => {
+                message::needs_path(name, &path)
+            }
+            Kind::Route => message::within(name, old.clone()),
             _ => return,
         };
         let place = match finding.kind {
-            Kind::Route => self.place_of_item(service, &["deploy", "labels"], &is_label),
-            _ => self.place_of_item(service, &["volumes"], &is_mount),
+            Kind::Route => self.place_of_label(service, old),
+            _ => self.place_of_mount(service, old),
         };
-        finding.place = place.or(finding.place.take());
+
+        finding.message = restated;
+        if place.is_some() {
+            finding.place = place;
+        }
     }
 
+    /// Returns the line of the label that a message is about.
+    fn place_of_label(&self, service: &Service, message: &Message) -> Option<FileLocation> {
+        let label = ["label", "name", "router"]
+            .iter()
+            .find_map(|name| text_argument(message, name))?;
+        self.place_of_item(service, &["deploy", "labels"], &|item| {
+            item.contains(&label)
+        })
+    }
+
+    /// Returns the line of the mount that a message is about.
+    fn place_of_mount(&self, service: &Service, message: &Message) -> Option<FileLocation> {
+        let target = text_argument(message, "target")?;
+        self.place_of_item(service, &["volumes"], &|item| mounts_at(item, &target))
+    }
+
+    /// Returns the line of the first matching item under `keys`, in the last file that has one.
     fn place_of_item(
         &self,
         service: &Service,
         keys: &[&str],
-        is_meant: &dyn Fn(&str) -> bool,
+        matches: &dyn Fn(&str) -> bool,
     ) -> Option<FileLocation> {
         let written = self.review.services.get(service.name())?;
+        let path = [&["services", &written.name], keys].concat();
+
         written.stack.files.iter().rev().find_map(|file| {
-            let key = self
-                .review
-                .outlines
-                .get(file.as_str())?
-                .key(&[&["services", &written.name], keys].concat())?;
-            let index = key.items.iter().position(|it| is_meant(it))?;
+            let key = self.review.outlines.get(file.as_str())?.key(&path)?;
+            let index = key.items.iter().position(|it| matches(it))?;
             Some(self.stack.lone.place(file, key.item_lines[index]))
         })
     }
 
     /// Whether the owner may well want what a finding of one of the [`MISTAKES`] describes.
-    fn doubt(&self, finding: &RatedFinding, service: &Service) -> bool {
+    fn may_be_wanted(&self, finding: &RatedFinding, service: &Service) -> bool {
         match finding.kind {
             FindingKind::NeverRestarts => may_be_one_off(service),
             FindingKind::NoNode => names_machine(service),
@@ -376,19 +432,13 @@ impl StackRating<'_> {
             FindingKind::TwoWriters => !is_database(service),
             FindingKind::LocalVolume => {
                 // The members of a cluster, such as etcd's, each have their own copy of the data.
-                replicas(service) > Some(1) && service.spec.task.placement.max_replicas == 1
-                    || text_argument(&finding.message, "target")
-                        .is_some_and(|it| it.split('/').any(|it| SCRATCH_FOLDERS.contains(&it)))
+                let has_copy_per_node =
+                    replicas(service) > Some(1) && service.spec.task.placement.max_replicas == 1;
+                let target = text_argument(&finding.message, "target").unwrap_or_default();
+                has_copy_per_node || target.split('/').any(|it| SCRATCH_FOLDERS.contains(&it))
             }
-            FindingKind::HostData => text_argument(&finding.message, "path").is_some_and(|path| {
-                seems_shared(&path)
-                    || self
-                        .stack
-                        .lone
-                        .placeholder_variables_in(&path)
-                        .next()
-                        .is_some()
-            }),
+            FindingKind::HostData => text_argument(&finding.message, "path")
+                .is_some_and(|path| seems_shared(&path) || self.stack.lone.has_placeholder(&path)),
             _ => false,
         }
     }
@@ -396,6 +446,7 @@ impl StackRating<'_> {
     /// Returns the unset variables in the keys of a service from which a finding follows.
     fn unset_variables(&self, finding: &RatedFinding, service: &Service) -> Vec<String> {
         use FindingKind as Kind;
+
         let keys: &[&str] = match finding.kind {
             Kind::Short | Kind::NoNode | Kind::UpdateStuck | Kind::NeedsManager => {
                 &["placement", "reservations"]
@@ -407,21 +458,23 @@ impl StackRating<'_> {
             Kind::Route => &["labels", "networks"],
             _ => &[],
         };
-        let name = self.review.services.get(service.name()).map(|it| &it.name);
-        let is_meant = |text: &&StackText| match &text.path[..] {
-            [_, own, below @ ..] => {
-                Some(own) == name
+
+        let written_name = self.review.services.get(service.name()).map(|it| &it.name);
+        let is_relevant = |text: &&StackText| match &text.path[..] {
+            [_, service_key, below @ ..] => {
+                Some(service_key) == written_name
                     && below.iter().any(|it| keys.contains(&it.as_str()))
                     && !is_harmless_label(text)
             }
             _ => false,
         };
+
         let unset: FlatSet<&String> = self
             .stack
             .lone
             .incomplete
             .iter()
-            .filter(is_meant)
+            .filter(is_relevant)
             .flat_map(StackText::empty_variables)
             .collect();
         unset.into_iter().cloned().collect()
@@ -441,19 +494,43 @@ fn is_harmless_label(text: &StackText) -> bool {
 
 /// Whether a service has a constraint `KEY==VALUE` whose key begins with one of `keys`.
 fn selects(service: &Service, keys: &[&str]) -> bool {
-    let mut constraints = service
-        .spec
-        .task
-        .placement
-        .constraints
-        .iter()
-        .flat_map(|it| Constraint::parse(it));
-    constraints.any(|it| {
-        it.operator() == Operator::Equal
-            && keys
-                .iter()
-                .any(|key| it.key().to_ascii_lowercase().starts_with(key))
-    })
+    let constraints = service.spec.task.placement.constraints.iter();
+    constraints
+        .flat_map(|text| Constraint::parse(text))
+        .filter(|constraint| constraint.operator() == Operator::Equal)
+        .any(|constraint| {
+            let key = constraint.key().to_ascii_lowercase();
+            keys.iter().any(|start| key.starts_with(start))
+        })
+}
+
+/// Returns the services in a restart loop, if nothing else keeps the simulation busy.
+fn endlessly_looping(simulation: &Simulation) -> Vec<String> {
+    if !simulation.has_only_endless_loops() {
+        return Vec::new();
+    }
+
+    let services = simulation.swarm().kernel.store.services();
+    services
+        .filter(|service| !loops_of(simulation, service).is_empty())
+        .map(|service| service.name().to_owned())
+        .collect()
+}
+
+/// Returns the proxies that need a manager, and only get one because the generated managers have
+/// got their label or hostname.
+fn on_managers_by_label(swarm: &Swarm) -> Vec<String> {
+    let services = swarm.kernel.store.services();
+    services
+        .filter(|service| needs_manager(&service.spec.task) && !may_lack_manager(swarm, service))
+        .filter(|service| {
+            selects(
+                service,
+                &["node.labels.", "engine.labels.", "node.hostname"],
+            ) && !selects(service, &["node.role"])
+        })
+        .map(|service| service.name().to_owned())
+        .collect()
 }
 
 /// Returns the services that keep their data only because one generated node has got their label.
@@ -481,8 +558,8 @@ fn names_machine(service: &Service) -> bool {
 
 /// Returns an argument of a message, or of one of its parts.
 fn text_argument(message: &Message, name: &str) -> Option<String> {
-    message.args().find_map(|(own, value)| match value {
-        Argument::Text(text) if own == name => Some(text.clone()),
+    message.args().find_map(|(key, value)| match value {
+        Argument::Text(text) if key == name => Some(text.clone()),
         Argument::Message(part) => text_argument(part, name),
         _ => None,
     })

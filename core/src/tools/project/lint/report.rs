@@ -10,7 +10,7 @@ use crate::docker::compose;
 use crate::run::report::document::{
     Document, DocumentPart, FileLocation, ListItem, Rating, TestCase,
 };
-use crate::run::report::finding::{FindingKind, RatedFinding, SubjectKind};
+use crate::run::report::finding::{Advice, FindingKind, RatedFinding, SubjectKind};
 use crate::run::report::verdict::AssumptionKind;
 use crate::state::message::listed;
 use crate::tools::plan::Deployment;
@@ -21,44 +21,50 @@ const FOLDED_COUNT_MIN: usize = 4;
 /// Returns a finding in the words of its files. The name of the stack is only a guess from a
 /// folder, so texts leave it out, and IDs have the name of the file instead.
 pub(super) fn published(mut finding: RatedFinding, stack: &LoneStack) -> RatedFinding {
-    let files = &stack.deployment().files;
-    let public = &Deployment::of_files(&files[..1])[0].stack;
-    let unscoped = |text: &str| stack.as_written(text);
     for message in finding.remedy.iter_mut().chain([&mut finding.message]) {
-        message.edit_texts(&|it| *it = unscoped(it));
+        message.edit_texts(&|text| *text = stack.as_written(text));
     }
     finding.text = stack.with_variables(&finding.message.to_string().replace('\n', " / "));
-    let service =
-        (finding.subject.kind == SubjectKind::Service).then(|| unscoped(&finding.subject.name));
-    finding.subject.name = service
-        .as_ref()
-        .map_or_else(|| public.clone(), |it| compose::scoped(public, it));
+
+    let files = &stack.deployment().files;
+    let stack_name = &Deployment::of_files(&files[..1])[0].stack;
+    let is_service = finding.subject.kind == SubjectKind::Service;
+    let service = is_service.then(|| stack.as_written(&finding.subject.name));
+    finding.subject.name = match &service {
+        Some(service) => compose::scoped(stack_name, service),
+        None => stack_name.clone(),
+    };
     let file = stack.project.relative(&files[0]);
     finding.id = format!(
         "lint/{file}/{}/{}",
         finding.kind.as_str(),
         finding.subject.name
     );
+
     let review = finding.review.get_or_insert_default();
     review.service = service;
-    (review.file, review.line) = finding
-        .place
-        .clone()
-        .map_or((Some(file), None), |it| (Some(it.file), it.line));
+    let place = finding.place.as_ref();
+    review.file = Some(place.map_or(file, |it| it.file.clone()));
+    review.line = place.and_then(|it| it.line);
     if let Some(advice) = &mut review.change {
-        for text in advice
-            .assumes
-            .iter_mut()
-            .chain(&mut advice.costs)
-            .chain([&mut advice.what])
-        {
-            *text = unscoped(text);
-        }
-        for edit in &mut advice.edits {
-            edit.yaml = stack.with_variables(&edit.yaml);
-        }
+        reword_advice(advice, stack);
     }
     finding
+}
+
+/// Puts a fix into the words of the stack's files.
+fn reword_advice(advice: &mut Advice, stack: &LoneStack) {
+    advice.what = stack.as_written(&advice.what);
+    for text in advice.assumes.iter_mut().chain(&mut advice.costs) {
+        *text = stack.as_written(text);
+    }
+    for edit in &mut advice.edits {
+        edit.yaml = stack.with_variables(&edit.yaml);
+    }
+}
+
+pub(super) fn tested_fix(finding: &RatedFinding) -> Option<&Advice> {
+    finding.review.as_ref()?.change.as_ref()
 }
 
 fn counted(count: usize, noun: &str) -> String {
@@ -67,19 +73,15 @@ fn counted(count: usize, noun: &str) -> String {
 
 /// Returns the tested fix of a finding, or else its general advice.
 fn advice(finding: &RatedFinding) -> Option<String> {
-    match finding.review.as_ref().and_then(|it| it.change.as_ref()) {
-        Some(fix) => {
-            let assumes = fix
-                .assumes
-                .as_ref()
-                .map(|it| format!(" This assumes that {it}."));
-            Some(format!("Fix: {}.{}", fix.what, assumes.unwrap_or_default()))
-        }
-        None => finding
-            .remedy
-            .as_ref()
-            .map(|it| format!("Hint: {}", sentence(&it.to_string()))),
-    }
+    let Some(fix) = tested_fix(finding) else {
+        let remedy = finding.remedy.as_ref()?;
+        return Some(format!("Hint: {}", sentence(&remedy.to_string())));
+    };
+
+    Some(match &fix.assumes {
+        Some(assumption) => format!("Fix: {}. This assumes that {assumption}.", fix.what),
+        None => format!("Fix: {}.", fix.what),
+    })
 }
 
 /// Returns what warnings have in common if one can stand for the others. An ignored `restart` must
@@ -133,10 +135,10 @@ impl LintReport {
     /// The findings that get a line: those that no comment accepts, unless one of the
     /// [notes](Self::notes) sums them up.
     pub(super) fn listed_findings(&self) -> impl Iterator<Item = &RatedFinding> {
-        (self.verdict.findings.iter()).filter(|it| {
-            it.fails
-                || it.accepted.is_none()
-                    && !matches!(it.kind, FindingKind::OneTask | FindingKind::DependsOn)
+        self.verdict.findings.iter().filter(|finding| {
+            let is_summed_up =
+                matches!(finding.kind, FindingKind::OneTask | FindingKind::DependsOn);
+            finding.fails || finding.accepted.is_none() && !is_summed_up
         })
     }
 
@@ -172,8 +174,11 @@ impl LintReport {
             } else {
                 None
             };
-            item.details
-                .extend(advice(finding).filter(|it| given_advice.insert((file, it.clone()))));
+            if let Some(advice) = advice(finding)
+                && given_advice.insert((file, advice.clone()))
+            {
+                item.details.push(advice);
+            }
             items.push(item);
         }
         items
@@ -182,44 +187,18 @@ impl LintReport {
     /// Returns the sentences that follow the findings: on single replicas, on `depends_on`, and on
     /// what was assumed.
     pub fn notes(&self) -> Vec<String> {
-        use FindingKind as Kind;
-        let open = || {
-            self.verdict
-                .findings
-                .iter()
-                .filter(|it| it.accepted.is_none())
-        };
-        let sums = [
-            (
-                Kind::OneTask,
-                "has one replica, so it is down while its node is",
-                "have one replica each, so they are down while their node is",
-            ),
-            (
-                Kind::DependsOn,
-                "has `depends_on`, which has no effect in a swarm",
-                "have `depends_on`, which has no effect in a swarm",
-            ),
-        ];
         let mut notes = Vec::new();
-        for (kind, of_one, of_many) in sums {
-            let own = open().filter(|it| it.kind == kind && !it.fails);
-            let names: Vec<&str> = own
-                .filter_map(|it| it.review.as_ref()?.service.as_deref())
-                .collect();
-            // Services of different stacks often have the same name.
-            let subject = if self.stacks.len() == 1 {
-                listed(&names)
-            } else {
-                counted(names.len(), "service")
-            };
-            notes.extend((!names.is_empty()).then(|| {
-                format!(
-                    "{subject} {}.",
-                    if names.len() == 1 { of_one } else { of_many }
-                )
-            }));
-        }
+        notes.extend(self.note_on_kind(
+            FindingKind::OneTask,
+            "has one replica, so it is down while its node is",
+            "have one replica each, so they are down while their node is",
+        ));
+        notes.extend(self.note_on_kind(
+            FindingKind::DependsOn,
+            "has `depends_on`, which has no effect in a swarm",
+            "have `depends_on`, which has no effect in a swarm",
+        ));
+
         notes.extend(self.note_on_nodes());
         notes.extend(
             self.verdict
@@ -231,44 +210,82 @@ impl LintReport {
         notes
     }
 
+    /// Sums up the warnings of one kind in a sentence about their services.
+    fn note_on_kind(&self, kind: FindingKind, singular: &str, plural: &str) -> Option<String> {
+        let names: Vec<&str> = self
+            .verdict
+            .findings
+            .iter()
+            .filter(|finding| finding.kind == kind && finding.accepted.is_none() && !finding.fails)
+            .filter_map(|finding| finding.review.as_ref()?.service.as_deref())
+            .collect();
+        let predicate = match names.len() {
+            0 => return None,
+            1 => singular,
+            _ => plural,
+        };
+
+        // Services of different stacks often have the same name.
+        let subject = if self.stacks.len() == 1 {
+            listed(&names)
+        } else {
+            counted(names.len(), "service")
+        };
+        Some(format!("{subject} {predicate}."))
+    }
+
+    fn tested_fixes(&self) -> impl Iterator<Item = &Advice> {
+        self.listed_findings().filter_map(tested_fix)
+    }
+
+    /// Returns the number of stack files that were found but not linted.
+    fn skipped_file_count(&self) -> usize {
+        let kinds = [
+            AssumptionKind::OtherFiles,
+            AssumptionKind::ComposeFiles,
+            AssumptionKind::Unstated,
+        ];
+        self.verdict
+            .assumed
+            .iter()
+            .filter(|assumption| kinds.iter().any(|&kind| assumption.is(kind)))
+            .map(|assumption| assumption.subjects.len())
+            .sum()
+    }
+
     /// Returns the last line, which counts the findings and the fixes.
     pub fn summary(&self) -> String {
-        let count = |is_meant: &dyn Fn(&RatedFinding) -> bool| {
-            self.listed_findings().filter(|it| is_meant(it)).count()
-        };
-        let failing = count(&|it| it.fails) + self.verdict.error_count();
+        let failing =
+            self.listed_findings().filter(|it| it.fails).count() + self.verdict.error_count();
+        let warnings = self.listed_findings().filter(|it| !it.fails).count();
+        let unchecked = self.unchecked_count;
+        let skipped = self.skipped_file_count();
+
         let mut text = match (failing, self.options.fail_on) {
             (0, None) => "No mistakes".to_owned(),
             (0, Some(_)) => "No failing findings".to_owned(),
             (_, None) => counted(failing, "mistake"),
             (_, Some(_)) => counted(failing, "failing finding"),
         };
-        if let warnings @ 1.. = count(&|it| !it.fails) {
+        if warnings > 0 {
             let _ = write!(text, " and {}", counted(warnings, "warning"));
         }
         let _ = write!(text, " in {}", counted(self.stacks.len(), "stack"));
-        if let unchecked @ 1.. = self.unchecked_count {
+        if unchecked > 0 {
             let _ = write!(text, ", of which {unchecked} could not be checked");
         }
-        let left_out = self.verdict.assumed.iter().filter(|it| {
-            it.is(AssumptionKind::OtherFiles)
-                || it.is(AssumptionKind::ComposeFiles)
-                || it.is(AssumptionKind::Unstated)
-        });
-        if let count @ 1.. = left_out.map(|it| it.subjects.len()).sum() {
-            let _ = write!(text, ", without {}", counted(count, "other file"));
+        if skipped > 0 {
+            let _ = write!(text, ", without {}", counted(skipped, "other file"));
         }
         text += ".";
-        if let ignored @ 1.. = self
-            .verdict
-            .findings
-            .iter()
-            .filter(|it| it.accepted.is_some())
-            .count()
-        {
+
+        let findings = self.verdict.findings.iter();
+        let ignored = findings.filter(|it| it.accepted.is_some()).count();
+        if ignored > 0 {
             let _ = write!(text, " You ignore {}.", counted(ignored, "finding"));
         }
-        match count(&|it| it.review.as_ref().is_some_and(|it| it.change.is_some())) {
+
+        match self.tested_fixes().count() {
             0 if failing > 0 => text + " `swarmlab diagnostic KIND` explains a finding.",
             0 => text,
             1 if failing == 1 => {
@@ -285,29 +302,26 @@ impl LintReport {
 
     /// Returns what a patch of the fixed files does, and what it leaves to the user.
     pub fn patch_summary(&self) -> String {
-        let changes = || {
-            self.listed_findings()
-                .map(|it| (it, it.review.as_ref().and_then(|it| it.change.as_ref())))
-        };
-        let fixed = changes().filter(|it| it.1.is_some()).count();
-        let left = changes().filter(|it| it.0.fails && it.1.is_none()).count()
-            + self.verdict.error_count();
+        let fixed = self.tested_fixes().count();
+        let without_fix = self
+            .listed_findings()
+            .filter(|finding| finding.fails && tested_fix(finding).is_none());
+        let unfixed = without_fix.count() + self.verdict.error_count();
+
         let mut text = match fixed {
             0 => "There is no fix to print.".to_owned(),
             _ => format!("The patch fixes {}.", counted(fixed, "mistake")),
         };
-        if left > 0 {
+        if unfixed > 0 {
             let _ = write!(
                 text,
                 " `swarmlab lint` lists {} without a tested fix.",
-                counted(left, "mistake")
+                counted(unfixed, "mistake")
             );
         }
-        let commands: FlatSet<&String> = changes()
-            .filter_map(|it| it.1?.preparation.as_ref())
-            .collect();
-        if !commands.is_empty() {
-            text += " Label the nodes before you deploy, as its comments say; until then, the pinned services cannot start.";
+        if self.tested_fixes().any(|fix| fix.preparation.is_some()) {
+            text += " Label the nodes before you deploy, as its comments say; until then, \
+                     the pinned services cannot start.";
         }
         text
     }
@@ -315,75 +329,74 @@ impl LintReport {
     /// Returns the report for Markdown, HTML, test reports and annotations.
     pub fn document(&self) -> Document {
         let items = self.items();
-        let case = |name: &str, verdict, text, place| TestCase {
-            name: name.to_owned(),
-            verdict,
-            text,
-            place,
-        };
-        let errors = self
-            .verdict
-            .error_items()
-            .into_iter()
-            .map(|it| case("Files", Rating::Bad, it.text, None));
-        let findings = self.listed_findings().map(|it| {
-            let lines: Vec<String> = [sentence(&it.text)]
-                .into_iter()
-                .chain(advice(it))
-                .chain(self.note_on_nodes_for(it))
-                .collect();
-            case(
-                &it.id,
-                if it.fails {
-                    Rating::Bad
-                } else {
-                    Rating::Warning
-                },
-                lines.join("\n"),
-                it.place.clone(),
-            )
-        });
-        let reported: FlatSet<&String> = self
-            .listed_findings()
-            .filter_map(|it| Some(&it.place.as_ref()?.file))
-            .collect();
-        let clean = self
-            .stacks
-            .iter()
-            .filter(|files| !files.iter().any(|it| reported.contains(&it)))
-            .map(|files| {
-                case(
-                    &files[0],
-                    Rating::Good,
-                    String::new(),
-                    Some(FileLocation {
-                        file: files[0].clone(),
-                        line: None,
-                    }),
-                )
-            });
-        let guesses = self.guesses().into_iter().flat_map(|(sentence, lines)| {
-            [
-                DocumentPart::Paragraph(sentence.to_owned()),
-                DocumentPart::Commands(lines.to_vec()),
-            ]
-        });
+        let worst_rating = items.iter().filter_map(|item| item.verdict).max();
+
+        let mut parts = Vec::new();
+        if !items.is_empty() {
+            parts.push(DocumentPart::List(items));
+        }
+        parts.extend(self.notes().into_iter().map(DocumentPart::Paragraph));
+        if let Some((sentence, lines)) = self.guesses() {
+            parts.push(DocumentPart::Paragraph(sentence.to_owned()));
+            parts.push(DocumentPart::Commands(lines.to_vec()));
+        }
+
         Document {
             title: "Mistakes in stack files".to_owned(),
             headline: self.summary(),
-            verdict: items
-                .iter()
-                .filter_map(|it| it.verdict)
-                .max()
-                .unwrap_or_default(),
-            cases: errors.chain(findings).chain(clean).collect(),
-            parts: (Some(items)
-                .filter(|it| !it.is_empty())
-                .map(DocumentPart::List)
-                .into_iter())
-            .chain(self.notes().into_iter().map(DocumentPart::Paragraph))
-            .chain(guesses)
-            .collect(),
+            verdict: worst_rating.unwrap_or_default(),
+            cases: self.test_cases(),
+            parts,
+        }
+    }
+
+    /// Returns a test case for each error, for each finding, and for each stack without findings.
+    fn test_cases(&self) -> Vec<TestCase> {
+        let mut cases = Vec::new();
+        for error in self.verdict.error_items() {
+            cases.push(TestCase {
+                name: "Files".to_owned(),
+                verdict: Rating::Bad,
+                text: error.text,
+                place: None,
+            });
+        }
+        cases.extend(self.listed_findings().map(|it| self.finding_case(it)));
+
+        let files_with_findings: FlatSet<&String> = self
+            .listed_findings()
+            .filter_map(|finding| Some(&finding.place.as_ref()?.file))
+            .collect();
+        for files in &self.stacks {
+            if !files.iter().any(|file| files_with_findings.contains(&file)) {
+                cases.push(TestCase {
+                    name: files[0].clone(),
+                    verdict: Rating::Good,
+                    text: String::new(),
+                    place: Some(FileLocation {
+                        file: files[0].clone(),
+                        line: None,
+                    }),
+                });
+            }
+        }
+        cases
+    }
+
+    fn finding_case(&self, finding: &RatedFinding) -> TestCase {
+        let mut lines = vec![sentence(&finding.text)];
+        lines.extend(advice(finding));
+        lines.extend(self.note_on_nodes_for(finding));
+
+        TestCase {
+            name: finding.id.clone(),
+            verdict: if finding.fails {
+                Rating::Bad
+            } else {
+                Rating::Warning
+            },
+            text: lines.join("\n"),
+            place: finding.place.clone(),
         }
     }
 }

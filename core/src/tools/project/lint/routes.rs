@@ -78,13 +78,14 @@ impl StackRoutes {
     }
 
     fn add(&mut self, route: &UnservedRoute<'_>, swarm: &Swarm, stack: &LoneStack) {
-        // That Traefik lacks an entry point with a made-up name says nothing about the files.
+        // A reason with a placeholder, such as an entry point with a made-up name that Traefik
+        // lacks, says nothing about the files.
         let why = route
             .why
             .as_ref()
             .map(ToString::to_string)
             .unwrap_or_default();
-        if stack.placeholder_variables_in(&why).next().is_some() {
+        if stack.has_placeholder(&why) {
             return;
         }
 
