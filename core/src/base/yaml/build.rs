@@ -1,6 +1,5 @@
 //! Builds the tree from parser events: checks keys, resolves aliases and merge keys.
 
-use std::borrow::Cow;
 use std::ops::Range;
 
 use saphyr_parser::{Event, Parser, ScalarStyle as EventStyle, Span as EventSpan, Tag};
@@ -8,7 +7,7 @@ use saphyr_parser::{Event, Parser, ScalarStyle as EventStyle, Span as EventSpan,
 use super::place::ScalarStyle;
 use super::tree::{MapEntry, NodeId, YamlDocument, YamlKind, YamlNode};
 use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _, FlatMap};
-use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, SourceText};
+use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, SourceText, Span};
 
 /// Limits on the size of a document.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -48,37 +47,31 @@ impl<'a> YamlDocument<'a> {
             );
             return Err(Diagnostic::new(Code::Limit, source.span(0..0), message).into());
         }
-        let mut builder = TreeBuilder {
-            bytes: ByteIndex::new(text),
-            source,
-            limits,
-            nodes: Vec::new(),
-            open: Vec::new(),
-            anchors: FlatMap::new(),
-            merged: 0,
-            root: None,
-            diagnostics: Diagnostics::new(),
-        };
-        let finished = builder.run(text);
-        if let Err(diagnostic) = finished {
+
+        let mut builder = TreeBuilder::new(source, limits);
+        if let Err(diagnostic) = builder.read_events(text) {
             builder.diagnostics.push(*diagnostic);
         }
-        match builder.root {
-            Some(root) if !builder.diagnostics.has_errors() => Ok(Self {
-                source: builder.source,
-                nodes: builder.nodes,
-                root,
-            }),
-            None if !builder.diagnostics.has_errors() => {
-                let span = builder.source.span(0..0);
-                Err(Diagnostic::new(Code::Empty, span, "the file is empty").into())
-            }
-            _ => Err(builder.diagnostics),
+        if builder.diagnostics.has_errors() {
+            return Err(builder.diagnostics);
         }
+
+        let Some(root) = builder.root else {
+            let span = builder.source.span(0..0);
+            return Err(Diagnostic::new(Code::Empty, span, "the file is empty").into());
+        };
+        Ok(Self {
+            source: builder.source,
+            nodes: builder.nodes,
+            root,
+        })
     }
 }
 
 type BuildResult<T> = Result<T, Box<Diagnostic>>;
+
+/// The anchor ID that the parser gives a node without an anchor.
+const NO_ANCHOR: usize = 0;
 
 struct TreeBuilder<'a> {
     source: SourceText<'a>,
@@ -89,31 +82,55 @@ struct TreeBuilder<'a> {
     open: Vec<OpenCollection>,
     anchors: FlatMap<usize, NodeId>,
     /// Number of entries visited for merge keys.
-    merged: u32,
+    merged_count: u32,
     root: Option<NodeId>,
     diagnostics: Diagnostics,
 }
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum CollectionKind {
+    List,
+    Map,
+}
+
 struct OpenCollection {
-    is_map: bool,
+    kind: CollectionKind,
     start: u32,
     anchor: usize,
     /// Elements, or alternating keys and values.
     children: Vec<NodeId>,
 }
 
-impl TreeBuilder<'_> {
-    fn run(&mut self, text: &str) -> BuildResult<()> {
+/// The weight and height of a [`YamlNode`], which count towards the [`Limits`].
+struct SubtreeSize {
+    weight: u32,
+    height: u16,
+}
+
+impl<'a> TreeBuilder<'a> {
+    fn new(source: SourceText<'a>, limits: Limits) -> Self {
+        Self {
+            bytes: ByteIndex::new(source.text()),
+            source,
+            limits,
+            nodes: Vec::new(),
+            open: Vec::new(),
+            anchors: FlatMap::new(),
+            merged_count: 0,
+            root: None,
+            diagnostics: Diagnostics::new(),
+        }
+    }
+
+    fn read_events(&mut self, text: &str) -> BuildResult<()> {
         let mut documents = 0;
         for event in Parser::new_from_str(text) {
-            let (event, span) = match event {
-                Ok(event) => event,
-                Err(error) => {
-                    let at = self.bytes.of(error.marker().index());
-                    return Err(Box::new(syntax_error(&self.source, at, error.info())));
-                }
-            };
+            let (event, span) = event.map_err(|error| {
+                let at = self.bytes.offset(error.marker().index());
+                Box::new(syntax_error(&self.source, at, error.info()))
+            })?;
             let range = self.range(span);
+
             match event {
                 Event::DocumentStart(_) => {
                     documents += 1;
@@ -123,16 +140,17 @@ impl TreeBuilder<'_> {
                     }
                 }
                 Event::Scalar(value, style, anchor, tag) => {
-                    self.scalar(&value, style, anchor, tag.as_deref(), range)?;
+                    self.add_scalar(&value, style, anchor, tag.as_deref(), range)?;
                 }
                 Event::SequenceStart(anchor, tag) => {
-                    self.begin(false, anchor, tag.as_ref(), range)?;
+                    self.open_collection(CollectionKind::List, anchor, tag.as_deref(), range)?;
                 }
                 Event::MappingStart(anchor, tag) => {
-                    self.begin(true, anchor, tag.as_ref(), range)?;
+                    self.open_collection(CollectionKind::Map, anchor, tag.as_deref(), range)?;
                 }
-                Event::SequenceEnd | Event::MappingEnd => self.end(range.end)?,
+                Event::SequenceEnd | Event::MappingEnd => self.close_collection(range.end)?,
                 Event::Alias(anchor) => {
+                    // An anchor is only registered when its node is complete.
                     let Some(&target) = self.anchors.get(&anchor) else {
                         let message = "this alias refers to a value that contains it";
                         return self.refuse(range, message);
@@ -146,25 +164,25 @@ impl TreeBuilder<'_> {
     }
 
     fn range(&self, span: EventSpan) -> Range<u32> {
-        let start = self.bytes.of(span.start.index());
-        let end = self.bytes.of(span.end.index());
+        let start = self.bytes.offset(span.start.index());
+        let end = self.bytes.offset(span.end.index());
         to_u32(start)..to_u32(end.max(start))
     }
 
+    fn span(&self, range: &Range<u32>) -> Span {
+        self.source.span(range.start as usize..range.end as usize)
+    }
+
     fn diagnostic(&self, code: Code, range: &Range<u32>, message: impl Into<String>) -> Diagnostic {
-        let span = self.source.span(range.start as usize..range.end as usize);
-        Diagnostic::new(code, span, message)
+        Diagnostic::new(code, self.span(range), message)
     }
 
     fn refuse<T>(&self, range: Range<u32>, message: impl Into<String>) -> BuildResult<T> {
-        Err(Box::new(self.diagnostic(
-            Code::RefusedYaml,
-            &range,
-            message,
-        )))
+        let diagnostic = self.diagnostic(Code::RefusedYaml, &range, message);
+        Err(Box::new(diagnostic))
     }
 
-    fn scalar(
+    fn add_scalar(
         &mut self,
         value: &str,
         style: EventStyle,
@@ -172,7 +190,8 @@ impl TreeBuilder<'_> {
         tag: Option<&Tag>,
         range: Range<u32>,
     ) -> BuildResult<()> {
-        let is_text = self.tag(tag, &range)?;
+        self.check_tag(tag, &range)?;
+
         let style = match style {
             EventStyle::Plain => ScalarStyle::Plain,
             EventStyle::SingleQuoted => ScalarStyle::SingleQuoted,
@@ -183,36 +202,36 @@ impl TreeBuilder<'_> {
         let kind = YamlKind::Scalar {
             value: value.to_owned(),
             style,
-            is_text,
+            is_text: tag.is_some_and(|tag| tag.suffix == "str"),
         };
-        self.finish(kind, range, anchor, 1, 0)
+        self.add_node(kind, range, anchor)
     }
 
-    /// Whether the tag marks a scalar as text. Application-specific tags are rejected.
-    fn tag(&self, tag: Option<&Tag>, range: &Range<u32>) -> BuildResult<bool> {
-        match tag {
-            None => Ok(false),
-            Some(tag) if tag.is_yaml_core_schema() => Ok(tag.suffix == "str"),
-            Some(tag) => self.refuse(
-                range.clone(),
-                format!("the tag `{tag}` is not supported; remove it"),
-            ),
+    /// Rejects application-specific tags.
+    fn check_tag(&self, tag: Option<&Tag>, range: &Range<u32>) -> BuildResult<()> {
+        if let Some(tag) = tag
+            && !tag.is_yaml_core_schema()
+        {
+            let message = format!("the tag `{tag}` is not supported; remove it");
+            return self.refuse(range.clone(), message);
         }
+        Ok(())
     }
 
-    fn begin(
+    fn open_collection(
         &mut self,
-        is_map: bool,
+        kind: CollectionKind,
         anchor: usize,
-        tag: Option<&Cow<'_, Tag>>,
+        tag: Option<&Tag>,
         range: Range<u32>,
     ) -> BuildResult<()> {
-        self.tag(tag.map(AsRef::as_ref), &range)?;
+        self.check_tag(tag, &range)?;
         if self.open.len() >= usize::from(self.limits.depth) {
             return self.too_deep(&range);
         }
+
         self.open.push(OpenCollection {
-            is_map,
+            kind,
             start: range.start,
             anchor,
             children: Vec::new(),
@@ -232,44 +251,52 @@ impl TreeBuilder<'_> {
         Err(Box::new(self.diagnostic(Code::Limit, range, message)))
     }
 
-    fn end(&mut self, end: u32) -> BuildResult<()> {
+    fn close_collection(&mut self, end: u32) -> BuildResult<()> {
         let Some(open) = self.open.pop() else {
             return Ok(());
         };
         let range = open.start..end.max(open.start);
-        let kind = if open.is_map {
-            self.mapping(&open.children)?
-        } else {
-            YamlKind::List(open.children)
+        let kind = match open.kind {
+            CollectionKind::Map => self.build_mapping(&open.children)?,
+            CollectionKind::List => YamlKind::List(open.children),
         };
-        let children: Vec<NodeId> = match &kind {
-            YamlKind::List(ids) => ids.clone(),
-            YamlKind::Map(entries) => entries.iter().flat_map(|e| [e.key, e.value]).collect(),
-            YamlKind::Scalar { .. } => Vec::new(),
-        };
-        let (mut weight, mut height) = (1u32, 0u16);
-        for id in children {
-            let child = &self.nodes[id as usize];
-            weight = weight.saturating_add(child.weight);
-            height = height.max(child.height);
-        }
-        self.finish(kind, range, open.anchor, weight, height + 1)
+        self.add_node(kind, range, open.anchor)
     }
 
-    fn finish(
-        &mut self,
-        kind: YamlKind,
-        range: Range<u32>,
-        anchor: usize,
-        weight: u32,
-        height: u16,
-    ) -> BuildResult<()> {
+    fn subtree_size(&self, kind: &YamlKind) -> SubtreeSize {
+        let children: Vec<NodeId> = match kind {
+            YamlKind::Scalar { .. } => {
+                return SubtreeSize {
+                    weight: 1,
+                    height: 0,
+                };
+            }
+            YamlKind::List(ids) => ids.clone(),
+            YamlKind::Map(entries) => entries.iter().flat_map(|it| [it.key, it.value]).collect(),
+        };
+
+        let mut size = SubtreeSize {
+            weight: 1,
+            height: 1,
+        };
+        for id in children {
+            let child = &self.nodes[id as usize];
+            size.weight = size.weight.saturating_add(child.weight);
+            size.height = size.height.max(child.height + 1);
+        }
+        size
+    }
+
+    /// Adds a complete node to the tree, unless it exceeds a limit.
+    fn add_node(&mut self, kind: YamlKind, range: Range<u32>, anchor: usize) -> BuildResult<()> {
+        let SubtreeSize { weight, height } = self.subtree_size(&kind);
         if weight > self.limits.nodes || self.nodes.len() >= self.limits.nodes as usize {
             return self.too_many(&range);
         }
         if height > self.limits.depth {
             return self.too_deep(&range);
         }
+
         let id = to_u32(self.nodes.len());
         self.nodes.push(YamlNode {
             range: range.clone(),
@@ -278,89 +305,105 @@ impl TreeBuilder<'_> {
             height,
             dropped: false,
         });
-        if anchor > 0 {
+        if anchor != NO_ANCHOR {
             self.anchors.insert(anchor, id);
         }
         self.attach(id, range)
     }
 
+    /// Makes a node the next child of the innermost open collection, or else the root.
     fn attach(&mut self, id: NodeId, range: Range<u32>) -> BuildResult<()> {
         let Some(open) = self.open.last_mut() else {
             self.root = Some(id);
             return Ok(());
         };
         open.children.push(id);
+
         // Keys are checked here, so that an error in an alias is reported at the alias.
-        let is_key = open.is_map && open.children.len() % 2 == 1;
+        let is_key = open.kind == CollectionKind::Map && open.children.len() % 2 == 1;
         if is_key && !matches!(self.nodes[id as usize].kind, YamlKind::Scalar { .. }) {
             return self.refuse(range, "a key must be plain text");
         }
         Ok(())
     }
 
-    fn mapping(&mut self, children: &[NodeId]) -> BuildResult<YamlKind> {
+    /// Builds a mapping from alternating keys and values. Reports duplicate keys and resolves `<<`.
+    fn build_mapping(&mut self, children: &[NodeId]) -> BuildResult<YamlKind> {
         let mut entries = Vec::with_capacity(children.len() / 2);
-        let mut seen: BTreeMap<&str, NodeId> = BTreeMap::new();
-        let mut merges = Vec::new();
+        let mut keys_by_name: BTreeMap<&str, NodeId> = BTreeMap::new();
+        let mut merge_sources = Vec::new();
         let mut duplicates = Vec::new();
-        for pair in children.chunks_exact(2) {
-            let (key, value) = (pair[0], pair[1]);
-            let node = &self.nodes[key as usize];
+
+        let (pairs, _) = children.as_chunks::<2>();
+        for &[key, value] in pairs {
             let YamlKind::Scalar {
                 value: name, style, ..
-            } = &node.kind
+            } = &self.nodes[key as usize].kind
             else {
                 continue;
             };
             if name == "<<" && *style == ScalarStyle::Plain {
-                merges.push(value);
-                continue;
-            }
-            if let Some(&first) = seen.get(name.as_str()) {
-                let first = &self.nodes[first as usize].range;
-                let first = self.source.span(first.start as usize..first.end as usize);
-                let again = self.diagnostic(
-                    Code::DuplicateKey,
-                    &node.range,
-                    format!("the key `{name}` is given twice"),
-                );
-                duplicates.push(again.note_at(first, "the first one is here"));
-                continue;
-            }
-            seen.insert(name, key);
-            entries.push(MapEntry { key, value });
-        }
-        let mut names: BTreeSet<&str> = seen.into_keys().collect_tree();
-        for value in merges {
-            let sources = match &self.nodes[value as usize].kind {
-                YamlKind::List(ids) => ids.as_slice(),
-                _ => &[value],
-            };
-            for &id in sources {
-                let node = &self.nodes[id as usize];
-                let YamlKind::Map(merged) = &node.kind else {
-                    let message = "`<<` merges a mapping, or a list of mappings, into this one";
-                    return self.refuse(node.range.clone(), message);
-                };
-                // Counted even if nothing is merged, because the lookup itself takes time.
-                self.merged = self.merged.saturating_add(to_u32(merged.len()));
-                if self.merged > self.limits.nodes {
-                    return self.too_many(&node.range);
-                }
-                for entry in merged {
-                    // Entries next to the merge key take precedence, then earlier mappings.
-                    let YamlKind::Scalar { value: name, .. } = &self.nodes[entry.key as usize].kind
-                    else {
-                        continue;
-                    };
-                    if names.insert(name) {
-                        entries.push(*entry);
-                    }
-                }
+                merge_sources.push(value);
+            } else if let Some(&first) = keys_by_name.get(name.as_str()) {
+                duplicates.push(self.duplicate_key_error(name, first, key));
+            } else {
+                keys_by_name.insert(name, key);
+                entries.push(MapEntry { key, value });
             }
         }
+
+        let names = keys_by_name.into_keys().collect_tree();
+        self.merged_count = self.merge_entries(&merge_sources, names, &mut entries)?;
         self.diagnostics.extend(duplicates);
         Ok(YamlKind::Map(entries))
+    }
+
+    fn duplicate_key_error(&self, name: &str, first: NodeId, second: NodeId) -> Diagnostic {
+        let first_span = self.span(&self.nodes[first as usize].range);
+        let second_range = &self.nodes[second as usize].range;
+        let message = format!("the key `{name}` is given twice");
+        self.diagnostic(Code::DuplicateKey, second_range, message)
+            .note_at(first_span, "the first one is here")
+    }
+
+    /// Adds to `entries` what the values of `<<` keys bring in. The mapping's own `names` take
+    /// precedence, then earlier sources. Returns the new value of `merged_count`.
+    fn merge_entries<'n>(
+        &'n self,
+        sources: &[NodeId],
+        mut names: BTreeSet<&'n str>,
+        entries: &mut Vec<MapEntry>,
+    ) -> BuildResult<u32> {
+        let mappings = sources
+            .iter()
+            .flat_map(|source| match &self.nodes[*source as usize].kind {
+                YamlKind::List(ids) => ids.as_slice(),
+                _ => std::slice::from_ref(source),
+            });
+
+        let mut merged_count = self.merged_count;
+        for &id in mappings {
+            let mapping = &self.nodes[id as usize];
+            let YamlKind::Map(source_entries) = &mapping.kind else {
+                let message = "`<<` merges a mapping, or a list of mappings, into this one";
+                return self.refuse(mapping.range.clone(), message);
+            };
+
+            // Entries count even if none is merged, because the lookup itself takes time.
+            merged_count = merged_count.saturating_add(to_u32(source_entries.len()));
+            if merged_count > self.limits.nodes {
+                return self.too_many(&mapping.range);
+            }
+
+            for entry in source_entries {
+                if let YamlKind::Scalar { value: name, .. } = &self.nodes[entry.key as usize].kind
+                    && names.insert(name)
+                {
+                    entries.push(*entry);
+                }
+            }
+        }
+        Ok(merged_count)
     }
 }
 
@@ -381,31 +424,38 @@ impl ByteIndex {
         }
     }
 
-    fn of(&self, index: usize) -> usize {
+    fn offset(&self, char_index: usize) -> usize {
         match &self.bytes {
-            Some(bytes) => bytes.get(index).map_or(self.len, |&at| at as usize),
-            None => index.min(self.len),
+            Some(bytes) => bytes.get(char_index).map_or(self.len, |&at| at as usize),
+            None => char_index.min(self.len),
         }
     }
 }
 
 /// The parser's error message, with a hint for common mistakes.
-fn syntax_error(source: &SourceText<'_>, at: usize, info: &str) -> Diagnostic {
-    let mut at = at;
-    let mut rest = source.text().get(at..).unwrap_or("");
+fn syntax_error(source: &SourceText<'_>, mut at: usize, info: &str) -> Diagnostic {
+    let mut unread = source.text().get(at..).unwrap_or("");
     if info.contains("tab")
-        && let Some(ahead) = rest.find('\t')
+        && let Some(tab_offset) = unread.find('\t')
     {
         // The parser reports the position before the line that starts with the tab.
-        at += ahead;
-        rest = &rest[ahead..];
+        at += tab_offset;
+        unread = &unread[tab_offset..];
     }
-    let width = rest.chars().next().map_or(0, char::len_utf8);
+    let width = unread.chars().next().map_or(0, char::len_utf8);
+    let span = source.span(at..at + width);
+
     if info.contains("recursion limit") {
         let message = "lists and mappings are nested too deeply";
-        return Diagnostic::new(Code::Limit, source.span(at..at + width), message);
+        return Diagnostic::new(Code::Limit, span, message);
     }
-    let help = if info.contains("tab") || rest.starts_with('\t') {
+    Diagnostic::new(Code::Syntax, span, format!("this is not YAML: {info}"))
+        .maybe_help(syntax_hint(info, unread).map(str::to_owned))
+}
+
+/// The hint for the parser's message `info`. `unread` is the text from the error on.
+fn syntax_hint(info: &str, unread: &str) -> Option<&'static str> {
+    if info.contains("tab") || unread.starts_with('\t') {
         Some("indent with spaces; YAML does not accept tabs")
     } else if info.contains("mapping values are not allowed") {
         Some("put a value that contains `: ` into quotes")
@@ -413,13 +463,7 @@ fn syntax_error(source: &SourceText<'_>, at: usize, info: &str) -> Diagnostic {
         Some("`*name` repeats what was marked with `&name` further up")
     } else {
         None
-    };
-    Diagnostic::new(
-        Code::Syntax,
-        source.span(at..at + width),
-        format!("this is not YAML: {info}"),
-    )
-    .maybe_help(help.map(str::to_owned))
+    }
 }
 
 fn to_u32(value: usize) -> u32 {

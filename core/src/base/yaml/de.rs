@@ -14,19 +14,20 @@ use serde::de::{
 use super::error::{Error, Segment};
 use super::scalar::Scalar;
 use super::tree::NodeRef;
+use crate::base::diagnostic::quoted_list;
 
-/// Errors that do not stop the decoding: unknown keys.
-pub(super) type Asides = RefCell<Vec<Error>>;
+/// The errors about unknown keys. They are collected apart, because they do not stop the decoding.
+pub(super) type UnknownKeyErrors = RefCell<Vec<Error>>;
 
 /// Deserializes one node.
 #[derive(Clone, Copy)]
 pub(super) struct NodeDeserializer<'a> {
     pub(super) node: NodeRef<'a>,
-    pub(super) asides: &'a Asides,
+    pub(super) unknown_keys: &'a UnknownKeyErrors,
 }
 
 /// Maximum number of unknown keys collected.
-const ASIDES_MAX: usize = 200;
+const UNKNOWN_KEYS_MAX: usize = 200;
 
 impl<'a> NodeDeserializer<'a> {
     fn locate<T>(self, result: Result<T, Error>) -> Result<T, Error> {
@@ -42,21 +43,21 @@ impl<'a> NodeDeserializer<'a> {
     }
 
     /// Reads a whole number within limits.
-    fn integer<T: TryFrom<i128>>(self, least: i128, most: i128) -> Result<T, Error> {
+    fn integer<T: TryFrom<i128>>(self, min: i128, max: i128) -> Result<T, Error> {
         let number = match self.node.scalar() {
             Some(Scalar::Unsigned(number)) => Some(i128::from(number)),
             Some(Scalar::Signed(number)) => Some(i128::from(number)),
             _ => None,
         };
-        let fits = number.filter(|number| (least..=most).contains(number));
-        match fits.and_then(|number| T::try_from(number).ok()) {
+        let in_range = number.filter(|number| (min..=max).contains(number));
+        match in_range.and_then(|number| T::try_from(number).ok()) {
             Some(number) => Ok(number),
-            None => self.expected(&format!("a whole number from {least} to {most}")),
+            None => self.expected(&format!("a whole number from {min} to {max}")),
         }
     }
 
     fn list<V: Visitor<'a>>(self, visitor: V) -> Result<V::Value, Error> {
-        self.locate(visitor.visit_seq(&mut Elements::of(self)))
+        self.locate(visitor.visit_seq(&mut Elements::new(self)))
     }
 
     fn map<V: Visitor<'a>>(
@@ -64,48 +65,43 @@ impl<'a> NodeDeserializer<'a> {
         visitor: V,
         fields: Option<&'static [&'static str]>,
     ) -> Result<V::Value, Error> {
-        self.locate(visitor.visit_map(&mut Entries::of(self, fields)))
+        self.locate(visitor.visit_map(&mut Entries::new(self, fields)))
     }
 
     /// Reads text as written, even if it looks like a number.
     #[inline(never)]
     fn text(self, expected: &dyn Expected) -> Result<&'a str, Error> {
-        match (self.node.scalar(), self.node.text()) {
-            (Some(Scalar::Null), _) | (_, None) => self.expected(&words_of(expected)),
-            (_, Some(text)) => Ok(text),
+        match self.node.text() {
+            Some(text) if !self.node.is_null() => Ok(text),
+            _ => self.expected(&describe_expected(expected)),
         }
     }
 
-    /// Reads one of the known words.
+    /// Reads the name of one of the variants of an enum.
     #[inline(never)]
-    fn word(self, known: &'static [&'static str]) -> Result<&'a str, Error> {
-        let word = match (self.node.scalar(), self.node.text()) {
-            (Some(Scalar::Null), _) | (_, None) => {
-                let words = crate::base::diagnostic::quoted_list(known.iter().copied());
-                return self.expected(&words);
-            }
-            (_, Some(word)) => word,
+    fn word(self, variants: &'static [&'static str]) -> Result<&'a str, Error> {
+        let word = match self.node.text() {
+            Some(word) if !self.node.is_null() => word,
+            _ => return self.expected(&quoted_list(variants.iter().copied())),
         };
-        if !known.contains(&word) {
-            return Err(Error::unknown_variant(word, known).at(self.node.id));
+        if !variants.contains(&word) {
+            return Err(Error::unknown_variant(word, variants).at(self.node.id));
         }
         Ok(word)
     }
 
     /// Collects keys that the struct does not have.
-    fn look_for_unknown_keys(self, known: &'static [&'static str]) {
+    fn look_for_unknown_keys(self, fields: &'static [&'static str]) {
         for (key, value) in self.node.entries() {
             let name = key.text().unwrap_or("");
-            if known.contains(&name) || name.starts_with("x-") {
+            if fields.contains(&name) || name.starts_with("x-") {
                 continue;
             }
-            let mut asides = self.asides.borrow_mut();
-            let is_known = |one: &Error| one.0.culprit == Some(value.id);
-            if asides.len() < ASIDES_MAX && !asides.iter().any(is_known) {
-                let mut error = Error::unknown_field(name, known);
-                error.0.shown = Some(key.id);
-                error.0.culprit = Some(value.id);
-                asides.push(error);
+
+            let mut errors = self.unknown_keys.borrow_mut();
+            let is_about_entry = |error: &Error| error.failure.culprit == Some(value.id);
+            if errors.len() < UNKNOWN_KEYS_MAX && !errors.iter().any(is_about_entry) {
+                errors.push(Error::unknown_field(name, fields).at_key(key.id, value.id));
             }
         }
     }
@@ -247,10 +243,10 @@ impl<'a> Deserializer<'a> for NodeDeserializer<'a> {
     fn deserialize_enum<V: Visitor<'a>>(
         self,
         _: &'static str,
-        known: &'static [&'static str],
+        variants: &'static [&'static str],
         visitor: V,
     ) -> Result<V::Value, Error> {
-        let word = self.word(known)?;
+        let word = self.word(variants)?;
         self.locate(visitor.visit_enum(VariantName(word)))
     }
 
@@ -262,27 +258,27 @@ impl<'a> Deserializer<'a> for NodeDeserializer<'a> {
 }
 
 /// The expected value, as described by a visitor.
-fn words_of(visitor: &dyn Expected) -> String {
-    let words = visitor.to_string();
+fn describe_expected(visitor: &dyn Expected) -> String {
+    let description = visitor.to_string();
     // The description of serde's own visitor for `String`.
-    if words == "a string" {
+    if description == "a string" {
         "text".to_owned()
     } else {
-        words
+        description
     }
 }
 
 /// Iterates over the elements of a list.
 struct Elements<'a> {
-    from: NodeDeserializer<'a>,
-    all: Box<dyn Iterator<Item = (u32, NodeRef<'a>)> + 'a>,
+    list: NodeDeserializer<'a>,
+    remaining: Box<dyn Iterator<Item = (u32, NodeRef<'a>)> + 'a>,
 }
 
 impl<'a> Elements<'a> {
     #[inline(never)]
-    fn of(from: NodeDeserializer<'a>) -> Self {
-        let all = Box::new(from.node.numbered_elements());
-        Self { from, all }
+    fn new(list: NodeDeserializer<'a>) -> Self {
+        let remaining = Box::new(list.node.numbered_elements());
+        Self { list, remaining }
     }
 }
 
@@ -294,12 +290,12 @@ impl<'a> SeqAccess<'a> for Elements<'a> {
         &mut self,
         seed: T,
     ) -> Result<Option<T::Value>, Error> {
-        let Some((index, node)) = self.all.next() else {
+        let Some((index, node)) = self.remaining.next() else {
             return Ok(None);
         };
-        let inner = self.from.child(node);
-        let value = inner.locate(seed.deserialize(inner));
-        value
+        let element = self.list.child(node);
+        element
+            .locate(seed.deserialize(element))
             .map(Some)
             .map_err(|error| error.below(Segment::Index(index)))
     }
@@ -307,19 +303,20 @@ impl<'a> SeqAccess<'a> for Elements<'a> {
 
 /// Iterates over the entries of a mapping.
 struct Entries<'a> {
-    from: NodeDeserializer<'a>,
-    all: Box<dyn Iterator<Item = (NodeRef<'a>, NodeRef<'a>)> + 'a>,
+    mapping: NodeDeserializer<'a>,
+    remaining: Box<dyn Iterator<Item = (NodeRef<'a>, NodeRef<'a>)> + 'a>,
     /// The known keys, for a mapping that stands for a struct.
     fields: Option<&'static [&'static str]>,
+    /// The key that was read last, and its value.
     current: Option<(NodeRef<'a>, NodeRef<'a>)>,
 }
 
 impl<'a> Entries<'a> {
     #[inline(never)]
-    fn of(from: NodeDeserializer<'a>, fields: Option<&'static [&'static str]>) -> Self {
+    fn new(mapping: NodeDeserializer<'a>, fields: Option<&'static [&'static str]>) -> Self {
         Self {
-            from,
-            all: Box::new(from.node.entries()),
+            mapping,
+            remaining: Box::new(mapping.node.entries()),
             fields,
             current: None,
         }
@@ -329,17 +326,16 @@ impl<'a> Entries<'a> {
     #[inline(never)]
     fn advance(&mut self) {
         let fields = self.fields;
-        let counts = |(key, value): &(NodeRef<'a>, NodeRef<'a>)| {
+        self.current = self.remaining.find(|(key, value)| {
             let name = key.text().unwrap_or("");
             fields.is_none_or(|fields| fields.contains(&name) && !value.is_null())
-        };
-        self.current = self.all.find(counts);
+        });
     }
 
     #[inline(never)]
     fn value(&self) -> Result<NodeDeserializer<'a>, Error> {
         match self.current {
-            Some((_, value)) => Ok(self.from.child(value)),
+            Some((_, value)) => Ok(self.mapping.child(value)),
             None => Err(Error::custom("a value was asked for before its key")),
         }
     }
@@ -366,14 +362,9 @@ impl<'a> MapAccess<'a> for Entries<'a> {
         let Some((key, value)) = self.current else {
             return Ok(None);
         };
-        match seed.deserialize(self.from.child(key)) {
+        match seed.deserialize(self.mapping.child(key)) {
             Ok(key) => Ok(Some(key)),
-            Err(mut error) => {
-                // An invalid key is dropped by dropping its value.
-                error.0.shown = Some(key.id);
-                error.0.culprit = Some(value.id);
-                Err(error)
-            }
+            Err(error) => Err(error.at_key(key.id, value.id)),
         }
     }
 
@@ -383,6 +374,9 @@ impl<'a> MapAccess<'a> for Entries<'a> {
             .map_err(|error| self.below_key(error))
     }
 }
+
+/// The error for a variant with data, which a word alone cannot give.
+const NEEDS_SETTINGS: &str = "this value needs settings: expected a mapping";
 
 /// A word that names an enum variant.
 struct VariantName<'a>(&'a str);
@@ -405,15 +399,11 @@ impl<'a> VariantAccess<'a> for VariantName<'a> {
     }
 
     fn newtype_variant_seed<T: DeserializeSeed<'a>>(self, _: T) -> Result<T::Value, Error> {
-        Err(Error::custom(
-            "this value needs settings: expected a mapping",
-        ))
+        Err(Error::custom(NEEDS_SETTINGS))
     }
 
     fn tuple_variant<V: Visitor<'a>>(self, _: usize, _: V) -> Result<V::Value, Error> {
-        Err(Error::custom(
-            "this value needs settings: expected a mapping",
-        ))
+        Err(Error::custom(NEEDS_SETTINGS))
     }
 
     fn struct_variant<V: Visitor<'a>>(
@@ -421,8 +411,6 @@ impl<'a> VariantAccess<'a> for VariantName<'a> {
         _: &'static [&'static str],
         _: V,
     ) -> Result<V::Value, Error> {
-        Err(Error::custom(
-            "this value needs settings: expected a mapping",
-        ))
+        Err(Error::custom(NEEDS_SETTINGS))
     }
 }

@@ -2,9 +2,9 @@
 
 use serde::de::DeserializeOwned;
 
-use super::de::{Asides, NodeDeserializer};
-use super::error::{DecodeFailure, DecodeProblem, Error, Segment};
-use super::tree::{NodeId, YamlDocument, YamlKind};
+use super::de::{NodeDeserializer, UnknownKeyErrors};
+use super::error::{DecodeFailure, DecodeProblem, Segment};
+use super::tree::{NodeRef, YamlDocument};
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, Span, nearest, quoted_list};
 
 /// Maximum number of attempts, and so of invalid values reported at once.
@@ -33,61 +33,59 @@ impl YamlDocument<'_> {
         &mut self,
         diagnostics: &mut Diagnostics,
     ) -> (Option<T>, Vec<UnknownKey>) {
-        let mut unknown = Vec::new();
-        let value =
-            self.decode_with(
-                diagnostics,
-                &mut |document, failure, diagnostics| match &failure.what {
-                    DecodeProblem::UnknownKey { key, .. } => unknown.push(UnknownKey {
-                        path: path_of(&failure.path),
-                        key: key.clone(),
-                        span: document.node(failure.shown.unwrap_or(document.root)).span(),
-                    }),
-                    _ => document.report(failure, diagnostics),
-                },
-            );
-        (value, unknown)
+        let mut unknown_keys = Vec::new();
+        let value = self.decode_with(diagnostics, &mut |document, failure, diagnostics| {
+            if let DecodeProblem::UnknownKey { key, .. } = &failure.problem {
+                unknown_keys.push(UnknownKey {
+                    path: format_path(&failure.path),
+                    key: key.clone(),
+                    span: document.shown_node(failure).span(),
+                });
+            } else {
+                document.report(failure, diagnostics);
+            }
+        });
+        (value, unknown_keys)
     }
 
+    /// Decodes the document again and again, each time without the value that failed before.
     fn decode_with<T: DeserializeOwned>(
         &mut self,
         diagnostics: &mut Diagnostics,
         report: &mut dyn FnMut(&Self, &DecodeFailure, &mut Diagnostics),
     ) -> Option<T> {
-        let mut last = self.root;
+        let mut last_invalid = self.root;
         for _ in 0..ATTEMPTS_MAX {
-            let asides = Asides::default();
+            let unknown_keys = UnknownKeyErrors::default();
             let result = T::deserialize(NodeDeserializer {
                 node: self.root(),
-                asides: &asides,
+                unknown_keys: &unknown_keys,
             });
-            for aside in asides.into_inner() {
-                report(self, &aside.0, diagnostics);
-                self.drop_culprit(&aside);
+            for error in unknown_keys.into_inner() {
+                report(self, &error.failure, diagnostics);
+                self.drop_culprit(&error.failure);
             }
-            match result {
+
+            let failure = match result {
                 Ok(value) => return Some(value),
-                Err(error) => {
-                    report(self, &error.0, diagnostics);
-                    last = error.0.shown.unwrap_or(last);
-                    if !self.drop_culprit(&error) {
-                        return None;
-                    }
-                }
+                Err(error) => error.failure,
+            };
+            report(self, &failure, diagnostics);
+            last_invalid = failure.shown.unwrap_or(last_invalid);
+            if !self.drop_culprit(&failure) {
+                return None;
             }
         }
+
+        let span = self.node(last_invalid).span();
         let message = format!("stopped after {ATTEMPTS_MAX} invalid values; there may be more");
-        diagnostics.push(Diagnostic::new(
-            Code::Limit,
-            self.node(last).span(),
-            message,
-        ));
+        diagnostics.push(Diagnostic::new(Code::Limit, span, message));
         None
     }
 
-    /// Drops the invalid value, if that is possible and was not done before.
-    fn drop_culprit(&mut self, error: &Error) -> bool {
-        match error.0.culprit {
+    /// Drops the invalid value. Returns false if that is impossible or was done before.
+    fn drop_culprit(&mut self, failure: &DecodeFailure) -> bool {
+        match failure.culprit {
             Some(id) if id != self.root && !self.nodes[id as usize].dropped => {
                 self.nodes[id as usize].dropped = true;
                 true
@@ -96,95 +94,92 @@ impl YamlDocument<'_> {
         }
     }
 
-    fn report(&self, failure: &DecodeFailure, diagnostics: &mut Diagnostics) {
-        let shown = self.node(failure.shown.unwrap_or(self.root));
-        let code = failure.what.code();
-        let path = path_text(&failure.path);
-        let (message, help) = match &failure.what {
-            DecodeProblem::Expected(expected) => {
-                let found = shown.describe();
-                let message = format!("{path}expected {expected}, found {found}");
-                (message, help_with_kind(expected, &found))
-            }
-            DecodeProblem::UnknownKey { key, known } => {
-                let help = match nearest(key, known.iter().copied()) {
-                    Some(near) => format!("did you mean `{near}`?"),
-                    None => format!("expected {}", quoted_list(known.iter().copied())),
-                };
-                (format!("{path}unknown key `{key}`"), Some(help))
-            }
-            DecodeProblem::UnknownWord { word, known } => {
-                let help = match nearest(word, known.iter().copied()) {
-                    Some(near) => format!("did you mean `{near}`?"),
-                    None => format!("expected {}", quoted_list(known.iter().copied())),
-                };
-                (format!("{path}unknown value `{word}`"), Some(help))
-            }
-            DecodeProblem::MissingKey(key) => {
-                if self.was_dropped(shown.id, key) {
-                    return;
-                }
-                (format!("{path}the key `{key}` is missing"), None)
-            }
-            DecodeProblem::Invalid(text) => {
-                let (message, help) = match text.split_once('\n') {
-                    Some((message, help)) => (message, Some(help.to_owned())),
-                    None => (text.as_str(), None),
-                };
-                (format!("{path}{message}"), help)
-            }
-        };
-        let mut span = shown.span();
-        if code == Code::MissingKey {
-            // Underline only the start of the mapping.
-            span = self
-                .source
-                .span(span.start as usize..span.start as usize + 1);
-        }
-        diagnostics.push(Diagnostic::new(code, span, message).maybe_help(help));
+    fn shown_node(&self, failure: &DecodeFailure) -> NodeRef<'_> {
+        self.node(failure.shown.unwrap_or(self.root))
     }
 
-    /// Whether a key only seems to be missing because its value was reported and dropped.
-    fn was_dropped(&self, map: NodeId, key: &str) -> bool {
-        let YamlKind::Map(entries) = &self.nodes[map as usize].kind else {
-            return false;
-        };
-        entries.iter().any(|entry| {
-            self.nodes[entry.value as usize].dropped && self.node(entry.key).text() == Some(key)
-        })
+    fn report(&self, failure: &DecodeFailure, diagnostics: &mut Diagnostics) {
+        let node = self.shown_node(failure);
+        let mut span = node.span();
+        if let DecodeProblem::MissingKey(key) = &failure.problem {
+            // The key only seems to be missing if its value was reported and dropped.
+            if node.has_dropped(key) {
+                return;
+            }
+            // Underline only the start of the mapping.
+            let start = span.start as usize;
+            span = self.source.span(start..start + 1);
+        }
+        diagnostics.push(to_diagnostic(failure, node, span));
+    }
+}
+
+/// Puts a failure at `node` into words.
+fn to_diagnostic(failure: &DecodeFailure, node: NodeRef<'_>, span: Span) -> Diagnostic {
+    let prefix = message_prefix(&failure.path);
+    let diagnostic =
+        |message: &str| Diagnostic::new(failure.problem.code(), span, format!("{prefix}{message}"));
+
+    match &failure.problem {
+        DecodeProblem::Expected(expected) => {
+            let found = node.describe();
+            diagnostic(&format!("expected {expected}, found {found}"))
+                .maybe_help(type_hint(expected, &found))
+        }
+        DecodeProblem::UnknownKey { key, expected } => {
+            diagnostic(&format!("unknown key `{key}`")).help(spelling_hint(key, expected))
+        }
+        DecodeProblem::UnknownWord { word, expected } => {
+            diagnostic(&format!("unknown value `{word}`")).help(spelling_hint(word, expected))
+        }
+        DecodeProblem::MissingKey(key) => diagnostic(&format!("the key `{key}` is missing")),
+        DecodeProblem::Invalid(text) => match text.split_once('\n') {
+            Some((message, hint)) => diagnostic(message).help(hint),
+            None => diagnostic(text),
+        },
+    }
+}
+
+/// Suggests the expected word that is similar to an unknown one, or else lists them all.
+fn spelling_hint(word: &str, expected: &[&str]) -> String {
+    match nearest(word, expected.iter().copied()) {
+        Some(similar) => format!("did you mean `{similar}`?"),
+        None => format!("expected {}", quoted_list(expected.iter().copied())),
     }
 }
 
 /// Hints for scalars whose type differs from what the author probably expected.
-fn help_with_kind(expected: &str, found: &str) -> Option<String> {
+fn type_hint(expected: &str, found: &str) -> Option<String> {
     if expected.contains("`true`") {
         let word = found.strip_prefix("the text `")?.strip_suffix('`')?;
-        let meant = match word.to_ascii_lowercase().as_str() {
+        let boolean = match word.to_ascii_lowercase().as_str() {
             "yes" | "on" | "y" => "true",
             "no" | "off" | "n" => "false",
             _ => return None,
         };
-        return Some(format!("did you mean `{meant}`?"));
+        return Some(format!("did you mean `{boolean}`?"));
     }
+
     if expected.starts_with("a whole number")
         && let Some(text) = found.strip_prefix("the text `")
         && text.trim_end_matches('`').parse::<u64>().is_ok()
     {
         return Some("write it without quotes and leading zeros".to_owned());
     }
+
     (expected == "text" && found == "nothing").then(|| "write \"\" for an empty text".to_owned())
 }
 
 /// The path as a message prefix, such as `` `cluster.nodes[1].cpus`: ``; empty for the root.
-fn path_text(path: &[Segment]) -> String {
-    match path_of(path).as_str() {
+fn message_prefix(path: &[Segment]) -> String {
+    match format_path(path).as_str() {
         "" => String::new(),
         path => format!("`{path}`: "),
     }
 }
 
 /// The path as text, such as `cluster.nodes[1].cpus`.
-fn path_of(path: &[Segment]) -> String {
+fn format_path(path: &[Segment]) -> String {
     let mut text = String::new();
     for segment in path.iter().rev() {
         match segment {

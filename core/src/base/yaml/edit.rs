@@ -8,20 +8,19 @@ use super::place::ScalarStyle;
 use super::tree::{MapEntry, NodeId, NodeRef, YamlDocument, YamlKind, YamlNode};
 use crate::base::diagnostic::{nearest, quoted_list};
 
+/// Why a path cannot be followed, and what to write instead.
+type MessageAndHint = (String, String);
+
 impl YamlDocument<'_> {
     /// Sets the value at a path, adding missing keys. The error consists of a message and a hint.
     pub fn put(&mut self, path: &str, value: &str, is_text: bool) -> Result<(), (String, String)> {
-        let scalar = YamlKind::Scalar {
-            value: value.to_owned(),
-            style: ScalarStyle::Plain,
-            is_text,
-        };
-        self.root = self.with(Some(self.root), "", path, scalar)?;
+        let scalar = plain_scalar(value, is_text);
+        self.root = self.with_value(self.root, "", path, scalar)?;
         Ok(())
     }
 
     /// Adds an empty key to a top-level section, so that a path finds the key even if it has dots.
-    pub(crate) fn add_key(&mut self, section: &str, key: &str) -> Result<(), (String, String)> {
+    pub(crate) fn add_key(&mut self, section: &str, key: &str) -> Result<(), MessageAndHint> {
         let YamlKind::Map(sections) = &self.nodes[self.root as usize].kind else {
             return Ok(());
         };
@@ -37,105 +36,141 @@ impl YamlDocument<'_> {
             Some(_) => return Ok(()),
         };
 
-        if entries
+        let has_key = entries
             .iter()
-            .all(|it| self.node(it.key).text() != Some(key))
-        {
+            .any(|entry| self.node(entry.key).text() == Some(key));
+        if !has_key {
             entries.push(self.empty_entry(key));
         }
-        self.root = self.with(Some(self.root), "", section, YamlKind::Map(entries))?;
+        self.root = self.with_value(self.root, "", section, YamlKind::Map(entries))?;
         Ok(())
     }
 
     fn empty_entry(&mut self, key: &str) -> MapEntry {
-        let scalar = |value: &str, is_text| YamlKind::Scalar {
-            value: value.to_owned(),
-            style: ScalarStyle::Plain,
-            is_text,
-        };
         MapEntry {
-            key: self.add(scalar(key, true), None),
-            value: self.add(scalar("", false), None),
+            key: self.add(plain_scalar(key, true), None),
+            value: self.add(plain_scalar("", false), None),
         }
     }
 
-    /// Returns a copy of a node with a changed value below it. The original is kept because aliases
-    /// may refer to it.
-    fn with(
+    /// Returns a copy of a node with `value` at `path` below it. The original is kept because
+    /// aliases may refer to it. `node_path` leads from the root to the node, for error messages.
+    fn with_value(
         &mut self,
-        node: Option<NodeId>,
-        above: &str,
+        node: NodeId,
+        node_path: &str,
         path: &str,
         value: YamlKind,
-    ) -> Result<NodeId, (String, String)> {
+    ) -> Result<NodeId, MessageAndHint> {
         if path.is_empty() {
             return Ok(self.add(value, None));
         }
-        let node = node.filter(|&id| !self.node(id).is_null());
-        let kind = node.map(|id| self.nodes[id as usize].kind.clone());
-        let kind = match kind.unwrap_or(YamlKind::Map(Vec::new())) {
-            YamlKind::Scalar { value, .. } => {
-                let message = format!("`{above}` is `{value}`, which has nothing inside");
-                return Err((message, format!("vary `{above}` itself")));
+        if self.node(node).is_null() {
+            let new_map = self.map_with_value(Vec::new(), node_path, path, value)?;
+            return Ok(self.add(new_map, None));
+        }
+
+        let changed = match self.nodes[node as usize].kind.clone() {
+            YamlKind::Scalar { value: text, .. } => {
+                let message = format!("`{node_path}` is `{text}`, which has nothing inside");
+                return Err((message, format!("vary `{node_path}` itself")));
             }
-            YamlKind::Map(mut entries) => {
-                let key_of = |entry: &MapEntry| self.node(entry.key).text().unwrap_or_default();
-                // Image names can contain dots.
-                let found = (0..entries.len())
-                    .filter_map(|at| Some((at, below(path, key_of(&entries[at]))?)))
-                    .min_by_key(|(_, rest)| rest.len());
-                let (at, rest) = match found {
-                    Some(found) => found,
-                    None => {
-                        let (name, rest) = first_key(path);
-                        entries.push(self.empty_entry(name));
-                        (entries.len() - 1, rest)
-                    }
-                };
-                let inside = path[..path.len() - rest.len()].trim_end_matches('.');
-                let inside = joined(above, inside);
-                entries[at].value = self.with(Some(entries[at].value), &inside, rest, value)?;
-                YamlKind::Map(entries)
-            }
-            YamlKind::List(mut ids) => {
-                let name_of = |id: NodeId| self.node(id).get("name").and_then(NodeRef::text);
-                let found = (0..ids.len()).find_map(|at| {
-                    let by_name = name_of(ids[at]).and_then(|name| below(path, name));
-                    Some((at, by_name.or_else(|| below(path, &at.to_string()))?))
-                });
-                let Some((at, rest)) = found else {
-                    return Err(self.no_element(above, path, &ids));
-                };
-                let inside = joined(above, &at.to_string());
-                ids[at] = self.with(Some(ids[at]), &inside, rest, value)?;
-                YamlKind::List(ids)
-            }
+            YamlKind::Map(entries) => self.map_with_value(entries, node_path, path, value)?,
+            YamlKind::List(elements) => self.list_with_value(elements, node_path, path, value)?,
         };
-        Ok(self.add(kind, node))
+        Ok(self.add(changed, Some(node)))
     }
 
-    fn no_element(&self, above: &str, path: &str, ids: &[NodeId]) -> (String, String) {
-        let wanted = path.split('.').next().unwrap_or_default();
-        let names = ids.iter().map(|&id| self.node(id).get("name")?.text());
-        let numbers: Vec<String> = (0..ids.len()).map(|at| at.to_string()).collect();
-        let words: Vec<&str> = names
-            .zip(&numbers)
-            .map(|(name, number)| name.unwrap_or(number))
-            .collect();
-        let help = match nearest(wanted, words.iter().copied()) {
-            Some(near) => format!("did you mean `{above}.{near}`?"),
-            None => format!("after `{above}.` comes {}", quoted_list(words)),
+    /// Sets a value below the entry that `path` starts with. A missing entry is added.
+    fn map_with_value(
+        &mut self,
+        mut entries: Vec<MapEntry>,
+        map_path: &str,
+        path: &str,
+        value: YamlKind,
+    ) -> Result<YamlKind, MessageAndHint> {
+        // Keys such as image names can contain dots, so the longest key that matches counts.
+        let longest_match = entries
+            .iter()
+            .enumerate()
+            .filter_map(|(index, entry)| {
+                let key = self.node(entry.key).text().unwrap_or_default();
+                Some((index, strip_key(path, key)?))
+            })
+            .min_by_key(|(_, inner_path)| inner_path.len());
+        let (index, inner_path) = match longest_match {
+            Some(existing) => existing,
+            None => {
+                let (key, inner_path) = first_key(path);
+                entries.push(self.empty_entry(key));
+                (entries.len() - 1, inner_path)
+            }
         };
-        (
-            format!("there is no `{wanted}` in the list `{above}`"),
-            help,
-        )
+
+        let key = path[..path.len() - inner_path.len()].trim_end_matches('.');
+        let entry = &mut entries[index];
+        entry.value = self.with_value(entry.value, &join_path(map_path, key), inner_path, value)?;
+        Ok(YamlKind::Map(entries))
+    }
+
+    /// Sets a value below the element whose `name` or index `path` starts with.
+    fn list_with_value(
+        &mut self,
+        mut elements: Vec<NodeId>,
+        list_path: &str,
+        path: &str,
+        value: YamlKind,
+    ) -> Result<YamlKind, MessageAndHint> {
+        let first_match = elements.iter().enumerate().find_map(|(index, &element)| {
+            let inner_path = self
+                .element_name(element)
+                .and_then(|name| strip_key(path, name))
+                .or_else(|| strip_key(path, &index.to_string()))?;
+            Some((index, inner_path))
+        });
+        let Some((index, inner_path)) = first_match else {
+            return Err(self.missing_element_error(list_path, path, &elements));
+        };
+
+        let element_path = join_path(list_path, &index.to_string());
+        elements[index] = self.with_value(elements[index], &element_path, inner_path, value)?;
+        Ok(YamlKind::List(elements))
+    }
+
+    fn element_name(&self, element: NodeId) -> Option<&str> {
+        self.node(element).get("name").and_then(NodeRef::text)
+    }
+
+    fn missing_element_error(
+        &self,
+        list_path: &str,
+        path: &str,
+        elements: &[NodeId],
+    ) -> MessageAndHint {
+        let wanted = path.split('.').next().unwrap_or_default();
+        let indices: Vec<String> = (0..elements.len()).map(|index| index.to_string()).collect();
+        let valid_keys: Vec<&str> = elements
+            .iter()
+            .zip(&indices)
+            .map(|(&element, index)| self.element_name(element).unwrap_or(index))
+            .collect();
+
+        let message = format!("there is no `{wanted}` in the list `{list_path}`");
+        let hint = match nearest(wanted, valid_keys.iter().copied()) {
+            Some(similar) => format!("did you mean `{list_path}.{similar}`?"),
+            None => format!("after `{list_path}.` comes {}", quoted_list(valid_keys)),
+        };
+        (message, hint)
     }
 
     /// Adds a node; a copy keeps the position of the original.
     fn add(&mut self, kind: YamlKind, copy_of: Option<NodeId>) -> NodeId {
         let end = u32::try_from(self.source.text().len()).unwrap_or(u32::MAX);
-        let range = copy_of.map_or(end..end, |id| self.nodes[id as usize].range.clone());
+        let range = match copy_of {
+            Some(original) => self.nodes[original as usize].range.clone(),
+            None => end..end,
+        };
+
         let id = NodeId::try_from(self.nodes.len()).unwrap_or(NodeId::MAX);
         // Weight and height are only needed while parsing.
         self.nodes.push(YamlNode {
@@ -146,6 +181,15 @@ impl YamlDocument<'_> {
             dropped: false,
         });
         id
+    }
+}
+
+/// An unquoted scalar. With `is_text`, it is never read as a number, a boolean or null.
+fn plain_scalar(value: &str, is_text: bool) -> YamlKind {
+    YamlKind::Scalar {
+        value: value.to_owned(),
+        style: ScalarStyle::Plain,
+        is_text,
     }
 }
 
@@ -161,18 +205,21 @@ pub(crate) fn first_key(path: &str) -> (&str, &str) {
 }
 
 /// The rest of a path after its first key, if that is `key`.
-fn below<'p>(path: &'p str, key: &str) -> Option<&'p str> {
-    let rest = path.strip_prefix(key).filter(|_| !key.is_empty())?;
-    if rest.is_empty() {
-        return Some(rest);
+fn strip_key<'p>(path: &'p str, key: &str) -> Option<&'p str> {
+    if key.is_empty() {
+        return None;
     }
-    rest.strip_prefix('.').filter(|rest| !rest.is_empty())
+    let after_key = path.strip_prefix(key)?;
+    if after_key.is_empty() {
+        return Some(after_key);
+    }
+    after_key.strip_prefix('.').filter(|it| !it.is_empty())
 }
 
-fn joined(above: &str, key: &str) -> String {
-    if above.is_empty() {
+fn join_path(parent: &str, key: &str) -> String {
+    if parent.is_empty() {
         key.to_owned()
     } else {
-        format!("{above}.{key}")
+        format!("{parent}.{key}")
     }
 }

@@ -9,11 +9,13 @@ use crate::base::diagnostic::Code;
 
 /// A decoding error: what went wrong and in which node.
 #[derive(Debug)]
-pub(super) struct Error(pub(super) Box<DecodeFailure>);
+pub(super) struct Error {
+    pub(super) failure: Box<DecodeFailure>,
+}
 
 #[derive(Debug)]
 pub(super) struct DecodeFailure {
-    pub(super) what: DecodeProblem,
+    pub(super) problem: DecodeProblem,
     /// The node to point at.
     pub(super) shown: Option<NodeId>,
     /// The node to drop before the next attempt.
@@ -37,12 +39,12 @@ pub(super) enum DecodeProblem {
     Expected(String),
     UnknownKey {
         key: String,
-        known: &'static [&'static str],
+        expected: &'static [&'static str],
     },
     MissingKey(&'static str),
     UnknownWord {
         word: String,
-        known: &'static [&'static str],
+        expected: &'static [&'static str],
     },
     /// The value is invalid; text after the first line break is a hint.
     Invalid(String),
@@ -61,13 +63,14 @@ impl DecodeProblem {
 }
 
 impl Error {
-    pub(super) fn new(what: DecodeProblem) -> Self {
-        Self(Box::new(DecodeFailure {
-            what,
+    pub(super) fn new(problem: DecodeProblem) -> Self {
+        let failure = Box::new(DecodeFailure {
+            problem,
             shown: None,
             culprit: None,
             path: Vec::new(),
-        }))
+        });
+        Self { failure }
     }
 
     #[inline(never)]
@@ -78,21 +81,29 @@ impl Error {
     /// Sets the node, unless an inner one is already known.
     #[inline(never)]
     pub(super) fn at(mut self, node: NodeId) -> Self {
-        self.0.shown.get_or_insert(node);
-        self.0.culprit.get_or_insert(node);
+        self.failure.shown.get_or_insert(node);
+        self.failure.culprit.get_or_insert(node);
         self
     }
 
+    /// Points at an invalid key. Its value is the culprit, because dropping that drops the entry.
+    pub(super) fn at_key(mut self, key: NodeId, value: NodeId) -> Self {
+        self.failure.shown = Some(key);
+        self.failure.culprit = Some(value);
+        self
+    }
+
+    /// Extends the path by the next segment towards the root.
     #[inline(never)]
     pub(super) fn below(mut self, segment: Segment) -> Self {
-        self.0.path.push(segment);
+        self.failure.path.push(segment);
         self
     }
 }
 
 impl fmt::Display for Error {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match &self.0.what {
+        match &self.failure.problem {
             DecodeProblem::Expected(what) => write!(f, "expected {what}"),
             DecodeProblem::UnknownKey { key, .. } => write!(f, "unknown key `{key}`"),
             DecodeProblem::MissingKey(key) => write!(f, "the key `{key}` is missing"),
@@ -117,17 +128,17 @@ impl de::Error for Error {
         Self::expected(&expected)
     }
 
-    fn unknown_variant(variant: &str, known: &'static [&'static str]) -> Self {
+    fn unknown_variant(variant: &str, expected: &'static [&'static str]) -> Self {
         Self::new(DecodeProblem::UnknownWord {
             word: variant.to_owned(),
-            known,
+            expected,
         })
     }
 
-    fn unknown_field(field: &str, known: &'static [&'static str]) -> Self {
+    fn unknown_field(field: &str, expected: &'static [&'static str]) -> Self {
         Self::new(DecodeProblem::UnknownKey {
             key: field.to_owned(),
-            known,
+            expected,
         })
     }
 

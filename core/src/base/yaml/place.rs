@@ -42,33 +42,45 @@ impl ScalarPlace {
         let Some(written) = text.get(range.clone()) else {
             return self.span;
         };
-        let mut walk = Walk::new(written, self);
-        walk.advance_to(start);
-        walk.skip_silent();
-        let first = walk.at;
+
+        let mut cursor = ScalarCursor::new(written, self);
+        cursor.advance_to(start);
+        cursor.skip_empty_units();
+        let start_in_file = range.start + cursor.written_offset;
         if end > start {
-            walk.advance_to(end);
+            cursor.advance_to(end);
         }
-        let last = if end > start { walk.at } else { first };
-        source.span(range.start + first..range.start + last.max(first))
+        let end_in_file = range.start + cursor.written_offset;
+        source.span(start_in_file..end_in_file)
+    }
+}
+
+/// The length in bytes of one unit of a scalar: a character, an escape or a folded line break.
+#[derive(Clone, Copy)]
+struct UnitWidth {
+    written: usize,
+    in_value: usize,
+}
+
+impl UnitWidth {
+    const fn new(written: usize, in_value: usize) -> Self {
+        Self { written, in_value }
     }
 }
 
 /// Steps through a scalar as written, tracking the offset in its value.
-struct Walk<'a> {
+struct ScalarCursor<'a> {
     written: &'a str,
     style: ScalarStyle,
-    /// The offset in the written form.
-    at: usize,
-    /// The offset in the value.
-    passed: usize,
+    written_offset: usize,
+    value_offset: usize,
     /// The end of the content, before the closing quote.
     end: usize,
     /// The indentation of a block scalar, which is not part of its value. Its span starts after it.
     indent: usize,
 }
 
-impl<'a> Walk<'a> {
+impl<'a> ScalarCursor<'a> {
     fn new(written: &'a str, place: &ScalarPlace) -> Self {
         let quote = match place.style {
             ScalarStyle::SingleQuoted => Some('\''),
@@ -76,95 +88,110 @@ impl<'a> Walk<'a> {
             ScalarStyle::Plain | ScalarStyle::Literal | ScalarStyle::Folded => None,
         };
         // There can be a tag or anchor before the quote.
-        let at = quote
+        let start = quote
             .and_then(|quote| written.find(quote))
             .map_or(0, |at| at + 1);
         let end = match quote {
-            Some(_) => written.len().saturating_sub(1).max(at),
+            Some(_) => written.len().saturating_sub(1).max(start),
             None => written.len(),
         };
+
         Self {
             written,
             style: place.style,
-            at,
-            passed: 0,
+            written_offset: start,
+            value_offset: 0,
             end,
             indent: place.span.column.saturating_sub(1) as usize,
         }
     }
 
-    fn advance_to(&mut self, offset: usize) {
-        while self.passed < offset && self.at < self.end {
-            let (width, value_bytes) = self.unit();
-            self.at = (self.at + width).min(self.end);
-            self.passed += value_bytes;
+    fn advance_to(&mut self, value_offset: usize) {
+        while self.value_offset < value_offset && self.written_offset < self.end {
+            self.advance_by(self.peek_unit());
         }
     }
 
-    /// Skips parts without a value, such as an escaped line break.
-    fn skip_silent(&mut self) {
-        while self.at < self.end {
-            match self.unit() {
-                (width, 0) => self.at = (self.at + width).min(self.end),
-                _ => break,
+    /// Skips units that add nothing to the value, such as an escaped line break.
+    fn skip_empty_units(&mut self) {
+        while self.written_offset < self.end {
+            let unit = self.peek_unit();
+            if unit.in_value > 0 {
+                break;
             }
+            self.advance_by(unit);
         }
     }
 
-    /// The next unit: its length as written, and in the value.
-    fn unit(&self) -> (usize, usize) {
-        let rest = &self.written[self.at..self.end];
-        let Some(first) = rest.chars().next() else {
-            return (1, 0);
+    fn advance_by(&mut self, unit: UnitWidth) {
+        self.written_offset = (self.written_offset + unit.written).min(self.end);
+        self.value_offset += unit.in_value;
+    }
+
+    fn peek_unit(&self) -> UnitWidth {
+        let unread = &self.written[self.written_offset..self.end];
+        let Some(first) = unread.chars().next() else {
+            return UnitWidth::new(1, 0);
         };
         match (self.style, first) {
-            (ScalarStyle::SingleQuoted, '\'') => (2, 1),
-            (ScalarStyle::DoubleQuoted, '\\') => escape(rest),
-            (ScalarStyle::Literal, '\n' | '\r') => (line_break(rest, Some(self.indent)), 1),
-            (_, ' ' | '\t' | '\n' | '\r') => {
-                let blank = rest.len() - rest.trim_start_matches([' ', '\t', '\r', '\n']).len();
-                let breaks = rest[..blank].matches('\n').count();
-                match breaks {
-                    // Blanks within a line stand for themselves.
-                    0 => (1, 1),
-                    // A single line break becomes a space, further ones are kept.
-                    1 => (blank, 1),
-                    more => (blank, more - 1),
-                }
+            // A quote is escaped by doubling it.
+            (ScalarStyle::SingleQuoted, '\'') => UnitWidth::new(2, 1),
+            (ScalarStyle::DoubleQuoted, '\\') => escape_width(unread),
+            (ScalarStyle::Literal, '\n' | '\r') => {
+                UnitWidth::new(line_break_length(unread, Some(self.indent)), 1)
             }
-            _ => (first.len_utf8(), first.len_utf8()),
+            (_, ' ' | '\t' | '\n' | '\r') => whitespace_width(unread),
+            _ => UnitWidth::new(first.len_utf8(), first.len_utf8()),
         }
     }
 }
 
-/// The length of a line break and at most `indent` blanks after it.
-fn line_break(rest: &str, indent: Option<usize>) -> usize {
-    let width = if rest.starts_with("\r\n") { 2 } else { 1 };
-    let blanks = rest[width..]
+/// The width of the first unit of a text that starts with white space.
+fn whitespace_width(text: &str) -> UnitWidth {
+    let length = text.len() - text.trim_start_matches([' ', '\t', '\r', '\n']).len();
+    match text[..length].matches('\n').count() {
+        // Blanks within a line stand for themselves.
+        0 => UnitWidth::new(1, 1),
+        // A single line break becomes a space, further ones are kept.
+        1 => UnitWidth::new(length, 1),
+        line_breaks => UnitWidth::new(length, line_breaks - 1),
+    }
+}
+
+/// The length of the line break that a text starts with, and of at most `indent` blanks after it.
+fn line_break_length(text: &str, indent: Option<usize>) -> usize {
+    let width = if text.starts_with("\r\n") { 2 } else { 1 };
+    let blanks = text[width..]
         .bytes()
         .take_while(|&byte| byte == b' ')
         .count();
     width + indent.map_or(blanks, |indent| blanks.min(indent))
 }
 
-/// The length of an escape sequence as written, and in the value.
-fn escape(rest: &str) -> (usize, usize) {
-    let hex = |digits: usize| {
-        let code = rest.get(2..2 + digits);
-        let code = code.and_then(|code| u32::from_str_radix(code, 16).ok());
-        let bytes = code.and_then(char::from_u32).map_or(1, char::len_utf8);
-        (2 + digits, bytes)
-    };
-    match rest[1..].chars().next() {
-        Some('x') => hex(2),
-        Some('u') => hex(4),
-        Some('U') => hex(8),
-        Some('\n' | '\r') => (1 + line_break(&rest[1..], None), 0),
-        Some('N' | '_') => (2, 2),
-        Some('L' | 'P') => (2, 3),
-        Some(other) => (1 + other.len_utf8(), other.len_utf8()),
-        None => (1, 0),
+/// The width of the escape sequence that a text starts with.
+fn escape_width(text: &str) -> UnitWidth {
+    match text[1..].chars().next() {
+        Some('x') => hex_escape_width(text, 2),
+        Some('u') => hex_escape_width(text, 4),
+        Some('U') => hex_escape_width(text, 8),
+        Some('\n' | '\r') => UnitWidth::new(1 + line_break_length(&text[1..], None), 0),
+        // These stand for U+0085 and U+00A0.
+        Some('N' | '_') => UnitWidth::new(2, 2),
+        // These stand for U+2028 and U+2029.
+        Some('L' | 'P') => UnitWidth::new(2, 3),
+        Some(other) => UnitWidth::new(1 + other.len_utf8(), other.len_utf8()),
+        None => UnitWidth::new(1, 0),
     }
+}
+
+/// The width of an escape such as `\x41`: a backslash, a letter and hexadecimal digits.
+fn hex_escape_width(text: &str, digit_count: usize) -> UnitWidth {
+    let written = 2 + digit_count;
+    let character = text
+        .get(2..written)
+        .and_then(|digits| u32::from_str_radix(digits, 16).ok())
+        .and_then(char::from_u32);
+    UnitWidth::new(written, character.map_or(1, char::len_utf8))
 }
 
 #[cfg(test)]

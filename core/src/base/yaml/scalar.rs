@@ -28,23 +28,25 @@ impl<'a> Scalar<'a> {
     }
 
     fn number(text: &'a str) -> Self {
-        let (negative, body) = match text.as_bytes()[0] {
+        let (is_negative, body) = match text.as_bytes()[0] {
             b'-' => (true, &text[1..]),
             b'+' => (false, &text[1..]),
             _ => (false, text),
         };
+
         let magnitude = if let Some(digits) = body.strip_prefix("0x") {
-            whole(digits, 16)
+            parse_digits(digits, 16)
         } else if let Some(digits) = body.strip_prefix("0o") {
-            whole(digits, 8)
+            parse_digits(digits, 8)
         } else if body.starts_with('0') && body.len() > 1 && !body.starts_with("0.") {
             // `010` is 8 or 10, depending on the parser, and usually an identifier: treat it as
             // text.
             return Self::Text(text);
         } else {
-            whole(body, 10)
+            parse_digits(body, 10)
         };
-        match (magnitude, negative) {
+
+        match (magnitude, is_negative) {
             (Some(number), false) => Self::Unsigned(number),
             (Some(0), true) => Self::Unsigned(0),
             (Some(number), true) => match 0i64.checked_sub_unsigned(number) {
@@ -57,12 +59,12 @@ impl<'a> Scalar<'a> {
     }
 }
 
-fn whole(digits: &str, radix: u32) -> Option<u64> {
+fn parse_digits(digits: &str, radix: u32) -> Option<u64> {
     // `from_str_radix` would accept a second sign.
-    let is_clean = digits.bytes().all(|byte| byte.is_ascii_alphanumeric());
-    is_clean
-        .then(|| u64::from_str_radix(digits, radix).ok())
-        .flatten()
+    if !digits.bytes().all(|byte| byte.is_ascii_alphanumeric()) {
+        return None;
+    }
+    u64::from_str_radix(digits, radix).ok()
 }
 
 /// `[0-9]*(\.[0-9]*)?([eE][-+]?[0-9]+)?` with at least one digit.
@@ -73,14 +75,15 @@ fn is_decimal(body: &str) -> bool {
     };
     let digits_only = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
     let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
-    let exponent_fits = exponent.is_none_or(|text| {
+    let is_exponent_valid = exponent.is_none_or(|text| {
         let text = text.strip_prefix(['-', '+']).unwrap_or(text);
         !text.is_empty() && digits_only(text)
     });
+
     digits_only(whole)
         && digits_only(fraction)
         && !(whole.is_empty() && fraction.is_empty())
-        && exponent_fits
+        && is_exponent_valid
 }
 
 impl<'a> NodeRef<'a> {

@@ -80,7 +80,7 @@ impl<'a> NodeRef<'a> {
         self.node().dropped
     }
 
-    /// Its position.
+    /// The position of the node.
     pub fn span(self) -> Span {
         let range = &self.node().range;
         self.document
@@ -126,11 +126,11 @@ impl<'a> NodeRef<'a> {
             YamlKind::List(ids) => ids.as_slice(),
             _ => &[],
         };
-        let all = (0..)
+        let elements = (0..)
             .zip(ids)
             .map(move |(index, &id)| (index, self.document.node(id)))
             .filter(|(_, node)| !node.is_dropped());
-        Outlined(all)
+        Outlined(elements)
     }
 
     /// The valid entries of a mapping, in order.
@@ -139,7 +139,7 @@ impl<'a> NodeRef<'a> {
             YamlKind::Map(entries) => entries.as_slice(),
             _ => &[],
         };
-        let all = entries
+        let valid_entries = entries
             .iter()
             .map(move |entry| {
                 (
@@ -148,7 +148,7 @@ impl<'a> NodeRef<'a> {
                 )
             })
             .filter(|(_, value)| !value.is_dropped());
-        Outlined(all)
+        Outlined(valid_entries)
     }
 
     /// Whether an entry of this mapping was dropped as invalid.
@@ -163,15 +163,14 @@ impl<'a> NodeRef<'a> {
 
     /// Whether anything in this subtree was dropped as invalid.
     pub fn has_dropped_below(self) -> bool {
-        let of = |id: NodeId| self.document.node(id);
+        let is_or_has_dropped = |id: NodeId| {
+            let child = self.document.node(id);
+            child.is_dropped() || child.has_dropped_below()
+        };
         match &self.node().kind {
             YamlKind::Scalar { .. } => false,
-            YamlKind::List(ids) => ids
-                .iter()
-                .any(|&id| of(id).is_dropped() || of(id).has_dropped_below()),
-            YamlKind::Map(entries) => entries
-                .iter()
-                .any(|entry| of(entry.value).is_dropped() || of(entry.value).has_dropped_below()),
+            YamlKind::List(ids) => ids.iter().any(|&id| is_or_has_dropped(id)),
+            YamlKind::Map(entries) => entries.iter().any(|entry| is_or_has_dropped(entry.value)),
         }
     }
 
@@ -179,8 +178,8 @@ impl<'a> NodeRef<'a> {
     pub fn has_dropped(self, key: &str) -> bool {
         match &self.node().kind {
             YamlKind::Map(entries) => entries.iter().any(|entry| {
-                let of = |id: NodeId| self.document.node(id);
-                of(entry.value).is_dropped() && of(entry.key).text() == Some(key)
+                self.document.node(entry.value).is_dropped()
+                    && self.document.node(entry.key).text() == Some(key)
             }),
             _ => false,
         }
