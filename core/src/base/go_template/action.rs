@@ -10,7 +10,7 @@ const NOT_UNDERSTOOD: [&str; 23] = [
     "ne", "lt", "le", "gt", "ge", "call", "html", "js", "print", "printf", "println",
 ];
 
-/// How the error for something ends that Go would understand.
+/// The end of the error about something that Go would understand.
 const UNSUPPORTED: &str = "is not understood here";
 
 /// Whether an error is about a feature that is missing here.
@@ -21,76 +21,70 @@ pub(crate) fn is_unsupported(error: &str) -> bool {
 /// The position of the braces that close an action, ignoring those in constants.
 pub(super) fn end_of_action(inside: &str) -> Option<usize> {
     let mut is_quoted = false;
-    let mut places = inside.char_indices();
-    let end = places.find(|&(at, c)| {
-        is_quoted ^= c == '"';
-        !is_quoted && inside[at..].starts_with("}}")
-    });
-    end.map(|(at, _)| at).or_else(|| inside.find("}}"))
+    for (at, letter) in inside.char_indices() {
+        if letter == '"' {
+            is_quoted = !is_quoted;
+        }
+        if !is_quoted && inside[at..].starts_with("}}") {
+            return Some(at);
+        }
+    }
+    // A quote that is never closed is reported when the action is parsed.
+    inside.find("}}")
 }
 
 impl TemplateUse {
-    pub(super) fn parse_pipe(self, text: &str, at: usize) -> Result<Vec<PipeStage>, String> {
+    /// Parses stages that are separated by `|`. `at` is the offset of the text in the template.
+    pub(super) fn parse_pipe(self, text: &str, mut at: usize) -> Result<Vec<PipeStage>, String> {
         if text.trim().is_empty() {
-            return Err(self.misread("missing value for command"));
+            return Err(self.parse_error("missing value for command"));
         }
-        let mut calls = Vec::new();
-        let mut at = at;
+
+        let mut stages = Vec::new();
         for stage in text.split('|') {
-            calls.push(self.parse_call(stage, at)?);
+            stages.push(self.parse_stage(stage, at)?);
             at += stage.len() + 1;
         }
-        Ok(calls)
+        Ok(stages)
     }
 
-    fn parse_call(self, stage: &str, at: usize) -> Result<PipeStage, String> {
-        let mut function = None;
-        let mut operands = Vec::new();
-        let mut rest = stage.trim_start();
-        while !rest.is_empty() {
-            let place = at + stage.len() - rest.len();
-            let end = match rest.strip_prefix('"') {
-                Some(quoted) => {
-                    quoted
-                        .find('"')
-                        .ok_or_else(|| self.misread("unterminated quoted string"))?
-                        + 2
-                }
-                None => rest.find(char::is_whitespace).unwrap_or(rest.len()),
-            };
-            let word = &rest[..end];
-            if word.starts_with(['(', '`'])
-                || matches!(word, "true" | "false" | "nil")
-                || word.starts_with('$') && function.is_some()
-            {
-                return Err(self.misread(&format!("{word} {UNSUPPORTED}")));
-            } else if let Some(path) = word.strip_prefix('.') {
-                // Go points to the second name, if there is one.
-                let place = place + path.find('.').map_or(0, |dot| dot + 1);
-                let path = path.split('.').filter(|name| !name.is_empty());
-                operands.push(TemplateOperand::Field(
-                    path.map(str::to_owned).collect(),
-                    place,
-                ));
-            } else if word.starts_with('"') {
-                operands.push(TemplateOperand::Constant(Value::from(
-                    &word[1..word.len() - 1],
-                )));
-            } else if let Ok(number) = word.parse::<i64>() {
-                operands.push(TemplateOperand::Constant(Value::from(number)));
-            } else if function.is_none() && operands.is_empty() {
-                function = Some(self.parse_function(word)?);
-            } else {
-                return Err(self.misread(&format!("function \"{word}\" not defined")));
+    fn parse_stage(self, text: &str, at: usize) -> Result<PipeStage, String> {
+        let end = at + text.len();
+        let mut unread = text.trim_start();
+        let mut stage = PipeStage {
+            text: text.trim().to_owned(),
+            at: end - unread.len(),
+            function: None,
+            operands: Vec::new(),
+        };
+
+        while !unread.is_empty() {
+            let word = self.first_word(unread)?;
+            let is_variable_argument = word.starts_with('$') && stage.function.is_some();
+            if is_unsupported_operand(word) || is_variable_argument {
+                return Err(self.unsupported_error(word));
             }
-            rest = rest[end..].trim_start();
+
+            let is_first_word = stage.function.is_none() && stage.operands.is_empty();
+            match parse_operand(word, end - unread.len()) {
+                Some(operand) => stage.operands.push(operand),
+                None if is_first_word => stage.function = Some(self.parse_function(word)?),
+                None => return Err(self.undefined_function_error(word)),
+            }
+            unread = unread[word.len()..].trim_start();
         }
-        Ok(PipeStage {
-            text: stage.trim().to_owned(),
-            at: at + stage.len() - stage.trim_start().len(),
-            function,
-            operands,
-        })
+        Ok(stage)
+    }
+
+    /// The string with its quotes that a text starts with, or else all up to the first blank.
+    fn first_word(self, text: &str) -> Result<&str, String> {
+        let Some(after_quote) = text.strip_prefix('"') else {
+            return Ok(text.split(char::is_whitespace).next().unwrap_or(text));
+        };
+        match after_quote.split_once('"') {
+            Some((_, after_string)) => Ok(&text[..text.len() - after_string.len()]),
+            None => Err(self.parse_error("unterminated quoted string")),
+        }
     }
 
     fn parse_function(self, word: &str) -> Result<Function, String> {
@@ -109,16 +103,48 @@ impl TemplateUse {
             ("println", Self::Format | Self::Engine(_) | Self::Payload) => Function::Println,
             ("eq", Self::Format | Self::Engine(_) | Self::Payload) => Function::Eq,
             ("ne", Self::Format | Self::Engine(_) | Self::Payload) => Function::Ne,
-            (word, _) if word.starts_with('$') => {
-                return Err(self.misread(&format!(
-                    "the variable {} {UNSUPPORTED}",
-                    word.trim_end_matches(',')
-                )));
+            _ if word.starts_with('$') => {
+                let name = word.trim_end_matches(',');
+                return Err(self.unsupported_error(&format!("the variable {name}")));
             }
-            (word, _) if NOT_UNDERSTOOD.contains(&word) => {
-                return Err(self.misread(&format!("{{{{{word}}}}} {UNSUPPORTED}")));
+            _ if NOT_UNDERSTOOD.contains(&word) => {
+                return Err(self.unsupported_error(&format!("{{{{{word}}}}}")));
             }
-            _ => return Err(self.misread(&format!("function \"{word}\" not defined"))),
+            _ => return Err(self.undefined_function_error(word)),
         })
     }
+
+    fn unsupported_error(self, feature: &str) -> String {
+        self.parse_error(&format!("{feature} {UNSUPPORTED}"))
+    }
+
+    fn undefined_function_error(self, name: &str) -> String {
+        self.parse_error(&format!("function \"{name}\" not defined"))
+    }
+}
+
+/// Whether a word starts a nested pipe or a raw string, or is one of Go's named constants.
+fn is_unsupported_operand(word: &str) -> bool {
+    word.starts_with(['(', '`']) || matches!(word, "true" | "false" | "nil")
+}
+
+/// Parses a field, a string or an integer, which is at byte `at` of the template.
+fn parse_operand(word: &str, at: usize) -> Option<TemplateOperand> {
+    if let Some(names) = word.strip_prefix('.') {
+        let path = names
+            .split('.')
+            .filter(|name| !name.is_empty())
+            .map(str::to_owned)
+            .collect();
+        // Go points to the second name, if there is one.
+        let at = at + names.find('.').map_or(0, |dot| dot + 1);
+        return Some(TemplateOperand::Field { path, at });
+    }
+
+    let constant = if word.starts_with('"') {
+        Value::from(&word[1..word.len() - 1])
+    } else {
+        Value::from(word.parse::<i64>().ok()?)
+    };
+    Some(TemplateOperand::Constant(constant))
 }

@@ -15,8 +15,15 @@ pub(super) const SPEC_CONTEXT: &str = "*template.Context";
 const MAPS: [&str; 4] = ["Attributes", "Labels", "Options", "Annotations"];
 const MAP: &str = "map[string]string";
 
+/// What a missing key of a map gives, as Go's option `missingkey` decides.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum MissingKeyPolicy {
+    NoValue,
+    Error,
+}
+
 /// The type of a field of a listed struct.
-fn declared(owner: &str, name: &str) -> Option<&'static str> {
+fn declared_type(owner: &str, name: &str) -> Option<&'static str> {
     let owner = owner.trim_start_matches('*');
     let fields = STRUCTS
         .lines()
@@ -26,8 +33,8 @@ fn declared(owner: &str, name: &str) -> Option<&'static str> {
         .find_map(|field| field.strip_prefix(name)?.strip_prefix(':'))
 }
 
-/// The type of any other field.
-fn inferred(owner: &str, name: &str, value: &Value) -> &'static str {
+/// The type of a field that `go_types.txt` does not list.
+fn inferred_type(owner: &str, name: &str, value: &Value) -> &'static str {
     match (owner, name) {
         (SPEC_CONTEXT, "Service") => "struct { ID string; Name string; Labels map[string]string }",
         (SPEC_CONTEXT, "Node") => {
@@ -44,9 +51,9 @@ fn inferred(owner: &str, name: &str, value: &Value) -> &'static str {
     }
 }
 
-fn zero(type_name: &str) -> Value {
+fn zero_value(type_name: &str) -> Value {
     match type_name {
-        _ if nil(type_name).is_some() => Value::Null,
+        _ if nil_text(type_name).is_some() => Value::Null,
         "bool" => false.into(),
         "time.Duration" | "os.FileMode" | "float32" => 0.into(),
         _ if type_name.trim_start_matches('u').starts_with("int") => 0.into(),
@@ -55,7 +62,7 @@ fn zero(type_name: &str) -> Value {
 }
 
 /// How Go prints the nil value of a type, if it has one.
-pub(super) fn nil(type_name: &str) -> Option<&'static str> {
+pub(super) fn nil_text(type_name: &str) -> Option<&'static str> {
     let kinds = [("*", "<nil>"), ("[]", "[]"), ("map[", "map[]")];
     kinds
         .iter()
@@ -63,42 +70,59 @@ pub(super) fn nil(type_name: &str) -> Option<&'static str> {
         .map(|(_, text)| *text)
 }
 
-/// The value at a path, and its type. With `is_strict`, a missing key of a map is an error.
+/// Whether `name` is a struct that is embedded in `owner`, which then has its fields.
+fn is_embedded(owner: &str, name: &str) -> bool {
+    match name {
+        "Annotations" => declared_type(owner, "Labels").is_some(),
+        "Meta" => declared_type(owner, "Version").is_some(),
+        _ => false,
+    }
+}
+
+/// Returns the value at a path below `root`, and its Go type.
 pub(super) fn field<'t>(
     root: &Value,
-    mut owner: &'t str,
+    root_type: &'t str,
     path: &[String],
-    is_strict: bool,
+    missing_key: MissingKeyPolicy,
 ) -> Result<(Value, &'t str), String> {
-    let (mut value, mut is_omitted) = (root, false);
+    // The value is `None` for a field that the JSON omits.
+    let mut value = Some(root);
+    let mut type_name = root_type;
+
     for name in path {
-        // The fields of an embedded struct are those of its owner.
-        let embeds = |embedded: &str, field| name == embedded && declared(owner, field).is_some();
-        if embeds("Annotations", "Labels") || embeds("Meta", "Version") {
+        if is_embedded(type_name, name) {
             continue;
         }
-        let is_map = owner.starts_with("map[");
-        let found = value.get(name);
-        owner = match (declared(owner, name), found) {
-            (Some(_), _) if value.is_null() && owner.starts_with('*') => {
-                return Err(format!("nil pointer evaluating {owner}.{name}"));
+        let owner = value.unwrap_or(&Value::Null);
+        value = owner.get(name);
+
+        if let Some(field_type) = declared_type(type_name, name) {
+            if owner.is_null() && type_name.starts_with('*') {
+                return Err(format!("nil pointer evaluating {type_name}.{name}"));
             }
-            (Some(type_name), _) => type_name,
-            (None, Some(found)) => inferred(owner, name, found),
-            (None, None) if is_map && !is_strict => return Ok((Value::Null, RAW)),
-            (None, None) if is_map || owner == RAW && value.is_object() => {
-                return Err(format!("map has no entry for key {name:?}"));
-            }
-            (None, None) => return Err(format!("can't evaluate field {name} in type {owner}")),
-        };
-        (value, is_omitted) = (found.unwrap_or(&Value::Null), found.is_none());
-    }
-    Ok((
-        if is_omitted {
-            zero(owner)
+            type_name = field_type;
+        } else if let Some(value) = value {
+            type_name = inferred_type(type_name, name, value);
+        } else if is_map(type_name) && missing_key == MissingKeyPolicy::NoValue {
+            return Ok((Value::Null, RAW));
         } else {
-            value.clone()
-        },
-        owner,
-    ))
+            return Err(missing_field_error(owner, type_name, name));
+        }
+    }
+
+    let value = value.cloned().unwrap_or_else(|| zero_value(type_name));
+    Ok((value, type_name))
+}
+
+fn missing_field_error(owner: &Value, owner_type: &str, name: &str) -> String {
+    if is_map(owner_type) || (owner_type == RAW && owner.is_object()) {
+        format!("map has no entry for key {name:?}")
+    } else {
+        format!("can't evaluate field {name} in type {owner_type}")
+    }
+}
+
+fn is_map(type_name: &str) -> bool {
+    type_name.starts_with("map[")
 }
