@@ -10,6 +10,8 @@ use std::ops::Range;
 pub(crate) const MASK: &str = "***";
 /// Separates the words of a command line, which may contain blanks.
 const BREAK: char = '\0';
+/// What may follow a name in quotes: the quote, which may be escaped.
+const CLOSING_QUOTES: [char; 3] = ['"', '\'', '\\'];
 
 /// Parts of names that hold credentials.
 const NAME_PARTS: [&str; 15] = [
@@ -29,7 +31,7 @@ const NAME_PARTS: [&str; 15] = [
     "SECRET",
     "TOKEN",
 ];
-/// The last words of such names, after another word or a dash.
+/// The last words of names that hold credentials, after another word or a dash.
 const NAME_ENDS: [&str; 7] = ["AUTH", "CREDS", "KEY", "PAT", "PW", "PWD", "SIG"];
 /// The last words of names that only refer to a credential.
 const REFERENCE_ENDS: [&str; 5] = ["DIR", "FILE", "NAME", "PATH", "VERSION"];
@@ -69,6 +71,15 @@ const SHORT_OPTIONS: [(&str, &str); 7] = [
     ("-p", "sshpass"),
     ("-w", "ldap"),
 ];
+/// Options of docker that sound as if they took a credential, but do not.
+const HARMLESS_OPTIONS: [&str; 4] = [
+    "--secret",
+    "--secret-add",
+    "--secret-rm",
+    "--with-registry-auth",
+];
+/// Fields of docker's JSON whose objects only refer to credentials.
+const HARMLESS_FIELDS: [&str; 2] = ["CredentialSpec", "Secrets"];
 
 /// What a text is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -81,18 +92,21 @@ pub(crate) enum TextKind {
 
 /// Whether a variable looks as if it held a password: by its name, or as a URL with one.
 pub(crate) fn is_password(name: &str, value: &str) -> bool {
-    let in_url = |(at, _)| in_url(value, at).is_some();
-    is_named_password(name, value) || value.match_indices("://").any(in_url)
+    is_named_password(name, value)
+        || value
+            .match_indices("://")
+            .any(|(colon, _)| in_url(value, colon).is_some())
 }
 
 /// Whether the name of a setting says that its whole value is a credential.
 pub(crate) fn is_named_password(name: &str, value: &str) -> bool {
-    is_secret_name(name) && !is_plain(value)
+    is_secret_name(name) && !is_harmless(value)
 }
 
 /// A text with its credentials hidden.
 pub(crate) fn masked(text: &str, kind: TextKind) -> String {
-    let (mut shown, mut from) = (String::new(), 0);
+    let mut shown = String::new();
+    let mut from = 0;
     for place in places(text, kind) {
         shown += &text[from..place.start];
         shown += MASK;
@@ -101,18 +115,22 @@ pub(crate) fn masked(text: &str, kind: TextKind) -> String {
     shown + &text[from..]
 }
 
-/// The same for the words of a command.
+/// The words of a command with their credentials hidden.
 pub(crate) fn masked_words(words: &[String]) -> Vec<String> {
-    let shown = masked(&joined(words), TextKind::Setting);
-    let shown = shown.split(BREAK).take(words.len());
-    shown.map(str::to_owned).collect()
+    masked(&joined(words), TextKind::Setting)
+        .split(BREAK)
+        .take(words.len())
+        .map(str::to_owned)
+        .collect()
 }
 
 /// The credentials in the words of a command.
 pub(crate) fn found_in(words: &[String]) -> Vec<String> {
     let text = joined(words);
-    let places = places(&text, TextKind::Setting).into_iter();
-    places.map(|place| text[place].to_owned()).collect()
+    places(&text, TextKind::Setting)
+        .into_iter()
+        .map(|place| text[place].to_owned())
+        .collect()
 }
 
 /// The words of a command with blanks between them, and where its credentials are.
@@ -121,244 +139,359 @@ pub(crate) fn places_in(words: &[String]) -> (String, Vec<Range<usize>>) {
     (text.replace(BREAK, " "), places(&text, TextKind::Setting))
 }
 
+/// The words of a command as one text, with a [`BREAK`] after each.
 fn joined(words: &[String]) -> String {
-    let words = words.iter().map(|word| word.replace(BREAK, " "));
-    words.flat_map(|word| [word, BREAK.to_string()]).collect()
+    words
+        .iter()
+        .flat_map(|word| [word.replace(BREAK, " "), BREAK.to_string()])
+        .collect()
 }
 
 fn is_secret_name(name: &str) -> bool {
     let name = name.to_ascii_uppercase();
+    let last_word = name.rsplit_once(['_', '-', '.']).map(|(_, last)| last);
+    if last_word.is_some_and(|it| REFERENCE_ENDS.contains(&it)) {
+        return false;
+    }
+
     let letters: String = name.chars().filter(char::is_ascii_alphanumeric).collect();
-    let last = name.rsplit_once(['_', '-', '.']).map(|(_, last)| last);
-    let ends_with = |ends: &[&str]| last.is_some_and(|last| ends.contains(&last));
-    !ends_with(&REFERENCE_ENDS)
-        && (NAME_PARTS.iter().any(|part| letters.contains(part))
-            || ends_with(&NAME_ENDS)
-            || letters.ends_with("PASS") && !letters.ends_with("BYPASS"))
+    NAME_PARTS.iter().any(|part| letters.contains(part))
+        || last_word.is_some_and(|it| NAME_ENDS.contains(&it))
+        || (letters.ends_with("PASS") && !letters.ends_with("BYPASS"))
 }
 
 /// Whether a value cannot be a credential, or only says where one is.
-fn is_plain(value: &str) -> bool {
+fn is_harmless(value: &str) -> bool {
     // In a message, a bracket or a quote may follow what is hidden already.
     let value = value.trim_end_matches([')', ',', '"', '\'', '`']);
-    let is_of_path =
-        |it: u8| it.is_ascii_lowercase() || it.is_ascii_digit() || b"/._-".contains(&it);
-    let is_of_name = |it: u8| it.is_ascii_uppercase() || it.is_ascii_digit() || it == b'_';
-    let variable = value
-        .strip_prefix('$')
-        .map(|it| it.trim_matches(['{', '}']));
-    ["true", "false", "yes", "no"].contains(&value)
-        || value == MASK
-        || value.len() < 4 && value.bytes().all(|it| it.is_ascii_digit())
-        || value.starts_with("/run/secrets/")
-        || value.rfind('/') > Some(0) && value.starts_with('/') && value.bytes().all(is_of_path)
-        || value.starts_with("{{")
-        || value.starts_with("$(")
-        || variable.is_some_and(|name| name.bytes().all(is_of_name))
+    let is_boolean = ["true", "false", "yes", "no"].contains(&value);
+    let is_small_number = value.len() < 4 && value.bytes().all(|it| it.is_ascii_digit());
+    is_boolean || is_small_number || value == MASK || is_path(value) || is_placeholder(value)
 }
 
-/// The places of the credentials in a text, in order and apart.
+/// Whether a value is the path of a secret, or an absolute path in lower case with several parts.
+fn is_path(value: &str) -> bool {
+    let is_path_byte =
+        |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || b"/._-".contains(&byte);
+    value.starts_with("/run/secrets/")
+        || value
+            .strip_prefix('/')
+            .is_some_and(|path| path.contains('/') && path.bytes().all(is_path_byte))
+}
+
+/// Whether a value is a template, a command substitution or a variable in upper case.
+fn is_placeholder(value: &str) -> bool {
+    let is_name_byte =
+        |byte: u8| byte.is_ascii_uppercase() || byte.is_ascii_digit() || byte == b'_';
+    value.starts_with("{{")
+        || value.starts_with("$(")
+        || value
+            .strip_prefix('$')
+            .is_some_and(|name| name.trim_matches(['{', '}']).bytes().all(is_name_byte))
+}
+
+/// The places of the credentials in a text, in order and without overlaps.
 fn places(text: &str, kind: TextKind) -> Vec<Range<usize>> {
-    let is_of_word = |letter: char| letter.is_ascii_alphanumeric() || "_-.".contains(letter);
-    let options = SHORT_OPTIONS.iter().filter(|(_, name)| text.contains(name));
-    let options: Vec<&str> = options.map(|(option, _)| *option).collect();
-    let (mut found, mut at) = (Vec::new(), 0);
+    let password_options: Vec<&str> = SHORT_OPTIONS
+        .iter()
+        .filter(|(_, program)| text.contains(program))
+        .map(|(option, _)| *option)
+        .collect();
+
+    let mut places = Vec::new();
+    let mut at = 0;
     while let Some(letter) = text[at..].chars().next() {
-        let rest = &text[at..];
-        let length = rest.find(|it| !is_of_word(it)).unwrap_or(rest.len());
-        let place = if rest.starts_with("-----BEGIN") {
-            Some(at..at + rest.find(BREAK).unwrap_or(rest.len()))
-        } else if HASHES.iter().any(|start| rest.starts_with(start)) {
-            Some(value_at(text, at))
-        } else if length > 0 {
-            let word = at..at + length;
-            after_name(text, &word, kind)
-                .or_else(|| after_option(text, &word, &options, kind))
-                .filter(|place| !is_plain(&text[place.clone()]))
-                .or_else(|| in_url(text, word.end))
-                .or_else(|| is_token(text, &word, kind).then_some(word))
-        } else {
-            None
-        };
-        at += length.max(letter.len_utf8());
-        if let Some(place) = place.filter(|place| !place.is_empty()) {
+        let word = word_at(text, at);
+        at += word.len().max(letter.len_utf8());
+        if let Some(place) = credential_at(text, word, &password_options, kind)
+            && !place.is_empty()
+        {
             at = at.max(place.end);
-            found.push(place);
+            places.push(place);
         }
     }
-    found
+    places
+}
+
+/// The name, option or token that begins at a place. Empty if another character stands there.
+fn word_at(text: &str, at: usize) -> Range<usize> {
+    let is_word_letter = |letter: char| letter.is_ascii_alphanumeric() || "_-.".contains(letter);
+    let after_word = text[at..].trim_start_matches(is_word_letter);
+    at..offset_of_tail(text, after_word)
+}
+
+/// The credential that begins where a word does, or that the word points to.
+fn credential_at(
+    text: &str,
+    word: Range<usize>,
+    password_options: &[&str],
+    kind: TextKind,
+) -> Option<Range<usize>> {
+    let tail = &text[word.start..];
+    // A key in PEM format has blanks and line breaks.
+    if tail.starts_with("-----BEGIN") {
+        return Some(range_until(text, word.start, &[BREAK]));
+    }
+    if HASHES.iter().any(|prefix| tail.starts_with(prefix)) {
+        return Some(value_at(text, word.start));
+    }
+    if word.is_empty() {
+        return None;
+    }
+
+    after_name(text, &word, kind)
+        .or_else(|| after_option(text, &word, password_options, kind))
+        .filter(|place| !is_harmless(&text[place.clone()]))
+        .or_else(|| in_url(text, word.end))
+        .or_else(|| is_token(text, &word, kind).then_some(word))
 }
 
 /// The value in `password=VALUE`, `"token": "VALUE"` and `--password VALUE`.
 fn after_name(text: &str, word: &Range<usize>, kind: TextKind) -> Option<Range<usize>> {
-    let (name, rest) = (&text[word.clone()], &text[word.end..]);
-    // SQL: `IDENTIFIED BY 'VALUE'`
-    let before = text.as_bytes()[..word.end].last_chunk();
-    let is_lead = LEADS.iter().any(|lead| name.eq_ignore_ascii_case(lead))
-        || before.is_some_and(|it: &[u8; 13]| it.eq_ignore_ascii_case(b"identified by"));
-    let is_field = ["pwd", "pw"].iter().any(|it| name.eq_ignore_ascii_case(it));
-    if !is_lead && !is_field && !is_secret_name(name) {
+    let name = &text[word.clone()];
+    let is_lead = is_lead(text, word);
+    let is_abbreviation = ["pwd", "pw"].iter().any(|it| name.eq_ignore_ascii_case(it));
+    if !is_lead && !is_abbreviation && !is_secret_name(name) {
         return None;
     }
-    let at = |rest: &str| text.len() - rest.len();
-    let unquoted = rest.trim_start_matches(['"', '\'', '\\']);
-    if let Some(value) = unquoted.trim_start_matches(' ').strip_prefix('=') {
-        // The value of an option that is a word of its own may contain blanks.
-        let is_whole =
-            name.starts_with('-') && value.contains(BREAK) && begins_word(text, word.start);
-        let value = if rest.starts_with(' ') {
-            value.trim_start_matches(' ')
-        } else {
-            value
-        };
-        return match value.find(BREAK).filter(|_| is_whole) {
-            _ if value.starts_with('=') => None,
-            Some(length) => Some(at(value)..at(value) + length),
-            None => Some(value_at(text, at(value))),
-        };
+
+    let after_word = &text[word.end..];
+    let after_quotes = after_word.trim_start_matches(CLOSING_QUOTES);
+    if let Some(tail) = after_quotes.trim_start_matches(' ').strip_prefix('=') {
+        return after_equals_sign(text, word, tail);
     }
-    if let Some(value) = unquoted
-        .strip_prefix(':')
-        .map(|it| it.trim_start_matches(' '))
-    {
-        // `Authorization: Basic VALUE` has two words.
-        if name.to_ascii_lowercase().ends_with("authorization") {
-            let length = value.find(['"', '\'', '\n', BREAK]).filter(|it| *it > 0);
-            return Some(at(value)..at(value) + length.unwrap_or(value_at(value, 0).end));
-        }
-        // JSON on one line has no blank that would end such a value. These objects of docker only
-        // refer to credentials.
-        let is_constant = ["null", "true", "false"].iter().any(|it| {
-            value
-                .strip_prefix(it)
-                .is_some_and(|it| it.starts_with([',', '}']))
-        });
-        let is_object = value.trim_start_matches('[').starts_with("{\"");
-        if unquoted.len() < rest.len()
-            && (is_constant || is_object && ["CredentialSpec", "Secrets"].contains(&name))
-        {
-            return None;
-        }
-        // In `echo 'password:'; cat FILE`, the quote ends the label, and the shell's operator is no
-        // value.
-        let value = match value.chars().next() {
-            Some(quote @ ('"' | '\''))
-                if is_in_quotes(text, word.start, quote) && unquoted.len() == rest.len() =>
-            {
-                value[1..].trim_start_matches(' ')
-            }
-            _ => value,
-        };
-        let operator = value.trim_start_matches([';', '&', '|']);
-        if operator.len() < value.len() && operator.starts_with(' ') {
-            return None;
-        }
-        let is_key = kind == TextKind::Setting || unquoted.len() < rest.len();
-        let is_port =
-            value.starts_with(|it: char| it.is_ascii_digit()) && text[..word.start].ends_with('/');
-        return (is_key && !is_port && !value.starts_with("//")).then(|| value_at(text, at(value)));
+    if let Some(tail) = after_quotes.strip_prefix(':') {
+        return after_colon(text, word, tail.trim_start_matches(' '), kind);
     }
-    // These options of docker take no credential.
-    let is_dockers = [
-        "--secret",
-        "--secret-add",
-        "--secret-rm",
-        "--with-registry-auth",
-    ]
-    .contains(&name);
-    // SQL: `WITH PASSWORD 'VALUE'`
-    let is_sql = name.eq_ignore_ascii_case("password") && rest.starts_with(" '");
-    let takes_next =
-        is_lead || is_sql || name.starts_with('-') && !(is_dockers && kind == TextKind::Prose);
-    next_word(text, word.end).filter(|_| takes_next)
+
+    // SQL has `WITH PASSWORD 'VALUE'`.
+    let is_sql = name.eq_ignore_ascii_case("password") && after_word.starts_with(" '");
+    let is_harmless_option = kind == TextKind::Prose && HARMLESS_OPTIONS.contains(&name);
+    if is_lead || is_sql || (name.starts_with('-') && !is_harmless_option) {
+        next_word(text, word.end)
+    } else {
+        None
+    }
 }
 
-/// The value in `mysql -pVALUE`, `redis-cli -a VALUE` and `curl -u USER:VALUE`.
-fn after_option(
+/// Whether a word is one of [`LEADS`], or the end of SQL's `IDENTIFIED BY`.
+fn is_lead(text: &str, word: &Range<usize>) -> bool {
+    const SQL_LEAD: &[u8] = b"identified by";
+
+    let name = &text[word.clone()];
+    let phrase = &text.as_bytes()[word.end.saturating_sub(SQL_LEAD.len())..word.end];
+    LEADS.iter().any(|lead| name.eq_ignore_ascii_case(lead))
+        || phrase.eq_ignore_ascii_case(SQL_LEAD)
+}
+
+/// The value in `WORD=VALUE` and `WORD = VALUE`. `tail` is the text after the sign.
+fn after_equals_sign(text: &str, word: &Range<usize>, mut tail: &str) -> Option<Range<usize>> {
+    if text[word.end..].starts_with(' ') {
+        tail = tail.trim_start_matches(' ');
+    }
+    // `==` is a comparison, as in a constraint.
+    if tail.starts_with('=') {
+        return None;
+    }
+
+    let start = offset_of_tail(text, tail);
+    // The value of an option that is a word of its own may contain blanks.
+    if text[word.clone()].starts_with('-')
+        && begins_word(text, word.start)
+        && let Some(length) = tail.find(BREAK)
+    {
+        return Some(start..start + length);
+    }
+    Some(value_at(text, start))
+}
+
+/// The value in `WORD: VALUE` and `"WORD": "VALUE"`. `tail` is the text from the value on.
+fn after_colon(
     text: &str,
     word: &Range<usize>,
-    options: &[&str],
+    mut tail: &str,
     kind: TextKind,
 ) -> Option<Range<usize>> {
     let name = &text[word.clone()];
-    let is_known = options.iter().any(|option| name.starts_with(option));
-    // Short options may be joined, as in `curl -su`. But the password in `mysql -pmenu` may end in
-    // that letter too.
-    let is_joined = name.ends_with('u') && name.rfind('-') == Some(0) && !is_known;
-    if is_joined || matches!(name, "-u" | "--user" | "--proxy-user") {
-        let value = match text[word.end..].strip_prefix('=') {
-            Some(_) => value_at(text, word.end + 1),
-            None => next_word(text, word.end)?,
-        };
-        let password = value.start + text[value.clone()].find(':')? + 1..value.end;
-        // `--user 1000:1000` names a group.
-        let is_id = text[value]
-            .bytes()
-            .all(|it| it.is_ascii_digit() || it == b':');
-        return (!is_id).then_some(password);
+    if name.to_ascii_lowercase().ends_with("authorization") {
+        return Some(authorization_value(text, tail));
     }
-    if is_known && !text[word.start + 2..].starts_with([' ', BREAK]) {
-        return Some(value_at(text, word.start + 2));
+
+    let is_name_quoted = text[word.end..].starts_with(CLOSING_QUOTES);
+    if is_name_quoted && is_harmless_json(name, tail) {
+        return None;
     }
-    // The program may be the entrypoint of the image, and `-p` is as often a port or a path.
-    let is_likely = |value: &Range<usize>| {
-        let value = &text[value.clone()];
-        !value.starts_with(['/', '.', '-', '$'])
-            && value.contains(char::is_alphabetic)
-            && !value.contains('/')
+
+    // In `echo 'password:'; cat FILE`, the quote ends the label, and the shell's operator is no
+    // value.
+    if !is_name_quoted
+        && let Some(quote @ ('"' | '\'')) = tail.chars().next()
+        && is_in_quotes(text, word.start, quote)
+    {
+        tail = tail[1..].trim_start_matches(' ');
+    }
+    if starts_with_shell_operator(tail) {
+        return None;
+    }
+
+    let is_key = kind == TextKind::Setting || is_name_quoted;
+    let is_url_host =
+        text[..word.start].ends_with('/') && tail.starts_with(|it: char| it.is_ascii_digit());
+    let is_url_scheme = tail.starts_with("//");
+    if !is_key || is_url_host || is_url_scheme {
+        return None;
+    }
+    Some(value_at(text, offset_of_tail(text, tail)))
+}
+
+/// The value that `tail` starts with, which has two words in `Authorization: Basic VALUE`.
+fn authorization_value(text: &str, tail: &str) -> Range<usize> {
+    let start = offset_of_tail(text, tail);
+    let length = match tail.find(['"', '\'', '\n', BREAK]) {
+        Some(length) if length > 0 => length,
+        _ => value_at(tail, 0).end,
     };
-    let value = (is_known || name == "-p" && kind == TextKind::Setting)
-        .then(|| next_word(text, word.end))??;
-    (is_known || is_likely(&value)).then_some(value)
+    start..start + length
+}
+
+/// Whether the JSON value that `tail` starts with is a constant, or only refers to credentials.
+/// JSON on one line has no blank that would end such a value.
+fn is_harmless_json(field: &str, tail: &str) -> bool {
+    let is_constant = ["null", "true", "false"]
+        .iter()
+        .filter_map(|constant| tail.strip_prefix(constant))
+        .any(|after| after.starts_with([',', '}']));
+    let is_object = tail.trim_start_matches('[').starts_with("{\"");
+    is_constant || (is_object && HARMLESS_FIELDS.contains(&field))
+}
+
+fn starts_with_shell_operator(text: &str) -> bool {
+    let after_operator = text.trim_start_matches([';', '&', '|']);
+    after_operator.len() < text.len() && after_operator.starts_with(' ')
+}
+
+/// The value in `mysql -pVALUE`, `redis-cli -a VALUE` and `curl -u USER:VALUE`.
+/// `password_options` are the [`SHORT_OPTIONS`] of the programs that the text names.
+fn after_option(
+    text: &str,
+    word: &Range<usize>,
+    password_options: &[&str],
+    kind: TextKind,
+) -> Option<Range<usize>> {
+    let name = &text[word.clone()];
+    if let Some(option) = password_options.iter().find(|it| name.starts_with(**it)) {
+        let option_end = word.start + option.len();
+        return if text[option_end..].starts_with([' ', BREAK]) {
+            next_word(text, word.end)
+        } else {
+            Some(value_at(text, option_end))
+        };
+    }
+
+    // Short options may be joined, as in `curl -su`. This comes second, because the password in
+    // `mysql -pmenu` ends in that letter too.
+    let is_short_option = name.rfind('-') == Some(0);
+    if (is_short_option && name.ends_with('u')) || matches!(name, "--user" | "--proxy-user") {
+        return after_user_option(text, word.end);
+    }
+
+    // The program may be the entrypoint of the image, which the text does not name.
+    if name == "-p" && kind == TextKind::Setting {
+        return next_word(text, word.end).filter(|value| is_likely_password(&text[value.clone()]));
+    }
+    None
+}
+
+/// The password in `--user USER:VALUE` and `--user=USER:VALUE`.
+fn after_user_option(text: &str, option_end: usize) -> Option<Range<usize>> {
+    let place = if text[option_end..].starts_with('=') {
+        value_at(text, option_end + 1)
+    } else {
+        next_word(text, option_end)?
+    };
+    let value = &text[place.clone()];
+    let password_start = place.start + value.find(':')? + 1;
+
+    // `--user 1000:1000` names a group.
+    let is_id = value.bytes().all(|it| it.is_ascii_digit() || it == b':');
+    (!is_id).then_some(password_start..place.end)
+}
+
+/// Whether the word after `-p` looks like a password. It is as often a port or a path.
+fn is_likely_password(value: &str) -> bool {
+    !value.starts_with(['/', '.', '-', '$'])
+        && value.contains(char::is_alphabetic)
+        && !value.contains('/')
 }
 
 /// The password in `scheme://USER:VALUE@host` or `USER:VALUE@tcp(host)`, or a token in place of the
-/// user. `at` is the place of the first colon.
-fn in_url(text: &str, at: usize) -> Option<Range<usize>> {
+/// user. `colon` is the place of the first colon.
+fn in_url(text: &str, colon: usize) -> Option<Range<usize>> {
     /// No user has a name this long.
     const TOKEN_BYTES_MIN: usize = 16;
     /// Searches end here, so that a long text takes linear time.
     const URL_BYTES_MAX: usize = 1024;
-    let rest = text[at..].strip_prefix(':')?;
-    let rest = &rest[..rest.floor_char_boundary(URL_BYTES_MAX)];
-    let rest = rest.split([' ', '\t', '\n', BREAK]).next()?;
-    let Some(address) = rest.strip_prefix("//") else {
-        return Some(at + 1..at + 1 + rest.find("@tcp(")?);
+
+    let tail = text[colon..].strip_prefix(':')?;
+    let after_colon = tail[..tail.floor_char_boundary(URL_BYTES_MAX)]
+        .split([' ', '\t', '\n', BREAK])
+        .next()?;
+    let Some(address) = after_colon.strip_prefix("//") else {
+        let start = colon + 1;
+        return Some(start..start + after_colon.find("@tcp(")?);
     };
-    let (start, user) = (
-        at + "://".len(),
-        address.split("://").next()?.rsplit_once('@')?.0,
-    );
-    match user.split_once(':') {
-        Some((name, password)) if !name.contains('/') && !password.is_empty() => {
-            let is_variable = password.starts_with('$') && is_plain(password);
-            (!is_variable).then_some(start + name.len() + 1..start + user.len())
-        }
-        _ => (user.len() >= TOKEN_BYTES_MIN && !user.contains('/'))
-            .then_some(start..start + user.len()),
+
+    let before_next_url = address.split("://").next()?;
+    let (user_info, _) = before_next_url.rsplit_once('@')?;
+    let start = colon + "://".len();
+    let end = start + user_info.len();
+
+    if let Some((user, password)) = user_info.split_once(':')
+        && !user.contains('/')
+        && !password.is_empty()
+    {
+        let is_variable = password.starts_with('$') && is_harmless(password);
+        return (!is_variable).then_some(end - password.len()..end);
     }
+    let is_token = user_info.len() >= TOKEN_BYTES_MIN && !user_info.contains('/');
+    is_token.then_some(start..end)
 }
 
 /// Whether a word begins like a well-known token, or has a long random part.
 fn is_token(text: &str, word: &Range<usize>, kind: TextKind) -> bool {
+    const PREFIXED_BYTES_MIN: usize = 16;
+
     let name = &text[word.clone()];
-    let is_random = |part: &str| {
-        let has = |is: fn(&u8) -> bool| part.bytes().filter(is).count() >= 2;
-        let is_mixed = has(u8::is_ascii_uppercase) && has(u8::is_ascii_lowercase);
-        has(u8::is_ascii_digit)
-            && has(u8::is_ascii_alphabetic)
-            && part.len() >= if is_mixed { 20 } else { 32 }
+    if name.len() >= PREFIXED_BYTES_MIN && PREFIXES.iter().any(|it| name.starts_with(it)) {
+        return true;
+    }
+
+    let is_digest = text[..word.start].ends_with("sha256:");
+    kind == TextKind::Setting && !is_digest && name.split(['_', '-', '.']).any(looks_random)
+}
+
+/// Whether a text is a long mix of letters and digits.
+fn looks_random(text: &str) -> bool {
+    const MIXED_CASE_BYTES_MIN: usize = 20;
+    const ONE_CASE_BYTES_MIN: usize = 32;
+
+    let has_several = |class: fn(&u8) -> bool| text.bytes().filter(class).count() >= 2;
+    let is_mixed_case = has_several(u8::is_ascii_uppercase) && has_several(u8::is_ascii_lowercase);
+    let bytes_min = if is_mixed_case {
+        MIXED_CASE_BYTES_MIN
+    } else {
+        ONE_CASE_BYTES_MIN
     };
-    name.len() >= 16 && PREFIXES.iter().any(|start| name.starts_with(start))
-        || kind == TextKind::Setting
-            && !text[..word.start].ends_with("sha256:")
-            && name.split(['_', '-', '.']).any(is_random)
+    has_several(u8::is_ascii_digit)
+        && has_several(u8::is_ascii_alphabetic)
+        && text.len() >= bytes_min
 }
 
 /// Whether a quotation mark that is close before a place in the same line is still open there.
 fn is_in_quotes(text: &str, at: usize, quote: char) -> bool {
     /// Searches end here, so that a long text takes linear time.
     const LABEL_BYTES_MAX: usize = 64;
+
     let before = &text[text.ceil_char_boundary(at.saturating_sub(LABEL_BYTES_MAX))..at];
     let line = before.rsplit(['\n', BREAK]).next().unwrap_or_default();
     line.rsplit_once(quote).is_some_and(|(outside, label)| {
@@ -372,27 +505,38 @@ fn begins_word(text: &str, at: usize) -> bool {
 
 /// The word after the blanks at a place, unless that is a long option.
 fn next_word(text: &str, at: usize) -> Option<Range<usize>> {
-    let rest = &text[at..];
-    let next = rest
+    let tail = &text[at..];
+    let next = tail
         .strip_prefix(BREAK)
-        .unwrap_or_else(|| rest.trim_start_matches([' ', '\t']));
-    (next.len() < rest.len() && !next.starts_with("--"))
-        .then(|| value_at(text, text.len() - next.len()))
+        .unwrap_or_else(|| tail.trim_start_matches([' ', '\t']));
+    let has_separator = next.len() < tail.len();
+    if !has_separator || next.starts_with("--") {
+        return None;
+    }
+    Some(value_at(text, offset_of_tail(text, next)))
 }
 
 /// The value that begins at a place: a whole word of a command, a quoted text, or all up to a
 /// blank.
 fn value_at(text: &str, at: usize) -> Range<usize> {
-    let rest = &text[at..];
-    let up_to = |from: usize, ends: &[char]| {
-        let length = rest[from..].find(ends).unwrap_or(rest.len() - from);
-        at + from..at + from + length
-    };
-    match rest.chars().next() {
-        _ if text[..at].ends_with(BREAK) => up_to(0, &[BREAK]),
-        Some(quote @ ('"' | '\'')) => up_to(1, &[quote, BREAK]),
-        _ => up_to(0, &[' ', '\t', '\n', BREAK]),
+    if text[..at].ends_with(BREAK) {
+        return range_until(text, at, &[BREAK]);
     }
+    match text[at..].chars().next() {
+        Some(quote @ ('"' | '\'')) => range_until(text, at + 1, &[quote, BREAK]),
+        _ => range_until(text, at, &[' ', '\t', '\n', BREAK]),
+    }
+}
+
+/// The range from `start` to the first of the `delimiters`, or to the end of the text.
+fn range_until(text: &str, start: usize, delimiters: &[char]) -> Range<usize> {
+    let tail = &text[start..];
+    start..start + tail.find(delimiters).unwrap_or(tail.len())
+}
+
+/// Where `tail`, which is a suffix of the text, begins.
+fn offset_of_tail(text: &str, tail: &str) -> usize {
+    text.len() - tail.len()
 }
 
 #[cfg(test)]

@@ -3,9 +3,9 @@
 mod search;
 
 use std::borrow::Cow;
-use std::ops::Range;
 use std::sync::Arc;
 
+use search::HiddenPlace;
 pub(crate) use search::{Fit, Needles};
 
 use super::diagnostic::{Diagnostic, Span};
@@ -53,14 +53,17 @@ impl ValueMask {
         Self::replaced(text, self.needles.find_outside(text, &[]))
     }
 
-    fn replaced<'t>(text: &'t str, found: Vec<(Range<usize>, &str)>) -> Cow<'t, str> {
-        if found.is_empty() {
+    fn replaced<'t>(text: &'t str, places: Vec<HiddenPlace<'_>>) -> Cow<'t, str> {
+        if places.is_empty() {
             return text.into();
         }
-        let (mut shown, mut from) = (String::new(), 0);
-        for (place, instead) in found {
-            shown.extend([&text[from..place.start], instead]);
-            from = place.end;
+
+        let mut shown = String::new();
+        let mut from = 0;
+        for place in places {
+            shown += &text[from..place.range.start];
+            shown += place.placeholder;
+            from = place.range.end;
         }
         (shown + &text[from..]).into()
     }
@@ -76,18 +79,18 @@ impl ValueMask {
     /// password.
     pub(crate) fn edit_words(&self, words: &mut [&mut String]) {
         let line: String = words.iter().flat_map(|it| [it.as_str(), "\n"]).collect();
-        let (found, mut start) = (self.needles.find(&line), 0);
+        let places = self.needles.find(&line);
+
+        let mut start = 0;
         for word in words {
             let end = start + word.len();
-            let later = &found[found.partition_point(|it| it.0.end <= start)..];
-            let own = later.iter().take_while(|it| it.0.start < end);
-            let own = own.map(|(at, instead)| {
-                (
-                    at.start.max(start) - start..at.end.min(end) - start,
-                    *instead,
-                )
-            });
-            **word = Self::replaced(&line[start..end], own.collect()).into_owned();
+            let first = places.partition_point(|place| place.range.end <= start);
+            let places_in_word = places[first..]
+                .iter()
+                .take_while(|place| place.range.start < end)
+                .map(|place| place.relative_to(start..end))
+                .collect();
+            **word = Self::replaced(&line[start..end], places_in_word).into_owned();
             start = end + 1;
         }
     }
@@ -95,9 +98,12 @@ impl ValueMask {
     /// A file with a star for each byte of a value, so that the places of diagnostics still fit.
     pub fn source(&self, text: &str) -> String {
         let mut bytes = text.as_bytes().to_vec();
-        for (place, _) in self.needles.find(text) {
-            let in_line = bytes[place].iter_mut().filter(|it| **it != b'\n');
-            in_line.for_each(|byte| *byte = b'*');
+        for place in self.needles.find(text) {
+            for byte in &mut bytes[place.range] {
+                if *byte != b'\n' {
+                    *byte = b'*';
+                }
+            }
         }
         String::from_utf8_lossy(&bytes).into_owned()
     }
@@ -105,34 +111,55 @@ impl ValueMask {
     /// Hides the values that a diagnostic about a text quotes. Unless its lines have a value, or
     /// can bring one in with `$` or an alias, that is only what stands in quotation marks.
     pub fn diagnostic_of(&self, diagnostic: &mut Diagnostic, source: &str) {
-        let lines = |span: Span| {
-            let start = source.get(..span.range().start)?.rfind('\n').unwrap_or(0);
-            let rest = source.get(span.range().end..).filter(|_| span.line > 0)?;
-            source.get(start..span.range().end + rest.find('\n').unwrap_or(rest.len()))
-        };
-        let has_value = |it: &str| it.contains(['$', '*']) || !self.needles.find(it).is_empty();
-        let spans = diagnostic.notes.iter().filter_map(|it| it.span);
-        if spans
+        let may_quote_value = diagnostic
+            .notes
+            .iter()
+            .filter_map(|note| note.span)
             .chain([diagnostic.span])
-            .any(|it| lines(it).is_none_or(has_value))
-        {
+            .any(|span| self.may_have_value(source, span));
+        if may_quote_value {
             return self.diagnostic(diagnostic);
         }
+
         for text in texts_of(diagnostic) {
-            let mut found = self.needles.find(text);
-            found.retain(|(place, _)| {
-                ['`', '"']
-                    .iter()
-                    .any(|&mark| text[..place.start].matches(mark).count() % 2 == 1)
-            });
-            *text = Self::replaced(text, found).into_owned();
+            let mut places = self.needles.find(text);
+            places.retain(|place| has_open_quote(&text[..place.range.start]));
+            *text = Self::replaced(text, places).into_owned();
         }
+    }
+
+    /// Whether the lines of a span are unknown, have a value, or can bring one in.
+    fn may_have_value(&self, source: &str, span: Span) -> bool {
+        let Some(lines) = lines_of(source, span) else {
+            return true;
+        };
+        lines.contains(['$', '*']) || !self.needles.find(lines).is_empty()
     }
 
     /// Hides values in all words of a diagnostic. [`Self::diagnostic_of`] keeps more of them.
     pub fn diagnostic(&self, diagnostic: &mut Diagnostic) {
         texts_of(diagnostic).for_each(|it| self.edit(it));
     }
+}
+
+/// The whole lines that a span touches, or `None` if it is not in the source.
+fn lines_of(source: &str, span: Span) -> Option<&str> {
+    if span.line == 0 {
+        return None;
+    }
+    let range = span.range();
+    let before = source.get(..range.start)?;
+    let after = source.get(range.end..)?;
+
+    let start = before.rfind('\n').unwrap_or(0);
+    let end = range.end + after.find('\n').unwrap_or(after.len());
+    source.get(start..end)
+}
+
+fn has_open_quote(text: &str) -> bool {
+    ['`', '"']
+        .iter()
+        .any(|&quote| text.matches(quote).count() % 2 == 1)
 }
 
 fn texts_of(diagnostic: &mut Diagnostic) -> impl Iterator<Item = &mut String> {
