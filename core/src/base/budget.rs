@@ -12,9 +12,11 @@ pub(crate) const BYTES_PER_STEP: u64 = 32;
 /// What a task, a container, a node or a service takes, with its share of the indices and the
 /// agents.
 pub(crate) const OBJECT_BYTES: u64 = 2 << 10;
-/// A text that a step only handles also counts as memory if it is longer: a script may hold on to
-/// it.
+/// Above this size, a text that a step only handles also counts as memory, because a script may
+/// hold on to it.
 const PASSING_BYTES_MAX: u64 = 16 << 10;
+/// This many comparisons are as much work as one byte of text.
+const COMPARISONS_PER_BYTE: u64 = 8;
 /// How deeply the conditions of `test`, braces, the blocks of templates and placement preferences
 /// may be nested.
 pub(crate) const NESTING_MAX: usize = 64;
@@ -28,16 +30,16 @@ pub struct Budget {
     steps: u64,
     memory_bytes: u64,
     factor: u32,
-    /// How the user raises it.
+    /// The option with which the user raises the budget.
     option: Option<&'static str>,
 }
 
 impl Budget {
-    /// That of a scenario, and of a line in a console.
+    /// The budget of a scenario, and of a line in a console.
     pub const RUN: Self = Self::new(50_000_000, 1 << 30);
-    /// That of the session of a learner, of which many are marked at once.
+    /// The budget of a learner's session, of which many are marked at once.
     pub const LESSON: Self = Self::new(250_000, 64 << 20);
-    /// That of a command that runs ahead of time, which no run pays for.
+    /// The budget of a command that runs ahead of time, which no run pays for.
     pub(crate) const PREVIEW: Self = Self::new(500, 1 << 20);
     const UNLIMITED: Self = Self::new(u64::MAX, u64::MAX);
 
@@ -51,7 +53,7 @@ impl Budget {
         }
     }
 
-    /// So many times as much work and memory.
+    /// Multiplies the work and the memory by a factor.
     #[must_use]
     pub const fn times(self, factor: u32) -> Self {
         Self {
@@ -60,7 +62,7 @@ impl Budget {
         }
     }
 
-    /// The same, for a program whose option of this name takes the factor. Messages then name it.
+    /// Sets the name of the program's option that takes the factor, so that messages can name it.
     #[must_use]
     pub const fn raised_by(self, option: &'static str) -> Self {
         Self {
@@ -89,13 +91,13 @@ impl Budget {
         self.memory_bytes.saturating_mul(self.factor as u64)
     }
 
-    /// The end of a message that says how to raise it, if a user can.
+    /// The end of a message that says how to raise the budget. Empty if a user cannot.
     pub(crate) fn remedy(self) -> String {
+        let Some(option) = self.option else {
+            return String::new();
+        };
         let factor = self.factor.saturating_mul(10);
-        let remedy = self
-            .option
-            .map(|it| format!("; `{it} {factor}` allows ten times as much"));
-        remedy.unwrap_or_default()
+        format!("; `{option} {factor}` allows ten times as much")
     }
 }
 
@@ -167,15 +169,15 @@ impl Expense {
         self.memory_bytes = self.memory_bytes.saturating_add(other.memory_bytes);
     }
 
-    const fn less(self, other: Self) -> Self {
+    const fn saturating_sub(self, other: Self) -> Self {
         Self {
             work_bytes: self.work_bytes.saturating_sub(other.work_bytes),
             memory_bytes: self.memory_bytes.saturating_sub(other.memory_bytes),
         }
     }
 
-    /// The part in which it is more than another.
-    const fn beyond(self, limit: Self) -> Option<BudgetPart> {
+    /// The part in which this amount is above a limit.
+    const fn exceeded_part(self, limit: Self) -> Option<BudgetPart> {
         if self.memory_bytes > limit.memory_bytes {
             Some(BudgetPart::Memory)
         } else if self.work_bytes > limit.work_bytes {
@@ -225,14 +227,14 @@ impl Meter {
         self.exceeded
     }
 
-    /// Everything since the start.
+    /// What the run has spent since its start.
     pub(crate) const fn spent(&self) -> Expense {
         self.spent
     }
 
     /// The work since the meter was at an earlier amount.
     pub(crate) const fn work_bytes_since(&self, earlier: Expense) -> u64 {
-        self.spent.less(earlier).work_bytes
+        self.spent.saturating_sub(earlier).work_bytes
     }
 
     const fn limit(&self) -> Expense {
@@ -242,19 +244,19 @@ impl Meter {
     }
 
     const fn used(&self) -> Expense {
-        let mut used = self.spent.less(self.forgiven);
+        let mut used = self.spent.saturating_sub(self.forgiven);
         used.add(Expense::memory(self.held_bytes));
         used
     }
 
     pub(crate) const fn left(&self) -> Expense {
-        self.limit().less(self.used())
+        self.limit().saturating_sub(self.used())
     }
 
-    /// Pays. False if the budget is exceeded.
+    /// Counts an expense. False if the budget is exceeded.
     pub(crate) fn spend(&mut self, expense: Expense) -> bool {
         self.spent.add(expense);
-        self.exceeded = self.exceeded.or(self.used().beyond(self.limit()));
+        self.exceeded = self.exceeded.or(self.used().exceeded_part(self.limit()));
         self.exceeded.is_none()
     }
 
@@ -273,7 +275,8 @@ impl Meter {
 
     /// Whether [`Self::forgive`] would give back more than a tenth of the budget.
     pub(crate) const fn is_worn(&self) -> bool {
-        let (limit, spent) = (self.limit(), self.spent.less(self.forgiven));
+        let limit = self.limit();
+        let spent = self.spent.saturating_sub(self.forgiven);
         spent.work_bytes > limit.work_bytes / 10 || spent.memory_bytes > limit.memory_bytes / 10
     }
 
@@ -302,7 +305,7 @@ impl Allowance {
         }
     }
 
-    /// Pays. False if the step has to stop; its results then do not count.
+    /// Counts an expense. False if the step has to stop; its results then do not count.
     pub(crate) fn spend(&self, expense: Expense) -> bool {
         let mut spent = self.spent.get();
         spent.add(expense);
@@ -310,9 +313,10 @@ impl Allowance {
         self.lasts()
     }
 
-    /// Pays for comparing each of some things with each of others.
-    pub(crate) fn spend_product(&self, one: usize, other: usize) -> bool {
-        self.spend(Expense::work((one as u64).saturating_mul(other as u64) / 8))
+    /// Pays for comparing each of `count` things with each of `other_count` things.
+    pub(crate) fn spend_product(&self, count: usize, other_count: usize) -> bool {
+        let comparisons = (count as u64).saturating_mul(other_count as u64);
+        self.spend(Expense::work(comparisons / COMPARISONS_PER_BYTE))
     }
 
     /// Whether the step may go on with a text of this size, which is paid for later.
@@ -323,9 +327,9 @@ impl Allowance {
         self.lasts()
     }
 
-    /// Stops the step at a fixed limit.
-    pub(crate) fn refuse(&self, why: &'static str) {
-        self.refusal.set(self.refusal.get().or(Some(why)));
+    /// Stops the step at a fixed limit. The first reason is kept.
+    pub(crate) fn refuse(&self, reason: &'static str) {
+        self.refusal.set(self.refusal.get().or(Some(reason)));
     }
 
     /// Whether the step may go on.
@@ -333,9 +337,9 @@ impl Allowance {
         self.reason().is_none()
     }
 
-    /// Why it may not.
+    /// Why the step has to stop, if it does.
     pub(crate) fn reason(&self) -> Option<&'static str> {
-        let part = self.spent.get().beyond(self.left);
+        let part = self.spent.get().exceeded_part(self.left);
         part.map(BudgetPart::reason).or(self.refusal.get())
     }
 

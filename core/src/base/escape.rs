@@ -18,6 +18,7 @@ pub fn terminal(text: &str) -> Cow<'_, str> {
     if !text.contains(is_control) {
         return text.into();
     }
+
     let mut shown = String::with_capacity(text.len());
     let mut letters = text.chars().peekable();
     while let Some(letter) = letters.next() {
@@ -34,39 +35,47 @@ pub fn terminal(text: &str) -> Cow<'_, str> {
 /// Whether a terminal interprets a character instead of showing it. Marks that change the direction
 /// of writing can make a line look like another one.
 fn is_control(letter: char) -> bool {
-    let turns = matches!(letter, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
-    turns || (letter.is_control() && !matches!(letter, '\n' | '\t'))
+    let changes_direction = matches!(letter, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+    changes_direction || (letter.is_control() && !matches!(letter, '\n' | '\t'))
 }
 
 /// Escapes text for the content or an attribute of an HTML page or an SVG picture. Characters that
 /// XML forbids even as references are written as escapes (`\u001b`).
 pub fn html(text: &str) -> Cow<'_, str> {
-    const SPECIAL: [(char, &str); 5] = [
-        ('&', "&amp;"),
-        ('<', "&lt;"),
-        ('>', "&gt;"),
-        ('"', "&quot;"),
-        ('\'', "&#39;"),
-    ];
-    let special = |letter: char| SPECIAL.iter().find(|(own, _)| *own == letter);
-    let is_forbidden = |letter: char| {
-        letter < ' ' && !matches!(letter, '\t' | '\n' | '\r')
-            || matches!(letter, '\u{fffe}' | '\u{ffff}')
-    };
-    if !text.contains(|letter| special(letter).is_some() || is_forbidden(letter)) {
+    if !text.contains(|letter| html_entity(letter).is_some() || is_forbidden_in_xml(letter)) {
         return text.into();
     }
+
     let mut escaped = String::with_capacity(text.len());
     for letter in text.chars() {
-        match special(letter) {
-            Some((_, entity)) => escaped.push_str(entity),
-            None if is_forbidden(letter) => {
+        match html_entity(letter) {
+            Some(entity) => escaped.push_str(entity),
+            None if is_forbidden_in_xml(letter) => {
                 let _ = write!(escaped, "\\u{:04x}", u32::from(letter));
             }
             None => escaped.push(letter),
         }
     }
     escaped.into()
+}
+
+fn html_entity(letter: char) -> Option<&'static str> {
+    match letter {
+        '&' => Some("&amp;"),
+        '<' => Some("&lt;"),
+        '>' => Some("&gt;"),
+        '"' => Some("&quot;"),
+        '\'' => Some("&#39;"),
+        _ => None,
+    }
+}
+
+fn is_forbidden_in_xml(letter: char) -> bool {
+    match letter {
+        '\t' | '\n' | '\r' => false,
+        '\u{fffe}' | '\u{ffff}' => true,
+        _ => letter < ' ',
+    }
 }
 
 /// Escapes a cell for spreadsheets: text that would be read as a formula gets an apostrophe in

@@ -42,16 +42,19 @@ impl GoMap {
     /// Inserts a key that the map does not have.
     pub(crate) fn insert(&mut self, key: usize) {
         self.key_count += 1;
-        if self.key_count > GROUP_SLOTS.max(self.group_count() * GROUP_LOAD_MAX) {
-            let doubled = vec![None; 2 * self.slots.len()];
-            for old in std::mem::replace(&mut self.slots, doubled)
-                .into_iter()
-                .flatten()
-            {
-                self.place(old);
-            }
+        let capacity = GROUP_SLOTS.max(self.group_count() * GROUP_LOAD_MAX);
+        if self.key_count > capacity {
+            self.grow();
         }
         self.place(key);
+    }
+
+    fn grow(&mut self) {
+        let doubled = vec![None; 2 * self.slots.len()];
+        let old_slots = std::mem::replace(&mut self.slots, doubled);
+        for key in old_slots.into_iter().flatten() {
+            self.place(key);
+        }
     }
 
     /// Frees the slot of a key. A map never shrinks.

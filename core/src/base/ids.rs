@@ -4,9 +4,8 @@
 //! (upstream's IDs are random, so their order is arbitrary). The text that users see (`swarmkit
 //! identity/randomid.go`: 25 characters in base 36) is computed from the seed on demand.
 
-use std::sync::Arc;
-
 use std::fmt;
+use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
@@ -88,34 +87,47 @@ pub enum ObjectId {
 /// Generates the ID texts of a run.
 #[derive(Clone, Debug)]
 pub struct IdTexts {
-    streams: Arc<[Stream; 8]>,
-    /// By index.
+    streams: Arc<IdStreams>,
+    /// The names that the first nodes have in a real cluster, by the index of the node.
     nodes: Arc<[NodeIdentity]>,
+}
+
+/// A stream for each kind of object. The Nth block of a stream is the ID of the Nth object.
+#[derive(Debug)]
+struct IdStreams {
+    clusters: Stream,
+    nodes: Stream,
+    services: Stream,
+    tasks: Stream,
+    networks: Stream,
+    secrets: Stream,
+    configs: Stream,
+    volumes: Stream,
 }
 
 /// What a real cluster calls a node.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct NodeIdentity {
     pub(crate) id: Option<String>,
-    /// Set if it differs from the one in the store, which tells machines apart.
+    /// Set if the real hostname differs from the one in the store, which tells machines apart.
     pub(crate) hostname: Option<String>,
 }
 
 impl IdTexts {
     /// The ID texts for a seed.
     pub fn new(seed: u64) -> Self {
-        let purposes = [
-            "ids of clusters",
-            "ids of nodes",
-            "ids of services",
-            "ids of tasks",
-            "ids of networks",
-            "ids of secrets",
-            "ids of configs",
-            "ids of volumes",
-        ];
+        let streams = IdStreams {
+            clusters: Stream::new(seed, "ids of clusters"),
+            nodes: Stream::new(seed, "ids of nodes"),
+            services: Stream::new(seed, "ids of services"),
+            tasks: Stream::new(seed, "ids of tasks"),
+            networks: Stream::new(seed, "ids of networks"),
+            secrets: Stream::new(seed, "ids of secrets"),
+            configs: Stream::new(seed, "ids of configs"),
+            volumes: Stream::new(seed, "ids of volumes"),
+        };
         Self {
-            streams: Arc::new(purposes.map(|purpose| Stream::new(seed, purpose))),
+            streams: Arc::new(streams),
             nodes: Arc::default(),
         }
     }
@@ -138,25 +150,25 @@ impl IdTexts {
 
     /// The 25-character ID of an object.
     pub fn text(&self, id: impl Into<ObjectId>) -> String {
-        let (kind, index) = match id.into() {
+        let block = match id.into() {
             ObjectId::Cluster => return self.cluster(0),
             ObjectId::Node(id) => match self.real_id(id) {
                 Some(real) => return real.to_owned(),
-                None => (1, id.0),
+                None => self.streams.nodes.block_at(id.0),
             },
-            ObjectId::Service(id) => (2, id.0),
-            ObjectId::Task(id) => (3, id.0),
-            ObjectId::Network(id) => (4, id.0),
-            ObjectId::Secret(id) => (5, id.0),
-            ObjectId::Config(id) => (6, id.0),
-            ObjectId::Volume(id) => (7, id.0),
+            ObjectId::Service(id) => self.streams.services.block_at(id.0),
+            ObjectId::Task(id) => self.streams.tasks.block_at(id.0),
+            ObjectId::Network(id) => self.streams.networks.block_at(id.0),
+            ObjectId::Secret(id) => self.streams.secrets.block_at(id.0),
+            ObjectId::Config(id) => self.streams.configs.block_at(id.0),
+            ObjectId::Volume(id) => self.streams.volumes.block_at(id.0),
         };
-        base36(self.streams[kind].block_at(index))
+        base36(block)
     }
 
     /// The 25-character ID of a swarm; generations after 0 are swarms created later in the run.
     pub fn cluster(&self, generation: u32) -> String {
-        base36(self.streams[0].block_at(generation))
+        base36(self.streams.clusters.block_at(generation))
     }
 }
 
@@ -193,13 +205,14 @@ pub(crate) fn base36(mut number: u128) -> String {
     /// Dividing 128 bits is slow, so it is done once for this many digits, which fit into 64 bits.
     const GROUP_LENGTH: u32 = 12;
     const GROUP: u128 = 36_u128.pow(GROUP_LENGTH);
+
     let mut digits = vec![0; ID_LENGTH];
     for group in digits.rchunks_mut(GROUP_LENGTH as usize) {
-        let mut rest = u64::try_from(number % GROUP).expect("a group fits");
+        let mut group_value = u64::try_from(number % GROUP).expect("a group fits");
         number /= GROUP;
         for digit in group.iter_mut().rev() {
-            *digit = b"0123456789abcdefghijklmnopqrstuvwxyz"[(rest % 36) as usize];
-            rest /= 36;
+            *digit = b"0123456789abcdefghijklmnopqrstuvwxyz"[(group_value % 36) as usize];
+            group_value /= 36;
         }
     }
     String::from_utf8(digits).expect("digits are ASCII")

@@ -7,6 +7,9 @@
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::{Rng as _, SeedableRng as _};
 
+/// The generator counts its position in words of 32 bits.
+const WORDS_PER_BLOCK: u128 = 4;
+
 /// A stream of random numbers for one purpose.
 #[derive(Clone, Debug)]
 pub struct Stream {
@@ -14,7 +17,7 @@ pub struct Stream {
 }
 
 impl Stream {
-    /// How much of it has been drawn.
+    /// How much of the stream has been drawn.
     pub(crate) fn position(&self) -> u128 {
         self.generator.get_word_pos()
     }
@@ -40,6 +43,7 @@ impl Stream {
         if bound == 0 {
             return 0;
         }
+
         // Lemire's method: the multiplication picks the bucket, the loop removes the bias.
         let threshold = bound.wrapping_neg() % bound;
         loop {
@@ -54,19 +58,19 @@ impl Stream {
     /// Shuffles the items (Fisher–Yates).
     pub fn shuffle<T>(&mut self, items: &mut [T]) {
         for upper in (1..items.len()).rev() {
-            let pick = self.below(upper as u64 + 1);
-            items.swap(
-                upper,
-                usize::try_from(pick).expect("an index below the length"),
-            );
+            let pick =
+                usize::try_from(self.below(upper as u64 + 1)).expect("an index below the length");
+            items.swap(upper, pick);
         }
     }
 
     /// The 128-bit block at `index`, without advancing the stream.
     pub fn block_at(&self, index: u32) -> u128 {
         let mut generator = self.generator.clone();
-        generator.set_word_pos(u128::from(index) * 4);
-        (u128::from(generator.next_u64()) << 64) | u128::from(generator.next_u64())
+        generator.set_word_pos(u128::from(index) * WORDS_PER_BLOCK);
+        let high = u128::from(generator.next_u64());
+        let low = u128::from(generator.next_u64());
+        (high << 64) | low
     }
 }
 

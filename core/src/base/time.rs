@@ -23,6 +23,8 @@ pub const HOUR: u64 = 60 * MINUTE;
 /// Nanoseconds per day.
 pub const DAY: u64 = 24 * HOUR;
 
+const SECONDS_PER_DAY: u64 = DAY / SECOND;
+
 /// The date at which every simulation starts: 2026-01-01T00:00:00Z, in Unix seconds.
 pub const EPOCH_UNIX_SECONDS: u64 = 1_767_225_600;
 
@@ -95,19 +97,12 @@ impl SimTime {
         const MONTHS: [&str; 12] = [
             "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec",
         ];
-        let days = (EPOCH_UNIX_SECONDS + self.0 / SECOND) / 86_400;
-        let (year, month, day) = civil_from_days(days);
-        let name = |names: &[&'static str], place: u64| {
-            let place = usize::try_from(place).ok();
-            place
-                .and_then(|place| names.get(place))
-                .copied()
-                .unwrap_or("?")
-        };
-        let weekday = name(&WEEKDAYS, days % 7);
-        let month = name(&MONTHS, month.saturating_sub(1));
-        let text = self.whole_seconds();
-        let clock = text.split('T').next_back().unwrap_or_default();
+
+        let days = self.to_unix_s() / SECONDS_PER_DAY;
+        let CivilDate { year, month, day } = civil_from_days(days);
+        let weekday = name_at(&WEEKDAYS, days % 7);
+        let month = name_at(&MONTHS, month.saturating_sub(1));
+        let clock = format_time_of_day(self.to_unix_s());
         format!("{weekday}, {day:02} {month} {year:04} {clock} UTC")
     }
 
@@ -117,16 +112,28 @@ impl SimTime {
     }
 }
 
+fn name_at(names: &[&'static str], index: u64) -> &'static str {
+    usize::try_from(index)
+        .ok()
+        .and_then(|index| names.get(index))
+        .copied()
+        .unwrap_or("?")
+}
+
 /// A time in seconds since 1970 as date and time in UTC: `2026-01-31T09:00:00`.
 pub(crate) fn format_unix(seconds: u64) -> String {
-    let (year, month, day) = civil_from_days(seconds / 86_400);
-    let second_of_day = seconds % 86_400;
-    let (hour, minute, second) = (
-        second_of_day / 3600,
-        second_of_day / 60 % 60,
-        second_of_day % 60,
-    );
-    format!("{year:04}-{month:02}-{day:02}T{hour:02}:{minute:02}:{second:02}")
+    let CivilDate { year, month, day } = civil_from_days(seconds / SECONDS_PER_DAY);
+    let clock = format_time_of_day(seconds);
+    format!("{year:04}-{month:02}-{day:02}T{clock}")
+}
+
+/// The time of day in UTC: `09:00:00`.
+fn format_time_of_day(unix_seconds: u64) -> impl fmt::Display {
+    let second_of_day = unix_seconds % SECONDS_PER_DAY;
+    let hour = second_of_day / 3600;
+    let minute = second_of_day / 60 % 60;
+    let second = second_of_day % 60;
+    fmt::from_fn(move |f| write!(f, "{hour:02}:{minute:02}:{second:02}"))
 }
 
 impl Add<u64> for SimTime {
@@ -153,23 +160,38 @@ impl fmt::Display for SimTime {
     }
 }
 
+/// A Gregorian date. Months and days count from 1.
+struct CivilDate {
+    year: u64,
+    month: u64,
+    day: u64,
+}
+
 /// The Gregorian date of a day counted from 1970-01-01 (Howard Hinnant's algorithm).
-fn civil_from_days(days: u64) -> (u64, u64, u64) {
-    let z = days + 719_468;
-    let era = z / 146_097;
-    let day_of_era = z % 146_097;
+///
+/// The algorithm counts in eras of 400 years. Its years begin in March, so that leap days are last.
+fn civil_from_days(days: u64) -> CivilDate {
+    const DAYS_PER_ERA: u64 = 146_097;
+    /// The days from 0000-03-01 to 1970-01-01.
+    const DAYS_BEFORE_1970: u64 = 719_468;
+
+    let days = days + DAYS_BEFORE_1970;
+    let era = days / DAYS_PER_ERA;
+    let day_of_era = days % DAYS_PER_ERA;
     let year_of_era =
         (day_of_era - day_of_era / 1460 + day_of_era / 36_524 - day_of_era / 146_096) / 365;
+
     let day_of_year = day_of_era - (365 * year_of_era + year_of_era / 4 - year_of_era / 100);
-    let month_index = (5 * day_of_year + 2) / 153;
-    let day = day_of_year - (153 * month_index + 2) / 5 + 1;
-    let month = if month_index < 10 {
-        month_index + 3
-    } else {
-        month_index - 9
-    };
-    let year = year_of_era + era * 400 + u64::from(month <= 2);
-    (year, month, day)
+    let months_since_march = (5 * day_of_year + 2) / 153;
+    let day = day_of_year - (153 * months_since_march + 2) / 5 + 1;
+
+    let mut year = year_of_era + era * 400;
+    let mut month = months_since_march + 3;
+    if month > 12 {
+        year += 1;
+        month -= 12;
+    }
+    CivilDate { year, month, day }
 }
 
 /// An invalid duration.
@@ -177,6 +199,14 @@ fn civil_from_days(days: u64) -> (u64, u64, u64) {
 pub struct DurationError {
     /// The message of Go's `time.ParseDuration`.
     pub message: String,
+}
+
+impl DurationError {
+    fn invalid(duration: &str) -> Self {
+        Self {
+            message: format!("time: invalid duration {duration:?}"),
+        }
+    }
 }
 
 impl fmt::Display for DurationError {
@@ -190,67 +220,77 @@ impl std::error::Error for DurationError {}
 /// Parses a duration like Go's `time.ParseDuration`, but without a negative sign: `5s`, `1m30s`,
 /// `1.5h`, `0`. Returns nanoseconds, or Go's error message.
 pub fn parse_duration(text: &str) -> Result<u64, DurationError> {
-    let quoted = format!("{text:?}");
-    let invalid = || DurationError {
-        message: format!("time: invalid duration {quoted}"),
-    };
-    let body = text.strip_prefix('+').unwrap_or(text);
-    if body == "0" {
+    let mut unread = text.strip_prefix('+').unwrap_or(text);
+    if unread == "0" {
         return Ok(0);
     }
-    if body.is_empty() {
-        return Err(invalid());
+    if unread.is_empty() {
+        return Err(DurationError::invalid(text));
     }
-    let mut rest = body;
-    let mut total: u128 = 0;
-    while !rest.is_empty() {
-        let number_end = rest
-            .find(|c: char| !c.is_ascii_digit() && c != '.')
-            .unwrap_or(rest.len());
-        let (number, after) = rest.split_at(number_end);
-        let unit_end = after
-            .find(|c: char| c.is_ascii_digit() || c == '.')
-            .unwrap_or(after.len());
-        let (unit, remaining) = after.split_at(unit_end);
+
+    let is_numeric = |letter: char| letter.is_ascii_digit() || letter == '.';
+    let mut total_ns: u128 = 0;
+    while !unread.is_empty() {
+        let (number, after_number) = split_before(unread, |letter| !is_numeric(letter));
+        let (unit, after_unit) = split_before(after_number, is_numeric);
+        unread = after_unit;
+
         let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
         if (whole.is_empty() && fraction.is_empty()) || fraction.contains('.') {
-            return Err(invalid());
+            return Err(DurationError::invalid(text));
         }
-        if unit.is_empty() {
-            let message = format!("time: missing unit in duration {quoted}");
-            return Err(DurationError { message });
-        }
-        let unit_ns = u128::from(match unit {
-            "ns" => 1,
-            "us" | "µs" | "μs" => MICROSECOND,
-            "ms" => MILLISECOND,
-            "s" => SECOND,
-            "m" => MINUTE,
-            "h" => HOUR,
-            _ => {
-                let message = format!("time: unknown unit {unit:?} in duration {quoted}");
-                return Err(DurationError { message });
-            }
-        });
-        let whole: u128 = if whole.is_empty() {
-            0
-        } else {
-            whole.parse().map_err(|_| invalid())?
-        };
-        total = whole
-            .checked_mul(unit_ns)
-            .and_then(|ns| total.checked_add(ns))
+        let unit_ns = u128::from(parse_unit_ns(unit, text)?);
+
+        // A duration of Go is a signed number of 64 bits.
+        total_ns = whole_part_ns(whole, unit_ns)
+            .and_then(|ns| total_ns.checked_add(ns))
             .filter(|&ns| ns <= i64::MAX as u128)
-            .ok_or_else(invalid)?;
-        // Fractions of a nanosecond are truncated, as in Go.
-        let mut scale = unit_ns;
-        for digit in fraction.bytes() {
-            scale /= 10;
-            total += u128::from(digit - b'0') * scale;
-        }
-        rest = remaining;
+            .ok_or_else(|| DurationError::invalid(text))?;
+        total_ns += fraction_ns(fraction, unit_ns);
     }
-    u64::try_from(total).map_err(|_| invalid())
+    u64::try_from(total_ns).map_err(|_| DurationError::invalid(text))
+}
+
+/// Splits a text before the first character that meets a condition, or else at its end.
+fn split_before(text: &str, condition: impl Fn(char) -> bool) -> (&str, &str) {
+    text.split_at(text.find(condition).unwrap_or(text.len()))
+}
+
+/// The length of a unit. An error quotes the whole `duration`.
+fn parse_unit_ns(unit: &str, duration: &str) -> Result<u64, DurationError> {
+    match unit {
+        "ns" => Ok(1),
+        "us" | "µs" | "μs" => Ok(MICROSECOND),
+        "ms" => Ok(MILLISECOND),
+        "s" => Ok(SECOND),
+        "m" => Ok(MINUTE),
+        "h" => Ok(HOUR),
+        "" => Err(DurationError {
+            message: format!("time: missing unit in duration {duration:?}"),
+        }),
+        _ => Err(DurationError {
+            message: format!("time: unknown unit {unit:?} in duration {duration:?}"),
+        }),
+    }
+}
+
+/// The value of the digits before the decimal point, or `None` if it overflows.
+fn whole_part_ns(digits: &str, unit_ns: u128) -> Option<u128> {
+    if digits.is_empty() {
+        return Some(0);
+    }
+    digits.parse::<u128>().ok()?.checked_mul(unit_ns)
+}
+
+/// The value of the digits after the decimal point. Parts of a nanosecond are truncated, as in Go.
+fn fraction_ns(digits: &str, unit_ns: u128) -> u128 {
+    let mut total_ns = 0;
+    let mut digit_ns = unit_ns;
+    for digit in digits.bytes() {
+        digit_ns /= 10;
+        total_ns += u128::from(digit - b'0') * digit_ns;
+    }
+    total_ns
 }
 
 /// Formats a duration like Go's `Duration.String`: `0s`, `1.5s`, `1m30s`, `100ms`.
@@ -264,13 +304,15 @@ pub fn format_duration(duration_ns: u64) -> String {
         let digits = format!("{fraction:0width$}");
         format!("{}.{}", value / unit_ns, digits.trim_end_matches('0'))
     }
+
     match duration_ns {
         0 => "0s".to_owned(),
         ns if ns < MICROSECOND => format!("{ns}ns"),
         ns if ns < MILLISECOND => format!("{}µs", with_fraction(ns, MICROSECOND)),
         ns if ns < SECOND => format!("{}ms", with_fraction(ns, MILLISECOND)),
         ns => {
-            let (hours, minutes) = (ns / HOUR, ns / MINUTE % 60);
+            let hours = ns / HOUR;
+            let minutes = ns / MINUTE % 60;
             let seconds = with_fraction(ns % MINUTE, SECOND);
             match (hours, minutes) {
                 (0, 0) => format!("{seconds}s"),
@@ -308,6 +350,8 @@ pub fn human_age(duration_ns: u64) -> String {
     let minutes = duration_ns / MINUTE;
     // Hours are rounded to the nearest, everything else is truncated.
     let hours = (duration_ns + HOUR / 2) / HOUR;
+    let days = hours / 24;
+
     match (seconds, minutes, hours) {
         (0, ..) => "Less than a second".to_owned(),
         (1, ..) => "1 second".to_owned(),
@@ -316,9 +360,9 @@ pub fn human_age(duration_ns: u64) -> String {
         (_, 2..60, _) => format!("{minutes} minutes"),
         (.., 1) => "About an hour".to_owned(),
         (.., 2..48) => format!("{hours} hours"),
-        (.., 48..336) => format!("{} days", hours / 24),
-        (.., 336..1440) => format!("{} weeks", hours / 24 / 7),
-        (.., 1440..17_520) => format!("{} months", hours / 24 / 30),
+        _ if (2..14).contains(&days) => format!("{days} days"),
+        _ if (14..60).contains(&days) => format!("{} weeks", days / 7),
+        _ if (60..2 * 365).contains(&days) => format!("{} months", days / 30),
         _ => format!("{} years", duration_ns / HOUR / 24 / 365),
     }
 }

@@ -63,8 +63,8 @@ impl Duration {
                 ))
             }
             Err(_) => Err(format!(
-                "`{text}` is not a duration\nexpected numbers with a unit, such as `1m30s`; the units \
-                 are ns, us, ms, s, m and h"
+                "`{text}` is not a duration\nexpected numbers with a unit, such as `1m30s`; the \
+                 units are ns, us, ms, s, m and h"
             )),
         }
     }
@@ -78,32 +78,39 @@ impl fmt::Display for Duration {
 
 const SIZE_UNITS: [&str; 6] = ["", "KiB", "MiB", "GiB", "TiB", "PiB"];
 
+/// The bytes in a unit such as `k`, `kB` or `KiB`. No unit, or `B`, is one byte.
+fn size_unit_bytes(unit: &str) -> Option<u64> {
+    let unit = unit.to_ascii_lowercase();
+    let letter = unit
+        .strip_suffix("ib")
+        .or_else(|| unit.strip_suffix('b'))
+        .unwrap_or(&unit);
+    let power = match letter {
+        "" if unit != "ib" => 0,
+        "k" => 1,
+        "m" => 2,
+        "g" => 3,
+        "t" => 4,
+        "p" => 5,
+        _ => return None,
+    };
+    Some(1024_u64.pow(power))
+}
+
 impl Bytes {
     fn parse(text: &str) -> Result<Self, UnitError> {
         let number_end = text
             .find(|c: char| !c.is_ascii_digit() && c != '.')
             .unwrap_or(text.len());
         let (number, unit) = text.split_at(number_end);
-        let unit = unit.trim_start().to_ascii_lowercase();
-        let letter = unit
-            .strip_suffix("ib")
-            .or_else(|| unit.strip_suffix('b'))
-            .unwrap_or(&unit);
-        let power = match letter {
-            "" if unit != "ib" => 0,
-            "k" => 1,
-            "m" => 2,
-            "g" => 3,
-            "t" => 4,
-            "p" => 5,
-            _ => {
-                return Err(format!(
-                    "`{text}` is not a size in bytes\nexpected a number with a unit, such as \
-                     `512MiB` or `4g`"
-                ));
-            }
+
+        let Some(unit_bytes) = size_unit_bytes(unit.trim_start()) else {
+            return Err(format!(
+                "`{text}` is not a size in bytes\nexpected a number with a unit, such as \
+                 `512MiB` or `4g`"
+            ));
         };
-        decimal(number, 1 << (10 * power), true)
+        parse_decimal(number, unit_bytes, ExcessDigits::Truncate)
             .map(Self)
             .ok_or_else(|| {
                 format!("`{text}` is not a size in bytes\nwrite it like `512MiB` or `4g`")
@@ -149,13 +156,13 @@ impl fmt::Display for Bandwidth {
 
 impl Cpus {
     fn parse(text: &str) -> Result<Self, UnitError> {
-        decimal(text, 1_000_000_000, false)
+        parse_decimal(text, 1_000_000_000, ExcessDigits::Refuse)
             .and_then(|nano| i64::try_from(nano).ok())
             .map(Self)
             .ok_or_else(|| {
                 format!(
-                    "`{text}` is not a number of CPUs\nexpected a number with at most nine decimals, \
-                     such as `2` or `0.5`"
+                    "`{text}` is not a number of CPUs\nexpected a number with at most nine \
+                     decimals, such as `2` or `0.5`"
                 )
             })
     }
@@ -180,14 +187,14 @@ impl Probability {
     pub const CERTAIN: Self = Self(1_000_000);
 
     fn parse(text: &str) -> Result<Self, UnitError> {
-        let parts = match text.strip_suffix('%') {
-            Some(percent) => decimal(percent.trim_end(), 10_000, false),
-            None => decimal(text, 1_000_000, false),
+        let millionths = match text.strip_suffix('%') {
+            Some(percent) => parse_decimal(percent.trim_end(), 10_000, ExcessDigits::Refuse),
+            None => parse_decimal(text, 1_000_000, ExcessDigits::Refuse),
         };
-        parts
-            .and_then(|parts| u32::try_from(parts).ok())
+        millionths
+            .and_then(|millionths| u32::try_from(millionths).ok())
             .map(Self)
-            .filter(|&parts| parts <= Self::CERTAIN)
+            .filter(|&probability| probability <= Self::CERTAIN)
             .ok_or_else(|| {
                 format!(
                     "`{text}` is not a probability\nexpected a number from 0 to 1 with at most six \
@@ -207,7 +214,7 @@ impl Rate {
     /// The maximum: a million requests per second.
     const MAX: u64 = 1_000_000_000;
 
-    /// None if that is more than the maximum.
+    /// Multiplies the rate. Returns `None` if the result is above the maximum.
     pub(crate) fn times(self, factor: u64) -> Option<Self> {
         self.0
             .checked_mul(factor)
@@ -217,13 +224,13 @@ impl Rate {
 
     fn parse(text: &str) -> Result<Self, UnitError> {
         let number = text.strip_suffix("/s").unwrap_or(text);
-        decimal(number, 1_000, false)
-            .filter(|&parts| parts > 0 && parts <= Self::MAX)
+        parse_decimal(number, 1_000, ExcessDigits::Refuse)
+            .filter(|&thousandths| thousandths > 0 && thousandths <= Self::MAX)
             .map(Self)
             .ok_or_else(|| {
                 format!(
-                    "`{text}` is not a number of requests per second\nexpected a number above 0 with \
-                     at most three decimals, up to a million"
+                    "`{text}` is not a number of requests per second\nexpected a number above 0 \
+                     with at most three decimals, up to a million"
                 )
             })
     }
@@ -235,24 +242,34 @@ impl fmt::Display for Rate {
     }
 }
 
-/// `number` times `scale`; exact, unless `cut` allows rounding down.
-fn decimal(number: &str, scale: u64, cut: bool) -> Option<u64> {
+/// What to do with decimals that are finer than the smallest unit of a quantity.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum ExcessDigits {
+    Refuse,
+    Truncate,
+}
+
+/// Parses a decimal number and multiplies it by `scale`.
+fn parse_decimal(number: &str, scale: u64, excess: ExcessDigits) -> Option<u64> {
+    // Together, this many digits fit into 128 bits.
+    const WHOLE_DIGITS_MAX: usize = 19;
+    const FRACTION_DIGITS_MAX: usize = 18;
+
     let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
+    let is_empty = whole.is_empty() && fraction.is_empty();
+    let is_too_long = whole.len() > WHOLE_DIGITS_MAX || fraction.len() > FRACTION_DIGITS_MAX;
     let digits_only = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
-    if whole.len() + fraction.len() == 0
-        || whole.len() > 19
-        || fraction.len() > 18
-        || !digits_only(whole)
-        || !digits_only(fraction)
-    {
+    if is_empty || is_too_long || !digits_only(whole) || !digits_only(fraction) {
         return None;
     }
-    let number: u128 = format!("0{whole}{fraction}").parse().ok()?;
+
+    let mantissa: u128 = format!("0{whole}{fraction}").parse().ok()?;
     let divisor = 10u128.pow(u32::try_from(fraction.len()).ok()?);
-    let scaled = number.checked_mul(u128::from(scale))?;
-    if !cut && !scaled.is_multiple_of(divisor) {
+    let scaled = mantissa.checked_mul(u128::from(scale))?;
+    if excess == ExcessDigits::Refuse && !scaled.is_multiple_of(divisor) {
         return None;
     }
+
     // The values end up in signed fields of the Docker API.
     let scaled = i64::try_from(scaled / divisor).ok()?;
     Some(scaled.unsigned_abs())
@@ -261,7 +278,8 @@ fn decimal(number: &str, scale: u64, cut: bool) -> Option<u64> {
 /// Formats a number of `10^-digits` parts as a decimal: 1500000000 with nine digits is `1.5`.
 pub(crate) fn decimal_text(parts: u64, digits: u32) -> String {
     let scale = 10u64.pow(digits);
-    let (whole, fraction) = (parts / scale, parts % scale);
+    let whole = parts / scale;
+    let fraction = parts % scale;
     if fraction == 0 {
         return whole.to_string();
     }
@@ -271,14 +289,18 @@ pub(crate) fn decimal_text(parts: u64, digits: u32) -> String {
 
 /// Writes numbers without quotes. Short decimals pass through a float, because serde has no other
 /// type for them; the output is unchanged.
-fn write<S: Serializer>(text: &str, serializer: S) -> Result<S::Ok, S::Error> {
+fn serialize_quantity<S: Serializer>(text: &str, serializer: S) -> Result<S::Ok, S::Error> {
+    const SHORT_LENGTH_MAX: usize = 12;
+    const SHORT_DECIMALS_MAX: usize = 4;
+
     if let Ok(number) = text.parse::<u64>() {
         return serializer.serialize_u64(number);
     }
-    let is_short = text.len() <= 12
+
+    let is_short = text.len() <= SHORT_LENGTH_MAX
         && text
             .split_once('.')
-            .is_some_and(|(_, fraction)| fraction.len() <= 4);
+            .is_some_and(|(_, fraction)| fraction.len() <= SHORT_DECIMALS_MAX);
     match text.parse::<f64>() {
         Ok(number) if is_short && number.to_string() == text => serializer.serialize_f64(number),
         _ => serializer.serialize_str(text),
@@ -312,7 +334,7 @@ macro_rules! written_as_text {
 
             impl Serialize for $name {
                 fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-                    write(&self.to_string(), serializer)
+                    serialize_quantity(&self.to_string(), serializer)
                 }
             }
 

@@ -35,21 +35,26 @@ impl<V> DenseMap<V> {
 
     /// Whether an index has a value.
     pub fn contains(&self, index: u32) -> bool {
-        (self.positions.get(index as usize)).is_some_and(|&position| position != ABSENT)
+        self.positions
+            .get(index as usize)
+            .is_some_and(|&position| position != ABSENT)
     }
 
     /// The value of an index.
     pub fn get_mut(&mut self, index: u32) -> Option<&mut V> {
         let position = *self.positions.get(index as usize)?;
-        Some(&mut self.entries.get_mut(position as usize)?.1)
+        // `ABSENT` is beyond the end of the entries.
+        let (_, value) = self.entries.get_mut(position as usize)?;
+        Some(value)
     }
 
     /// Sets the value of an index.
     pub fn insert(&mut self, index: u32, value: V) {
-        if let Some(own) = self.get_mut(index) {
-            *own = value;
+        if let Some(existing) = self.get_mut(index) {
+            *existing = value;
             return;
         }
+
         if index as usize >= self.positions.len() {
             self.positions.resize(index as usize + 1, ABSENT);
         }
@@ -60,10 +65,13 @@ impl<V> DenseMap<V> {
     /// Removes the value of an index.
     pub fn remove(&mut self, index: u32) -> Option<V> {
         let position = std::mem::replace(self.positions.get_mut(index as usize)?, ABSENT);
-        let (_, value) =
-            (position != ABSENT).then(|| self.entries.swap_remove(position as usize))?;
-        if let Some(&(moved, _)) = self.entries.get(position as usize) {
-            self.positions[moved as usize] = position;
+        if position == ABSENT {
+            return None;
+        }
+
+        let (_, value) = self.entries.swap_remove(position as usize);
+        if let Some(&(moved_index, _)) = self.entries.get(position as usize) {
+            self.positions[moved_index as usize] = position;
         }
         Some(value)
     }
@@ -77,6 +85,7 @@ impl<V> DenseMap<V> {
             }
             return;
         }
+
         // Sorting the entries themselves would move large values many times.
         let mut indices: Vec<u32> = self.entries.iter().map(|&(index, _)| index).collect();
         order_hot(&mut indices);

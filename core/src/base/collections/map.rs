@@ -21,6 +21,7 @@ pub struct FlatMap<K, V> {
 pub struct Entry<'m, K, V> {
     map: &'m mut FlatMap<K, V>,
     key: K,
+    /// The result of [`FlatMap::place`] for the key.
     place: Result<usize, usize>,
 }
 
@@ -123,12 +124,33 @@ impl<K, V> FlatMap<K, V> {
 }
 
 impl<K: Ord, V> FlatMap<K, V> {
+    /// The index of a key, or as an error the index at which it would be inserted.
     fn place<Q: Ord + ?Sized>(&self, key: &Q) -> Result<usize, usize>
     where
         K: Borrow<Q>,
     {
         self.list
             .binary_search_by(|(other, _)| other.borrow().cmp(key))
+    }
+
+    /// The index of the first key that is not less than `key`.
+    fn lower_bound<Q: Ord + ?Sized>(&self, key: &Q) -> usize
+    where
+        K: Borrow<Q>,
+    {
+        let (Ok(place) | Err(place)) = self.place(key);
+        place
+    }
+
+    /// The index of the first key that is greater than `key`.
+    fn upper_bound<Q: Ord + ?Sized>(&self, key: &Q) -> usize
+    where
+        K: Borrow<Q>,
+    {
+        match self.place(key) {
+            Ok(place) => place + 1,
+            Err(place) => place,
+        }
     }
 
     /// The value of a key.
@@ -204,21 +226,17 @@ impl<K: Ord, V> FlatMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        let first = match range.start_bound() {
+        let start = match range.start_bound() {
             Bound::Unbounded => 0,
-            Bound::Included(key) => self.place(key).unwrap_or_else(|place| place),
-            Bound::Excluded(key) => self
-                .place(key)
-                .map_or_else(|place| place, |place| place + 1),
+            Bound::Included(key) => self.lower_bound(key),
+            Bound::Excluded(key) => self.upper_bound(key),
         };
-        let behind = match range.end_bound() {
+        let end = match range.end_bound() {
             Bound::Unbounded => self.list.len(),
-            Bound::Included(key) => self
-                .place(key)
-                .map_or_else(|place| place, |place| place + 1),
-            Bound::Excluded(key) => self.place(key).unwrap_or_else(|place| place),
+            Bound::Included(key) => self.upper_bound(key),
+            Bound::Excluded(key) => self.lower_bound(key),
         };
-        Iter(self.list.get(first..behind).unwrap_or_default().iter())
+        Iter(self.list.get(start..end).unwrap_or_default().iter())
     }
 
     /// Splits off the entries from a key on.
@@ -227,7 +245,7 @@ impl<K: Ord, V> FlatMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        let place = self.place(key).unwrap_or_else(|place| place);
+        let place = self.lower_bound(key);
         Self {
             list: self.list.split_off(place),
         }

@@ -27,8 +27,10 @@ impl<T: Clone> SharedLog<T> {
     }
 
     pub(crate) fn len(&self) -> usize {
-        let parts = self.chunks.split_last();
-        parts.map_or(0, |(last, full)| full.len() * CHUNK_LENGTH + last.len())
+        match self.chunks.split_last() {
+            Some((last, full)) => full.len() * CHUNK_LENGTH + last.len(),
+            None => 0,
+        }
     }
 
     pub(crate) fn last(&self) -> Option<&T> {

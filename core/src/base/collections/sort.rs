@@ -53,7 +53,7 @@ pub(super) fn order_by<T>(list: &mut [T], mut compare: impl FnMut(&T, &T) -> Ord
     apply(swaps, list);
 }
 
-/// Compiled once for each type, not for each comparison.
+/// Carries out swaps. This is compiled once for each type, not for each comparison.
 #[inline(never)]
 fn apply<T>(swaps: Vec<(usize, usize)>, list: &mut [T]) {
     for (a, b) in swaps {
@@ -67,14 +67,17 @@ fn swaps(count: usize, compare: &mut dyn FnMut(usize, usize) -> Ordering) -> Vec
     if (1..count).all(|index| compare(index - 1, index).is_le()) {
         return Vec::new();
     }
-    let mut from: Vec<usize> = (0..count).collect();
-    from.sort_by(|&a, &b| compare(a, b));
+
+    // For each place in the sorted list, the index of the element that belongs there.
+    let mut sources: Vec<usize> = (0..count).collect();
+    sources.sort_by(|&a, &b| compare(a, b));
+
     // Follows the permutation cycle by cycle.
     let mut swaps = Vec::with_capacity(count);
     for first in 0..count {
         let mut place = first;
         loop {
-            let next = std::mem::replace(&mut from[place], place);
+            let next = std::mem::replace(&mut sources[place], place);
             if next == first {
                 break;
             }

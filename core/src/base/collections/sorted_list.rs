@@ -51,15 +51,15 @@ impl<T: Ord> SortedList<T> {
     /// The elements that are not less than `first`, in order.
     pub fn iter_from(&self, first: &T) -> Iter<'_, T> {
         let chunk = self.chunk_of(first);
-        let own = self.chunks.get(chunk).unwrap_or(&self.tail);
-        self.iter_at(chunk, own.partition_point(|element| element < first))
+        let elements = self.chunks.get(chunk).unwrap_or(&self.tail);
+        self.iter_at(chunk, elements.partition_point(|element| element < first))
     }
 
     fn iter_at(&self, chunk: usize, position: usize) -> Iter<'_, T> {
         Iter {
             list: self,
             chunk,
-            rest: self.chunks.get(chunk).unwrap_or(&self.tail)[position..].iter(),
+            remaining: self.chunks.get(chunk).unwrap_or(&self.tail)[position..].iter(),
         }
     }
 
@@ -69,6 +69,7 @@ impl<T: Ord> SortedList<T> {
         if self.last().is_some_and(|last| *last >= element) {
             return self.insert_inside(element);
         }
+
         if self.tail.len() == CHUNK_LENGTH_MAX {
             let next = Vec::with_capacity(CHUNK_LENGTH_MAX);
             self.chunks.push(std::mem::replace(&mut self.tail, next));
@@ -80,15 +81,16 @@ impl<T: Ord> SortedList<T> {
 
     fn insert_inside(&mut self, element: T) -> bool {
         let chunk = self.chunk_of(&element);
-        let own = self.chunks.get_mut(chunk).unwrap_or(&mut self.tail);
-        let Err(position) = own.binary_search(&element) else {
+        let elements = self.chunks.get_mut(chunk).unwrap_or(&mut self.tail);
+        let Err(position) = elements.binary_search(&element) else {
             return false;
         };
-        own.insert(position, element);
+        elements.insert(position, element);
         self.length += 1;
-        if own.len() > CHUNK_LENGTH_MAX {
-            let upper = own.split_off(CHUNK_LENGTH_MAX / 2);
-            let lower = std::mem::replace(own, upper);
+
+        if elements.len() > CHUNK_LENGTH_MAX {
+            let upper = elements.split_off(CHUNK_LENGTH_MAX / 2);
+            let lower = std::mem::replace(elements, upper);
             self.chunks.insert(chunk, lower);
         }
         true
@@ -97,12 +99,13 @@ impl<T: Ord> SortedList<T> {
     /// Removes an element. False if it was not there.
     pub fn remove(&mut self, element: &T) -> bool {
         let chunk = self.chunk_of(element);
-        let own = self.chunks.get_mut(chunk).unwrap_or(&mut self.tail);
-        let Ok(position) = own.binary_search(element) else {
+        let elements = self.chunks.get_mut(chunk).unwrap_or(&mut self.tail);
+        let Ok(position) = elements.binary_search(element) else {
             return false;
         };
-        own.remove(position);
+        elements.remove(position);
         self.length -= 1;
+
         if self.chunks.get(chunk).is_some_and(Vec::is_empty) {
             self.chunks.remove(chunk);
         }
@@ -140,8 +143,10 @@ impl<T: Ord> SortedList<T> {
 #[derive(Clone, Debug)]
 pub struct Iter<'l, T> {
     list: &'l SortedList<T>,
+    /// The index of the current chunk.
     chunk: usize,
-    rest: std::slice::Iter<'l, T>,
+    /// The elements of the current chunk that are still to come.
+    remaining: std::slice::Iter<'l, T>,
 }
 
 impl<'l, T: Ord> Iterator for Iter<'l, T> {
@@ -149,10 +154,10 @@ impl<'l, T: Ord> Iterator for Iter<'l, T> {
 
     #[inline]
     fn next(&mut self) -> Option<&'l T> {
-        if self.rest.len() == 0 && self.chunk < self.list.chunks.len() {
+        if self.remaining.len() == 0 && self.chunk < self.list.chunks.len() {
             *self = self.list.iter_at(self.chunk + 1, 0);
         }
-        self.rest.next()
+        self.remaining.next()
     }
 }
 

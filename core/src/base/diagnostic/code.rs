@@ -134,8 +134,9 @@ impl Code {
 
     /// The code with this name, in any case: `E0003`, `e0003`.
     pub fn parse(text: &str) -> Option<Self> {
-        let all = Self::ALL.iter().copied();
-        all.into_iter()
+        Self::ALL
+            .iter()
+            .copied()
             .find(|code| code.as_str().eq_ignore_ascii_case(text))
     }
 }

@@ -75,13 +75,13 @@ pub struct Note {
 pub struct Diagnostic {
     /// The kind of mistake: stable, and explained in the catalogue.
     pub code: Code,
-    /// Whether it is an error or a warning.
+    /// Whether this is an error or a warning.
     pub severity: Severity,
     /// The mistake in one lower-case sentence that names the operand.
     pub message: String,
     /// The place of the mistake.
     pub span: Span,
-    /// How to correct it.
+    /// How to correct the mistake.
     pub help: Option<String>,
     /// Additional information.
     pub notes: Vec<Note>,
@@ -174,17 +174,20 @@ impl Diagnostics {
 
     /// Removes the diagnostics with a code.
     pub(crate) fn withdraw(&mut self, code: Code) {
-        self.list.retain(|one| one.code != code);
+        self.list.retain(|it| it.code != code);
     }
 
     /// The last diagnostic, unless it was only counted.
     pub(crate) fn last_mut(&mut self) -> Option<&mut Diagnostic> {
-        self.list.last_mut().filter(|_| self.omitted == 0)
+        if self.omitted > 0 {
+            return None;
+        }
+        self.list.last_mut()
     }
 
-    /// Whether any of them is an error.
+    /// Whether any diagnostic is an error.
     pub fn has_errors(&self) -> bool {
-        self.list.iter().any(|one| one.severity == Severity::Error)
+        self.list.iter().any(|it| it.severity == Severity::Error)
     }
 
     /// Whether further diagnostics are only counted, so that their details need not be worked out.
@@ -199,7 +202,7 @@ impl Diagnostics {
 
     /// Sorts the diagnostics by place.
     pub fn sort(&mut self) {
-        self.list.order_by_key(|one| (one.span.start, one.code));
+        self.list.order_by_key(|it| (it.span.start, it.code));
     }
 
     /// Renders all diagnostics.
@@ -224,19 +227,20 @@ impl Deref for Diagnostics {
     }
 }
 
-/// Without source lines, for callers that do not have the text. [`Diagnostics::render`] includes
-/// them.
+/// Shows the diagnostics without source lines, for callers that do not have the text.
+/// [`Diagnostics::render`] includes the lines.
 impl fmt::Display for Diagnostics {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (index, one) in self.list.iter().enumerate() {
+        for (index, diagnostic) in self.list.iter().enumerate() {
             if index > 0 {
                 f.write_str("; ")?;
             }
-            // What a builder has added is on no line.
-            if one.span.line > 0 {
-                write!(f, "line {}, column {}: ", one.span.line, one.span.column)?;
+            // A part of a scenario that a builder has added is on no line.
+            let Span { line, column, .. } = diagnostic.span;
+            if line > 0 {
+                write!(f, "line {line}, column {column}: ")?;
             }
-            f.write_str(&one.message)?;
+            f.write_str(&diagnostic.message)?;
         }
         if self.omitted > 0 {
             write!(f, "; and {} more", self.omitted)?;

@@ -4,6 +4,8 @@ use std::ops::Range;
 
 use super::Span;
 
+const BYTE_ORDER_MARK: char = '\u{feff}';
+
 /// A text with an index of its lines.
 #[derive(Clone, Debug)]
 pub struct SourceText<'a> {
@@ -15,9 +17,9 @@ pub struct SourceText<'a> {
 impl<'a> SourceText<'a> {
     /// Indexes the lines of a text of less than 4 GiB.
     pub fn new(text: &'a str) -> Self {
-        let starts = text.bytes().enumerate().filter(|&(_, byte)| byte == b'\n');
+        let line_breaks = text.bytes().enumerate().filter(|&(_, byte)| byte == b'\n');
         let line_starts = std::iter::once(0)
-            .chain(starts.map(|(at, _)| to_u32(at + 1)))
+            .chain(line_breaks.map(|(at, _)| to_u32(at + 1)))
             .collect();
         Self { text, line_starts }
     }
@@ -33,7 +35,7 @@ impl<'a> SourceText<'a> {
         let end = self.text.floor_char_boundary(range.end.max(start));
         let line = self.line_starts.partition_point(|&at| at as usize <= start) - 1;
         let line_start = self.line_starts[line] as usize;
-        let before = self.text[line_start..start].trim_start_matches('\u{feff}');
+        let before = self.text[line_start..start].trim_start_matches(BYTE_ORDER_MARK);
         Span {
             start: to_u32(start),
             end: to_u32(end),
@@ -46,11 +48,13 @@ impl<'a> SourceText<'a> {
     pub(super) fn line(&self, line: u32) -> (&'a str, usize) {
         let index = (line.max(1) as usize - 1).min(self.line_starts.len() - 1);
         let mut start = self.line_starts[index] as usize;
-        if self.text[start..].starts_with('\u{feff}') {
-            start += '\u{feff}'.len_utf8();
+        if self.text[start..].starts_with(BYTE_ORDER_MARK) {
+            start += BYTE_ORDER_MARK.len_utf8();
         }
-        let end = self.line_starts.get(index + 1);
-        let end = end.map_or(self.text.len(), |&end| end as usize);
+        let end = match self.line_starts.get(index + 1) {
+            Some(&next_start) => next_start as usize,
+            None => self.text.len(),
+        };
         (self.text[start..end].trim_end_matches(['\n', '\r']), start)
     }
 }

@@ -5,27 +5,29 @@ pub fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) ->
     nearest_of(word, &mut candidates.into_iter())
 }
 
-/// Not generic, so that it is compiled once.
+/// The body of [`nearest`]. It is not generic, so that it is compiled once.
 fn nearest_of<'a>(word: &str, candidates: &mut dyn Iterator<Item = &'a str>) -> Option<&'a str> {
-    // Longer than any name. The comparison of longer words would only take time.
+    // No name is longer, so comparing longer words would only take time.
     const LENGTH_MAX: usize = 64;
     if word.len() > LENGTH_MAX {
         return None;
     }
-    let wanted = word.to_lowercase().replace('-', "_");
-    let allowed = (wanted.chars().count() / 3).clamp(1, 4);
-    let mut best: Option<(usize, &str)> = None;
-    for candidate in candidates {
-        if candidate.len() > LENGTH_MAX {
-            continue;
-        }
-        let candidate_form = candidate.to_lowercase().replace('-', "_");
-        let distance = strsim::osa_distance(&wanted, &candidate_form);
-        if distance <= allowed && best.is_none_or(|(least, _)| distance < least) {
-            best = Some((distance, candidate));
-        }
-    }
-    best.map(|(_, candidate)| candidate)
+
+    let wanted = normalized(word);
+    let distance_max = (wanted.chars().count() / 3).clamp(1, 4);
+    candidates
+        .filter(|candidate| candidate.len() <= LENGTH_MAX)
+        .map(|candidate| {
+            let distance = strsim::osa_distance(&wanted, &normalized(candidate));
+            (distance, candidate)
+        })
+        .filter(|&(distance, _)| distance <= distance_max)
+        .min_by_key(|&(distance, _)| distance)
+        .map(|(_, candidate)| candidate)
+}
+
+fn normalized(word: &str) -> String {
+    word.to_lowercase().replace('-', "_")
 }
 
 /// `a`, `b` or `c`: the words to choose from. If there are many, the last ones are only counted.
@@ -33,15 +35,21 @@ pub fn quoted_list<'a>(words: impl IntoIterator<Item = &'a str>) -> String {
     quote_all(&words.into_iter().collect::<Vec<_>>())
 }
 
-/// Not generic, so that it is compiled once.
+/// The body of [`quoted_list`]. It is not generic, so that it is compiled once.
 fn quote_all(words: &[&str]) -> String {
     const SHOWN_MAX: usize = 16;
-    let shown: Vec<String> = words
+
+    // A single further word is shown too, because it is no longer than "and 1 more".
+    let shown_count = if words.len() <= SHOWN_MAX + 1 {
+        words.len()
+    } else {
+        SHOWN_MAX
+    };
+    let shown: Vec<String> = words[..shown_count]
         .iter()
-        // The last word is no longer than "and 1 more".
-        .take(SHOWN_MAX + usize::from(words.len() == SHOWN_MAX + 1))
         .map(|word| format!("`{word}`"))
         .collect();
+
     match shown.as_slice() {
         [] => String::new(),
         [only] => only.clone(),

@@ -48,9 +48,11 @@ impl<V> Agenda<V> {
             self.far.insert(key, value);
             return;
         }
-        let greater = self.near.iter().rposition(|(other, _)| *other > key);
-        self.near
-            .insert(greater.map_or(0, |position| position + 1), (key, value));
+
+        let last_greater = self.near.iter().rposition(|(other, _)| *other > key);
+        let position = last_greater.map_or(0, |position| position + 1);
+        self.near.insert(position, (key, value));
+
         if self.near.len() > NEAR_LENGTH_MAX {
             for (key, value) in self.near.drain(..NEAR_LENGTH_MAX / 2) {
                 self.far.insert(key, value);
@@ -89,6 +91,7 @@ impl<V> Agenda<V> {
                 .is_some_and(|(greatest, _)| key > greatest)
     }
 
+    /// Restores the rule that `near` is only empty if `far` is.
     fn refill(&mut self) {
         if self.near.is_empty() {
             self.near.extend(self.far.pop_first());
@@ -100,46 +103,68 @@ impl<V> Agenda<V> {
 /// events are added and taken in constant time.
 #[derive(Clone, Debug)]
 struct Buckets<V> {
-    /// By position. A removed entry leaves a gap, but every queue starts with a value.
-    by_time: BTreeMap<SimTime, VecDeque<(u64, Option<V>)>>,
+    /// Each queue is sorted by `order`, and never starts with a gap.
+    by_time: BTreeMap<SimTime, VecDeque<BucketEntry<V>>>,
     length: usize,
+}
+
+#[derive(Clone, Debug)]
+struct BucketEntry<V> {
+    order: u64,
+    /// `None` is the gap that a removed entry leaves.
+    value: Option<V>,
 }
 
 impl<V> Buckets<V> {
     fn iter(&self) -> impl Iterator<Item = (AgendaKey, &V)> {
         self.by_time.iter().flat_map(|(&at, bucket)| {
-            (bucket.iter()).filter_map(move |(order, value)| Some(((at, *order), value.as_ref()?)))
+            bucket.iter().filter_map(move |entry| {
+                let value = entry.value.as_ref()?;
+                Some(((at, entry.order), value))
+            })
         })
     }
 
-    fn insert(&mut self, (at, order): AgendaKey, value: V) {
+    fn insert(&mut self, key: AgendaKey, value: V) {
+        let (at, order) = key;
+        let entry = BucketEntry {
+            order,
+            value: Some(value),
+        };
         self.length += 1;
+
         let bucket = self.by_time.entry(at).or_default();
-        if bucket.back().is_none_or(|&(last, _)| last < order) {
-            bucket.push_back((order, Some(value)));
+        if bucket.back().is_none_or(|last| last.order < order) {
+            bucket.push_back(entry);
         } else {
-            let position = bucket.partition_point(|&(other, _)| other < order);
-            bucket.insert(position, (order, Some(value)));
+            let position = bucket.partition_point(|other| other.order < order);
+            bucket.insert(position, entry);
         }
     }
 
     fn pop_first(&mut self) -> Option<(AgendaKey, V)> {
         let mut bucket = self.by_time.first_entry()?;
-        let (at, (order, value)) = (*bucket.key(), bucket.get_mut().pop_front()?);
+        let at = *bucket.key();
+        let entry = bucket.get_mut().pop_front()?;
         self.length -= 1;
-        if !trim(bucket.get_mut()) {
+
+        drop_leading_gaps(bucket.get_mut());
+        if bucket.get().is_empty() {
             bucket.remove();
         }
-        Some(((at, order), value?))
+        Some(((at, entry.order), entry.value?))
     }
 
-    fn remove(&mut self, (at, order): AgendaKey) -> Option<V> {
+    fn remove(&mut self, key: AgendaKey) -> Option<V> {
+        let (at, order) = key;
         let bucket = self.by_time.get_mut(&at)?;
-        let position = bucket.partition_point(|&(other, _)| other < order);
-        let (_, value) = bucket.get_mut(position).filter(|entry| entry.0 == order)?;
-        let value = value.take()?;
+        let position = bucket.partition_point(|other| other.order < order);
+        let entry = bucket.get_mut(position).filter(|it| it.order == order)?;
+        let value = entry.value.take()?;
         self.length -= 1;
-        if !trim(bucket) {
+
+        drop_leading_gaps(bucket);
+        if bucket.is_empty() {
             self.by_time.remove(&at);
         }
         Some(value)
@@ -148,19 +173,17 @@ impl<V> Buckets<V> {
     fn retain(&mut self, mut is_kept: impl FnMut(&V) -> bool) {
         self.length = 0;
         self.by_time.retain(|_, bucket| {
-            bucket.retain(|(_, value)| value.as_ref().is_some_and(&mut is_kept));
+            bucket.retain(|entry| entry.value.as_ref().is_some_and(&mut is_kept));
             self.length += bucket.len();
             !bucket.is_empty()
         });
     }
 }
 
-/// Drops the gaps at the start of a queue. Returns whether anything is left.
-fn trim<V>(bucket: &mut VecDeque<(u64, Option<V>)>) -> bool {
-    while bucket.front().is_some_and(|(_, value)| value.is_none()) {
+fn drop_leading_gaps<V>(bucket: &mut VecDeque<BucketEntry<V>>) {
+    while bucket.front().is_some_and(|entry| entry.value.is_none()) {
         bucket.pop_front();
     }
-    !bucket.is_empty()
 }
 
 #[cfg(test)]

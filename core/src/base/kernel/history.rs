@@ -15,7 +15,7 @@ use crate::base::time::SimTime;
 pub trait World: Clone {
     /// Inputs from outside.
     type Input: Clone;
-    /// What it records about its events.
+    /// What the model records about its events.
     type Record: Clone;
 
     /// The current time.
@@ -61,6 +61,8 @@ const SNAPSHOT_WEIGHT_MAX: u64 = 400_000;
 const SHED_SNAPSHOT_COUNT_MAX: usize = 16;
 /// Initial number of events between snapshots; doubled whenever there are too many.
 const SNAPSHOT_INTERVAL_EVENTS: u64 = 32;
+/// The interval of a history that takes no snapshots.
+const NO_SNAPSHOTS: u64 = u64::MAX;
 /// Copying this many objects costs about as much as processing one event.
 const WEIGHT_PER_EVENT: u64 = 4;
 /// Replaying an input costs about as much as this many events.
@@ -80,13 +82,14 @@ pub struct History<W: World> {
     inputs: Vec<(Moment, W::Input)>,
     /// Snapshots in ascending order; the first is the start of the run.
     snapshots: Vec<Snapshot<W>>,
+    /// The number of events between snapshots, or [`NO_SNAPSHOTS`].
     interval_events: u64,
     /// All records, including later ones that are known after seeking back, but without those that
     /// were taken.
     records: Vec<W::Record>,
-    /// The number of records that were taken.
+    /// The number of records before `records`, which were taken or shed.
     taken: usize,
-    /// If those were shed: the records from before the first event, which no replay gives.
+    /// Set while records are shed: the records from before the first event, which no replay gives.
     shed: Option<Arc<[W::Record]>>,
     /// All records, once shed ones were asked for. They replace `records` at the next change.
     recalled: OnceLock<Vec<W::Record>>,
@@ -97,7 +100,7 @@ struct Snapshot<W> {
     events: u64,
     inputs: usize,
     world: Arc<W>,
-    /// Whether it was left by a step back, for the next one.
+    /// Whether a step back left the snapshot, to speed up the next such step.
     is_from_seek: bool,
 }
 
@@ -129,7 +132,7 @@ impl<W: World> History<W> {
     /// from the start.
     pub fn without_snapshots(world: W) -> Self {
         Self {
-            interval_events: u64::MAX,
+            interval_events: NO_SNAPSHOTS,
             ..Self::new(world)
         }
     }
@@ -154,13 +157,11 @@ impl<W: World> History<W> {
 
     /// The records up to the current moment that have not been taken.
     pub fn records(&self) -> &[W::Record] {
+        if self.shed.is_none() {
+            return self.kept_past_records();
+        }
         let records = self.known_records();
-        let count = if self.shed.is_some() {
-            self.record_count()
-        } else {
-            self.known_count()
-        };
-        &records[..count.min(records.len())]
+        &records[..self.record_count().min(records.len())]
     }
 
     /// The number of records up to the current moment, including taken and shed ones.
@@ -172,10 +173,7 @@ impl<W: World> History<W> {
     /// of that one among them. Shed records are only recalled if they are needed.
     pub fn records_from(&self, first: usize) -> (&[W::Record], usize) {
         match first.checked_sub(self.taken) {
-            Some(place) => (
-                &self.records[..self.known_count().min(self.records.len())],
-                place,
-            ),
+            Some(position) => (self.kept_past_records(), position),
             None => (self.records(), first),
         }
     }
@@ -184,12 +182,14 @@ impl<W: World> History<W> {
     pub fn shed_records(&mut self) {
         self.keep_recalled();
         if self.taken == 0 && self.shed.is_none() {
-            let count = usize::try_from(self.snapshots[0].world.record_count()).unwrap_or(0);
-            self.shed = Some(self.records[..count.min(self.records.len())].into());
+            let initial_count =
+                usize::try_from(self.snapshots[0].world.record_count()).unwrap_or(0);
+            self.shed = Some(self.records[..initial_count.min(self.records.len())].into());
         }
-        let count = self.known_count().min(self.records.len()).saturating_sub(1);
-        self.records = self.records.split_off(count);
-        self.taken += count;
+
+        let shed_count = self.kept_past_records().len().saturating_sub(1);
+        self.records = self.records.split_off(shed_count);
+        self.taken += shed_count;
         self.thin_snapshots(SHED_SNAPSHOT_COUNT_MAX);
     }
 
@@ -200,14 +200,18 @@ impl<W: World> History<W> {
         replay.records = initial.to_vec();
         replay.inputs.clone_from(&self.inputs);
         while replay.records.len() < self.taken && replay.step() {}
+
         replay.records.truncate(self.taken);
         replay.records.extend_from_slice(&self.records);
         replay.records
     }
 
+    /// Undoes the shedding if the shed records have been recalled since.
     fn keep_recalled(&mut self) {
         if let Some(records) = self.recalled.take() {
-            (self.records, self.taken, self.shed) = (records, 0, None);
+            self.records = records;
+            self.taken = 0;
+            self.shed = None;
         }
     }
 
@@ -221,19 +225,21 @@ impl<W: World> History<W> {
 
     /// Takes the records returned by [`Self::records`]; they are no longer kept.
     pub fn take_records(&mut self) -> Vec<W::Record> {
+        // Asking for the records recalls those that were shed.
         self.known_records();
         self.keep_recalled();
-        let ahead = self
-            .records
-            .split_off(self.known_count().min(self.records.len()));
+
+        let past_count = self.kept_past_records().len();
+        let ahead = self.records.split_off(past_count);
         let taken = std::mem::replace(&mut self.records, ahead);
         self.taken += taken.len();
         taken
     }
 
-    /// How many of the kept records are up to the current moment.
-    fn known_count(&self) -> usize {
-        self.record_count().saturating_sub(self.taken)
+    /// The records up to the current moment that were neither taken nor shed.
+    fn kept_past_records(&self) -> &[W::Record] {
+        let count = self.record_count().saturating_sub(self.taken);
+        &self.records[..count.min(self.records.len())]
     }
 
     /// Processes the next event. False if there is none.
@@ -242,12 +248,13 @@ impl<W: World> History<W> {
         if !self.world.step() {
             return false;
         }
+
         self.events += 1;
         self.collect_records();
-        let last = self.snapshots.last().map_or(0, |snapshot| snapshot.events);
-        if self.events >= last.saturating_add(self.interval_events)
-            && self.events >= last + self.world.weight() / WEIGHT_PER_EVENT
-        {
+
+        let last_snapshot_events = self.snapshots.last().map_or(0, |it| it.events);
+        let is_due = self.events >= last_snapshot_events.saturating_add(self.interval_events);
+        if is_due && self.events >= last_snapshot_events + self.snapshot_cost_events() {
             self.take_snapshot();
         }
         true
@@ -262,6 +269,10 @@ impl<W: World> History<W> {
             }
             self.step();
         }
+        self.advance_clock(moment);
+    }
+
+    fn advance_clock(&mut self, moment: SimTime) {
         if self.world.now() < moment {
             self.world.wait_until(moment);
         }
@@ -274,16 +285,28 @@ impl<W: World> History<W> {
         self.world.apply(input);
         self.inputs_applied += 1;
         self.collect_records();
+
         // A large world is copied only when a replay from the last snapshot would cost more.
-        let replay_events = self.snapshots.last().map_or(0, |last| {
-            (self.inputs_applied - last.inputs) as u64 * EVENTS_PER_INPUT
-                + (self.events - last.events)
-        });
-        if self.interval_events < u64::MAX
-            && replay_events >= self.world.weight() / WEIGHT_PER_EVENT
+        if self.interval_events != NO_SNAPSHOTS
+            && self.replay_cost_events() >= self.snapshot_cost_events()
         {
             self.take_snapshot();
         }
+    }
+
+    /// What it would cost to get from the last snapshot to the current moment.
+    fn replay_cost_events(&self) -> u64 {
+        let Some(last) = self.snapshots.last() else {
+            return 0;
+        };
+        let inputs = (self.inputs_applied - last.inputs) as u64;
+        let events = self.events - last.events;
+        inputs * EVENTS_PER_INPUT + events
+    }
+
+    /// What it would cost to copy the world.
+    fn snapshot_cost_events(&self) -> u64 {
+        self.world.weight() / WEIGHT_PER_EVENT
     }
 
     /// Changes the world and all snapshots of it, in a way that changes no event that has happened.
@@ -313,55 +336,69 @@ impl<W: World> History<W> {
     }
 
     /// Goes back to a point that the run has passed, and discards what came after it.
-    pub(crate) fn rewind(&mut self, HistoryPosition { moment, inputs }: HistoryPosition) {
-        let found = self.snapshots.iter().rposition(|copy| {
-            copy.inputs <= inputs && copy.events <= moment.events && copy.world.now() <= moment.time
+    pub(crate) fn rewind(&mut self, position: HistoryPosition) {
+        let HistoryPosition { moment, inputs } = position;
+        let index = self.last_snapshot_where(|snapshot| {
+            snapshot.inputs <= inputs
+                && snapshot.events <= moment.events
+                && snapshot.world.now() <= moment.time
         });
         self.inputs.truncate(inputs);
-        self.restore(found.unwrap_or(0));
+        self.restore(index);
+
         while self.events < moment.events && self.step() {}
         self.replay_inputs(moment.time);
-        if self.world.now() < moment.time {
-            self.world.wait_until(moment.time);
-        }
+        self.advance_clock(moment.time);
         self.forget_ahead();
     }
 
     /// Goes to an earlier or later moment, after all of its events.
     pub fn seek(&mut self, moment: SimTime) {
-        let found = self
-            .snapshots
-            .iter()
-            .rposition(|copy| copy.world.now() <= moment)
-            .unwrap_or(0);
-        let copy = &self.snapshots[found];
-        let is_ahead = (copy.events, copy.inputs) > (self.events, self.inputs_applied);
-        let (now, from) = (self.world.now(), copy.world.now());
-        if moment < now || is_ahead {
-            self.restore(found);
+        let now = self.world.now();
+        let is_backwards = moment < now;
+
+        let index = self.last_snapshot_where(|snapshot| snapshot.world.now() <= moment);
+        let snapshot = &self.snapshots[index];
+        let replay_ns = moment.since(snapshot.world.now());
+        let is_snapshot_ahead =
+            (snapshot.events, snapshot.inputs) > (self.events, self.inputs_applied);
+        if is_backwards || is_snapshot_ahead {
+            self.restore(index);
         }
+
         // A short step back that needs a long replay is likely to be followed by another.
-        if moment < now && now.since(moment) < moment.since(from) {
+        if is_backwards && now.since(moment) < replay_ns {
             self.leave_snapshots(moment);
         }
         self.run_until(moment);
+    }
+
+    /// The index of the last snapshot that meets a condition, or else of the start of the run.
+    fn last_snapshot_where(&self, condition: impl Fn(&Snapshot<W>) -> bool) -> usize {
+        self.snapshots.iter().rposition(condition).unwrap_or(0)
     }
 
     /// Replays most of the way to a moment and leaves snapshots.
     fn leave_snapshots(&mut self, moment: SimTime) {
         // Snapshots from earlier steps back that are now in the future are no longer needed.
         self.snapshots
-            .retain(|copy| !copy.is_from_seek || copy.world.now() <= moment);
+            .retain(|snapshot| !snapshot.is_from_seek || snapshot.world.now() <= moment);
+
         for _ in 0..SEEK_SNAPSHOT_COUNT {
-            let (now, events) = (self.world.now(), self.events);
+            let events_before = self.events;
+            let now = self.world.now();
             let middle = now + moment.since(now) / 2;
             self.run_until(middle);
-            if self.events > events {
-                let place = self
+
+            if self.events > events_before {
+                let index = self
                     .snapshots
-                    .partition_point(|copy| copy.world.now() <= middle);
-                let snapshot = self.copy(true);
-                self.snapshots.insert(place, snapshot);
+                    .partition_point(|snapshot| snapshot.world.now() <= middle);
+                let snapshot = Snapshot {
+                    is_from_seek: true,
+                    ..self.current_snapshot()
+                };
+                self.snapshots.insert(index, snapshot);
             }
         }
     }
@@ -370,14 +407,11 @@ impl<W: World> History<W> {
     /// if the run ends before.
     pub fn seek_events(&mut self, events: u64) -> bool {
         // A snapshot with the same number of events may be from a later moment.
-        let found = self
-            .snapshots
-            .iter()
-            .rposition(|copy| copy.events < events)
-            .unwrap_or(0);
-        if events <= self.events || self.snapshots[found].events > self.events {
-            self.restore(found);
+        let index = self.last_snapshot_where(|snapshot| snapshot.events < events);
+        if events <= self.events || self.snapshots[index].events > self.events {
+            self.restore(index);
         }
+
         while self.events < events {
             if !self.step() {
                 return false;
@@ -408,7 +442,7 @@ impl<W: World> History<W> {
             inputs_applied: 0,
             inputs: self.inputs.clone(),
             snapshots: self.snapshots.clone(),
-            interval_events: u64::MAX,
+            interval_events: NO_SNAPSHOTS,
             records: Vec::new(),
             taken: self.record_count(),
             shed: None,
@@ -449,33 +483,37 @@ impl<W: World> History<W> {
 
     fn collect_records(&mut self) {
         self.keep_recalled();
-        let new = self.world.take_records();
-        if new.is_empty() {
+        let new_records = self.world.take_records();
+        if new_records.is_empty() {
             return;
         }
-        let total = usize::try_from(self.world.record_count()).unwrap_or(usize::MAX);
-        let first = total - new.len();
+
         // While replaying, the records are already known.
-        let known = (self.taken + self.records.len()).saturating_sub(first);
-        let known = known.min(new.len());
-        self.records.extend(new.into_iter().skip(known));
+        let first_number = self.record_count() - new_records.len();
+        let known_end = self.taken + self.records.len();
+        let repeated_count = known_end.saturating_sub(first_number);
+        self.records
+            .extend(new_records.into_iter().skip(repeated_count));
     }
 
-    fn copy(&self, is_from_seek: bool) -> Snapshot<W> {
+    fn current_snapshot(&self) -> Snapshot<W> {
         Snapshot {
             events: self.events,
             inputs: self.inputs_applied,
             world: Arc::new(self.world.clone()),
-            is_from_seek,
+            is_from_seek: false,
         }
     }
 
     fn take_snapshot(&mut self) {
-        self.snapshots.push(self.copy(false));
-        let fitting = SNAPSHOT_WEIGHT_MAX / self.world.weight().max(1);
-        let count = usize::try_from(fitting).unwrap_or(usize::MAX);
+        self.snapshots.push(self.current_snapshot());
+
+        let affordable_count = SNAPSHOT_WEIGHT_MAX / self.world.weight().max(1);
+        let count_max = usize::try_from(affordable_count)
+            .unwrap_or(usize::MAX)
+            .clamp(2, SNAPSHOT_COUNT_MAX);
         // With an even limit, the newest snapshot stays.
-        self.thin_snapshots(count.clamp(2, SNAPSHOT_COUNT_MAX) & !1);
+        self.thin_snapshots(count_max - count_max % 2);
     }
 
     /// Drops every second snapshot until few enough are left, and takes later ones as rarely.
@@ -494,10 +532,11 @@ impl<W: World> History<W> {
     pub(crate) fn forget_ahead(&mut self) {
         let here = (self.world.now(), self.events, self.inputs_applied);
         self.snapshots
-            .retain(|copy| (copy.world.now(), copy.events, copy.inputs) <= here);
+            .retain(|snapshot| (snapshot.world.now(), snapshot.events, snapshot.inputs) <= here);
         self.inputs.truncate(self.inputs_applied);
+
         self.keep_recalled();
-        self.records.truncate(self.known_count());
+        self.records.truncate(self.kept_past_records().len());
         self.taken = self.taken.min(self.record_count());
     }
 }

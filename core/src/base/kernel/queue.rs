@@ -14,8 +14,10 @@ use crate::base::time::SimTime;
 #[derive(Clone, Debug)]
 pub struct EventQueue<E> {
     entries: Agenda<QueuedEvent<E>>,
-    inserted: u64,
-    background: u64,
+    /// The position in the insertion order that the next event gets.
+    next_order: u64,
+    background_count: u64,
+    /// The lane that new events belong to.
     lane: u32,
 }
 
@@ -51,8 +53,8 @@ impl<E> Default for EventQueue<E> {
     fn default() -> Self {
         Self {
             entries: Agenda::new(),
-            inserted: 0,
-            background: 0,
+            next_order: 0,
+            background_count: 0,
             lane: 0,
         }
     }
@@ -77,11 +79,11 @@ impl<E> EventQueue<E> {
     /// Reserves positions in the insertion order for events added later: see
     /// [`EventQueue::push_into`].
     pub fn leave_room(&mut self, count: u32) -> ReservedPositions {
-        let next = self.inserted;
-        self.inserted += u64::from(count);
+        let next = self.next_order;
+        self.next_order += u64::from(count);
         ReservedPositions {
             next,
-            end: self.inserted,
+            end: self.next_order,
         }
     }
 
@@ -97,13 +99,15 @@ impl<E> EventQueue<E> {
     }
 
     fn insert(&mut self, at: SimTime, event: E, is_background: bool) -> Timer {
-        let order = self.inserted;
-        self.inserted += 1;
+        let order = self.next_order;
+        self.next_order += 1;
         self.insert_at(at, order, event, is_background)
     }
 
     fn insert_at(&mut self, at: SimTime, order: u64, event: E, is_background: bool) -> Timer {
-        self.background += u64::from(is_background);
+        if is_background {
+            self.background_count += 1;
+        }
         let entry = QueuedEvent {
             event,
             is_background,
@@ -116,7 +120,9 @@ impl<E> EventQueue<E> {
     /// Cancels an event. None if it was already processed or cancelled.
     pub fn cancel(&mut self, timer: Timer) -> Option<E> {
         let entry = self.entries.remove(&(timer.at, timer.order))?;
-        self.background -= u64::from(entry.is_background);
+        if entry.is_background {
+            self.background_count -= 1;
+        }
         Some(entry.event)
     }
 
@@ -138,10 +144,11 @@ impl<E> EventQueue<E> {
 
     /// Cancels the events of the selected lane for which `is_wanted` returns false.
     pub fn retain(&mut self, mut is_wanted: impl FnMut(&E) -> bool) {
-        let background = &mut self.background;
         self.entries.retain(|entry| {
             let is_kept = entry.lane != self.lane || is_wanted(&entry.event);
-            *background -= u64::from(!is_kept && entry.is_background);
+            if !is_kept && entry.is_background {
+                self.background_count -= 1;
+            }
             is_kept
         });
     }
@@ -154,7 +161,9 @@ impl<E> EventQueue<E> {
     /// Takes the next event.
     pub fn pop(&mut self) -> Option<(SimTime, E)> {
         let ((at, _), entry) = self.entries.pop_first()?;
-        self.background -= u64::from(entry.is_background);
+        if entry.is_background {
+            self.background_count -= 1;
+        }
         Some((at, entry.event))
     }
 
@@ -170,13 +179,15 @@ impl<E> EventQueue<E> {
 
     /// Whether there are no events except background ones.
     pub fn is_quiet(&self) -> bool {
-        self.entries.len() as u64 == self.background
+        self.entries.len() as u64 == self.background_count
     }
 
     /// The events that keep the queue from being [quiet](Self::is_quiet).
     pub(crate) fn foreground(&self) -> impl Iterator<Item = &E> {
-        let entries = self.entries.iter().map(|(_, entry)| entry);
-        entries.filter(|it| !it.is_background).map(|it| &it.event)
+        self.entries
+            .iter()
+            .filter(|(_, entry)| !entry.is_background)
+            .map(|(_, entry)| &entry.event)
     }
 
     /// All events in the order in which they will be processed.
@@ -228,6 +239,7 @@ mod tests {
         queue.cancel(background);
         assert!(queue.is_quiet() && queue.is_empty());
     }
+
     #[test]
     fn room_is_left_for_events_that_are_known_later() {
         let mut queue = EventQueue::new();

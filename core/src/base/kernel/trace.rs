@@ -68,9 +68,12 @@ pub struct Trace<W> {
     hasher: Option<Arc<blake3::Hasher>>,
     buffer: Vec<u8>,
     count: u64,
-    /// The sizes of all encoded records together, and of the largest.
-    sizes_bytes: (u64, u64),
-    keep: bool,
+    /// The size of all encoded records together.
+    size_bytes: u64,
+    /// The size of the largest encoded record.
+    largest_bytes: u64,
+    keeps_records: bool,
+    /// The kept records that have not been taken yet.
     outbox: Vec<Record<W>>,
 }
 
@@ -91,8 +94,9 @@ impl<W: Encode> Trace<W> {
             hasher: Some(Arc::default()),
             buffer: vec![format],
             count: 0,
-            sizes_bytes: (0, 0),
-            keep,
+            size_bytes: 0,
+            largest_bytes: 0,
+            keeps_records: keep,
             outbox: Vec::new(),
         }
     }
@@ -117,18 +121,18 @@ impl<W: Encode> Trace<W> {
 
     /// The size of all encoded records. A trace that is off encodes none.
     pub(crate) fn size_bytes(&self) -> u64 {
-        self.sizes_bytes.0
+        self.size_bytes
     }
 
-    /// The size of the largest of them.
+    /// The size of the largest encoded record.
     pub(crate) fn largest_bytes(&self) -> u64 {
-        self.sizes_bytes.1
+        self.largest_bytes
     }
 
     /// Adds a record.
     pub fn record(&mut self, at: SimTime, what: W) {
         self.encode(at, &what);
-        if self.keep {
+        if self.keeps_records {
             self.outbox.push(Record { at, what });
         }
     }
@@ -148,10 +152,11 @@ impl<W: Encode> Trace<W> {
             self.count += items.len() as u64;
             return;
         }
+
         for item in items {
             self.encode(at, item);
         }
-        if self.keep {
+        if self.keeps_records {
             let records = items.iter().map(|item| Record {
                 at,
                 what: item.clone().into(),
@@ -179,16 +184,20 @@ impl<W: Encode> Trace<W> {
         let Some(hasher) = &mut self.hasher else {
             return;
         };
-        let before = self.buffer.len();
+
+        let start = self.buffer.len();
         let mut encoder = Encoder(&mut self.buffer);
         encoder.u64(at.0);
         what.encode(&mut encoder);
-        let ((all, largest), size) = (self.sizes_bytes, (self.buffer.len() - before) as u64);
-        self.sizes_bytes = (all + size, largest.max(size));
+
+        let record_bytes = (self.buffer.len() - start) as u64;
+        self.size_bytes += record_bytes;
+        self.largest_bytes = self.largest_bytes.max(record_bytes);
+
         if self.buffer.len() >= BUFFER_BYTES {
-            let length = self.buffer.len() / BUFFER_BYTES * BUFFER_BYTES;
-            Arc::make_mut(hasher).update(&self.buffer[..length]);
-            self.buffer.drain(..length);
+            let full_blocks_bytes = self.buffer.len() / BUFFER_BYTES * BUFFER_BYTES;
+            Arc::make_mut(hasher).update(&self.buffer[..full_blocks_bytes]);
+            self.buffer.drain(..full_blocks_bytes);
         }
     }
 }
@@ -249,10 +258,12 @@ impl Encoder<'_> {
 
     /// A value as JSON, which is canonical because all maps are ordered. Slow; for rare values.
     pub fn json<T: Serialize>(&mut self, value: &T) {
+        // The length comes first, but is only known afterwards.
         self.u32(0);
         let start = self.0.len();
         serde_json::to_writer(&mut *self.0, value).expect("recorded values are plain data");
+
         let length = u32::try_from(self.0.len() - start).unwrap_or(u32::MAX);
-        self.0[start - 4..start].copy_from_slice(&length.to_le_bytes());
+        self.0[start - size_of::<u32>()..start].copy_from_slice(&length.to_le_bytes());
     }
 }
