@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::{Frame, Process, ProcessStep, Sink};
 use crate::base::budget::{Allowance, Budget, BudgetPart, Expense, Meter};
 use crate::base::classified::Classified;
-use crate::shell::syntax::{Command, CommandKind, ListOperator};
+use crate::shell::syntax::{Command, CommandKind, ListOperator, Script};
 use crate::shell::{Files, ReadOnlyPaths, find};
 
 /// The maximum number of steps at one moment of simulated time.
@@ -27,7 +27,7 @@ pub(crate) enum Snag {
     Syntax(Classified),
     /// A command has failed, and this path of it does not exist.
     MissingFile(String),
-    /// The same for a file that was to be run.
+    /// A file that was to be run does not exist at this path.
     MissingScript(String),
     /// `test` has asked about this path, which does not exist.
     AbsentFile(String),
@@ -37,7 +37,7 @@ pub(crate) enum Snag {
     Limit(&'static str),
     /// A loop without a pause has come back to the same state.
     Spin,
-    /// It waits for standard input.
+    /// The process waits for standard input.
     Input,
 }
 
@@ -48,13 +48,20 @@ pub(crate) struct Reads {
     pub(crate) clock: bool,
 }
 
+/// The state in an earlier round of a long loop, at the same moment of simulated time.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct LoopSnapshot {
+    process: Process,
+    files: Files,
+}
+
 impl Process {
     /// Runs until it needs its caller.
     pub fn next(&mut self, files: &mut Files, now_ns: u64) -> ProcessStep {
         self.next_within(files, now_ns, &mut Meter::new(Budget::RUN))
     }
 
-    /// The same, and pays for it.
+    /// Runs until it needs its caller, and charges the work to a meter.
     pub(crate) fn next_within(
         &mut self,
         files: &mut Files,
@@ -77,35 +84,37 @@ impl Process {
         now_ns: u64,
         meter: &mut Meter,
     ) -> Result<ProcessStep, Snag> {
+        // The limits count from the last pause.
         if self.now_ns != now_ns {
-            (self.now_ns, self.steps, self.printed_bytes) = (now_ns, 0, 0);
+            self.now_ns = now_ns;
+            self.steps = 0;
+            self.printed_bytes = 0;
             self.earlier_round = None;
         }
+
         loop {
             if self.frames.is_empty() && self.interrupted.is_none() {
                 self.run_exit_trap();
             }
-            if self.steps >= SPIN_STEPS
-                && matches!(self.frames.last(), Some(Frame::While(_, false, _)))
-                && self.spins(files)
-            {
+            let starts_iteration = matches!(self.frames.last(), Some(Frame::While(_)));
+            if self.steps >= SPIN_STEPS && starts_iteration && self.spins(files) {
                 return Err(Snag::Spin);
             }
+
             meter.spend(std::mem::take(&mut self.unpaid));
             let Some(frame) = self.frames.pop() else {
                 self.shell.status = self.interrupted.unwrap_or(self.shell.status);
                 return Ok(ProcessStep::Ended);
             };
+
             self.steps += 1;
             meter.spend(Expense::steps(1));
-            if let Some(why) = meter
-                .exceeded()
-                .map(BudgetPart::reason)
-                .or(self.exceeded_limit())
-            {
+            let exceeded_budget = meter.exceeded().map(BudgetPart::reason);
+            if let Some(why) = exceeded_budget.or(self.exceeded_limit()) {
                 return Err(self.stop(files, why));
             }
-            self.left = meter.left();
+
+            self.budget_left = meter.left();
             let step = self.step(frame, files);
             meter.spend(std::mem::take(&mut self.unpaid));
             match (step, self.snag.take()) {
@@ -117,17 +126,18 @@ impl Process {
         }
     }
 
-    /// Ends it at a limit.
+    /// Ends the process at a limit.
     fn stop(&mut self, files: &mut Files, why: &'static str) -> Snag {
         self.frames.clear();
-        (self.streams.error, self.shell.on_exit) = (Sink::Error, None);
+        self.streams.error = Sink::Error;
+        self.shell.on_exit = None;
         self.fail(files, why, 1);
         Snag::Limit(why)
     }
 
     /// What the current step may use.
     pub(super) fn allowance(&self) -> Allowance {
-        let allowance = Allowance::new(self.left);
+        let allowance = Allowance::new(self.budget_left);
         allowance.spend(self.unpaid);
         allowance
     }
@@ -145,11 +155,15 @@ impl Process {
     /// Whether it was in the same state before, at this moment (Brent's cycle detection).
     fn spins(&mut self, files: &Files) -> bool {
         match self.earlier_round.take() {
-            Some(round) if round.0.is_like(self) && round.1 == *files => return true,
-            Some(round) if self.steps < round.0.steps * 2 => self.earlier_round = Some(round),
+            Some(round) if round.process.is_like(self) && round.files == *files => return true,
+            Some(round) if self.steps < round.process.steps * 2 => self.earlier_round = Some(round),
             _ => {
+                // The output is not compared, so the snapshot needs no copy of it.
                 let printed = std::mem::take(&mut self.printed);
-                self.earlier_round = Some(Box::new((self.clone(), files.clone())));
+                self.earlier_round = Some(Box::new(LoopSnapshot {
+                    process: self.clone(),
+                    files: files.clone(),
+                }));
                 self.printed = printed;
             }
         }
@@ -161,8 +175,10 @@ impl Process {
             Some("stopped: the limit is 50000 steps without a pause; add a `sleep` to the loop")
         } else if self.printed_bytes > OUTPUT_BYTES_MAX {
             Some("stopped: the limit is 8 MiB of output without a pause")
+        } else if self.frames.len() > FRAMES_MAX {
+            Some("stopped: scripts call scripts too deeply")
         } else {
-            (self.frames.len() > FRAMES_MAX).then_some("stopped: scripts call scripts too deeply")
+            None
         }
     }
 
@@ -181,30 +197,20 @@ impl Process {
     /// Whether the current program prints into a pipe whose other programs pass on each line as it
     /// comes.
     pub(crate) fn feeds_line_filters(&self) -> bool {
-        let is_filter = |command: &Arc<Command>| {
-            let CommandKind::Simple { words, .. } = &command.kind else {
-                return false;
-            };
-            let words: Vec<String> = words
-                .iter()
-                .map(|it| it.literal().unwrap_or_default())
-                .collect();
-            words
-                .first()
-                .and_then(|it| find(it))
-                .is_some_and(|program| match program.name {
-                    "grep" => (program.options.read(&words[1..])).is_ok_and(|options| {
-                        !["-c", "-l", "-m", "-q"].iter().any(|it| options.has(it))
-                    }),
-                    name => ["awk", "cat", "cut", "sed", "tee", "tr"].contains(&name),
-                })
-        };
-        let mut pipes = self.frames.iter().filter_map(|frame| match frame {
-            Frame::Pipe(commands, at, _) => Some(commands[*at..].iter().all(is_filter)),
-            Frame::Substitution | Frame::Watch(..) => Some(false),
-            _ => None,
-        });
-        pipes.next() == Some(true) && pipes.all(|it| it)
+        let mut is_in_pipe = false;
+        for frame in &self.frames {
+            match frame {
+                Frame::Pipe { commands, next, .. } => {
+                    if !commands[*next..].iter().all(|it| is_line_filter(it)) {
+                        return false;
+                    }
+                    is_in_pipe = true;
+                }
+                Frame::Substitution | Frame::Watch { .. } => return false,
+                _ => {}
+            }
+        }
+        is_in_pipe
     }
 
     /// What it has used since the last call.
@@ -218,15 +224,18 @@ impl Process {
     }
 
     /// Whether the script has a branch for the failure of the current program: `||`, `if`, a loop
-    /// or `!`. So is a next command that reads or discards the exit code.
+    /// or `!`. A next command that reads or discards the exit code counts, too.
     pub(crate) fn handles_failure(&self) -> bool {
         self.frames.iter().any(|frame| match frame {
-            Frame::Not | Frame::If(..) | Frame::While(_, true, _) => true,
-            Frame::List(script, at) => {
-                let next = script.items.get(*at).and_then(|item| item.commands.first());
-                let mut joints = script.items[*at..].iter().map(|item| item.joint);
-                joints.find(|joint| *joint != ListOperator::And) == Some(ListOperator::Or)
-                    || next.is_some_and(|it| it.takes_status())
+            Frame::Not | Frame::If { .. } | Frame::WhileCondition { .. } => true,
+            Frame::List { script, next } => {
+                let remaining = &script.items[*next..];
+                let runs_after_failure = remaining
+                    .iter()
+                    .find(|item| item.joint != ListOperator::And);
+                let next_command = remaining.first().and_then(|item| item.commands.first());
+                runs_after_failure.is_some_and(|item| item.joint == ListOperator::Or)
+                    || next_command.is_some_and(|command| command.takes_status())
             }
             _ => false,
         })
@@ -238,21 +247,21 @@ impl Process {
     }
 
     /// Whether the rest of the script names a program that passes a test.
-    pub(crate) fn names_program(&self, is_meant: &dyn Fn(&str) -> bool) -> bool {
-        let names = |command: &Arc<Command>| command.names_program(is_meant);
+    pub(crate) fn names_program(&self, matches_name: &dyn Fn(&str) -> bool) -> bool {
+        let in_command = |command: &Arc<Command>| command.names_program(matches_name);
         self.frames.iter().any(|frame| match frame {
-            Frame::List(script, at) => script.items[*at..]
+            Frame::List { script, next } => script.items[*next..]
                 .iter()
-                .flat_map(|it| it.commands.iter())
-                .any(names),
-            Frame::Pipe(commands, at, _) => commands[*at..].iter().any(names),
-            Frame::Command(command, _) | Frame::While(command, ..) | Frame::For(command, ..) => {
-                names(command)
-            }
-            Frame::If(branches, at) => {
-                let bodies = branches[*at..].iter().flat_map(|(_, body)| &body.items);
-                bodies.flat_map(|it| it.commands.iter()).any(names)
-            }
+                .flat_map(|item| item.commands.iter())
+                .any(in_command),
+            Frame::Pipe { commands, next, .. } => commands[*next..].iter().any(in_command),
+            Frame::Command { command, .. }
+            | Frame::While(command)
+            | Frame::WhileCondition { command, .. }
+            | Frame::For { command, .. } => in_command(command),
+            Frame::If { branches, index } => branches[*index..]
+                .iter()
+                .any(|(_, body)| body.names_program(matches_name)),
             _ => false,
         })
     }
@@ -261,23 +270,58 @@ impl Process {
     /// leave.
     pub(crate) fn is_in_endless_loop(&self, may_leave: bool) -> bool {
         self.frames.iter().any(|frame| match frame {
-            Frame::Watch(..) => true,
-            Frame::While(command, ..) => {
-                let CommandKind::While {
-                    is_until: false,
-                    condition,
-                    body,
-                } = &command.kind
-                else {
-                    return false;
-                };
-                let leaves =
-                    |name: &str| matches!(name, "break" | "exit" | "exec") || find(name).is_none();
-                !condition.names_program(|name| !matches!(name, "true" | ":" | "sleep"))
-                    && (may_leave
-                        || !self.shell.options.exits_on_error && !body.names_program(leaves))
+            Frame::Watch { .. } => true,
+            Frame::While(command) | Frame::WhileCondition { command, .. } => {
+                endless_loop_body(command)
+                    .is_some_and(|body| may_leave || !self.can_leave_loop(body))
             }
             _ => false,
         })
+    }
+
+    fn can_leave_loop(&self, body: &Script) -> bool {
+        self.shell.options.exits_on_error
+            || body.names_program(|name| {
+                matches!(name, "break" | "exit" | "exec") || find(name).is_none()
+            })
+    }
+}
+
+/// The body of a `while` loop whose condition always holds.
+fn endless_loop_body(command: &Command) -> Option<&Script> {
+    let CommandKind::While {
+        is_until: false,
+        condition,
+        body,
+    } = &command.kind
+    else {
+        return None;
+    };
+
+    let can_fail = condition.names_program(|name| !matches!(name, "true" | ":" | "sleep"));
+    if can_fail { None } else { Some(body) }
+}
+
+/// Whether a command passes on each line of its input as it comes.
+fn is_line_filter(command: &Command) -> bool {
+    let CommandKind::Simple { words, .. } = &command.kind else {
+        return false;
+    };
+    let words: Vec<String> = words
+        .iter()
+        .map(|word| word.literal().unwrap_or_default())
+        .collect();
+    let Some(program) = words.first().and_then(|name| find(name)) else {
+        return false;
+    };
+
+    match program.name {
+        "awk" | "cat" | "cut" | "sed" | "tee" | "tr" => true,
+        // With these options, grep sums up its input or stops early.
+        "grep" => program
+            .options
+            .read(&words[1..])
+            .is_ok_and(|options| !["-c", "-l", "-m", "-q"].iter().any(|it| options.has(it))),
+        _ => false,
     }
 }

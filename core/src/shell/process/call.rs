@@ -1,117 +1,176 @@
 //! Calls of programs, and their effect on the process.
 
+use std::cell::RefCell;
 use std::sync::Arc;
 
-use super::super::files::Files;
-use super::super::parse::parse_script;
-use super::super::programs::{
-    self, Io, OptionTable, ParsedOptions, Program, ProgramKind, ShellEffect,
-};
-use super::super::syntax::Script;
-use super::{Call, Frame, Process, ProcessStep, Snag, note_sought};
+use super::frame::XargsRun;
+use super::{Call, Frame, OutputDescriptor, Process, ProcessStep, Snag, note_sought};
 use crate::base::budget::Expense;
 use crate::base::classified::Classified;
-use crate::shell::SyntaxError;
-use crate::shell::programs::InputUse;
-use std::cell::RefCell;
+use crate::shell::parse::parse_script;
+use crate::shell::programs::{
+    self, InputUse, Io, OptionTable, Outside, ParsedOptions, ProgramKind, ShellEffect,
+};
+use crate::shell::syntax::Script;
+use crate::shell::{Files, SyntaxError};
+
+/// The results of a program of the shell, apart from its changes to files and variables.
+struct BuiltinOutcome {
+    out: String,
+    error: String,
+    code: u8,
+    is_mistaken: bool,
+    snag: Option<Snag>,
+    input_use: InputUse,
+    effect: Option<ShellEffect>,
+}
+
+impl BuiltinOutcome {
+    fn new(io: Io<'_>, mut code: u8) -> Self {
+        // A program that has refused one operand may have gone on, and succeeded.
+        if matches!(io.snag, Some(Snag::Unsupported(_))) {
+            code = code.max(1);
+        }
+
+        let snag = if code == 0 || io.snag.is_some() {
+            io.snag
+        } else if let Some(path) = io.missing_path() {
+            Some(Snag::MissingFile(path))
+        } else {
+            io.missing_file().map(Snag::AbsentFile)
+        };
+
+        Self {
+            out: io.out,
+            error: io.error,
+            code,
+            is_mistaken: io.is_mistaken,
+            snag,
+            input_use: io.input_use,
+            effect: io.next,
+        }
+    }
+}
 
 impl Process {
     /// Runs a program, in the shell or outside.
     pub(super) fn call(&mut self, words: Vec<String>, files: &mut Files) -> Option<ProcessStep> {
-        let name = words.first()?;
-        let program = programs::find(name);
-        let input = self.streams.input;
-        let Some(Program {
-            kind: ProgramKind::Inside(run),
-            options,
-            ..
-        }) = program
-        else {
-            let other = program.map(|program| &program.kind);
-            self.reads.files |= other.is_none();
-            if other.is_none() && name.contains('/') {
-                note_sought(&mut self.noted, &self.shell.directory, name);
-            }
-            if other.is_none()
-                && let Some(text) = programs::find_script(name, &self.shell, files)
-            {
-                let text = Arc::clone(text);
-                self.script(&text, words, files);
-                return None;
-            }
-            let program = match other {
-                Some(ProgramKind::Outside(program)) => Some(*program),
-                _ => None,
-            };
-            if self.interrupted.is_some() {
-                return None;
-            }
-            let input = input.and_then(|input| self.inputs.get(input));
-            self.unpaid.add(Expense::work(
-                input.map_or(0, |(text, _)| text.len() as u64),
-            ));
-            return Some(ProcessStep::Run(Call {
-                program,
-                input: input.map(|(text, from)| text[*from..].into()),
-                words,
-                shell: self.shell.clone(),
-            }));
+        let Some(program) = programs::find(words.first()?) else {
+            return self.call_unknown(words, files);
         };
-        let next = self.run_inside(*run, *options, words, files);
-        match next.filter(|_| self.interrupted.is_none())? {
-            ShellEffect::Sleep(ns) => return Some(ProcessStep::Sleep(ns)),
-            ShellEffect::Wait => {
-                let ns = self.background_ns.saturating_sub(self.now_ns);
-                return (ns > 0).then_some(ProcessStep::Sleep(Some(ns)));
-            }
-            ShellEffect::Exit => self.frames.push(Frame::Exit),
-            ShellEffect::Leave(loops, goes_on) => self.leave(loops, goes_on),
-            ShellEffect::Script(text, arguments, options) => {
-                self.script(&text, arguments, files);
-                if self.snag.is_none() {
-                    self.shell.options = options;
+
+        match program.kind {
+            ProgramKind::Outside(outside) => self.call_outside(Some(outside), words),
+            ProgramKind::Inside(run) => {
+                let effect = self.call_inside(run, program.options, words, files)?;
+                if self.interrupted.is_some() {
+                    return None;
                 }
+                self.apply_effect(effect, files)
             }
-            ShellEffect::Converse(options) => {
-                self.script("", vec!["sh".to_owned()], files);
-                self.shell.options = options;
-                self.frames.push(Frame::Prompt(false));
-            }
-            ShellEffect::Evaluate(text) => match self.parse(&text)? {
-                Ok(script) => self.frames.push(Frame::List(Arc::new(script), 0)),
-                Err(error) => self.refuse_script(files, error),
-            },
-            ShellEffect::Replace(words) => self.frames.extend([Frame::Exit, Frame::Words(words)]),
-            ShellEffect::Words(words) => self.frames.push(Frame::Words(words)),
-            ShellEffect::Each(mut calls, prints) => {
-                calls.reverse();
-                self.frames.push(Frame::Each(calls, 0, prints));
-            }
-            ShellEffect::Watch(text, every_ns) => match self.parse(&text)? {
-                Ok(script) => self.watch(Arc::new(script), every_ns, "".into()),
-                Err(error) => self.refuse_script(files, error),
-            },
         }
+    }
+
+    /// Runs the script that the first word names. Without one, the call goes to the caller.
+    fn call_unknown(&mut self, words: Vec<String>, files: &mut Files) -> Option<ProcessStep> {
+        let name = words.first()?;
+        self.reads.files = true;
+        if name.contains('/') {
+            note_sought(&mut self.noted, &self.shell.directory, name);
+        }
+
+        let Some(text) = programs::find_script(name, &self.shell, files).cloned() else {
+            return self.call_outside(None, words);
+        };
+        self.start_shell(&text, words, files);
         None
     }
 
-    /// Runs a program that needs only files and the shell.
-    fn run_inside(
+    fn call_outside(
+        &mut self,
+        program: Option<Outside>,
+        words: Vec<String>,
+    ) -> Option<ProcessStep> {
+        if self.interrupted.is_some() {
+            return None;
+        }
+
+        let input = self.streams.input.and_then(|index| self.inputs.get(index));
+        let input_bytes = input.map_or(0, |input| input.text.len());
+        self.unpaid.add(Expense::work(input_bytes as u64));
+
+        Some(ProcessStep::Run(Call {
+            program,
+            input: input.map(|input| input.unread().into()),
+            words,
+            shell: self.shell.clone(),
+        }))
+    }
+
+    /// Runs a program that needs only files and the shell. Its changes are undone if it has to wait
+    /// for input, or has written to a read-only path.
+    fn call_inside(
         &mut self,
         run: fn(&mut Io<'_>) -> u8,
         table: OptionTable,
         words: Vec<String>,
         files: &mut Files,
     ) -> Option<ShellEffect> {
-        let (name, stdin) = (words.first()?, self.own_stdin());
-        let is_open = stdin.is_some_and(|it| it.is_open);
-        let before =
-            (is_open || !self.read_only.is_empty()).then(|| (files.clone(), self.shell.clone()));
-        let allowance = self.allowance();
-        let (options, mistake) = match table.read(&words[1..]) {
+        let (name, arguments) = words.split_first()?;
+        let live_input = self.live_input();
+        let may_undo = live_input.is_some_and(|it| it.is_open) || !self.read_only.is_empty();
+        let snapshot = may_undo.then(|| (files.clone(), self.shell.clone()));
+
+        let mut outcome = self.run_builtin(run, table, name, arguments, files)?;
+        self.reads.clock |= name.ends_with("date");
+
+        if let Some((old_files, old_shell)) = snapshot {
+            if matches!(outcome.input_use, InputUse::Starved | InputUse::Streams) {
+                *files = old_files;
+                self.shell = old_shell;
+                self.retry_after_input(words, &outcome, files);
+                return None;
+            }
+            if !old_files.is_same(files)
+                && let Some(path) = self.read_only.first_changed(&old_files, files)
+            {
+                *files = old_files;
+                outcome.error = format!("{name}: {path}: Read-only file system\n");
+                outcome.code = 1;
+            }
+        }
+
+        // At a terminal, Ctrl-D ends the input of one program only.
+        if live_input.is_some_and(|it| it.is_terminal)
+            && outcome.input_use == InputUse::ToEnd
+            && let Some(stdin) = &mut self.stdin
+        {
+            stdin.is_open = true;
+        }
+
+        self.resume(files, &outcome.out, &outcome.error, outcome.code);
+        self.is_mistaken = outcome.is_mistaken;
+        self.was_mistaken |= outcome.is_mistaken;
+        self.snag = outcome.snag;
+        outcome.effect
+    }
+
+    /// Reads the options of a program, runs it, and pays for it. None if it has met a limit.
+    fn run_builtin(
+        &mut self,
+        run: fn(&mut Io<'_>) -> u8,
+        table: OptionTable,
+        name: &str,
+        arguments: &[String],
+        files: &mut Files,
+    ) -> Option<BuiltinOutcome> {
+        let (options, option_error) = match table.read(arguments) {
             Ok(options) => (options, None),
-            Err(mistake) => (ParsedOptions::default(), Some(mistake)),
+            Err(error) => (ParsedOptions::default(), Some(error)),
         };
+
+        let allowance = self.allowance();
+        let is_input_open = self.live_input().map(|it| it.is_open);
         let mut io = Io {
             allowance: &allowance,
             read_bytes: 0,
@@ -121,8 +180,8 @@ impl Process {
             input: self
                 .streams
                 .input
-                .and_then(|input| self.inputs.get_mut(input)),
-            is_input_open: stdin.map(|it| it.is_open),
+                .and_then(|index| self.inputs.get_mut(index)),
+            is_input_open,
             input_use: InputUse::Enough,
             shell: &mut self.shell,
             files,
@@ -136,64 +195,92 @@ impl Process {
             noted: &mut self.noted,
             next: None,
         };
-        let mut code = if words[1..] == ["--help"] && name != "echo" {
+
+        let code = if arguments == ["--help"] && name != "echo" {
             programs::help(&mut io)
-        } else if let Some(mistake) = mistake {
-            io.refuse(mistake.text())
+        } else if let Some(error) = option_error {
+            io.refuse(error.text())
         } else {
             run(&mut io)
         };
-        if matches!(io.snag, Some(Snag::Unsupported(_))) {
-            code = code.max(1);
+
+        self.reads.files |= !io.paths.get_mut().is_empty();
+        let outcome = BuiltinOutcome::new(io, code);
+        self.settle(&allowance).then_some(outcome)
+    }
+
+    /// Lets a program run again once more input has arrived.
+    fn retry_after_input(
+        &mut self,
+        words: Vec<String>,
+        outcome: &BuiltinOutcome,
+        files: &mut Files,
+    ) {
+        if outcome.input_use == InputUse::Streams {
+            self.print(files, OutputDescriptor::Stdout, &outcome.out);
         }
-        if code != 0 && io.snag.is_none() {
-            let missing = io.missing_path().map(Snag::MissingFile);
-            io.snag = missing.or_else(|| io.missing_file().map(Snag::AbsentFile));
-        }
-        let Io {
-            out,
-            mut error,
-            next,
-            is_mistaken,
-            snag,
-            paths,
-            input_use,
-            ..
-        } = io;
-        self.reads.files |= !paths.into_inner().is_empty();
-        if !self.settle(&allowance) {
-            return None;
-        }
-        self.reads.clock |= name.ends_with("date");
-        match (before, input_use) {
-            (Some(before), InputUse::Starved | InputUse::Streams) => {
-                (*files, self.shell) = before;
-                if input_use == InputUse::Streams {
-                    self.print(files, false, &out);
-                }
-                self.frames.push(Frame::Words(words));
-                self.snag = Some(Snag::Input);
-                return None;
+        self.frames.push(Frame::Words(words));
+        self.snag = Some(Snag::Input);
+    }
+
+    /// Does what a program has asked of the shell.
+    fn apply_effect(&mut self, effect: ShellEffect, files: &mut Files) -> Option<ProcessStep> {
+        match effect {
+            ShellEffect::Sleep(ns) => return Some(ProcessStep::Sleep(ns)),
+            ShellEffect::Wait => {
+                let ns = self.background_ns.saturating_sub(self.now_ns);
+                return (ns > 0).then_some(ProcessStep::Sleep(Some(ns)));
             }
-            (Some((before, _)), _) if !before.is_same(files) => {
-                if let Some(path) = self.read_only.first_changed(&before, files) {
-                    (*files, error, code) = (
-                        before,
-                        format!("{name}: {path}: Read-only file system\n"),
-                        1,
-                    );
+            ShellEffect::Exit => self.frames.push(Frame::Exit),
+            ShellEffect::Break { loops } => {
+                self.unwind_loops(loops);
+            }
+            ShellEffect::Continue { loops } => {
+                if let Some(next_iteration) = self.unwind_loops(loops) {
+                    self.frames.push(next_iteration);
                 }
             }
-            _ => {}
+            ShellEffect::Script {
+                text,
+                arguments,
+                options,
+            } => {
+                self.start_shell(&text, arguments, files);
+                // After a snag, no new shell has started.
+                if self.snag.is_none() {
+                    self.shell.options = options;
+                }
+            }
+            ShellEffect::Interactive(options) => {
+                self.start_shell("", vec!["sh".to_owned()], files);
+                self.shell.options = options;
+                self.frames.push(Frame::Prompt {
+                    has_prompted: false,
+                });
+            }
+            ShellEffect::Evaluate(text) => {
+                let script = self.parse(&text, files)?;
+                self.frames.push(Frame::list(script));
+            }
+            ShellEffect::Replace(words) => self.frames.extend([Frame::Exit, Frame::Words(words)]),
+            ShellEffect::Words(words) => self.frames.push(Frame::Words(words)),
+            ShellEffect::Xargs {
+                mut calls,
+                prints_calls,
+            } => {
+                calls.reverse();
+                self.frames.push(Frame::Xargs(XargsRun {
+                    calls,
+                    has_failed: false,
+                    prints_calls,
+                }));
+            }
+            ShellEffect::Watch { text, interval_ns } => {
+                let script = self.parse(&text, files)?;
+                self.watch(script, interval_ns, "".into());
+            }
         }
-        // At a terminal, Ctrl-D ends the input of one program.
-        if let Some(own) = self.stdin.as_mut().filter(|it| it.is_terminal) {
-            own.is_open |= stdin.is_some() && input_use == InputUse::ToEnd;
-        }
-        self.resume(files, &out, &error, code);
-        (self.is_mistaken, self.snag) = (is_mistaken, snag);
-        self.was_mistaken |= is_mistaken;
-        next
+        None
     }
 
     pub(super) fn refuse_script(&mut self, files: &mut Files, why: Classified<SyntaxError>) {
@@ -206,60 +293,67 @@ impl Process {
         if let Some(script) = self.shell.on_exit.take() {
             let exit = vec!["exit".to_owned(), self.shell.status.to_string()];
             self.frames
-                .extend([Frame::Words(exit), Frame::List(script, 0)]);
+                .extend([Frame::Words(exit), Frame::list(script)]);
         }
     }
 
-    pub(super) fn watch(&mut self, script: Arc<Script>, every_ns: u64, shown: Arc<str>) {
-        self.frames
-            .push(Frame::Watch(Arc::clone(&script), every_ns, shown));
+    /// Starts a round of `watch`.
+    pub(super) fn watch(&mut self, script: Arc<Script>, interval_ns: u64, last_output: Arc<str>) {
+        self.frames.push(Frame::Watch {
+            script: Arc::clone(&script),
+            interval_ns,
+            last_output,
+        });
         self.capture(script);
     }
 
     /// Runs a script in a new shell.
-    pub(super) fn script(&mut self, text: &str, arguments: Vec<String>, files: &mut Files) {
-        match self.parse(text) {
-            None => {}
-            Some(Ok(script)) => {
-                if !self.is_program || !self.frames.is_empty() {
-                    self.frames.push(self.before(true));
-                }
-                self.shell = self.shell.inherited(arguments);
-                self.frames.push(Frame::List(Arc::new(script), 0));
-            }
-            Some(Err(error)) => self.refuse_script(files, error),
+    fn start_shell(&mut self, text: &str, arguments: Vec<String>, files: &mut Files) {
+        let Some(script) = self.parse(text, files) else {
+            return;
+        };
+
+        let replaces_process = self.is_program && self.frames.is_empty();
+        if !replaces_process {
+            self.frames.push(self.subshell_end());
         }
+        self.shell = self.shell.inherited(arguments);
+        self.frames.push(Frame::list(script));
     }
 
-    /// Parses a script. None if the budget has no room for its tree.
-    fn parse(&mut self, text: &str) -> Option<Result<Script, Classified<SyntaxError>>> {
+    /// Parses a script. A syntax error is a snag, and so is a tree that the budget has no room for.
+    fn parse(&mut self, text: &str, files: &mut Files) -> Option<Arc<Script>> {
         /// A tree takes some 16 times the size of its text.
         const GROWTH: u64 = 16;
+
         let allowance = self.allowance();
         allowance.spend(Expense::passing(text.len() as u64 * GROWTH));
-        self.settle(&allowance).then(|| parse_script(text))
+        if !self.settle(&allowance) {
+            return None;
+        }
+
+        match parse_script(text) {
+            Ok(script) => Some(Arc::new(script)),
+            Err(error) => {
+                self.refuse_script(files, error);
+                None
+            }
+        }
     }
 
     /// Ends the shell, or the subshell that runs now.
     pub(super) fn exit(&mut self) {
         while let Some(frame) = self.frames.pop() {
-            if let Frame::Restore(before) = frame {
-                let is_subshell = before.shell.is_some();
+            if let Frame::Restore(saved) = frame {
+                let is_subshell = saved.parent_shell.is_some();
                 if is_subshell {
-                    self.frames.push(Frame::Restore(before));
+                    self.frames.push(Frame::Restore(saved));
                     return;
                 }
-                self.restore(*before);
+                self.restore(*saved);
             }
         }
         self.has_exited = true;
-    }
-
-    /// The same after an expansion that is over a limit.
-    pub(super) fn exit_at_limit(&mut self, files: &mut Files, why: String) {
-        self.fail(files, &why, 2);
-        self.exit();
-        self.snag = Some(Snag::Unsupported(why));
     }
 
     /// Whether it has ended by `exit`, and not with its last command.
@@ -275,31 +369,25 @@ impl Process {
         ProcessStep::Ended
     }
 
-    /// `break` and `continue`
-    pub(super) fn leave(&mut self, mut loops: u64, goes_on: bool) {
+    /// Leaves a number of loops for `break` or `continue`. Returns the frame that would start the
+    /// next iteration of the outermost of them.
+    fn unwind_loops(&mut self, mut loops: u64) -> Option<Frame> {
         while let Some(frame) = self.frames.pop() {
             match frame {
-                Frame::Restore(before) if before.shell.is_some() => {
+                Frame::Restore(saved) if saved.parent_shell.is_some() => {
                     // No loop is left in this subshell.
-                    self.frames.push(Frame::Restore(before));
-                    return;
+                    self.frames.push(Frame::Restore(saved));
+                    return None;
                 }
-                Frame::Restore(before) => self.restore(*before),
-                Frame::While(command, ..) if loops <= 1 => {
-                    if goes_on {
-                        self.frames.push(Frame::While(command, false, 0));
-                    }
-                    return;
+                Frame::Restore(saved) => self.restore(*saved),
+                Frame::While(_) | Frame::WhileCondition { .. } | Frame::For { .. } if loops > 1 => {
+                    loops -= 1
                 }
-                Frame::For(..) if loops <= 1 => {
-                    if goes_on {
-                        self.frames.push(frame);
-                    }
-                    return;
-                }
-                Frame::While(..) | Frame::For(..) => loops -= 1,
+                Frame::WhileCondition { command, .. } => return Some(Frame::While(command)),
+                Frame::While(_) | Frame::For { .. } => return Some(frame),
                 _ => {}
             }
         }
+        None
     }
 }

@@ -1,7 +1,9 @@
 //! The words of a command after expansion.
 
-use super::super::expand::{Expander, Stop};
-use super::super::syntax::{Command, CommandKind, Target};
+use std::sync::Arc;
+
+use crate::shell::expand::{Expander, Stop};
+use crate::shell::syntax::{Command, CommandKind, Script, Target, Word};
 
 /// The words of a command, expanded.
 #[derive(Default)]
@@ -15,7 +17,7 @@ pub(super) struct Expanded {
 }
 
 impl Expanded {
-    pub(super) fn of(command: &Command, expander: &mut Expander<'_>) -> Result<Self, Stop> {
+    pub(super) fn new(command: &Command, expander: &mut Expander<'_>) -> Result<Self, Stop> {
         let mut expanded = Self::default();
         match &command.kind {
             CommandKind::Simple { assignments, words } => {
@@ -23,6 +25,7 @@ impl Expanded {
                 for word in words {
                     expander.fields(word, &mut expanded.words)?;
                 }
+
                 for (name, word) in assignments {
                     let value = expander.text(word)?;
                     if expanded.words.is_empty() {
@@ -37,19 +40,10 @@ impl Expanded {
                     expander.fields(word, &mut expanded.words)?;
                 }
             }
-            CommandKind::Case { word, arms } => {
-                let text = expander.text(word)?;
-                for (index, (patterns, _)) in arms.iter().enumerate() {
-                    for pattern in patterns {
-                        let pattern = expander.pattern(pattern)?;
-                        if expanded.arm.is_none() && expander.matches(&pattern, &text) {
-                            expanded.arm = Some(index);
-                        }
-                    }
-                }
-            }
+            CommandKind::Case { word, arms } => expanded.arm = matching_arm(word, arms, expander)?,
             _ => {}
         }
+
         for redirection in &command.redirections {
             expanded.targets.push(match &redirection.target {
                 Target::Read(word)
@@ -61,4 +55,34 @@ impl Expanded {
         }
         Ok(expanded)
     }
+
+    /// The line that `set -x` prints for a simple command.
+    pub(super) fn trace_line(&self) -> String {
+        let assignments = self
+            .assigned
+            .iter()
+            .map(|(name, value)| format!("{name}={value}"));
+        let words: Vec<String> = assignments.chain(self.words.clone()).collect();
+        format!("+ {}\n", words.join(" "))
+    }
+}
+
+/// The index of the first arm of a `case` that matches. Later patterns are expanded, too.
+fn matching_arm(
+    word: &Word,
+    arms: &[(Vec<Word>, Arc<Script>)],
+    expander: &mut Expander<'_>,
+) -> Result<Option<usize>, Stop> {
+    let text = expander.text(word)?;
+
+    let mut first_match = None;
+    for (index, (patterns, _)) in arms.iter().enumerate() {
+        for pattern in patterns {
+            let pattern = expander.pattern(pattern)?;
+            if first_match.is_none() && expander.matches(&pattern, &text) {
+                first_match = Some(index);
+            }
+        }
+    }
+    Ok(first_match)
 }

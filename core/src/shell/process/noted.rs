@@ -7,15 +7,16 @@ use crate::shell::{WORKING_DIRECTORY, below};
 
 /// The maximum number of files between two calls that are looked for on the disk.
 pub(crate) const SOUGHT_FILES_MAX: usize = 100;
-/// More are noted, so that a run can tell that it is over that limit.
+/// More files are noted, so that a run can tell that it is over [`SOUGHT_FILES_MAX`].
 const NOTED_FILES_MAX: usize = 2 * SOUGHT_FILES_MAX;
 
 /// The files that a script has named by relative paths.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(in crate::shell) struct NotedFiles {
-    /// Those that it has read.
+    /// The files that the script has read.
     read: Vec<String>,
-    /// Those that it has looked for in any way, each with its directory. Folders end with a slash.
+    /// The files that it has looked for in any way, each after its working directory. Folders end with
+    /// a slash.
     sought: Vec<(Arc<str>, String)>,
 }
 
@@ -35,18 +36,24 @@ impl Process {
     /// The files and folders that it has looked for since the last call, each with the directory it
     /// was in.
     pub(crate) fn take_sought(&mut self) -> Vec<(Arc<str>, String)> {
-        let noted = self.noted.as_mut();
-        noted.map_or_else(Vec::new, |noted| std::mem::take(&mut noted.sought))
+        match &mut self.noted {
+            Some(noted) => std::mem::take(&mut noted.sought),
+            None => Vec::new(),
+        }
     }
 }
 
 /// Records a file that is read, if the process records them.
-pub(in crate::shell) fn note(noted: &mut Option<NotedFiles>, directory: &Arc<str>, name: &str) {
+pub(in crate::shell) fn note_read(
+    noted: &mut Option<NotedFiles>,
+    directory: &Arc<str>,
+    name: &str,
+) {
     note_sought(noted, directory, name);
     if let Some(NotedFiles { read, .. }) = noted
         && !name.starts_with('/')
         && read.len() < SOUGHT_FILES_MAX
-        && !read.iter().any(|known| known == name)
+        && !read.iter().any(|earlier| earlier == name)
     {
         read.push(name.to_owned());
     }
@@ -60,15 +67,18 @@ pub(in crate::shell) fn note_sought(
 ) {
     // The machine's own directories are not on the disk, but `~` is the one in which shells begin.
     if noted.is_some()
-        && let Some(rest) = below(name, WORKING_DIRECTORY).map(|it| it.trim_start_matches('/'))
-        && !rest.is_empty()
+        && let Some(relative) = below(name, WORKING_DIRECTORY).map(|it| it.trim_start_matches('/'))
+        && !relative.is_empty()
     {
-        return note_sought(noted, &WORKING_DIRECTORY.into(), rest);
+        return note_sought(noted, &WORKING_DIRECTORY.into(), relative);
     }
+
     if let Some(NotedFiles { sought, .. }) = noted
         && !name.starts_with('/')
         && sought.len() < NOTED_FILES_MAX
-        && !sought.iter().any(|it| it.0 == *directory && it.1 == name)
+        && !sought
+            .iter()
+            .any(|(sought_in, sought_name)| sought_in == directory && sought_name == name)
     {
         sought.push((Arc::clone(directory), name.to_owned()));
     }

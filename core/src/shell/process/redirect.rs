@@ -2,78 +2,106 @@
 
 use std::sync::Arc;
 
-use super::{Process, Sink, Snag, note};
+use super::{Process, Sink, Snag, note_read};
 use crate::base::budget::Expense;
 use crate::shell::syntax::{Redirection, Target};
 use crate::shell::{Files, PathChange, absolute};
 
 impl Process {
+    /// Applies a redirection with its expanded operand. The error is the shell's message.
     pub(super) fn redirect(
         &mut self,
         redirection: &Redirection,
-        text: String,
+        operand: String,
         files: &mut Files,
     ) -> Result<(), String> {
-        let name = absolute(&self.shell.directory, &text);
-        if !matches!(redirection.target, Target::Text(_))
-            && (name.starts_with("/dev/tcp/") || name.starts_with("/dev/udp/"))
-        {
-            return Err(self.lacks(&name));
+        let path = absolute(&self.shell.directory, &operand);
+        let is_socket = path.starts_with("/dev/tcp/") || path.starts_with("/dev/udp/");
+        if is_socket && !matches!(redirection.target, Target::Text(_)) {
+            return Err(self.not_simulated(&path));
         }
+
         let sink = match &redirection.target {
-            Target::Read(_) | Target::Text(_) => {
-                let content = match &redirection.target {
-                    Target::Text(_) => text.into(),
-                    _ if name == "/dev/null" => "".into(),
-                    _ => {
-                        note(&mut self.noted, &self.shell.directory, &text);
-                        self.reads.files = true;
-                        let content = files.read(&name).map(Arc::clone);
-                        self.snag = content.is_none().then_some(Snag::MissingFile(name));
-                        content.ok_or_else(|| format!("{text}: No such file or directory"))?
-                    }
-                };
-                self.streams.input = Some(self.inputs.len());
-                self.inputs.push((content, 0));
+            Target::Text(_) => {
+                self.read_from(operand.into());
                 return Ok(());
+            }
+            Target::Read(_) => {
+                let content = self.open_for_reading(&operand, path, files)?;
+                self.read_from(content);
+                return Ok(());
+            }
+            target @ (Target::Write(_) | Target::Append(_)) => {
+                let truncates = matches!(target, Target::Write(_));
+                self.open_for_writing(&operand, &path, truncates, files)?
             }
             Target::Copy(1) => self.streams.out.clone(),
             Target::Copy(2) => self.streams.error.clone(),
-            Target::Copy(_) => return Err(self.lacks("`>&0`")),
-            Target::Write(_) | Target::Append(_) => match name.as_str() {
-                "/dev/null" => Sink::Null,
-                "/dev/stdout" | "/proc/1/fd/1" => Sink::Out,
-                "/dev/stderr" | "/proc/1/fd/2" => Sink::Error,
-                _ if files.is_directory(&name) => return Err(format!("{text}: Is a directory")),
-                _ if self.read_only.covers(&name) => {
-                    return Err(format!("can't create {text}: Read-only file system"));
-                }
-                _ if self.is_on_machine
-                    && let Err(why) = PathChange::Write.check(&name) =>
-                {
-                    self.snag = Some(Snag::Unsupported(why.clone()));
-                    return Err(why);
-                }
-                _ => {
-                    self.reads.files = true;
-                    self.unpaid.add(Expense::work(files.count()));
-                    let is_new = files.read(&name).is_none();
-                    if is_new || matches!(redirection.target, Target::Write(_)) {
-                        files.write(name.as_str(), "");
-                    }
-                    Sink::File(name.into())
-                }
-            },
+            Target::Copy(_) => return Err(self.not_simulated("`>&0`")),
         };
+
         match redirection.descriptor {
             1 => self.streams.out = sink,
             2 => self.streams.error = sink,
-            _ => return Err(self.lacks("writing to descriptor 0")),
+            _ => return Err(self.not_simulated("writing to descriptor 0")),
         }
         Ok(())
     }
 
-    fn lacks(&mut self, what: &str) -> String {
+    fn open_for_reading(
+        &mut self,
+        name: &str,
+        path: String,
+        files: &Files,
+    ) -> Result<Arc<str>, String> {
+        if path == "/dev/null" {
+            return Ok("".into());
+        }
+
+        note_read(&mut self.noted, &self.shell.directory, name);
+        self.reads.files = true;
+        let content = files.read(&path).map(Arc::clone);
+        self.snag = content.is_none().then_some(Snag::MissingFile(path));
+        content.ok_or_else(|| format!("{name}: No such file or directory"))
+    }
+
+    fn open_for_writing(
+        &mut self,
+        name: &str,
+        path: &str,
+        truncates: bool,
+        files: &mut Files,
+    ) -> Result<Sink, String> {
+        match path {
+            "/dev/null" => return Ok(Sink::Null),
+            "/dev/stdout" | "/proc/1/fd/1" => return Ok(Sink::Out),
+            "/dev/stderr" | "/proc/1/fd/2" => return Ok(Sink::Error),
+            _ => {}
+        }
+
+        if files.is_directory(path) {
+            return Err(format!("{name}: Is a directory"));
+        }
+        if self.read_only.covers(path) {
+            return Err(format!("can't create {name}: Read-only file system"));
+        }
+        if self.is_on_machine
+            && let Err(why) = PathChange::Write.check(path)
+        {
+            self.snag = Some(Snag::Unsupported(why.clone()));
+            return Err(why);
+        }
+
+        self.reads.files = true;
+        self.unpaid.add(Expense::work(files.count()));
+        if truncates || files.read(path).is_none() {
+            files.write(path, "");
+        }
+        Ok(Sink::File(path.into()))
+    }
+
+    /// Records the snag for a missing feature, and returns its message.
+    fn not_simulated(&mut self, what: &str) -> String {
         let why = format!("{what} is not simulated");
         self.snag = Some(Snag::Unsupported(why.clone()));
         why

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use super::{Frame, Process, Snag};
+use super::{Frame, InputBuffer, OutputDescriptor, Process, Snag};
 use crate::shell::parse::parse_script;
 use crate::shell::{Files, INTERRUPTED};
 
@@ -16,7 +16,7 @@ pub(super) struct Stdin {
 }
 
 impl Process {
-    /// Gives it a standard input that [`Self::send_input`] writes to.
+    /// Gives the process a standard input that [`Self::send_input`] writes to.
     pub(crate) fn with_open_input(mut self, is_terminal: bool) -> Self {
         self.stdin = Some(Stdin {
             is_open: true,
@@ -27,76 +27,93 @@ impl Process {
 
     /// Appends to its standard input, and may close it.
     pub(crate) fn send_input(&mut self, text: &str, closes: bool) {
-        if let (Some(stdin), Some((input, from))) = (&mut self.stdin, self.inputs.first_mut()) {
-            (*input, *from) = ([&input[*from..], text].concat().into(), 0);
+        if let Some(stdin) = &mut self.stdin
+            && let Some(input) = self.inputs.first_mut()
+        {
+            *input = InputBuffer::new([input.unread(), text].concat().into());
             stdin.is_open &= !closes;
         }
     }
 
     /// How much of its standard input it has not read yet.
     pub(crate) fn unread_bytes(&self) -> usize {
-        let first = self.inputs.first();
-        first.map_or(0, |(input, from)| input.len() - from)
+        self.inputs.first().map_or(0, |input| input.unread().len())
     }
 
     /// Whether it is a shell that reads commands as they arrive.
     pub(crate) fn is_interactive(&self) -> bool {
         self.frames
             .iter()
-            .any(|frame| matches!(frame, Frame::Prompt(_)))
+            .any(|frame| matches!(frame, Frame::Prompt { .. }))
     }
 
     /// Ctrl-C at a terminal: an interactive shell drops its current command, anything else ends.
     pub(crate) fn cancel_command(&mut self) {
         while let Some(frame) = self.frames.pop() {
             match frame {
-                Frame::Restore(before) => self.restore(*before),
-                Frame::Prompt(_) => {
-                    self.frames.push(Frame::Prompt(false));
+                Frame::Restore(saved) => self.restore(*saved),
+                Frame::Prompt { .. } => {
+                    self.frames.push(Frame::Prompt {
+                        has_prompted: false,
+                    });
                     break;
                 }
                 _ => {}
             }
         }
-        if let Some((input, from)) = self.inputs.first_mut() {
-            *from = input.len();
+
+        if let Some(input) = self.inputs.first_mut() {
+            input.consume(input.unread().len());
         }
         self.shell.status = INTERRUPTED;
     }
 
     /// The state of the current program's input, if that is the one of the process.
-    pub(super) fn own_stdin(&self) -> Option<Stdin> {
-        self.stdin.filter(|_| self.streams.input == Some(0))
+    pub(super) fn live_input(&self) -> Option<Stdin> {
+        if self.streams.input == Some(0) {
+            self.stdin
+        } else {
+            None
+        }
     }
 
     /// Runs the next command that has arrived completely.
     pub(super) fn read_command(&mut self, has_prompted: bool, files: &mut Files) {
-        let (Some(stdin), Some((input, from))) = (self.stdin, self.inputs.first().cloned()) else {
+        let (Some(stdin), Some(input)) = (self.stdin, self.inputs.first().cloned()) else {
             return;
         };
         if stdin.is_terminal && !has_prompted {
-            self.print(files, false, &format!("{} # ", self.shell.directory));
+            let prompt = format!("{} # ", self.shell.directory);
+            self.print(files, OutputDescriptor::Stdout, &prompt);
         }
-        let mut end = from;
-        for line in input[from..].split_inclusive('\n') {
-            end += line.len();
-            let has_more = stdin.is_open || end < input.len();
-            let parsed = parse_script(&input[from..end]);
+
+        // Take one more line, until the lines make up a command or no more can come.
+        let unread = input.unread();
+        let mut length = 0;
+        for line in unread.split_inclusive('\n') {
+            length += line.len();
+            let has_more = stdin.is_open || length < unread.len();
+            let parsed = parse_script(&unread[..length]);
             let is_incomplete = !line.ends_with('\n')
                 || line.ends_with("\\\n")
                 || parsed.as_ref().is_err_and(|it| it.error.is_incomplete);
             if is_incomplete && has_more {
                 continue;
             }
-            self.inputs[0].1 = end;
-            self.frames.push(Frame::Prompt(false));
-            return match parsed {
-                Ok(script) => self.frames.push(Frame::List(Arc::new(script), 0)),
+
+            self.inputs[0].consume(length);
+            self.frames.push(Frame::Prompt {
+                has_prompted: false,
+            });
+            match parsed {
+                Ok(script) => self.frames.push(Frame::list(Arc::new(script))),
                 Err(error) => self.refuse_script(files, error),
-            };
+            }
+            return;
         }
+
         if stdin.is_open {
-            self.frames.push(Frame::Prompt(true));
+            self.frames.push(Frame::Prompt { has_prompted: true });
             self.snag = Some(Snag::Input);
         }
     }

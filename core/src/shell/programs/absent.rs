@@ -1,6 +1,6 @@
 //! Programs that tutorials use and that are out of scope, with what to do instead.
 
-/// Their names, what they are, and the way on.
+/// Each row has the names of programs, what they are, and what to do instead.
 const ABSENT: [(&str, &str, &str); 13] = [
     (
         "add-apt-repository apk apt apt-cache apt-get apt-key dnf dpkg rpm yum yum-config-manager zypper pacman brew snap pip pip3 npm",
@@ -69,7 +69,8 @@ const ABSENT: [(&str, &str, &str); 13] = [
     ),
 ];
 
-/// The same on machines only. In a container, these count as programs of its image.
+/// More rows like those of [`ABSENT`], for machines only. In a container, these count as programs
+/// of its image.
 const ABSENT_ON_MACHINES: [(&str, &str, &str); 5] = [
     (
         "mount umount mkfs exportfs gluster",
@@ -96,8 +97,9 @@ const ABSENT_ON_MACHINES: [(&str, &str, &str); 5] = [
 
 fn refusal(rows: &[(&str, &str, &str)], word: &str) -> Option<String> {
     let name = word.rsplit('/').next().unwrap_or(word);
-    let mut rows = rows.iter();
-    let (_, what, instead) = rows.find(|(names, ..)| names.split(' ').any(|it| it == name))?;
+    let (_, what, instead) = rows
+        .iter()
+        .find(|(names, ..)| names.split(' ').any(|it| it == name))?;
     Some(format!("{name}: {what} not simulated; {instead}"))
 }
 
@@ -106,12 +108,17 @@ pub(super) fn out_of_scope(word: &str) -> Option<String> {
     refusal(&ABSENT, word)
 }
 
-/// The same on a machine.
+/// Why a program is not there on a machine, if it is left out on purpose.
 pub(crate) fn machine_tool(word: &str) -> Option<String> {
     out_of_scope(word).or_else(|| refusal(&ABSENT_ON_MACHINES, word))
 }
 
-/// The same for a program that does its work and ends. `npm` and `su` can start a server.
+/// Why a program that does its work and ends is not there, if it is left out on purpose.
 pub(crate) fn absent_tool(word: &str) -> Option<String> {
-    out_of_scope(word).filter(|_| !["npm", "su"].contains(&super::name_of(word)))
+    let can_start_server = matches!(super::name_of(word), "npm" | "su");
+    if can_start_server {
+        None
+    } else {
+        out_of_scope(word)
+    }
 }

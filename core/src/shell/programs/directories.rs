@@ -4,7 +4,12 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 
 use super::Io;
-use crate::shell::PathChange;
+use crate::shell::{PathChange, absolute};
+
+/// The size of a directory, and the unit in which files take up space.
+const BLOCK_BYTES: usize = 4096;
+const KIB: usize = 1 << 10;
+const MIB: usize = 1 << 20;
 
 pub(super) fn pwd(io: &mut Io<'_>) -> u8 {
     let _ = writeln!(io.out, "{}", io.shell.directory);
@@ -18,7 +23,8 @@ pub(super) fn cd(io: &mut Io<'_>) -> u8 {
         Some("-") => io.shell.value("OLDPWD").unwrap_or("/").to_owned(),
         Some(name) => name.to_owned(),
     };
-    io.seek(&format!("{}/", target.trim_end_matches('/')));
+
+    io.note_sought(&format!("{}/", target.trim_end_matches('/')));
     let path = io.path(&target);
     if !io.files.is_directory(&path) {
         let is_file = io.files.read(&path).is_some();
@@ -29,14 +35,21 @@ pub(super) fn cd(io: &mut Io<'_>) -> u8 {
         };
         return io.complain(format!("{target}: {why}"));
     }
+
     if io.arguments.first().is_some_and(|name| name == "-") {
         let _ = writeln!(io.out, "{path}");
     }
-    let before = Arc::clone(&io.shell.directory);
-    io.shell.set("OLDPWD", before);
+    let previous = Arc::clone(&io.shell.directory);
+    io.shell.set("OLDPWD", previous);
     io.shell.set("PWD", path.as_str());
     io.shell.directory = path.into();
     0
+}
+
+/// A file or a directory that `ls` shows.
+struct LsEntry {
+    name: String,
+    path: String,
 }
 
 pub(super) fn ls(io: &mut Io<'_>) -> u8 {
@@ -45,96 +58,118 @@ pub(super) fn ls(io: &mut Io<'_>) -> u8 {
     if names.is_empty() {
         names.push(".".to_owned());
     }
-    let (mut files, mut directories, mut code) = (Vec::new(), Vec::new(), 0);
-    for name in &names {
-        let path = io.path(name);
+    let shows_headings = names.len() > 1;
+
+    let mut files = Vec::new();
+    let mut directories = Vec::new();
+    let mut code = 0;
+    for name in names {
+        let path = io.path(&name);
         if io.files.is_directory(&path) && !options.has("-d") {
-            directories.push((name, path));
+            directories.push(LsEntry { name, path });
         } else if io.files.exists(&path) {
-            files.push((name.clone(), path));
+            files.push(LsEntry { name, path });
         } else {
             io.complain(format!("cannot access '{name}': No such file or directory"));
             code = 2;
         }
     }
-    list(io, &files, false);
-    for (index, (name, path)) in directories.iter().enumerate() {
+
+    print_entries(io, &files);
+    for (index, directory) in directories.iter().enumerate() {
         if !io.pay_for_files() {
             break;
         }
-        if names.len() > 1 {
-            let gap = if index > 0 || !files.is_empty() {
-                "\n"
-            } else {
-                ""
-            };
-            let _ = writeln!(io.out, "{gap}{name}:");
+        if shows_headings {
+            let is_first = index == 0 && files.is_empty();
+            let gap = if is_first { "" } else { "\n" };
+            let _ = writeln!(io.out, "{gap}{}:", directory.name);
         }
-        let dots = [".", ".."]
-            .into_iter()
-            .filter(|_| options.has("-a"))
-            .map(str::to_owned);
-        let own = dots.chain(io.files.list(path));
-        let own = own.filter(|it| options.has("-a") || options.has("-A") || !it.starts_with('.'));
-        let entries: Vec<_> = own
-            .map(|it| (it.clone(), crate::shell::absolute(path, &it)))
-            .collect();
-        list(io, &entries, true);
+        print_directory(io, &directory.path);
     }
+
     if options.has("-l") && !io.out.is_empty() {
         io.error += "(modes, owners and dates are not simulated; these are the usual ones)\n";
     }
     code
 }
 
-/// Prints the lines of `ls` for names and their paths.
-fn list(io: &mut Io<'_>, entries: &[(String, String)], has_total: bool) {
-    const BLOCK_BYTES: usize = 4096;
-    let (is_long, has_units) = (io.options.has("-l"), io.options.has("-h"));
-    let shown = |bytes: usize| {
-        let (unit, letter) = if bytes < 1 << 20 {
-            (1 << 10, 'K')
-        } else {
-            (1 << 20, 'M')
-        };
-        match (bytes * 10).div_ceil(unit) {
-            _ if !has_units || bytes < unit => bytes.to_string(),
-            tenths @ ..100 => format!("{}.{}{letter}", tenths / 10, tenths % 10),
-            _ => format!("{}{letter}", bytes.div_ceil(unit)),
-        }
-    };
-    let sizes = entries
-        .iter()
-        .map(|it| io.files.read(&it.1).map_or(BLOCK_BYTES, |text| text.len()));
-    let sizes: Vec<usize> = sizes.collect();
-    if is_long && has_total {
-        let total: usize = sizes
-            .iter()
-            .map(|it| it.next_multiple_of(BLOCK_BYTES))
-            .sum();
-        let _ = writeln!(
-            io.out,
-            "total {}",
-            shown(if has_units { total } else { total >> 10 })
-        );
+fn print_directory(io: &mut Io<'_>, directory: &str) {
+    let mut names = io.files.list(directory);
+    if io.options.has("-a") {
+        names.splice(..0, [".".to_owned(), "..".to_owned()]);
+    } else if !io.options.has("-A") {
+        names.retain(|name| !name.starts_with('.'));
     }
-    let width = sizes.iter().map(|&it| shown(it).len()).max().unwrap_or(0);
-    for ((name, path), size) in entries.iter().zip(sizes) {
+    let entries: Vec<LsEntry> = names
+        .into_iter()
+        .map(|name| LsEntry {
+            path: absolute(directory, &name),
+            name,
+        })
+        .collect();
+
+    if io.options.has("-l") {
+        let total_bytes: usize = entries
+            .iter()
+            .map(|entry| entry_bytes(io, entry).next_multiple_of(BLOCK_BYTES))
+            .sum();
+        let total = if io.options.has("-h") {
+            size_with_unit(total_bytes)
+        } else {
+            (total_bytes / KIB).to_string()
+        };
+        let _ = writeln!(io.out, "total {total}");
+    }
+    print_entries(io, &entries);
+}
+
+fn print_entries(io: &mut Io<'_>, entries: &[LsEntry]) {
+    let is_long = io.options.has("-l");
+    let has_units = io.options.has("-h");
+    let sizes: Vec<String> = entries
+        .iter()
+        .map(|entry| match entry_bytes(io, entry) {
+            bytes if has_units => size_with_unit(bytes),
+            bytes => bytes.to_string(),
+        })
+        .collect();
+    let width = sizes.iter().map(String::len).max().unwrap_or(0);
+
+    for (LsEntry { name, path }, size) in entries.iter().zip(sizes) {
         let is_directory = io.files.is_directory(path);
         if is_long {
-            let mode = match is_directory {
-                true => "drwxr-xr-x 2",
-                false if path.starts_with("/run/secrets/") => "-r--r--r-- 1",
-                false => "-rw-r--r-- 1",
+            let mode = if is_directory {
+                "drwxr-xr-x 2"
+            } else if path.starts_with("/run/secrets/") {
+                "-r--r--r-- 1"
+            } else {
+                "-rw-r--r-- 1"
             };
-            let _ = write!(
-                io.out,
-                "{mode} root root {:>width$} Jan  1 00:00 ",
-                shown(size)
-            );
+            let _ = write!(io.out, "{mode} root root {size:>width$} Jan  1 00:00 ");
         }
+
         let is_marked = io.options.has("-p") && is_directory && !name.ends_with('/');
         let _ = writeln!(io.out, "{name}{}", if is_marked { "/" } else { "" });
+    }
+}
+
+fn entry_bytes(io: &Io<'_>, entry: &LsEntry) -> usize {
+    io.files
+        .read(&entry.path)
+        .map_or(BLOCK_BYTES, |text| text.len())
+}
+
+/// A size as `ls -h` shows it: rounded up, with a decimal place below ten units.
+fn size_with_unit(bytes: usize) -> String {
+    if bytes < KIB {
+        return bytes.to_string();
+    }
+
+    let (unit, letter) = if bytes < MIB { (KIB, 'K') } else { (MIB, 'M') };
+    match (bytes * 10).div_ceil(unit) {
+        tenths @ ..100 => format!("{}.{}{letter}", tenths / 10, tenths % 10),
+        _ => format!("{}{letter}", bytes.div_ceil(unit)),
     }
 }
 
@@ -145,6 +180,7 @@ pub(super) fn mkdir(io: &mut Io<'_>) -> u8 {
         if !io.pay_for_files() {
             break;
         }
+
         let path = io.path(name);
         let parent = io.path(&format!("{path}/.."));
         if io.files.exists(&path) {
@@ -167,6 +203,7 @@ pub(super) fn rmdir(io: &mut Io<'_>) -> u8 {
         if !io.pay_for_files() {
             break;
         }
+
         let path = io.path(name);
         if !io.files.is_directory(&path) {
             code = io.complain(format!("failed to remove '{name}': No such directory"));
@@ -186,23 +223,19 @@ pub(super) fn rm(io: &mut Io<'_>) -> u8 {
         if !io.pay_for_files() {
             break;
         }
+
         let path = io.path(name);
         if !io.allows(PathChange::Removal, &path) {
             continue;
         }
-        let is_directory = io.files.is_directory(&path);
-        let why = if !io.files.exists(&path) {
-            if options.has("-f") {
-                continue;
-            }
-            "No such file or directory"
-        } else if is_directory && !options.has("-r") {
-            "Is a directory"
-        } else {
+
+        if io.files.is_directory(&path) && !options.has("-r") {
+            code = io.complain(format!("cannot remove '{name}': Is a directory"));
+        } else if io.files.exists(&path) {
             io.files.remove(&path);
-            continue;
-        };
-        code = io.complain(format!("cannot remove '{name}': {why}"));
+        } else if !options.has("-f") {
+            code = io.complain(format!("cannot remove '{name}': No such file or directory"));
+        }
     }
     code
 }
@@ -212,6 +245,7 @@ pub(super) fn touch(io: &mut Io<'_>) -> u8 {
         if !io.pay_for_files() {
             break;
         }
+
         let path = io.path(name);
         if !io.files.exists(&path) {
             io.write_file(&path, "");
@@ -221,82 +255,115 @@ pub(super) fn touch(io: &mut Io<'_>) -> u8 {
 }
 
 pub(super) fn cp(io: &mut Io<'_>) -> u8 {
-    transfer(io, false)
+    transfer(io, TransferMode::Copy)
 }
 
 pub(super) fn mv(io: &mut Io<'_>) -> u8 {
-    transfer(io, true)
+    transfer(io, TransferMode::Move)
 }
 
-fn transfer(io: &mut Io<'_>, moves: bool) -> u8 {
-    let options = io.options;
-    let Some((target, sources)) = options.operands.split_last().filter(|it| !it.1.is_empty())
-    else {
-        return io.complain("missing file operand");
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum TransferMode {
+    Copy,
+    Move,
+}
+
+fn transfer(io: &mut Io<'_>, mode: TransferMode) -> u8 {
+    let moves = mode == TransferMode::Move;
+    let is_recursive = moves || io.options.has("-r");
+    let (sources, target) = match io.arguments {
+        [sources @ .., target] if !sources.is_empty() => (sources, target),
+        _ => return io.complain("missing file operand"),
     };
-    let is_recursive = moves || options.has("-r");
-    let place = io.path(target);
-    let is_directory = io.files.is_directory(&place);
-    if sources.len() > 1 && !is_directory {
+
+    let target_path = io.path(target);
+    let is_into_directory = io.files.is_directory(&target_path);
+    if sources.len() > 1 && !is_into_directory {
         return io.complain(format!("target '{target}' is not a directory"));
     }
+
     let mut code = 0;
     for name in sources {
         if !io.pay_for_files() {
             break;
         }
-        io.seek(name);
+        io.note_sought(name);
         let source = io.path(name);
         if moves && !io.allows(PathChange::Removal, &source) {
             continue;
         }
-        let own = source.rsplit('/').next().unwrap_or_default();
-        let to = if is_directory && name != "." && !name.ends_with("/.") {
-            format!("{}/{own}", place.trim_end_matches('/'))
+
+        // `DIRECTORY/.` stands for the contents of the directory.
+        let is_contents = name == "." || name.ends_with("/.");
+        let destination = if is_into_directory && !is_contents {
+            let base_name = source.rsplit('/').next().unwrap_or_default();
+            format!("{}/{base_name}", target_path.trim_end_matches('/'))
         } else {
-            place.clone()
+            target_path.clone()
         };
-        if source == to {
+
+        if source == destination {
             code = io.complain(format!("'{name}' and '{target}' are the same file"));
-        } else if let Some(content) = io.files.read(&source).cloned() {
-            io.write_file(&to, content);
-        } else if !io.files.is_directory(&source) {
-            code = io.complain(format!("cannot stat '{name}': No such file or directory"));
-            continue;
-        } else if !is_recursive {
-            code = io.complain(format!("-r not specified; omitting directory '{name}'"));
-            continue;
-        } else if to.starts_with(&format!("{source}/")) {
-            code = io.complain(format!("cannot copy a directory, '{name}', into itself"));
-            continue;
-        } else {
-            let inside = format!("{source}/");
-            let all = io.files.names().filter(|own| own.starts_with(&inside));
-            let all: Vec<String> = all.map(str::to_owned).collect();
-            for own in all {
-                let content = io.files.read(&own).cloned().unwrap_or_default();
-                io.write_file(&format!("{to}/{}", &own[inside.len()..]), content);
-            }
-        }
-        if moves && source != to && io.snag.is_none() {
+        } else if let Err(why) = copy(io, name, &source, &destination, is_recursive) {
+            code = io.complain(why);
+        } else if moves && io.snag.is_none() {
+            // A write that was refused leaves a snag, and then the source stays.
             io.files.remove(&source);
         }
     }
     code
 }
 
+/// Copies a file or a directory between absolute paths. `name` is the source as it was typed.
+fn copy(
+    io: &mut Io<'_>,
+    name: &str,
+    source: &str,
+    destination: &str,
+    is_recursive: bool,
+) -> Result<(), String> {
+    if let Some(content) = io.files.read(source).cloned() {
+        io.write_file(destination, content);
+        return Ok(());
+    }
+
+    if !io.files.is_directory(source) {
+        return Err(format!("cannot stat '{name}': No such file or directory"));
+    }
+    if !is_recursive {
+        return Err(format!("-r not specified; omitting directory '{name}'"));
+    }
+    let prefix = format!("{source}/");
+    if destination.starts_with(&prefix) {
+        return Err(format!("cannot copy a directory, '{name}', into itself"));
+    }
+
+    let paths: Vec<String> = io
+        .files
+        .names()
+        .filter(|path| path.starts_with(&prefix))
+        .map(str::to_owned)
+        .collect();
+    for path in paths {
+        let content = io.files.read(&path).cloned().unwrap_or_default();
+        io.write_file(&format!("{destination}/{}", &path[prefix.len()..]), content);
+    }
+    Ok(())
+}
+
 pub(super) fn basename(io: &mut Io<'_>) -> u8 {
     let Some(name) = io.arguments.first() else {
         return io.complain("missing operand");
     };
+
     let name = name.trim_end_matches('/');
-    let own = name.rsplit('/').next().unwrap_or_default();
+    let base = name.rsplit('/').next().unwrap_or_default();
     let suffix = io.arguments.get(1).map_or("", String::as_str);
-    let own = own
-        .strip_suffix(suffix)
-        .filter(|it| !it.is_empty())
-        .unwrap_or(own);
-    let _ = writeln!(io.out, "{}", if own.is_empty() { "/" } else { own });
+    let stem = match base.strip_suffix(suffix) {
+        None | Some("") => base,
+        Some(stem) => stem,
+    };
+    let _ = writeln!(io.out, "{}", if stem.is_empty() { "/" } else { stem });
     0
 }
 
@@ -304,6 +371,7 @@ pub(super) fn dirname(io: &mut Io<'_>) -> u8 {
     let Some(name) = io.arguments.first() else {
         return io.complain("missing operand");
     };
+
     let directory = match name.trim_end_matches('/').rsplit_once('/') {
         Some(("", _)) => "/",
         Some((directory, _)) => directory,
@@ -315,10 +383,15 @@ pub(super) fn dirname(io: &mut Io<'_>) -> u8 {
 }
 
 pub(super) fn chmod(io: &mut Io<'_>) -> u8 {
+    // A mode such as `-x` has been read as the option `-r`. Any other is the first operand.
+    let names = if io.options.has("-r") {
+        io.arguments
+    } else {
+        io.arguments.get(1..).unwrap_or_default()
+    };
+
     let mut code = 0;
-    // A mode such as `-x` looks like an option.
-    let mode_count = usize::from(!io.options.has("-r"));
-    for name in io.arguments.iter().skip(mode_count) {
+    for name in names {
         if !io.files.exists(&io.path(name)) {
             code = io.complain(format!("{name}: No such file or directory"));
         }

@@ -1,11 +1,17 @@
-//! Programs for fields and characters: `cut`, `tr` and others.
+//! Programs for fields and characters: `cut`, `tr` and `awk`.
 
 use std::fmt::Write as _;
+use std::ops::RangeInclusive;
 
-use super::Io;
 use super::regex::Regex;
+use super::{Io, ParsedOptions};
 use crate::base::budget::{Allowance, Expense};
 use crate::shell::pattern::is_of_class;
+
+/// The maximum number of characters in a range of `tr`, such as `a-z`.
+const RANGE_LENGTH_MAX: u32 = 1_000;
+/// The work of printing one item in `awk`.
+const AWK_ITEM_WORK: u64 = 8;
 
 pub(super) fn cut(io: &mut Io<'_>) -> u8 {
     let options = io.options;
@@ -13,36 +19,24 @@ pub(super) fn cut(io: &mut Io<'_>) -> u8 {
     let list = options
         .value(if by_letter { "-c" } else { "-f" })
         .unwrap_or_default();
-    let ranges: Option<Vec<(usize, usize)>> = list.split(',').map(range).collect();
+    let ranges: Option<Vec<_>> = list.split(',').map(parse_range).collect();
     let Some(ranges) = ranges else {
         return io.complain("give a list of fields (-f 1,3-5) or of characters (-c 1-8)");
-    };
-    let is_in = |number: usize| {
-        ranges
-            .iter()
-            .any(|(from, to)| (*from..=*to).contains(&number))
     };
     let Ok(separator) = options.value("-d").unwrap_or("\t").parse::<char>() else {
         return io.complain("the delimiter must be a single character");
     };
+
     let (text, code) = io.read_joined(&options.operands);
     if !io.allowance.spend_product(text.len(), ranges.len()) {
         return code;
     }
+
     for line in text.lines() {
         if by_letter {
-            let letters = line.chars().enumerate();
-            io.out.extend(
-                letters
-                    .filter(|(at, _)| is_in(at + 1))
-                    .map(|(_, letter)| letter),
-            );
+            io.out.extend(select(line.chars(), &ranges));
         } else if line.contains(separator) {
-            let fields = line.split(separator).enumerate();
-            let fields = fields
-                .filter(|(at, _)| is_in(at + 1))
-                .map(|(_, field)| field);
-            let fields: Vec<&str> = fields.collect();
+            let fields: Vec<&str> = select(line.split(separator), &ranges).collect();
             io.out += &fields.join(separator.to_string().as_str());
         } else if options.has("-s") {
             continue;
@@ -54,35 +48,51 @@ pub(super) fn cut(io: &mut Io<'_>) -> u8 {
     code
 }
 
+/// The items whose numbers, counted from 1, are in any of the ranges.
+fn select<T>(
+    items: impl Iterator<Item = T>,
+    ranges: &[RangeInclusive<usize>],
+) -> impl Iterator<Item = T> {
+    items
+        .enumerate()
+        .filter(|(index, _)| ranges.iter().any(|range| range.contains(&(index + 1))))
+        .map(|(_, item)| item)
+}
+
 /// `3`, `2-4`, `2-` or `-4`.
-fn range(text: &str) -> Option<(usize, usize)> {
+fn parse_range(text: &str) -> Option<RangeInclusive<usize>> {
     let number = |text: &str| text.parse::<usize>().ok().filter(|number| *number > 0);
     match text.split_once('-') {
-        None => number(text).map(|number| (number, number)),
-        Some(("", to)) => Some((1, number(to)?)),
-        Some((from, "")) => Some((number(from)?, usize::MAX)),
-        Some((from, to)) => Some((number(from)?, number(to)?)),
+        None => number(text).map(|number| number..=number),
+        Some(("", to)) => Some(1..=number(to)?),
+        Some((from, "")) => Some(number(from)?..=usize::MAX),
+        Some((from, to)) => Some(number(from)?..=number(to)?),
     }
 }
 
 pub(super) fn tr(io: &mut Io<'_>) -> u8 {
     let options = io.options;
+
     // A range of three characters stands for up to a thousand.
-    let ranges = options
+    let range_bytes_max = RANGE_LENGTH_MAX as usize * size_of::<char>();
+    let range_count: usize = options
         .operands
         .iter()
-        .map(|it| it.matches(['-', '[']).count());
+        .map(|set| set.matches(['-', '[']).count())
+        .sum();
     if !io
         .allowance
-        .fits(ranges.sum::<usize>().saturating_mul(4_000))
+        .fits(range_count.saturating_mul(range_bytes_max))
     {
         return 1;
     }
+
     let (from, to) = match options.operands.as_slice() {
-        [from] if options.has("-d") || options.has("-s") => (set(from), Vec::new()),
-        [from, to] if !options.has("-d") => (set(from), set(to)),
+        [from] if options.has("-d") || options.has("-s") => (expand_set(from), Vec::new()),
+        [from, to] if !options.has("-d") => (expand_set(from), expand_set(to)),
         _ => return io.complain("give two sets of letters, or one with -d or -s"),
     };
+
     let text = io.read_input();
     if !io
         .allowance
@@ -90,64 +100,78 @@ pub(super) fn tr(io: &mut Io<'_>) -> u8 {
     {
         return 1;
     }
-    let squeezed = if to.is_empty() { &from } else { &to };
-    let mut last = None;
-    for letter in text.chars() {
-        let place = from.iter().position(|own| *own == letter);
-        let place = match place {
-            _ if !options.has("-c") => place,
-            Some(_) => None,
-            None => Some(usize::MAX),
-        };
-        let new = match place {
-            Some(_) if options.has("-d") => continue,
-            Some(place) => to.get(place).or(to.last()).copied().unwrap_or(letter),
-            None => letter,
-        };
-        let is_squeezed = options.has("-s") && (squeezed.contains(&new) != options.has("-c"));
-        if is_squeezed && last == Some(new) {
-            continue;
-        }
-        last = Some(new);
-        io.out.push(new);
-    }
+
+    io.out = translate(&text, &from, &to, options);
     0
 }
 
+/// Replaces the characters of one set by those at the same positions in another.
+fn translate(text: &str, from: &[char], to: &[char], options: &ParsedOptions) -> String {
+    let is_complement = options.has("-c");
+    let deletes = options.has("-d");
+    let squeezes = options.has("-s");
+    let squeezed_set = if to.is_empty() { from } else { to };
+
+    let mut out = String::new();
+    for letter in text.chars() {
+        let position = from.iter().position(|it| *it == letter);
+        let is_selected = position.is_some() != is_complement;
+        if is_selected && deletes {
+            continue;
+        }
+
+        // The last character of `to` also serves all later positions, and the complement.
+        let translated = if is_selected {
+            let counterpart = position.and_then(|position| to.get(position));
+            counterpart.or(to.last()).copied().unwrap_or(letter)
+        } else {
+            letter
+        };
+
+        let is_squeezed = squeezes
+            && out.ends_with(translated)
+            && squeezed_set.contains(&translated) != is_complement;
+        if !is_squeezed {
+            out.push(translated);
+        }
+    }
+    out
+}
+
 /// The characters of a set: `a-z`, `[:upper:]`, `\n` and literal characters.
-fn set(text: &str) -> Vec<char> {
+fn expand_set(text: &str) -> Vec<char> {
     let mut letters = Vec::new();
     let mut rest = text;
-    while let Some(letter) = rest.chars().next() {
+    while let Some(mut letter) = rest.chars().next() {
         if let Some((name, after)) = rest.strip_prefix("[:").and_then(|it| it.split_once(":]")) {
-            letters.extend(
-                (' '..='~')
-                    .chain(['\t', '\n'])
-                    .filter(|it| is_of_class(name, *it)),
-            );
+            let candidates = (' '..='~').chain(['\t', '\n']);
+            letters.extend(candidates.filter(|it| is_of_class(name, *it)));
             rest = after;
             continue;
         }
+
         rest = &rest[letter.len_utf8()..];
-        let letter = match rest.chars().next().filter(|_| letter == '\\') {
-            None => letter,
-            Some(escaped) => {
-                rest = &rest[escaped.len_utf8()..];
-                match escaped {
-                    'n' => '\n',
-                    't' => '\t',
-                    'r' => '\r',
-                    other => other,
-                }
-            }
-        };
-        let to = rest.strip_prefix('-').and_then(|rest| rest.chars().next());
-        match to {
-            Some(to) if to >= letter && u32::from(to) - u32::from(letter) < 1_000 => {
-                rest = &rest[1 + to.len_utf8()..];
-                letters.extend(letter..=to);
-            }
-            _ => letters.push(letter),
+        if letter == '\\'
+            && let Some(escaped) = rest.chars().next()
+        {
+            rest = &rest[escaped.len_utf8()..];
+            letter = match escaped {
+                'n' => '\n',
+                't' => '\t',
+                'r' => '\r',
+                other => other,
+            };
+        }
+
+        if let Some(after_dash) = rest.strip_prefix('-')
+            && let Some(last) = after_dash.chars().next()
+            && last >= letter
+            && u32::from(last) - u32::from(letter) < RANGE_LENGTH_MAX
+        {
+            rest = &after_dash[last.len_utf8()..];
+            letters.extend(letter..=last);
+        } else {
+            letters.push(letter);
         }
     }
     letters
@@ -156,9 +180,109 @@ fn set(text: &str) -> Vec<char> {
 /// The pattern that selects lines in an awk program.
 enum AwkPattern {
     All,
-    /// A condition on the line number, such as `NR>1`: an operator and a number.
-    Number(String, usize),
-    Matching(Regex, bool),
+    /// A condition such as `NR>1`.
+    LineNumber {
+        operator: String,
+        number: usize,
+    },
+    /// `/PATTERN/` or `!/PATTERN/`
+    Matching {
+        regex: Regex,
+        is_negated: bool,
+    },
+}
+
+impl AwkPattern {
+    fn parse(text: &str, allowance: &Allowance) -> Option<Self> {
+        if text.is_empty() {
+            return Some(Self::All);
+        }
+
+        if let Some(condition) = text.strip_prefix("NR") {
+            let digits_at = condition.find(|letter: char| letter.is_ascii_digit())?;
+            let (operator, digits) = condition.split_at(digits_at);
+            return Some(Self::LineNumber {
+                operator: operator.trim().to_owned(),
+                number: digits.parse().ok()?,
+            });
+        }
+
+        let pattern = text
+            .trim_start_matches('!')
+            .strip_prefix('/')?
+            .strip_suffix('/')?;
+        let is_extended = true;
+        let ignores_case = false;
+        Some(Self::Matching {
+            regex: Regex::parse(pattern, is_extended, ignores_case, allowance).ok()?,
+            is_negated: text.starts_with('!'),
+        })
+    }
+
+    fn selects(&self, line: &str, line_number: usize, allowance: &Allowance) -> bool {
+        match self {
+            Self::All => true,
+            Self::LineNumber { operator, number } => match operator.as_str() {
+                ">" => line_number > *number,
+                ">=" => line_number >= *number,
+                "<" => line_number < *number,
+                "<=" => line_number <= *number,
+                "!=" => line_number != *number,
+                _ => line_number == *number,
+            },
+            Self::Matching { regex, is_negated } => regex.is_match(line, allowance) != *is_negated,
+        }
+    }
+}
+
+/// An item that awk's `print` prints.
+enum AwkItem {
+    /// `$0`
+    Line,
+    /// `$1`, `$2`, ...
+    Field(usize),
+    /// `$NF`
+    LastField,
+    /// `NR`
+    LineNumber,
+    Text(String),
+}
+
+impl AwkItem {
+    /// Reads the item at the start of a text. Returns it, and the text after it.
+    fn parse(text: &str) -> Option<(Self, &str)> {
+        if let Some(quoted) = text.strip_prefix('"') {
+            let (inside, after) = quoted.split_once('"')?;
+            return Some((Self::Text(inside.replace("\\t", "\t")), after));
+        }
+
+        let after = text
+            .strip_prefix('$')
+            .unwrap_or(text)
+            .trim_start_matches(|letter: char| letter.is_ascii_alphanumeric());
+        let item = match &text[..text.len() - after.len()] {
+            "$0" => Self::Line,
+            "$NF" => Self::LastField,
+            "NR" => Self::LineNumber,
+            word => Self::Field(word.strip_prefix('$')?.parse().ok()?),
+        };
+        Some((item, after))
+    }
+
+    fn print(&self, line: &str, line_number: usize, fields: &[&str], out: &mut String) {
+        match self {
+            Self::Line => out.push_str(line),
+            Self::Field(number) => {
+                let field = number.checked_sub(1).and_then(|index| fields.get(index));
+                out.push_str(field.copied().unwrap_or_default());
+            }
+            Self::LastField => out.push_str(fields.last().copied().unwrap_or_default()),
+            Self::LineNumber => {
+                let _ = write!(out, "{line_number}");
+            }
+            Self::Text(text) => out.push_str(text),
+        }
+    }
 }
 
 /// `awk '{print $1, $NF}'`. Only patterns that select lines and `print` are supported.
@@ -167,112 +291,64 @@ pub(super) fn awk(io: &mut Io<'_>) -> u8 {
     let Some((program, files)) = options.operands.split_first() else {
         return io.refuse("give a program such as '{print $1}'");
     };
-    let Some((rows, items)) = awk_program(program, io.allowance) else {
-        let known = "only '{print $1, $NF, \"text\"}' after NR>1 or /PATTERN/";
-        return io.refuse(format!("{program} is not simulated, {known}"));
+    let Some((pattern, items)) = parse_awk_program(program, io.allowance) else {
+        let supported = "only '{print $1, $NF, \"text\"}' after NR>1 or /PATTERN/";
+        return io.refuse(format!("{program} is not simulated, {supported}"));
     };
+
     let separator = options.value("-F").unwrap_or(" ").replace("\\t", "\t");
     // More than one character is a regular expression.
-    if separator.len() != 1
-        && (separator.is_empty() || separator.contains(|it| "\\.[(*+?^$|".contains(it)))
-    {
+    let is_regex = separator.len() > 1 && separator.contains(|it| "\\.[(*+?^$|".contains(it));
+    if separator.is_empty() || is_regex {
         return io.refuse(format!("-F {separator} is not simulated"));
     }
+
     let (text, code) = io.read_joined(files);
     for (index, line) in text.lines().enumerate() {
-        let is_chosen = match &rows {
-            AwkPattern::All => true,
-            AwkPattern::Number(operator, number) => match operator.as_str() {
-                ">" => index + 1 > *number,
-                ">=" => index + 1 >= *number,
-                "<" => index + 1 < *number,
-                "<=" => index < *number,
-                "!=" => index + 1 != *number,
-                _ => index + 1 == *number,
-            },
-            AwkPattern::Matching(regex, wanted) => regex.is_match(line, io.allowance) == *wanted,
-        };
-        if !is_chosen {
+        let line_number = index + 1;
+        if !pattern.selects(line, line_number, io.allowance) {
             continue;
         }
+
         let fields: Vec<&str> = match separator.as_str() {
             " " => line.split_whitespace().collect(),
             separator => line.split(separator).collect(),
         };
         for item in &items {
-            if !io.allowance.spend(Expense::work(8)) || !io.goes_on() {
+            if !io.allowance.spend(Expense::work(AWK_ITEM_WORK)) || !io.has_room_for_output() {
                 return code;
             }
-            match item.strip_prefix('$') {
-                Some("0") => io.out += line,
-                Some("NF") => io.out += fields.last().copied().unwrap_or_default(),
-                Some(number) => {
-                    let number = number.parse::<usize>().unwrap_or(0);
-                    io.out += fields
-                        .get(number.wrapping_sub(1))
-                        .copied()
-                        .unwrap_or_default();
-                }
-                None if item == "NR" => {
-                    let _ = write!(io.out, "{}", index + 1);
-                }
-                None => io.out += item.trim_matches('"'),
-            }
+            item.print(line, line_number, &fields, &mut io.out);
         }
         io.out.push('\n');
     }
     code
 }
 
-fn awk_program(text: &str, allowance: &Allowance) -> Option<(AwkPattern, Vec<String>)> {
-    let (rows, action) = match text.split_once('{') {
-        Some((rows, action)) => (rows.trim(), action.trim().strip_suffix('}')?.trim()),
-        None => (text.trim(), "print"),
+/// Parses `PATTERN {print ITEM, ...}`, where either part may be missing.
+fn parse_awk_program(text: &str, allowance: &Allowance) -> Option<(AwkPattern, Vec<AwkItem>)> {
+    let (pattern, action) = match text.split_once('{') {
+        Some((pattern, action)) => (pattern, action.trim().strip_suffix('}')?.trim()),
+        None => (text, "print"),
     };
-    let rows = if rows.is_empty() {
-        AwkPattern::All
-    } else if let Some(rest) = rows.strip_prefix("NR") {
-        let rest = rest.trim();
-        let digits = rest.find(|letter: char| letter.is_ascii_digit())?;
-        let (operator, number) = rest.split_at(digits);
-        AwkPattern::Number(operator.trim().to_owned(), number.parse().ok()?)
-    } else {
-        let wanted = !rows.starts_with('!');
-        let pattern = rows
-            .trim_start_matches('!')
-            .strip_prefix('/')?
-            .strip_suffix('/')?;
-        AwkPattern::Matching(Regex::parse(pattern, true, false, allowance).ok()?, wanted)
-    };
-    let mut rest = action.strip_prefix("print")?.trim_end_matches(';').trim();
+    let pattern = AwkPattern::parse(pattern.trim(), allowance)?;
+
+    let mut unread = action.strip_prefix("print")?.trim_end_matches(';').trim();
+    if unread.is_empty() {
+        return Some((pattern, vec![AwkItem::Line]));
+    }
+
     let mut items = Vec::new();
-    if rest.is_empty() {
-        items.push("$0".to_owned());
-    }
-    while !rest.is_empty() {
-        let length = match rest.as_bytes()[0] {
-            b'"' => rest[1..].find('"')? + 2,
-            b'$' | b'N' => {
-                let end = rest[1..].find(|letter: char| !letter.is_ascii_alphanumeric());
-                end.map_or(rest.len(), |end| end + 1)
-            }
-            _ => return None,
-        };
-        let item = &rest[..length];
-        let is_number = |text: &str| text.parse::<usize>().is_ok();
-        let is_known = match item.strip_prefix('$') {
-            Some(field) => field == "NF" || is_number(field),
-            None => item == "NR" || item.starts_with('"'),
-        };
-        if !is_known {
-            return None;
-        }
-        items.push(item.replace("\\t", "\t"));
-        rest = rest[length..].trim_start();
-        if let Some(after) = rest.strip_prefix(',') {
-            items.push(" ".to_owned());
-            rest = after.trim_start();
+    while !unread.is_empty() {
+        let (item, after) = AwkItem::parse(unread)?;
+        items.push(item);
+        unread = after.trim_start();
+
+        // A comma prints a blank; without one, items are joined.
+        if let Some(after) = unread.strip_prefix(',') {
+            items.push(AwkItem::Text(" ".to_owned()));
+            unread = after.trim_start();
         }
     }
-    Some((rows, items))
+    Some((pattern, items))
 }

@@ -6,22 +6,21 @@ use std::sync::Arc;
 
 use super::{ParsedOptions, ShellEffect};
 use crate::base::budget::{Allowance, Expense};
-use crate::shell::process::{NotedFiles, note, note_sought};
+use crate::shell::process::{InputBuffer, NotedFiles, note_read, note_sought};
 use crate::shell::{Files, PathChange, Shell, Snag, absolute};
 
 /// The environment of a program, and its results.
 pub(in crate::shell) struct Io<'p> {
     pub(in crate::shell) name: &'p str,
     pub(in crate::shell) options: &'p ParsedOptions,
-    /// Its operands.
+    /// The operands, without the options.
     pub(in crate::shell) arguments: &'p [String],
-    /// Its standard input, and how many bytes have been read.
-    pub(in crate::shell) input: Option<&'p mut (Arc<str>, usize)>,
-    /// Whether more input can arrive; none unless it is that of the process, which arrives while it
-    /// runs.
+    pub(in crate::shell) input: Option<&'p mut InputBuffer>,
+    /// Whether more input can arrive. None unless the program reads the input of the process, which
+    /// arrives while the process runs.
     pub(in crate::shell) is_input_open: Option<bool>,
     pub(in crate::shell) input_use: InputUse,
-    /// The paths that it has used.
+    /// The paths that the program has used.
     pub(in crate::shell) paths: RefCell<Vec<String>>,
     pub(in crate::shell) snag: Option<Snag>,
     pub(in crate::shell) shell: &'p mut Shell,
@@ -31,14 +30,14 @@ pub(in crate::shell) struct Io<'p> {
     pub(in crate::shell) now_ns: u64,
     /// Whether the files are those of a machine, and not of a container.
     pub(in crate::shell) is_on_machine: bool,
-    /// Whether it fails because of its arguments.
+    /// Whether the program fails because of its arguments.
     pub(in crate::shell) is_mistaken: bool,
     pub(in crate::shell) noted: &'p mut Option<NotedFiles>,
-    /// What it may use. Once that is spent, its results do not count, so a loop can simply end.
+    /// What the program may use. Once that is spent, its results do not count, so a loop can simply
+    /// end.
     pub(in crate::shell) allowance: &'p Allowance,
-    /// How much it has read.
     pub(in crate::shell) read_bytes: usize,
-    /// What the shell does after it.
+    /// What the shell does after the program.
     pub(in crate::shell) next: Option<ShellEffect>,
 }
 
@@ -47,11 +46,11 @@ pub(in crate::shell) struct Io<'p> {
 pub(in crate::shell) enum InputUse {
     /// No more than there is.
     Enough,
-    /// All of it, and it has ended.
+    /// All of the input, which has ended.
     ToEnd,
     /// More than has arrived, so its results do not count.
     Starved,
-    /// It has passed on what has arrived, and waits for more.
+    /// The program has passed on what has arrived, and waits for more.
     Streams,
 }
 
@@ -79,6 +78,7 @@ impl Io<'_> {
         1
     }
 
+    /// Makes a path absolute, pays for it, and records that the program has used it.
     pub(super) fn path(&self, name: &str) -> String {
         let path = absolute(&self.shell.directory, name);
         if path != "/dev/null" && self.allowance.lasts() {
@@ -89,37 +89,46 @@ impl Io<'_> {
     }
 
     /// Whether a loop may go on, with the output so far.
-    pub(super) fn goes_on(&self) -> bool {
+    pub(super) fn has_room_for_output(&self) -> bool {
         self.allowance.fits(self.out.len())
     }
 
     /// Pays for going through all files, or for changing one, which may copy their list. False if
     /// it cannot.
     pub(super) fn pay_for_files(&self) -> bool {
-        self.allowance.spend(Expense::work(4 * self.files.count())) && self.goes_on()
+        self.allowance.spend(Expense::work(4 * self.files.count())) && self.has_room_for_output()
     }
 
     /// Whether a change is simulated. If not, the program says so and fails.
     pub(super) fn allows(&mut self, change: PathChange, path: &str) -> bool {
-        !self.is_on_machine || change.check(path).map_err(|why| self.refuse(why)).is_ok()
+        if self.is_on_machine
+            && let Err(why) = change.check(path)
+        {
+            self.refuse(why);
+            return false;
+        }
+        true
     }
 
     /// Writes a file, if that is simulated and it can pay.
     pub(super) fn write_file(&mut self, path: &str, content: impl Into<Arc<str>>) {
-        /// What the list of files needs for an entry.
+        /// The overhead of an entry in the list of files.
         const ENTRY_BYTES: usize = 64;
+
         if !self.allows(PathChange::Write, path) {
             return;
         }
+
         let content = content.into();
-        let size = ENTRY_BYTES + path.len() + content.len();
-        let old = self
+        let new_bytes = ENTRY_BYTES + path.len() + content.len();
+        let old_bytes = self
             .files
             .read(path)
             .map_or(0, |old| ENTRY_BYTES + path.len() + old.len());
         self.allowance
-            .spend(Expense::memory(size.saturating_sub(old) as u64));
-        if self.allowance.spend(Expense::work(size as u64)) {
+            .spend(Expense::memory(new_bytes.saturating_sub(old_bytes) as u64));
+
+        if self.allowance.spend(Expense::work(new_bytes as u64)) {
             self.files.write(path, content);
         }
     }
@@ -127,18 +136,21 @@ impl Io<'_> {
     /// Pays for a text that it reads, which programs split into lines and words. False if it
     /// cannot.
     fn pay_for_reading(&mut self, text: &str) -> bool {
-        /// What a list of words needs for each.
+        /// The overhead of a word in a list.
         const WORD_BYTES: usize = 32;
+
         self.read_bytes = self.read_bytes.saturating_add(text.len());
-        self.allowance.fits(self.read_bytes) && {
-            let words = text.bytes().filter(u8::is_ascii_whitespace).count();
-            self.allowance
-                .spend(Expense::work((text.len() + words * WORD_BYTES) as u64))
+        if !self.allowance.fits(self.read_bytes) {
+            return false;
         }
+
+        let words = text.bytes().filter(u8::is_ascii_whitespace).count();
+        self.allowance
+            .spend(Expense::work((text.len() + words * WORD_BYTES) as u64))
     }
 
     /// Notes that it looks for a file, or for a folder if the name ends with a slash.
-    pub(super) fn seek(&mut self, name: &str) {
+    pub(super) fn note_sought(&mut self, name: &str) {
         note_sought(self.noted, &self.shell.directory, name);
     }
 
@@ -151,12 +163,12 @@ impl Io<'_> {
             .cloned()
     }
 
-    /// The same where it needs a file, so that an empty directory will not do. A bind mount of an
+    /// Like [`Self::missing_path`], but an empty directory counts as missing too. A bind mount of an
     /// unknown file looks like one.
     pub(in crate::shell) fn missing_file(&self) -> Option<String> {
-        let is_hollow = |path: &&String| self.files.is_empty_directory(path);
+        let is_empty_directory = |path: &&String| self.files.is_empty_directory(path);
         self.missing_path()
-            .or_else(|| self.paths.borrow().iter().find(is_hollow).cloned())
+            .or_else(|| self.paths.borrow().iter().find(is_empty_directory).cloned())
     }
 
     /// Reads a file that is to be run.
@@ -182,13 +194,14 @@ impl Io<'_> {
         } else {
             InputUse::ToEnd
         };
-        let Some((text, from)) = self.input.as_deref_mut() else {
+
+        let Some(input) = self.input.as_deref_mut() else {
             return String::new();
         };
-        let rest = text[*from..].to_owned();
-        *from = text.len();
-        if self.pay_for_reading(&rest) {
-            rest
+        let text = input.unread().to_owned();
+        input.consume(text.len());
+        if self.pay_for_reading(&text) {
+            text
         } else {
             String::new()
         }
@@ -196,13 +209,14 @@ impl Io<'_> {
 
     /// The next line of the input, with its end.
     pub(super) fn read_line(&mut self) -> Option<String> {
-        let (text, from) = self.input.as_deref_mut()?;
-        if self.is_input_open == Some(true) && !text[*from..].contains('\n') {
+        let input = self.input.as_deref_mut()?;
+        if self.is_input_open == Some(true) && !input.unread().contains('\n') {
             self.input_use = InputUse::Starved;
             return None;
         }
-        let line = text[*from..].split_inclusive('\n').next()?.to_owned();
-        *from += line.len();
+
+        let line = input.unread().split_inclusive('\n').next()?.to_owned();
+        input.consume(line.len());
         self.allowance.spend(Expense::passing(line.len() as u64));
         Some(line)
     }
@@ -216,10 +230,12 @@ impl Io<'_> {
         if path == "/dev/null" {
             return Some("".into());
         }
-        note(self.noted, &self.shell.directory, name);
+
+        note_read(self.noted, &self.shell.directory, name);
         if let Some(content) = self.files.read(&path).cloned() {
             return self.pay_for_reading(&content).then_some(content);
         }
+
         let why = if self.files.is_directory(&path) {
             "Is a directory"
         } else {
@@ -236,15 +252,19 @@ impl Io<'_> {
         if names.is_empty() {
             return (vec![("-".to_owned(), self.read_input().into())], 0);
         }
+
         let mut texts = Vec::new();
+        let mut code = 0;
         for name in names {
-            texts.extend(self.read_file(name).map(|text| (name.clone(), text)));
+            match self.read_file(name) {
+                Some(text) => texts.push((name.clone(), text)),
+                None => code = 1,
+            }
         }
-        let code = u8::from(texts.len() < names.len());
         (texts, code)
     }
 
-    /// The same, joined to one text.
+    /// Like [`Self::read_files`], but joins the files to one text.
     pub(super) fn read_joined(&mut self, names: &[String]) -> (String, u8) {
         let (texts, code) = self.read_files(names);
         (texts.iter().map(|(_, text)| &**text).collect(), code)

@@ -71,22 +71,31 @@ pub(super) enum ShellEffect {
     Wait,
     /// `exit`
     Exit,
-    /// `break` or `continue` for this many loops.
-    Leave(u64, bool),
-    /// Run a script in a new shell, with arguments.
-    Script(String, Vec<String>, ShellOptions),
+    /// `break`
+    Break { loops: u64 },
+    /// `continue`
+    Continue { loops: u64 },
+    /// Run a script in a new shell.
+    Script {
+        text: String,
+        arguments: Vec<String>,
+        options: ShellOptions,
+    },
     /// Run commands in a new shell as they arrive on standard input.
-    Converse(ShellOptions),
+    Interactive(ShellOptions),
     /// `eval`
     Evaluate(String),
     /// `exec`
     Replace(Vec<String>),
     /// Run another program.
     Words(Vec<String>),
-    /// Run several programs, and print each first or not.
-    Each(Vec<Vec<String>>, bool),
-    /// `watch`: a script, and how often it runs.
-    Watch(String, u64),
+    /// Run several programs.
+    Xargs {
+        calls: Vec<Vec<String>>,
+        prints_calls: bool,
+    },
+    /// `watch`
+    Watch { text: String, interval_ns: u64 },
 }
 
 const fn inside(
@@ -318,7 +327,7 @@ pub static PROGRAMS: &[Program] = &[
         "[-n N | -c N] [FILE...]",
         "# -n= -c= -q",
         "the first lines of files",
-        text::part,
+        text::head_or_tail,
     ),
     inside(
         "hostname",
@@ -473,7 +482,7 @@ pub static PROGRAMS: &[Program] = &[
         "[-n N | -n +N | -c N] [FILE...]",
         "# -n= -c= -q -f|-F",
         "the last lines of files",
-        text::part,
+        text::head_or_tail,
     ),
     inside(
         "tar",
@@ -603,6 +612,7 @@ pub(super) fn find_script<'f>(name: &str, shell: &Shell, files: &'f Files) -> Op
         let mut directories = shell.value("PATH").unwrap_or(DEFAULT_PATH).split(':');
         directories.find_map(|directory| files.read(&absolute(directory, name)))?
     };
+
     let interpreter = text.lines().next().and_then(|line| line.strip_prefix("#!"));
     interpreter
         .is_none_or(|line| line.split_whitespace().any(|word| word.ends_with("sh")))
@@ -612,8 +622,10 @@ pub(super) fn find_script<'f>(name: &str, shell: &Shell, files: &'f Files) -> Op
 /// Finds a program by name or path.
 pub fn find(word: &str) -> Option<&'static Program> {
     let name = name_of(word);
-    let found = PROGRAMS.binary_search_by_key(&name, |program| program.name);
-    found.ok().map(|at| &PROGRAMS[at])
+    let index = PROGRAMS
+        .binary_search_by_key(&name, |program| program.name)
+        .ok()?;
+    Some(&PROGRAMS[index])
 }
 
 /// The error for an unknown program.
@@ -636,6 +648,8 @@ pub(super) fn help(io: &mut Io<'_>) -> u8 {
 /// Parses a decimal duration, in seconds unless it ends with another unit, to nanoseconds.
 pub(super) fn seconds_ns(text: &str) -> Option<u64> {
     const SECOND: u64 = 1_000_000_000;
+    const FRACTION_DIGITS_MAX: usize = 9;
+
     let (number, unit_ns) = match text.char_indices().next_back()? {
         (at, 's') => (&text[..at], SECOND),
         (at, 'm') => (&text[..at], 60 * SECOND),
@@ -643,10 +657,12 @@ pub(super) fn seconds_ns(text: &str) -> Option<u64> {
         (at, 'd') => (&text[..at], 86_400 * SECOND),
         _ => (text, SECOND),
     };
+
     let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
-    if (whole.is_empty() && fraction.is_empty()) || fraction.len() > 9 {
+    if (whole.is_empty() && fraction.is_empty()) || fraction.len() > FRACTION_DIGITS_MAX {
         return None;
     }
+
     let digits = |text: &str| match text {
         "" => Some(0),
         text if text.bytes().all(|byte| byte.is_ascii_digit()) => text.parse::<u64>().ok(),

@@ -37,77 +37,126 @@ impl OptionError {
     }
 }
 
+/// An option in an [`OptionTable`].
+struct OptionTableRow {
+    first_name: &'static str,
+    takes_value: bool,
+}
+
+/// The arguments that have not been read yet.
+type UnreadArguments<'a> = std::slice::Iter<'a, String>;
+
 impl OptionTable {
-    /// The first name of an option, and whether it takes a value.
-    fn find(self, name: &str) -> Option<(&'static str, bool)> {
+    fn find(self, name: &str) -> Option<OptionTableRow> {
+        let Self(table) = self;
+
         // Every probe of a health check reads its options, so only the rows that have the text are
         // taken apart.
-        let mut rows = self
-            .0
-            .match_indices(name.chars().next_back()?)
-            .filter_map(|(at, last)| {
-                let end = at + last.len();
-                let before = self.0[..end].strip_suffix(name)?;
-                let start = before.rfind(' ').map_or(0, |blank| blank + 1);
-                self.0[start..].split(' ').next()
-            });
+        let last_letter = name.chars().next_back()?;
+        let mut rows = table.match_indices(last_letter).filter_map(|(at, letter)| {
+            let before = table[..at + letter.len()].strip_suffix(name)?;
+            let row_start = before.rfind(' ').map_or(0, |blank| blank + 1);
+            table[row_start..].split(' ').next()
+        });
+
         rows.find_map(|row| {
             let mut names = row.trim_matches(['~', '=']).split('|').peekable();
-            let first = *names.peek()?;
-            names
-                .any(|it| it == name)
-                .then_some((first, row.ends_with('=')))
+            let first_name = *names.peek()?;
+            names.any(|it| it == name).then_some(OptionTableRow {
+                first_name,
+                takes_value: row.ends_with('='),
+            })
         })
+    }
+
+    fn has(self, name: &str) -> bool {
+        self.find(name).is_some()
     }
 
     /// Splits arguments into options and operands. `--` ends the options, and counts as one.
     pub(crate) fn read(self, arguments: &[String]) -> Result<ParsedOptions, OptionError> {
-        let has = |name| self.find(name).is_some();
         let mut options = ParsedOptions::default();
-        let (mut arguments, mut has_ended) = (arguments.iter(), has("*"));
-        while let Some(argument) = arguments.next() {
-            let name = argument.trim_start_matches('-');
-            // Only shells have options that begin with a plus.
-            let is_option = !has_ended
-                && argument.len() > 1
-                && (argument.starts_with('-') || argument.starts_with('+') && has("+e"));
-            if is_option && argument == "--" {
-                options.given.push(("--", String::new()));
-                has_ended = true;
-                continue;
-            }
-            if !is_option || has("#") && !name.starts_with(char::is_alphabetic) {
+        let mut have_options_ended = self.has("*");
+
+        let mut unread = arguments.iter();
+        while let Some(argument) = unread.next() {
+            if !have_options_ended && argument == "--" {
+                options.push("--", "");
+                have_options_ended = true;
+            } else if have_options_ended || self.is_operand(argument) {
                 options.operands.push(argument.clone());
-                has_ended = has_ended || has("+");
-                continue;
-            }
-            let (sign, mut rest) = argument.split_at(1);
-            let is_long = rest.starts_with('-') || has(argument);
-            while let Some(letter) = rest.chars().next() {
-                let (name, attached) = if is_long {
-                    rest = "";
-                    let parts = argument.split_once('=');
-                    let (name, value) = parts.unzip();
-                    (name.unwrap_or(argument).to_owned(), value)
-                } else {
-                    rest = &rest[letter.len_utf8()..];
-                    let attached = Some(rest).filter(|it| !it.is_empty());
-                    (format!("{sign}{letter}"), attached)
-                };
-                let (first, value) = match self.find(&name) {
-                    Some((first, true)) => {
-                        rest = "";
-                        let value = attached.or_else(|| arguments.next().map(String::as_str));
-                        (first, value.ok_or(OptionError::NoValue(name))?)
-                    }
-                    Some((first, false)) if !is_long || attached.is_none() => (first, ""),
-                    _ if is_long => return Err(OptionError::Unknown(argument.clone())),
-                    _ => return Err(OptionError::Unknown(name)),
-                };
-                options.given.push((first, value.to_owned()));
+                have_options_ended = have_options_ended || self.has("+");
+            } else if argument[1..].starts_with('-') || self.has(argument) {
+                self.read_whole_word(argument, &mut unread, &mut options)?;
+            } else {
+                self.read_letters(argument, &mut unread, &mut options)?;
             }
         }
         Ok(options)
+    }
+
+    fn is_operand(self, argument: &str) -> bool {
+        // Only shells have options that begin with a plus.
+        let has_sign = argument.starts_with('-') || (argument.starts_with('+') && self.has("+e"));
+        if !has_sign || argument.len() == 1 {
+            return true;
+        }
+
+        let has_letter = argument
+            .trim_start_matches('-')
+            .starts_with(char::is_alphabetic);
+        !has_letter && self.has("#")
+    }
+
+    /// Reads a word that is one option: `--name`, `--name=value`, or a name such as `-nv`.
+    fn read_whole_word(
+        self,
+        argument: &str,
+        unread: &mut UnreadArguments<'_>,
+        options: &mut ParsedOptions,
+    ) -> Result<(), OptionError> {
+        let (name, attached) = match argument.split_once('=') {
+            Some((name, value)) => (name, Some(value)),
+            None => (argument, None),
+        };
+        let unknown = || OptionError::Unknown(argument.to_owned());
+        let row = self.find(name).ok_or_else(unknown)?;
+
+        let value = match attached {
+            Some(value) if row.takes_value => value,
+            Some(_) => return Err(unknown()),
+            None if row.takes_value => next_value(name, unread)?,
+            None => "",
+        };
+        options.push(row.first_name, value);
+        Ok(())
+    }
+
+    /// Reads a word such as `-qO-`, in which each letter is an option until one takes a value.
+    fn read_letters(
+        self,
+        argument: &str,
+        unread: &mut UnreadArguments<'_>,
+        options: &mut ParsedOptions,
+    ) -> Result<(), OptionError> {
+        let (sign, letters) = argument.split_at(1);
+        for (at, letter) in letters.char_indices() {
+            let name = format!("{sign}{letter}");
+            let Some(row) = self.find(&name) else {
+                return Err(OptionError::Unknown(name));
+            };
+
+            if row.takes_value {
+                let value = match &letters[at + letter.len_utf8()..] {
+                    "" => next_value(&name, unread)?,
+                    attached => attached,
+                };
+                options.push(row.first_name, value);
+                break;
+            }
+            options.push(row.first_name, "");
+        }
+        Ok(())
     }
 
     /// All names of the options that have no effect.
@@ -118,7 +167,19 @@ impl OptionTable {
     }
 }
 
+/// Takes the next argument as the value of an option.
+fn next_value<'a>(option: &str, unread: &mut UnreadArguments<'a>) -> Result<&'a str, OptionError> {
+    match unread.next() {
+        Some(value) => Ok(value),
+        None => Err(OptionError::NoValue(option.to_owned())),
+    }
+}
+
 impl ParsedOptions {
+    fn push(&mut self, name: &'static str, value: &str) {
+        self.given.push((name, value.to_owned()));
+    }
+
     /// Each option by its first name, with its value.
     pub(crate) fn all(&self) -> impl DoubleEndedIterator<Item = (&'static str, &str)> {
         self.given.iter().map(|(name, value)| (*name, &**value))
@@ -134,8 +195,10 @@ impl ParsedOptions {
     }
 
     pub(crate) fn values(&self, name: &str) -> Vec<&str> {
-        let given = self.all().filter(|(own, _)| *own == name);
-        given.map(|(_, value)| value).collect()
+        self.all()
+            .filter(|(option, _)| *option == name)
+            .map(|(_, value)| value)
+            .collect()
     }
 }
 

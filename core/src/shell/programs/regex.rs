@@ -13,6 +13,11 @@ const STEPS_MAX: usize = 2_000;
 const DEPTH_MAX: u32 = 32;
 /// The maximum product of the sizes of a pattern and a line.
 const WORK_MAX: u64 = 1 << 26;
+/// The assumed size of a compiled step.
+const STEP_BYTES: u64 = 32;
+/// The assumed size of an entry of the backtracking stack.
+const BACKTRACK_BYTES: usize = 8;
+const TOO_LONG: &str = "the pattern is too long";
 
 /// A compiled pattern.
 #[derive(Clone, Debug)]
@@ -29,7 +34,8 @@ enum Instruction {
     Start,
     End,
     /// `\b`, `\<`, `\>`: the start or end of a word.
-    Edge,
+    WordBoundary,
+    /// Record the position in a slot. Group N has the slots 2N and 2N + 1; group 0 is the whole match.
     Save(usize),
     /// Try the first target, then the second.
     Split(usize, usize),
@@ -37,12 +43,21 @@ enum Instruction {
     Done,
 }
 
-/// A backtracking entry.
-enum Left {
+impl Instruction {
+    fn work(&self) -> Expense {
+        match self {
+            Self::Class(class_text) => Expense::work(1 + class_text.len() as u64 / 8),
+            _ => Expense::work(1),
+        }
+    }
+}
+
+/// What to do when a path through the program has failed.
+enum RegexBacktrack {
     /// Continue with a step at a character.
-    Try(usize, usize),
-    /// Restore the previous position of a group.
-    Restore(usize, Option<usize>),
+    Try { step: usize, at: usize },
+    /// Undo an [`Instruction::Save`].
+    Restore { slot: usize, offset: Option<usize> },
 }
 
 /// The byte ranges of the whole match and of its groups.
@@ -59,7 +74,8 @@ impl Regex {
         if !allowance.lasts() {
             return Err(String::new());
         }
-        let mut reader = RegexParser {
+
+        let mut parser = RegexParser {
             letters: text.chars().collect(),
             at: 0,
             is_extended,
@@ -67,17 +83,18 @@ impl Regex {
             depth: 0,
             steps: vec![Instruction::Save(0)],
         };
-        reader.alternatives()?;
-        allowance.spend(Expense::passing(reader.steps.len() as u64 * 32));
-        allowance.spend_product(reader.steps.len(), text.len().min(STEPS_MAX));
-        if reader.at < reader.letters.len() {
+        parser.alternatives()?;
+        allowance.spend(Expense::passing(parser.steps.len() as u64 * STEP_BYTES));
+        allowance.spend_product(parser.steps.len(), text.len().min(STEPS_MAX));
+        if parser.at < parser.letters.len() {
             return Err("Unmatched ) or \\)".to_owned());
         }
-        reader
+
+        parser
             .steps
             .extend([Instruction::Save(1), Instruction::Done]);
         Ok(Self {
-            steps: reader.steps,
+            steps: parser.steps,
             ignores_case,
         })
     }
@@ -91,111 +108,164 @@ impl Regex {
         // The character before decides whether a word begins.
         let start = text.floor_char_boundary(from.saturating_sub(1));
         let rest = &text[start..];
-        let size = self.steps.len() as u64 * (rest.len() as u64 + 1);
-        if size > WORK_MAX {
+
+        let state_count = self.steps.len() as u64 * (rest.len() as u64 + 1);
+        if state_count > WORK_MAX {
             allowance.refuse("stopped: the line is too long for this regular expression");
         }
-        if !allowance.spend(Expense::work(rest.len() as u64 / 2 + size / 64 + 1)) {
+        if !allowance.spend(Expense::work(rest.len() as u64 / 2 + state_count / 64 + 1)) {
             return None;
         }
-        let letters = rest.char_indices().map(|(at, letter)| (start + at, letter));
-        let letters: Vec<(usize, char)> = letters.chain([(text.len(), '\0')]).collect();
+
+        let letters: Vec<(usize, char)> = rest
+            .char_indices()
+            .map(|(at, letter)| (start + at, letter))
+            .chain([(text.len(), '\0')])
+            .collect();
         let first = letters.iter().position(|(at, _)| *at >= from)?;
-        let mut seen = vec![false; self.steps.len() * letters.len()];
-        let mut starts = (first..letters.len()).take_while(|_| allowance.lasts());
-        starts.find_map(|start| self.run(&letters, start, &mut seen, allowance))
+        let mut search = RegexSearch {
+            regex: self,
+            letters: &letters,
+            visited: vec![false; self.steps.len() * letters.len()],
+            slots: Vec::new(),
+            backtrack: Vec::new(),
+            allowance,
+        };
+
+        (first..letters.len())
+            .take_while(|_| allowance.lasts())
+            .find_map(|start| search.match_at(start))
     }
 
-    fn run(
-        &self,
-        letters: &[(usize, char)],
-        start: usize,
-        seen: &mut [bool],
-        allowance: &Allowance,
-    ) -> Option<Captures> {
-        let fold = |letter: char| {
-            if self.ignores_case {
-                letter.to_lowercase().next().unwrap_or(letter)
-            } else {
-                letter
+    fn fold_case(&self, letter: char) -> char {
+        if self.ignores_case {
+            letter.to_lowercase().next().unwrap_or(letter)
+        } else {
+            letter
+        }
+    }
+
+    /// Whether an instruction consumes this character.
+    fn accepts(&self, instruction: &Instruction, letter: char) -> bool {
+        match instruction {
+            Instruction::Letter(expected) => self.fold_case(*expected) == self.fold_case(letter),
+            Instruction::Any => true,
+            Instruction::Class(class_text) => {
+                let is_in = |letter| class(class_text, letter).is_some_and(|(_, is_in)| is_in);
+                is_in(letter) || (self.ignores_case && is_in(self.fold_case(letter)))
             }
-        };
-        let end = letters.len() - 1;
-        let is_of_word = |at: usize| {
-            let letter = letters.get(at).map_or('\0', |(_, letter)| *letter);
-            letter.is_alphanumeric() || letter == '_'
-        };
-        let mut saved: Vec<Option<usize>> = Vec::new();
-        let mut left = vec![Left::Try(0, start)];
-        while let Some(next) = left.pop() {
-            let (mut step, mut at) = match next {
-                Left::Try(step, at) => (step, at),
-                Left::Restore(place, before) => {
-                    saved[place] = before;
-                    continue;
-                }
-            };
-            loop {
-                let place = step * letters.len() + at;
-                if std::mem::replace(&mut seen[place], true) {
-                    break;
-                }
-                let size = match &self.steps[step] {
-                    Instruction::Class(own) => 1 + own.len() as u64 / 8,
-                    _ => 1,
-                };
-                if !allowance.spend(Expense::work(size))
-                    || !allowance.fits(left.len().saturating_mul(8))
-                {
-                    return None;
-                }
-                let letter = letters[at].1;
-                let is_met = match &self.steps[step] {
-                    Instruction::Letter(own) => at < end && fold(*own) == fold(letter),
-                    Instruction::Any => at < end,
-                    Instruction::Class(own) => {
-                        let is_in = |letter| class(own, letter).is_some_and(|(_, is_in)| is_in);
-                        at < end && (is_in(letter) || (self.ignores_case && is_in(fold(letter))))
+            _ => false,
+        }
+    }
+}
+
+/// A search for a pattern in one text.
+struct RegexSearch<'s> {
+    regex: &'s Regex,
+    /// The characters with their byte offsets, and a last entry for the end of the text.
+    letters: &'s [(usize, char)],
+    /// Whether a step has been tried at a character. A second try could find nothing new.
+    visited: Vec<bool>,
+    /// The byte offsets that [`Instruction::Save`] has recorded.
+    slots: Vec<Option<usize>>,
+    backtrack: Vec<RegexBacktrack>,
+    allowance: &'s Allowance,
+}
+
+impl RegexSearch<'_> {
+    /// The match that begins at a character.
+    fn match_at(&mut self, start: usize) -> Option<Captures> {
+        self.slots.clear();
+        self.backtrack
+            .push(RegexBacktrack::Try { step: 0, at: start });
+
+        while self.allowance.lasts() {
+            match self.backtrack.pop()? {
+                RegexBacktrack::Try { step, at } => {
+                    if self.follow_path(step, at) {
+                        return Some(self.captures());
                     }
-                    Instruction::Start => at == 0,
-                    Instruction::End => at == end,
-                    Instruction::Edge => is_of_word(at) != (at > 0 && is_of_word(at - 1)),
-                    Instruction::Save(place) => {
-                        if saved.len() <= *place {
-                            saved.resize(place + 1, None);
-                        }
-                        left.push(Left::Restore(*place, saved[*place]));
-                        saved[*place] = Some(letters[at].0);
-                        true
-                    }
-                    Instruction::Split(first, second) => {
-                        left.push(Left::Try(*second, at));
-                        step = *first;
-                        continue;
-                    }
-                    Instruction::Jump(to) => {
-                        step = *to;
-                        continue;
-                    }
-                    Instruction::Done => {
-                        let pairs = saved.chunks(2);
-                        let pairs = pairs.map(|pair| Some(((*pair.first()?)?, (*pair.get(1)?)?)));
-                        return Some(pairs.collect());
-                    }
-                };
-                if !is_met {
-                    break;
                 }
-                if matches!(
-                    self.steps[step],
-                    Instruction::Letter(_) | Instruction::Any | Instruction::Class(_)
-                ) {
-                    at += 1;
-                }
-                step += 1;
+                RegexBacktrack::Restore { slot, offset } => self.slots[slot] = offset,
             }
         }
         None
+    }
+
+    /// Runs the program from a step at a character, and leaves the alternatives on the backtracking
+    /// stack. Returns whether it has reached the end of the program.
+    fn follow_path(&mut self, mut step: usize, mut at: usize) -> bool {
+        let regex = self.regex;
+        let end = self.letters.len() - 1;
+
+        while self.visit(step, at) {
+            let instruction = &regex.steps[step];
+            let (offset, letter) = self.letters[at];
+            step += 1;
+
+            match instruction {
+                Instruction::Letter(_) | Instruction::Any | Instruction::Class(_) => {
+                    if at == end || !regex.accepts(instruction, letter) {
+                        return false;
+                    }
+                    at += 1;
+                }
+                Instruction::Start if at != 0 => return false,
+                Instruction::End if at != end => return false,
+                Instruction::WordBoundary if !self.is_word_boundary(at) => return false,
+                Instruction::Start | Instruction::End | Instruction::WordBoundary => {}
+                Instruction::Save(slot) => self.save(*slot, offset),
+                Instruction::Split(first, second) => {
+                    self.backtrack
+                        .push(RegexBacktrack::Try { step: *second, at });
+                    step = *first;
+                }
+                Instruction::Jump(target) => step = *target,
+                Instruction::Done => return true,
+            }
+        }
+        false
+    }
+
+    /// Pays for a step at a character. False if it was tried before, or the allowance ends.
+    fn visit(&mut self, step: usize, at: usize) -> bool {
+        let state = step * self.letters.len() + at;
+        let was_visited = std::mem::replace(&mut self.visited[state], true);
+        let stack_bytes = self.backtrack.len().saturating_mul(BACKTRACK_BYTES);
+
+        !was_visited
+            && self.allowance.spend(self.regex.steps[step].work())
+            && self.allowance.fits(stack_bytes)
+    }
+
+    fn is_word_boundary(&self, at: usize) -> bool {
+        let is_in_word = |at: usize| {
+            let (_, letter) = self.letters[at];
+            letter.is_alphanumeric() || letter == '_'
+        };
+        let follows_word = at > 0 && is_in_word(at - 1);
+        is_in_word(at) != follows_word
+    }
+
+    fn save(&mut self, slot: usize, offset: usize) {
+        if self.slots.len() <= slot {
+            self.slots.resize(slot + 1, None);
+        }
+        let previous = self.slots[slot].replace(offset);
+        self.backtrack.push(RegexBacktrack::Restore {
+            slot,
+            offset: previous,
+        });
+    }
+
+    fn captures(&self) -> Captures {
+        self.slots
+            .chunks(2)
+            .map(|group| match *group {
+                [Some(start), Some(end)] => Some((start, end)),
+                _ => None,
+            })
+            .collect()
     }
 }
 
@@ -213,14 +283,15 @@ impl RegexParser {
     fn eat(&mut self, operator: char) -> bool {
         let rest = &self.letters[self.at.min(self.letters.len())..];
         let length = match (self.is_extended, rest) {
-            (true, [own, ..]) if *own == operator => 1,
-            (false, ['\\', own, ..]) if *own == operator => 2,
+            (true, [letter, ..]) if *letter == operator => 1,
+            (false, ['\\', letter, ..]) if *letter == operator => 2,
             _ => return false,
         };
         self.at += length;
         true
     }
 
+    /// Whether an operator comes next. Consumes nothing.
     fn sees(&mut self, operator: char) -> bool {
         let at = self.at;
         let is_next = self.eat(operator);
@@ -228,12 +299,14 @@ impl RegexParser {
         is_next
     }
 
+    /// Compiles `A|B|...`.
     fn alternatives(&mut self) -> Result<(), String> {
         self.depth += 1;
         if self.depth > DEPTH_MAX {
             return Err("nested too deeply".to_owned());
         }
-        let mut ends = Vec::new();
+
+        let mut jumps_to_end = Vec::new();
         loop {
             let from = self.steps.len();
             self.sequence(from)?;
@@ -241,14 +314,18 @@ impl RegexParser {
                 break;
             }
             if self.steps.len() > STEPS_MAX {
-                return Err("the pattern is too long".to_owned());
+                return Err(TOO_LONG.to_owned());
             }
+
+            // The split leads to this alternative, or past itself and the jump to the next one. The
+            // target of the jump is filled in below.
             self.insert(from, Instruction::Split(from + 1, self.steps.len() + 2));
-            ends.push(self.steps.len());
+            jumps_to_end.push(self.steps.len());
             self.steps.push(Instruction::Jump(0));
         }
+
         let end = self.steps.len();
-        for at in ends {
+        for at in jumps_to_end {
             self.steps[at] = Instruction::Jump(end);
         }
         self.depth -= 1;
@@ -258,7 +335,7 @@ impl RegexParser {
     fn sequence(&mut self, first: usize) -> Result<(), String> {
         while self.at < self.letters.len() && !self.sees('|') && !self.sees(')') {
             if self.steps.len() > STEPS_MAX {
-                return Err("the pattern is too long".to_owned());
+                return Err(TOO_LONG.to_owned());
             }
             let from = self.steps.len();
             self.atom(from == first)?;
@@ -269,52 +346,64 @@ impl RegexParser {
 
     fn atom(&mut self, is_first: bool) -> Result<(), String> {
         if self.eat('(') {
-            let group = self.groups;
-            self.groups += 1;
-            self.steps.push(Instruction::Save(group * 2));
-            self.alternatives()?;
-            if !self.eat(')') {
-                return Err("Unmatched ( or \\(".to_owned());
-            }
-            self.steps.push(Instruction::Save(group * 2 + 1));
-            return Ok(());
+            return self.group();
         }
+
         let letter = self.letters[self.at];
         self.at += 1;
-        let next = self.letters.get(self.at).copied();
-        let ends = next.is_none() || self.sees(')') || self.sees('|');
+        // In the basic syntax, `^` and `$` are special only at the ends of an alternative.
+        let is_last = self.at == self.letters.len() || self.sees(')') || self.sees('|');
         let step = match letter {
             '.' => Instruction::Any,
             '^' if self.is_extended || is_first => Instruction::Start,
-            '$' if self.is_extended || ends => Instruction::End,
+            '$' if self.is_extended || is_last => Instruction::End,
             '[' => {
                 let rest = &self.letters[self.at - 1..];
+                // Only the length of the class matters here, so any character will do.
                 let (length, _) = class(rest, 'x').ok_or("Unmatched [")?;
-                let own = rest[..length].to_vec();
+                let class_text = rest[..length].to_vec();
                 self.at += length - 1;
-                Instruction::Class(own)
+                Instruction::Class(class_text)
             }
-            '\\' => {
-                let escaped = next.ok_or("Trailing backslash")?;
-                self.at += 1;
-                let named = |name: &str| Instruction::Class(name.chars().collect());
-                match escaped {
-                    'b' | '<' | '>' => Instruction::Edge,
-                    'w' => named("[_[:alnum:]]"),
-                    'W' => named("[^_[:alnum:]]"),
-                    's' => named("[[:space:]]"),
-                    'S' => named("[^[:space:]]"),
-                    'd' => named("[0-9]"),
-                    'n' => Instruction::Letter('\n'),
-                    't' => Instruction::Letter('\t'),
-                    '1'..='9' => return Err("back-references are not simulated".to_owned()),
-                    other => Instruction::Letter(other),
-                }
-            }
+            '\\' => self.escape()?,
             letter => Instruction::Letter(letter),
         };
         self.steps.push(step);
         Ok(())
+    }
+
+    /// Compiles what follows an opening parenthesis.
+    fn group(&mut self) -> Result<(), String> {
+        let group = self.groups;
+        self.groups += 1;
+
+        self.steps.push(Instruction::Save(group * 2));
+        self.alternatives()?;
+        if !self.eat(')') {
+            return Err("Unmatched ( or \\(".to_owned());
+        }
+        self.steps.push(Instruction::Save(group * 2 + 1));
+        Ok(())
+    }
+
+    /// Reads what follows a backslash.
+    fn escape(&mut self) -> Result<Instruction, String> {
+        let escaped = *self.letters.get(self.at).ok_or("Trailing backslash")?;
+        self.at += 1;
+
+        let class_of = |text: &str| Instruction::Class(text.chars().collect());
+        Ok(match escaped {
+            'b' | '<' | '>' => Instruction::WordBoundary,
+            'w' => class_of("[_[:alnum:]]"),
+            'W' => class_of("[^_[:alnum:]]"),
+            's' => class_of("[[:space:]]"),
+            'S' => class_of("[^[:space:]]"),
+            'd' => class_of("[0-9]"),
+            'n' => Instruction::Letter('\n'),
+            't' => Instruction::Letter('\t'),
+            '1'..='9' => return Err("back-references are not simulated".to_owned()),
+            other => Instruction::Letter(other),
+        })
     }
 
     /// Applies `*`, `+`, `?` and `{...}` to the steps from `from` on.
@@ -322,8 +411,9 @@ impl RegexParser {
         loop {
             let end = self.steps.len();
             if end > STEPS_MAX {
-                return Err("the pattern is too long".to_owned());
+                return Err(TOO_LONG.to_owned());
             }
+
             if self.letters.get(self.at) == Some(&'*') {
                 self.at += 1;
                 self.insert(from, Instruction::Split(from + 1, end + 2));
@@ -333,44 +423,59 @@ impl RegexParser {
             } else if self.eat('?') {
                 self.insert(from, Instruction::Split(from + 1, end + 1));
             } else if self.eat('{') {
-                self.bounds(from)?;
+                let (min, max) = self.bounds()?;
+                self.unroll(from, min, max)?;
             } else {
                 return Ok(());
             }
         }
     }
 
-    /// `{2}`, `{2,}`, `{2,4}`
-    fn bounds(&mut self, from: usize) -> Result<(), String> {
+    /// Reads the minimum and the maximum of `{2}`, `{2,}` or `{2,4}`, after the opening brace.
+    fn bounds(&mut self) -> Result<(u64, Option<u64>), String> {
         let rest = &self.letters[self.at..];
-        let length = rest.iter().position(|letter| matches!(letter, '}' | '\\'));
-        let length = length.ok_or("Unmatched {")?;
+        let length = rest
+            .iter()
+            .position(|letter| matches!(letter, '}' | '\\'))
+            .ok_or("Unmatched {")?;
         let text: String = rest[..length].iter().collect();
         self.at += length;
         if !self.eat('}') {
             return Err("Unmatched {".to_owned());
         }
-        let (least, most) = text.split_once(',').unwrap_or((&text, &text));
-        let least: u64 = least.trim().parse().unwrap_or(0);
-        let most = (!most.is_empty()).then(|| most.trim().parse::<u64>());
-        let most = most.transpose().map_err(|_| "Invalid content of {}")?;
+
+        let (min, max) = text.split_once(',').unwrap_or((&text, &text));
+        let min = min.trim().parse().unwrap_or(0);
+        let max = match max {
+            "" => None,
+            digits => Some(digits.trim().parse().map_err(|_| "Invalid content of {}")?),
+        };
+        Ok((min, max))
+    }
+
+    /// Replaces the steps from `from` on by `min` copies, and optional copies up to `max`. Without a
+    /// maximum, there is one optional copy that loops.
+    fn unroll(&mut self, from: usize, min: u64, max: Option<u64>) -> Result<(), String> {
         let unit = self.steps.split_off(from);
-        let count = most.unwrap_or(least.saturating_add(1)).max(least);
-        if (unit.len().max(1) as u64).saturating_mul(count) > STEPS_MAX as u64 {
-            return Err("the pattern is too long".to_owned());
+        let copies = max.unwrap_or(min.saturating_add(1)).max(min);
+        if (unit.len().max(1) as u64).saturating_mul(copies) > STEPS_MAX as u64 {
+            return Err(TOO_LONG.to_owned());
         }
-        for number in 0..count {
-            let start = self.steps.len();
-            let is_optional = number >= least;
-            if is_optional {
-                let behind = start + unit.len() + 1 + usize::from(most.is_none());
-                self.steps.push(Instruction::Split(start + 1, behind));
-            }
-            let moved = self.steps.len();
-            self.steps
-                .extend(unit.iter().map(|step| shifted(step, from, moved)));
-            if is_optional && most.is_none() {
-                self.steps.push(Instruction::Jump(start));
+
+        for _ in 0..min {
+            self.append(&unit, from);
+        }
+        for _ in min..copies {
+            let split_at = self.steps.len();
+            let copy_end = split_at + 1 + unit.len();
+            if max.is_some() {
+                self.steps.push(Instruction::Split(split_at + 1, copy_end));
+                self.append(&unit, from);
+            } else {
+                self.steps
+                    .push(Instruction::Split(split_at + 1, copy_end + 1));
+                self.append(&unit, from);
+                self.steps.push(Instruction::Jump(split_at));
             }
         }
         Ok(())
@@ -378,25 +483,31 @@ impl RegexParser {
 
     /// Inserts a step, and adjusts the jump targets of the steps after it.
     fn insert(&mut self, at: usize, step: Instruction) {
-        let behind = self.steps.split_off(at);
+        let later_steps = self.steps.split_off(at);
         self.steps.push(step);
+        self.append(&later_steps, at);
+    }
+
+    /// Appends steps that were compiled to begin at `old_start`.
+    fn append(&mut self, steps: &[Instruction], old_start: usize) {
+        let new_start = self.steps.len();
         self.steps
-            .extend(behind.iter().map(|step| shifted(step, at, at + 1)));
+            .extend(steps.iter().map(|step| shifted(step, old_start, new_start)));
     }
 }
 
 /// A copy of a step for a program that moved: targets from `from` on now begin at `to`.
 fn shifted(step: &Instruction, from: usize, to: usize) -> Instruction {
-    let moved = |place: usize| {
-        if place >= from {
-            place - from + to
+    let moved = |target: usize| {
+        if target >= from {
+            target - from + to
         } else {
-            place
+            target
         }
     };
     match step {
         Instruction::Split(first, second) => Instruction::Split(moved(*first), moved(*second)),
-        Instruction::Jump(place) => Instruction::Jump(moved(*place)),
+        Instruction::Jump(target) => Instruction::Jump(moved(*target)),
         step => step.clone(),
     }
 }

@@ -9,70 +9,113 @@ use crate::base::budget::Allowance;
 pub(super) fn grep(io: &mut Io<'_>) -> u8 {
     let options = io.options;
     for name in ["-m", "-A", "-B", "-C"] {
-        if let Some(value) = options
-            .value(name)
-            .filter(|_| number(options, name).is_none())
+        if let Some(value) = options.value(name)
+            && number(options, name).is_none()
         {
             return io.refuse(format!("{name} {value} is not simulated"));
         }
     }
+
     let mut names = options.operands.clone();
-    let regexes = match patterns(options, &mut names, io.allowance) {
+    let regexes = match compile_patterns(options, &mut names, io.allowance) {
         Ok(regexes) => regexes,
         Err(why) => return io.refuse(why),
     };
+
     if options.has("-r") {
         names = files_in(io, &names);
     }
-    let (texts, missing) = io.read_files(&names);
+    let (texts, read_code) = io.read_files(&names);
     if options.has("-s") {
         io.error.clear();
     }
-    let names_files =
+
+    let shows_names =
         !options.has("-h") && (options.has("-H") || options.has("-r") || names.len() > 1);
-    let most = number(options, "-m").unwrap_or(usize::MAX);
-    let mut has_found = false;
+    let mut has_match = false;
     for (name, text) in &texts {
-        let name = if name == "-" {
-            "(standard input)"
-        } else {
-            name
-        };
         let lines: Vec<&str> = text.lines().collect();
-        let allowance = io.allowance;
-        let is_match = |line: &str| {
-            allowance.lasts() && regexes.iter().any(|regex| regex.is_match(line, allowance))
+        let file = SearchedFile {
+            name: if name == "-" {
+                "(standard input)"
+            } else {
+                name
+            },
+            shows_name: shows_names,
+            selected: select_lines(io, &regexes, &lines),
+            lines,
         };
-        let chosen = (0..lines.len()).filter(|at| is_match(lines[*at]) != options.has("-v"));
-        let chosen: Vec<usize> = chosen.take(most).collect();
-        has_found |= !chosen.is_empty();
-        let start = if names_files { name } else { "" };
-        if options.has("-q") {
-            continue;
-        }
-        if options.has("-l") {
-            if !chosen.is_empty() {
-                let _ = writeln!(io.out, "{name}");
-            }
-        } else if options.has("-c") {
-            let gap = if names_files { ":" } else { "" };
-            let _ = writeln!(io.out, "{start}{gap}{}", chosen.len());
-        } else if options.has("-o") {
-            for at in chosen {
-                let mut start = format!("{start}{}", if names_files { ":" } else { "" });
-                if options.has("-n") {
-                    let _ = write!(start, "{}:", at + 1);
-                }
-                print_matches(&mut io.out, &regexes, lines[at], &start, allowance);
-            }
-        } else {
-            print_lines(&mut io.out, options, &lines, &chosen, start, allowance);
+        has_match |= !file.selected.is_empty();
+        if !options.has("-q") {
+            print_file(io, &regexes, &file);
         }
     }
-    match (has_found, missing) {
-        (true, _) if missing == 0 || options.has("-q") => 0,
-        (_, 1) => 2,
-        _ => 1,
+
+    // With `-q`, a match outweighs a file that cannot be read.
+    let is_quiet_match = has_match && options.has("-q");
+    if read_code != 0 && !is_quiet_match {
+        return 2;
+    }
+    u8::from(!has_match)
+}
+
+struct SearchedFile<'t> {
+    name: &'t str,
+    shows_name: bool,
+    lines: Vec<&'t str>,
+    /// The indices of the selected lines, in order.
+    selected: Vec<usize>,
+}
+
+/// The indices of the lines that match, or with `-v` of the others.
+fn select_lines(io: &Io<'_>, regexes: &[Regex], lines: &[&str]) -> Vec<usize> {
+    let is_inverted = io.options.has("-v");
+    let count_max = number(io.options, "-m").unwrap_or(usize::MAX);
+    let is_match = |line: &str| {
+        io.allowance.lasts()
+            && regexes
+                .iter()
+                .any(|regex| regex.is_match(line, io.allowance))
+    };
+
+    (0..lines.len())
+        .filter(|&index| is_match(lines[index]) != is_inverted)
+        .take(count_max)
+        .collect()
+}
+
+fn print_file(io: &mut Io<'_>, regexes: &[Regex], file: &SearchedFile<'_>) {
+    let options = io.options;
+    let name_prefix = || {
+        if file.shows_name {
+            format!("{}:", file.name)
+        } else {
+            String::new()
+        }
+    };
+
+    if options.has("-l") {
+        if !file.selected.is_empty() {
+            let _ = writeln!(io.out, "{}", file.name);
+        }
+    } else if options.has("-c") {
+        let _ = writeln!(io.out, "{}{}", name_prefix(), file.selected.len());
+    } else if options.has("-o") {
+        for &index in &file.selected {
+            let mut prefix = name_prefix();
+            if options.has("-n") {
+                let _ = write!(prefix, "{}:", index + 1);
+            }
+            print_matches(
+                &mut io.out,
+                regexes,
+                file.lines[index],
+                &prefix,
+                io.allowance,
+            );
+        }
+    } else {
+        print_lines(io, file);
     }
 }
 
@@ -81,7 +124,7 @@ fn number(options: &ParsedOptions, name: &str) -> Option<usize> {
 }
 
 /// Compiles the patterns according to the options. Without `-e`, the first operand is the pattern.
-fn patterns(
+fn compile_patterns(
     options: &ParsedOptions,
     operands: &mut Vec<String>,
     allowance: &Allowance,
@@ -98,6 +141,7 @@ fn patterns(
         let pattern = operands.remove(0);
         patterns = pattern.split('\n').map(str::to_owned).collect();
     }
+
     let is_extended = options.has("-E") || options.has("-F");
     let (open, close) = if is_extended {
         ("(", ")")
@@ -106,11 +150,7 @@ fn patterns(
     };
     let regexes = patterns.into_iter().map(|mut pattern| {
         if options.has("-F") {
-            let letters = pattern.chars().flat_map(|letter| {
-                let is_special = "\\.[]{}()*+?^$|".contains(letter);
-                is_special.then_some('\\').into_iter().chain([letter])
-            });
-            pattern = letters.collect();
+            pattern = escape_regex(&pattern);
         }
         if options.has("-w") {
             pattern = format!("\\b{open}{pattern}{close}\\b");
@@ -123,96 +163,117 @@ fn patterns(
     regexes.collect()
 }
 
-/// `-o`
+/// The extended regular expression that matches a text literally.
+fn escape_regex(text: &str) -> String {
+    let mut pattern = String::new();
+    for letter in text.chars() {
+        if "\\.[]{}()*+?^$|".contains(letter) {
+            pattern.push('\\');
+        }
+        pattern.push(letter);
+    }
+    pattern
+}
+
+/// `-o`: prints each match in a line on a line of its own.
 fn print_matches(
     out: &mut String,
     regexes: &[Regex],
     line: &str,
-    start: &str,
+    prefix: &str,
     allowance: &Allowance,
 ) {
     let mut from = 0;
     while from <= line.len()
         && allowance.fits(out.len())
-        && let Some(found) = regexes
+        && let Some(captures) = regexes
             .iter()
             .find_map(|regex| regex.find(line, from, allowance))
-        && let Some(Some((begin, end))) = found.first().copied()
+        && let Some(Some((begin, end))) = captures.first().copied()
     {
         from = end;
         if begin < end {
-            let _ = writeln!(out, "{start}{}", &line[begin..end]);
+            let _ = writeln!(out, "{prefix}{}", &line[begin..end]);
         } else {
+            // After an empty match, the search continues at the next character.
             from += line[end..].chars().next().map_or(1, char::len_utf8);
         }
     }
 }
 
-/// The matching lines with the context of `-A`, `-B` and `-C`.
-fn print_lines(
-    out: &mut String,
-    options: &ParsedOptions,
-    lines: &[&str],
-    chosen: &[usize],
-    name: &str,
-    allowance: &Allowance,
-) {
+/// Prints the selected lines with the context of `-A`, `-B` and `-C`.
+fn print_lines(io: &mut Io<'_>, file: &SearchedFile<'_>) {
+    let options = io.options;
     let around = number(options, "-C").unwrap_or(0);
     let before = number(options, "-B").unwrap_or(around);
     let after = number(options, "-A").unwrap_or(around);
-    // The first line that has not been printed.
-    let mut next = 0;
-    for at in chosen {
-        let first = at.saturating_sub(before).max(next);
-        if before.max(after) > 0 && next > 0 && first > next {
-            out.push_str("--\n");
-        }
-        next = at
+
+    let mut printed_end = 0;
+    for selected in &file.selected {
+        // The contexts of neighbours may overlap, but each line is printed only once.
+        let start = selected.saturating_sub(before).max(printed_end);
+        let end = selected
             .saturating_add(after)
             .saturating_add(1)
-            .min(lines.len())
-            .max(next);
-        for (index, line) in lines.iter().enumerate().take(next).skip(first) {
-            if !allowance.fits(out.len()) {
+            .min(file.lines.len());
+
+        let has_gap = printed_end > 0 && start > printed_end;
+        if has_gap && (before > 0 || after > 0) {
+            io.out.push_str("--\n");
+        }
+
+        for index in start..end {
+            if !io.has_room_for_output() {
                 return;
             }
-            let sign = if chosen.binary_search(&index).is_ok() {
-                ':'
-            } else {
-                '-'
-            };
-            if !name.is_empty() {
-                let _ = write!(out, "{name}{sign}");
-            }
-            if options.has("-n") {
-                let _ = write!(out, "{}{sign}", index + 1);
-            }
-            let _ = writeln!(out, "{line}");
+            print_line(io, file, index);
         }
+        printed_end = end;
     }
 }
 
-/// The files in directories, by name.
+fn print_line(io: &mut Io<'_>, file: &SearchedFile<'_>, index: usize) {
+    let is_selected = file.selected.binary_search(&index).is_ok();
+    let sign = if is_selected { ':' } else { '-' };
+
+    if file.shows_name && !file.name.is_empty() {
+        let _ = write!(io.out, "{}{sign}", file.name);
+    }
+    if io.options.has("-n") {
+        let _ = write!(io.out, "{}{sign}", index + 1);
+    }
+    let _ = writeln!(io.out, "{}", file.lines[index]);
+}
+
+/// `-r`: replaces each directory among the names by the files below it.
 fn files_in(io: &Io<'_>, names: &[String]) -> Vec<String> {
+    /// The assumed size of a name in the list.
+    const NAME_BYTES: usize = 64;
+
     let here = [".".to_owned()];
     let names = if names.is_empty() { &here } else { names };
-    let mut all = Vec::new();
+    let mut files = Vec::new();
     for name in names {
-        if !io.pay_for_files() || !io.allowance.fits(all.len().saturating_mul(64)) {
+        if !io.pay_for_files() || !io.allowance.fits(files.len().saturating_mul(NAME_BYTES)) {
             break;
         }
+
         let path = io.path(name);
         if !io.files.is_directory(&path) {
-            all.push(name.clone());
+            files.push(name.clone());
             continue;
         }
+
         let inside = format!("{}/", path.trim_end_matches('/'));
-        let own = io.files.names().filter(|own| !own.ends_with('/'));
-        let own = own.filter_map(|own| own.strip_prefix(&inside));
-        all.extend(own.map(|own| match name.as_str() {
-            "." => own.to_owned(),
-            name => format!("{}/{own}", name.trim_end_matches('/')),
+        let relative_paths = io
+            .files
+            .names()
+            .filter(|path| !path.ends_with('/'))
+            .filter_map(|path| path.strip_prefix(&inside));
+        files.extend(relative_paths.map(|relative| match name.as_str() {
+            "." => relative.to_owned(),
+            name => format!("{}/{relative}", name.trim_end_matches('/')),
         }));
     }
-    all
+    files
 }

@@ -4,11 +4,15 @@
 //! ranges and `!`.
 
 use std::fmt::Write as _;
+use std::ops::Range;
 
 use super::Io;
-use super::regex::Regex;
+use super::regex::{Captures, Regex};
 use crate::base::budget::{Allowance, Expense};
 use crate::shell::PathChange;
+
+/// The work of trying one command on one line.
+const COMMAND_WORK: u64 = 4;
 
 struct SedCommand {
     from: Option<SedAddress>,
@@ -26,21 +30,43 @@ enum SedAddress {
 }
 
 enum SedAction {
-    Substitute {
-        regex: Regex,
-        text: String,
-        /// The first match to replace, and whether all later ones are replaced, too.
-        number: usize,
-        is_global: bool,
-        prints: bool,
+    /// `s`
+    Substitute(SedSubstitution),
+    /// `y`
+    Transliterate {
+        from: Vec<char>,
+        to: Vec<char>,
     },
-    Letters(Vec<char>, Vec<char>),
     Print,
     Delete,
     Quit,
-    Number,
-    /// `a`, `i`, `c`
-    Text(char, String),
+    /// `=`
+    PrintLineNumber,
+    Append(String),
+    Insert(String),
+    Change(String),
+}
+
+struct SedSubstitution {
+    regex: Regex,
+    replacement: String,
+    /// The first match to replace, counted from 1.
+    occurrence: usize,
+    /// Whether all later matches are replaced, too.
+    is_global: bool,
+    prints: bool,
+}
+
+/// The state of one line while the commands run on it.
+#[derive(Default)]
+struct SedCycle {
+    line: String,
+    line_number: usize,
+    is_last: bool,
+    /// The texts of `a` and `c`, which are printed after the line.
+    appended: String,
+    is_deleted: bool,
+    quits: bool,
 }
 
 pub(super) fn sed(io: &mut Io<'_>) -> u8 {
@@ -50,109 +76,95 @@ pub(super) fn sed(io: &mut Io<'_>) -> u8 {
         [script, names @ ..] => (script.clone(), names),
         [] => return io.refuse("no script is given"),
     };
-    let is_extended = options.has("-E");
-    let prints = !options.has("-n");
-    // With -i each file is edited separately.
     if options.has("-i") {
-        let mut code = 0;
-        for name in names {
-            if !io.pay_for_files() {
-                break;
-            }
-            let path = io.path(name);
-            if !io.allows(PathChange::Write, &path) {
-                continue;
-            }
-            let Some(text) = io.read_file(name) else {
-                code = 1;
-                continue;
-            };
-            let mut commands = match read(&script, is_extended, io.allowance) {
-                Ok(commands) => commands,
-                Err(why) => return io.refuse(why),
-            };
-            let edited = edit(&text, &mut commands, prints, io.allowance);
-            io.write_file(&path, edited);
-        }
-        return code;
+        return edit_in_place(io, &script, names);
     }
+
     let (text, code) = io.read_joined(names);
-    match read(&script, is_extended, io.allowance) {
-        Ok(mut commands) => io.out = edit(&text, &mut commands, prints, io.allowance),
+    match run_script(io, &script, &text) {
+        Ok(edited) => io.out = edited,
         Err(why) => return io.refuse(why),
     }
     code
 }
 
-fn edit(text: &str, commands: &mut [SedCommand], prints: bool, allowance: &Allowance) -> String {
+/// `-i`: edits each file separately.
+fn edit_in_place(io: &mut Io<'_>, script: &str, names: &[String]) -> u8 {
+    let mut code = 0;
+    for name in names {
+        if !io.pay_for_files() {
+            break;
+        }
+        let path = io.path(name);
+        if !io.allows(PathChange::Write, &path) {
+            continue;
+        }
+
+        let Some(text) = io.read_file(name) else {
+            code = 1;
+            continue;
+        };
+        match run_script(io, script, &text) {
+            Ok(edited) => io.write_file(&path, edited),
+            Err(why) => return io.refuse(why),
+        }
+    }
+    code
+}
+
+fn run_script(io: &Io<'_>, script: &str, text: &str) -> Result<String, String> {
+    io.allowance.spend(Expense::work(script.len() as u64));
+    let mut parser = SedParser {
+        rest: script,
+        is_extended: io.options.has("-E"),
+        allowance: io.allowance,
+    };
+    let mut commands = parser.commands()?;
+
+    let prints_lines = !io.options.has("-n");
+    Ok(edit(text, &mut commands, prints_lines, io.allowance))
+}
+
+/// Runs the commands on each line of a text, and returns the output.
+fn edit(
+    text: &str,
+    commands: &mut [SedCommand],
+    prints_lines: bool,
+    allowance: &Allowance,
+) -> String {
     let lines: Vec<&str> = text.lines().collect();
     let mut out = String::new();
-    for (index, line) in lines.iter().enumerate() {
-        let is_last = index + 1 == lines.len();
-        let mut line = (*line).to_owned();
-        let (mut is_deleted, mut ends, mut behind) = (false, false, String::new());
+
+    for (index, &line) in lines.iter().enumerate() {
+        let mut cycle = SedCycle {
+            line: line.to_owned(),
+            line_number: index + 1,
+            is_last: index + 1 == lines.len(),
+            ..SedCycle::default()
+        };
+
         for command in &mut *commands {
-            let size = out.len() + behind.len() + line.len();
-            if !allowance.spend(Expense::work(4)) || !allowance.fits(size) {
+            let size = out.len() + cycle.appended.len() + cycle.line.len();
+            if !allowance.spend(Expense::work(COMMAND_WORK)) || !allowance.fits(size) {
                 return String::new();
             }
-            if command.applies(index + 1, is_last, &line, allowance) == command.is_negated {
-                continue;
+            if command.addresses(&cycle, allowance) != command.is_negated {
+                cycle.apply(&command.action, &mut out, allowance);
             }
-            match &command.action {
-                SedAction::Substitute {
-                    regex,
-                    text,
-                    number,
-                    is_global,
-                    prints,
-                } => {
-                    if let Some(new) = replaced(&line, regex, text, *number, *is_global, allowance)
-                    {
-                        line = new;
-                        if *prints {
-                            let _ = writeln!(out, "{line}");
-                        }
-                    }
-                }
-                SedAction::Letters(from, to) => {
-                    if !allowance.spend_product(line.len(), from.len() + 8) {
-                        continue;
-                    }
-                    let new = line.chars().map(|letter| {
-                        let at = from.iter().position(|own| *own == letter);
-                        at.and_then(|at| to.get(at)).copied().unwrap_or(letter)
-                    });
-                    line = new.collect();
-                }
-                SedAction::Print => {
-                    let _ = writeln!(out, "{line}");
-                }
-                SedAction::Number => {
-                    let _ = writeln!(out, "{}", index + 1);
-                }
-                SedAction::Delete => is_deleted = true,
-                SedAction::Quit => ends = true,
-                SedAction::Text('i', text) => {
-                    let _ = writeln!(out, "{text}");
-                }
-                SedAction::Text(letter, text) => {
-                    let _ = writeln!(behind, "{text}");
-                    is_deleted |= *letter == 'c';
-                }
-            }
-            if is_deleted || ends {
+            if cycle.is_deleted || cycle.quits {
                 break;
             }
         }
-        if prints && !is_deleted {
-            let _ = writeln!(out, "{line}");
+
+        if prints_lines && !cycle.is_deleted {
+            push_line(&mut out, &cycle.line);
         }
-        out += &behind;
-        if ends {
+        out += &cycle.appended;
+        if cycle.quits {
             break;
         }
     }
+
     // A missing newline at the end stays missing.
     if !text.ends_with('\n') && out.ends_with('\n') {
         out.pop();
@@ -160,157 +172,233 @@ fn edit(text: &str, commands: &mut [SedCommand], prints: bool, allowance: &Allow
     out
 }
 
-/// Replaces the matches in a line; `None` if nothing matches.
-fn replaced(
-    line: &str,
-    regex: &Regex,
-    text: &str,
-    number: usize,
-    is_global: bool,
-    allowance: &Allowance,
-) -> Option<String> {
-    let (mut new, mut from, mut copied, mut count) = (String::new(), 0, 0, 0);
-    let (mut has_changed, mut last) = (false, None);
-    while let Some(found) = regex.find(line, from, allowance) {
-        let Some((begin, end)) = found[0] else { break };
-        // There is no empty match right after another match.
-        let is_real = begin < end || last != Some(begin);
-        last = Some(end);
-        count += usize::from(is_real);
-        if is_real && count >= number {
-            has_changed = true;
-            new += &line[copied..begin];
-            copied = end;
-            let mut letters = text.chars();
-            allowance.spend(Expense::work(text.len() as u64));
-            while let Some(letter) = letters.next().filter(|_| allowance.fits(new.len())) {
-                let group = match letter {
-                    '&' => 0,
-                    '\\' => match letters.next() {
-                        Some(digit @ '0'..='9') => digit as usize - '0' as usize,
-                        Some('n') => {
-                            new.push('\n');
-                            continue;
-                        }
-                        Some('t') => {
-                            new.push('\t');
-                            continue;
-                        }
-                        other => {
-                            new.extend(other);
-                            continue;
-                        }
-                    },
-                    letter => {
-                        new.push(letter);
-                        continue;
+fn push_line(out: &mut String, line: &str) {
+    out.push_str(line);
+    out.push('\n');
+}
+
+impl SedCycle {
+    fn apply(&mut self, action: &SedAction, out: &mut String, allowance: &Allowance) {
+        match action {
+            SedAction::Substitute(substitution) => {
+                if let Some(edited) = substitution.replace_in(&self.line, allowance) {
+                    self.line = edited;
+                    if substitution.prints {
+                        push_line(out, &self.line);
                     }
-                };
-                if let Some(Some((begin, end))) = found.get(group) {
-                    new += &line[*begin..*end];
                 }
             }
-            if !is_global {
+            SedAction::Transliterate { from, to } => {
+                if allowance.spend_product(self.line.len(), from.len() + 8) {
+                    self.line = transliterate(&self.line, from, to);
+                }
+            }
+            SedAction::Print => push_line(out, &self.line),
+            SedAction::PrintLineNumber => {
+                let _ = writeln!(out, "{}", self.line_number);
+            }
+            SedAction::Delete => self.is_deleted = true,
+            SedAction::Quit => self.quits = true,
+            SedAction::Insert(text) => push_line(out, text),
+            SedAction::Append(text) => push_line(&mut self.appended, text),
+            SedAction::Change(text) => {
+                push_line(&mut self.appended, text);
+                self.is_deleted = true;
+            }
+        }
+    }
+}
+
+fn transliterate(line: &str, from: &[char], to: &[char]) -> String {
+    let replacement = |letter: char| {
+        let index = from.iter().position(|it| *it == letter)?;
+        to.get(index).copied()
+    };
+    line.chars()
+        .map(|letter| replacement(letter).unwrap_or(letter))
+        .collect()
+}
+
+impl SedSubstitution {
+    /// Replaces the matches in a line; `None` if nothing is replaced.
+    fn replace_in(&self, line: &str, allowance: &Allowance) -> Option<String> {
+        let mut edited = String::new();
+        let mut copied_end = 0;
+        let mut has_changed = false;
+
+        for (index, (range, captures)) in self.matches(line, allowance).enumerate() {
+            if index + 1 < self.occurrence {
+                continue;
+            }
+
+            edited += &line[copied_end..range.start];
+            self.push_replacement(line, &captures, &mut edited, allowance);
+            copied_end = range.end;
+            has_changed = true;
+            if !self.is_global {
                 break;
             }
         }
-        // After an empty match, the search continues at the next character.
-        let step = line[end..].chars().next().map_or(1, char::len_utf8);
-        from = if end > begin { end } else { end + step };
-        if from > line.len() {
-            break;
+
+        edited += &line[copied_end..];
+        allowance.spend(Expense::work(edited.len() as u64));
+        has_changed.then_some(edited)
+    }
+
+    /// The matches in a line from left to right, each with its groups.
+    fn matches(
+        &self,
+        line: &str,
+        allowance: &Allowance,
+    ) -> impl Iterator<Item = (Range<usize>, Captures)> {
+        let mut search_from = 0;
+        let mut previous_end = None;
+
+        std::iter::from_fn(move || {
+            while search_from <= line.len() {
+                let captures = self.regex.find(line, search_from, allowance)?;
+                let (start, end) = captures[0]?;
+                let is_empty = start == end;
+
+                // After an empty match, the search continues at the next character.
+                search_from = end;
+                if is_empty {
+                    search_from += line[end..].chars().next().map_or(1, char::len_utf8);
+                }
+
+                // There is no empty match right after another match.
+                if !is_empty || previous_end != Some(start) {
+                    previous_end = Some(end);
+                    return Some((start..end, captures));
+                }
+            }
+            None
+        })
+    }
+
+    /// Appends the replacement for a match, in which `&` and `\1` stand for its groups.
+    fn push_replacement(
+        &self,
+        line: &str,
+        captures: &Captures,
+        out: &mut String,
+        allowance: &Allowance,
+    ) {
+        allowance.spend(Expense::work(self.replacement.len() as u64));
+        let group = |number: usize| match captures.get(number) {
+            Some(&Some((start, end))) => &line[start..end],
+            _ => "",
+        };
+
+        let mut letters = self.replacement.chars();
+        while let Some(letter) = letters.next()
+            && allowance.fits(out.len())
+        {
+            match letter {
+                '&' => out.push_str(group(0)),
+                '\\' => match letters.next() {
+                    Some(digit @ '0'..='9') => out.push_str(group(digit as usize - '0' as usize)),
+                    Some('n') => out.push('\n'),
+                    Some('t') => out.push('\t'),
+                    other => out.extend(other),
+                },
+                _ => out.push(letter),
+            }
         }
     }
-    new += &line[copied..];
-    allowance.spend(Expense::work(new.len() as u64));
-    has_changed.then_some(new)
 }
 
 impl SedCommand {
-    fn applies(&mut self, number: usize, is_last: bool, line: &str, allowance: &Allowance) -> bool {
-        let is_at = |place: &SedAddress| match place {
-            SedAddress::Line(own) => *own == number,
-            SedAddress::Last => is_last,
-            SedAddress::Match(regex) => regex.is_match(line, allowance),
+    /// Whether the addresses select a line. Also enters or leaves the range between them.
+    fn addresses(&mut self, cycle: &SedCycle, allowance: &Allowance) -> bool {
+        let is_at = |address: &SedAddress| match address {
+            SedAddress::Line(number) => *number == cycle.line_number,
+            SedAddress::Last => cycle.is_last,
+            SedAddress::Match(regex) => regex.is_match(&cycle.line, allowance),
         };
         let Some(from) = &self.from else { return true };
         let Some(to) = &self.to else {
             return is_at(from);
         };
+
         if self.is_inside {
             self.is_inside = !is_at(to);
             return true;
         }
+
+        // A range whose last line has already come selects only its first line.
         let begins = is_at(from);
-        let is_over = matches!(to, SedAddress::Line(to) if *to <= number);
+        let is_over = matches!(to, SedAddress::Line(last) if *last <= cycle.line_number);
         self.is_inside = begins && !is_over;
         begins
     }
 }
 
-fn read(script: &str, is_extended: bool, allowance: &Allowance) -> Result<Vec<SedCommand>, String> {
-    allowance.spend(Expense::work(script.len() as u64));
-    let mut commands = Vec::new();
-    let mut rest = script;
-    loop {
-        rest = rest.trim_start_matches([' ', '\t', '\n', ';', '}']);
-        if rest.is_empty() {
-            return Ok(commands);
+struct SedParser<'s> {
+    rest: &'s str,
+    is_extended: bool,
+    allowance: &'s Allowance,
+}
+
+impl<'s> SedParser<'s> {
+    fn commands(&mut self) -> Result<Vec<SedCommand>, String> {
+        let mut commands = Vec::new();
+        loop {
+            self.rest = self.rest.trim_start_matches([' ', '\t', '\n', ';', '}']);
+            if self.rest.is_empty() {
+                return Ok(commands);
+            }
+            commands.push(self.command()?);
         }
-        let from = place(&mut rest, is_extended, allowance)?;
-        let mut to = None;
-        if let Some(after) = rest.strip_prefix(',') {
-            rest = after;
-            to = place(&mut rest, is_extended, allowance)?;
+    }
+
+    fn command(&mut self) -> Result<SedCommand, String> {
+        let from = self.address()?;
+        let to = if self.eat(',') { self.address()? } else { None };
+
+        self.rest = self.rest.trim_start();
+        let is_negated = self.rest.starts_with('!');
+        self.rest = self.rest.trim_start_matches(['!', ' ']);
+
+        Ok(SedCommand {
+            from,
+            to,
+            is_negated,
+            action: self.action()?,
+            is_inside: false,
+        })
+    }
+
+    fn address(&mut self) -> Result<Option<SedAddress>, String> {
+        if self.eat('$') {
+            return Ok(Some(SedAddress::Last));
         }
-        rest = rest.trim_start();
-        let is_negated = rest.starts_with('!');
-        rest = rest.trim_start_matches(['!', ' ']);
-        let letter = rest.chars().next().ok_or("missing command")?;
-        rest = &rest[letter.len_utf8()..];
-        let action = match letter {
+        if self.eat('/') {
+            let pattern = self.take_until('/').ok_or("unterminated address regex")?;
+            let regex = Regex::parse(&pattern, self.is_extended, false, self.allowance)?;
+            return Ok(Some(SedAddress::Match(regex)));
+        }
+
+        let digits = self.take_while(char::is_ascii_digit);
+        Ok(digits.parse().ok().map(SedAddress::Line))
+    }
+
+    fn action(&mut self) -> Result<SedAction, String> {
+        let action = match self.next_char().ok_or("missing command")? {
+            // A text takes the rest of its line, so no characters can be left over.
+            'a' => return Ok(SedAction::Append(self.text())),
+            'i' => return Ok(SedAction::Insert(self.text())),
+            'c' => return Ok(SedAction::Change(self.text())),
             'p' => SedAction::Print,
             'd' => SedAction::Delete,
             'q' => SedAction::Quit,
-            '=' => SedAction::Number,
-            'a' | 'i' | 'c' => {
-                let (text, after) = rest.split_once('\n').unwrap_or((rest, ""));
-                let (text, after) = match text.trim_start().strip_prefix('\\') {
-                    // In the POSIX form, the text is on the next line.
-                    Some("") => after.split_once('\n').unwrap_or((after, "")),
-                    Some(text) => (text, after),
-                    None => (text.trim_start(), after),
-                };
-                rest = after;
-                SedAction::Text(letter, text.to_owned())
-            }
-            's' | 'y' => {
-                let separator = rest.chars().next().ok_or("unterminated `s' command")?;
-                rest = &rest[separator.len_utf8()..];
-                let pattern = until(&mut rest, separator).ok_or("unterminated `s' command")?;
-                let text = until(&mut rest, separator).ok_or("unterminated `s' command")?;
-                if letter == 'y' {
-                    SedAction::Letters(pattern.chars().collect(), text.chars().collect())
-                } else {
-                    let end = rest.find(|it: char| !it.is_ascii_alphanumeric());
-                    let (flags, after) = rest.split_at(end.unwrap_or(rest.len()));
-                    rest = after;
-                    if let Some(other) = flags.chars().find(|it| !"gpiI0123456789".contains(*it)) {
-                        return Err(format!("unknown option to `s': {other}"));
-                    }
-                    let digits: String = flags.chars().filter(char::is_ascii_digit).collect();
-                    SedAction::Substitute {
-                        regex: Regex::parse(
-                            &pattern,
-                            is_extended,
-                            flags.contains(['i', 'I']),
-                            allowance,
-                        )?,
-                        text,
-                        number: digits.parse().unwrap_or(1),
-                        is_global: flags.contains('g'),
-                        prints: flags.contains('p'),
-                    }
+            '=' => SedAction::PrintLineNumber,
+            's' => SedAction::Substitute(self.substitution()?),
+            'y' => {
+                let (from, to) = self.operands()?;
+                SedAction::Transliterate {
+                    from: from.chars().collect(),
+                    to: to.chars().collect(),
                 }
             }
             other => {
@@ -319,62 +407,95 @@ fn read(script: &str, is_extended: bool, allowance: &Allowance) -> Result<Vec<Se
                 ));
             }
         };
-        commands.push(SedCommand {
-            from,
-            to,
-            is_negated,
-            action,
-            is_inside: false,
-        });
-        if !matches!(letter, 'a' | 'i' | 'c')
-            && !rest.trim_start_matches(' ').starts_with([';', '\n', '}'])
-            && !rest.trim().is_empty()
-        {
+
+        let is_at_separator = self
+            .rest
+            .trim_start_matches(' ')
+            .starts_with([';', '\n', '}']);
+        if !is_at_separator && !self.rest.trim().is_empty() {
             return Err("extra characters after command".to_owned());
         }
+        Ok(action)
     }
-}
 
-fn place(
-    rest: &mut &str,
-    is_extended: bool,
-    allowance: &Allowance,
-) -> Result<Option<SedAddress>, String> {
-    if let Some(after) = rest.strip_prefix('$') {
-        *rest = after;
-        return Ok(Some(SedAddress::Last));
-    }
-    if let Some(after) = rest.strip_prefix('/') {
-        *rest = after;
-        let pattern = until(rest, '/').ok_or("unterminated address regex")?;
-        return Ok(Some(SedAddress::Match(Regex::parse(
-            &pattern,
-            is_extended,
-            false,
-            allowance,
-        )?)));
-    }
-    let end = rest.find(|letter: char| !letter.is_ascii_digit());
-    let (digits, after) = rest.split_at(end.unwrap_or(rest.len()));
-    *rest = after;
-    Ok(digits.parse().ok().map(SedAddress::Line))
-}
-
-/// Takes the text before a separator. A backslash escapes the separator.
-fn until(rest: &mut &str, separator: char) -> Option<String> {
-    let mut text = String::new();
-    let mut letters = rest.chars();
-    loop {
-        match letters.next()? {
-            '\\' => match letters.next()? {
-                letter if letter == separator => text.push(letter),
-                letter => text.extend(['\\', letter]),
-            },
-            letter if letter == separator => {
-                *rest = letters.as_str();
-                return Some(text);
-            }
-            letter => text.push(letter),
+    /// Reads the text of `a`, `i` or `c`.
+    fn text(&mut self) -> String {
+        let line = self.take_line().trim_start();
+        match line.strip_prefix('\\') {
+            // In the POSIX form, the text is on the next line.
+            Some("") => self.take_line().to_owned(),
+            Some(text) => text.to_owned(),
+            None => line.to_owned(),
         }
+    }
+
+    fn substitution(&mut self) -> Result<SedSubstitution, String> {
+        let (pattern, replacement) = self.operands()?;
+        let flags = self.take_while(char::is_ascii_alphanumeric);
+        if let Some(other) = flags.chars().find(|it| !"gpiI0123456789".contains(*it)) {
+            return Err(format!("unknown option to `s': {other}"));
+        }
+
+        let ignores_case = flags.contains(['i', 'I']);
+        let digits: String = flags.chars().filter(char::is_ascii_digit).collect();
+        Ok(SedSubstitution {
+            regex: Regex::parse(&pattern, self.is_extended, ignores_case, self.allowance)?,
+            replacement,
+            occurrence: digits.parse().unwrap_or(1),
+            is_global: flags.contains('g'),
+            prints: flags.contains('p'),
+        })
+    }
+
+    /// Reads the `/FROM/TO/` of `s` or `y`. Any character may take the place of the slash.
+    fn operands(&mut self) -> Result<(String, String), String> {
+        const UNTERMINATED: &str = "unterminated `s' command";
+
+        let separator = self.next_char().ok_or(UNTERMINATED)?;
+        let from = self.take_until(separator).ok_or(UNTERMINATED)?;
+        let to = self.take_until(separator).ok_or(UNTERMINATED)?;
+        Ok((from, to))
+    }
+
+    /// Takes the text before a separator. A backslash escapes the separator.
+    fn take_until(&mut self, separator: char) -> Option<String> {
+        let mut text = String::new();
+        loop {
+            match self.next_char()? {
+                '\\' => match self.next_char()? {
+                    letter if letter == separator => text.push(letter),
+                    letter => text.extend(['\\', letter]),
+                },
+                letter if letter == separator => return Some(text),
+                letter => text.push(letter),
+            }
+        }
+    }
+
+    fn take_line(&mut self) -> &'s str {
+        let (line, after) = self.rest.split_once('\n').unwrap_or((self.rest, ""));
+        self.rest = after;
+        line
+    }
+
+    fn take_while(&mut self, is_wanted: fn(&char) -> bool) -> &'s str {
+        let end = self.rest.find(|letter: char| !is_wanted(&letter));
+        let (taken, after) = self.rest.split_at(end.unwrap_or(self.rest.len()));
+        self.rest = after;
+        taken
+    }
+
+    fn next_char(&mut self) -> Option<char> {
+        let letter = self.rest.chars().next()?;
+        self.rest = &self.rest[letter.len_utf8()..];
+        Some(letter)
+    }
+
+    fn eat(&mut self, letter: char) -> bool {
+        let is_next = self.rest.starts_with(letter);
+        if is_next {
+            self.next_char();
+        }
+        is_next
     }
 }

@@ -9,6 +9,14 @@ use crate::shell::Snag;
 use crate::shell::parse::is_name;
 use crate::shell::state::ShellOptions;
 
+/// The exit code for a script or a job that does not exist.
+const NOT_FOUND: u8 = 127;
+/// The minimum interval of the real `watch`.
+const WATCH_INTERVAL_MIN_NS: u64 = 100_000_000;
+/// `env` with a program: exports the assignments among the arguments, and runs the rest.
+const ENV_SCRIPT: &str = "for w; do shift; case $w in *=*) export \"$w\";; *) break;; esac; done; \
+    exec \"$w\" \"$@\"";
+
 pub(super) fn succeed(_: &mut Io<'_>) -> u8 {
     0
 }
@@ -28,30 +36,39 @@ pub(super) fn whoami(io: &mut Io<'_>) -> u8 {
         .user
         .as_deref()
         .and_then(|user| user.split(':').next());
-    io.out += user.filter(|user| *user != "0").unwrap_or("root");
+    io.out += match user {
+        None | Some("0") => "root",
+        Some(name) => name,
+    };
     io.out.push('\n');
     0
 }
 
 pub(super) fn hostname(io: &mut Io<'_>) -> u8 {
-    let name = io.files.read("/etc/hostname");
-    let name = name.map_or("localhost", |name| name.trim_end());
-    let said = match io.arguments {
-        [] if !io.options.has("-i") => Some(name),
-        [] => {
-            let hosts = io.files.read("/etc/hosts").map_or("", |hosts| hosts);
-            hosts.lines().find_map(|line| {
-                let mut words = line.split_whitespace();
-                words.next().filter(|_| words.any(|it| it == name))
-            })
-        }
-        _ => return io.refuse("only -i is simulated, and no other names"),
-    };
-    let Some(said) = said.map(str::to_owned) else {
+    if !io.arguments.is_empty() {
+        return io.refuse("only -i is simulated, and no other names");
+    }
+
+    let name = io
+        .files
+        .read("/etc/hostname")
+        .map_or("localhost", |name| name.trim_end());
+    if !io.options.has("-i") {
+        let _ = writeln!(io.out, "{name}");
+        return 0;
+    }
+
+    let hosts = io.files.read("/etc/hosts").map_or("", |hosts| hosts);
+    let address = hosts.lines().find_map(|line| {
+        let mut words = line.split_whitespace();
+        let address = words.next()?;
+        words.any(|it| it == name).then_some(address)
+    });
+    let Some(address) = address else {
         return io
             .refuse("the address of a container outside of overlay networks is not simulated");
     };
-    let _ = writeln!(io.out, "{said}");
+    let _ = writeln!(io.out, "{address}");
     0
 }
 
@@ -62,6 +79,7 @@ pub(super) fn sleep(io: &mut Io<'_>) -> u8 {
         io.next = Some(ShellEffect::Sleep(None));
         return 0;
     }
+
     let mut sum_ns = 0_u64;
     for time in io.arguments {
         let Some(ns) = seconds_ns(time) else {
@@ -72,6 +90,7 @@ pub(super) fn sleep(io: &mut Io<'_>) -> u8 {
     if io.arguments.is_empty() {
         return io.complain("missing operand");
     }
+
     io.next = (sum_ns > 0).then_some(ShellEffect::Sleep(Some(sum_ns)));
     0
 }
@@ -81,7 +100,7 @@ pub(super) fn wait(io: &mut Io<'_>) -> u8 {
         match job.parse::<u32>() {
             // `$!` is always 1.
             Ok(1) => {}
-            Ok(_) => return 127,
+            Ok(_) => return NOT_FOUND,
             Err(_) if matches!(job.as_str(), "%1" | "%%" | "%+") => {}
             Err(_) => {
                 return io.refuse(format!(
@@ -90,22 +109,25 @@ pub(super) fn wait(io: &mut Io<'_>) -> u8 {
             }
         }
     }
+
     io.next = Some(ShellEffect::Wait);
     0
 }
 
 pub(super) fn trap(io: &mut Io<'_>) -> u8 {
-    if let Some((handler, signals)) = io.arguments.split_first()
-        && signals
-            .iter()
-            .any(|signal| matches!(signal.as_str(), "TERM" | "SIGTERM" | "15"))
+    let Some((handler, signals)) = io.arguments.split_first() else {
+        return 0;
+    };
+
+    if signals
+        .iter()
+        .any(|signal| matches!(signal.as_str(), "TERM" | "SIGTERM" | "15"))
     {
         // A signal handler matters only if it ends the process.
         io.shell.hears_sigterm = handler.contains("exit");
     }
-    if let Some((handler, signals)) = io.arguments.split_first()
-        && signals.iter().any(|it| it == "EXIT" || it == "0")
-    {
+
+    if signals.iter().any(|it| it == "EXIT" || it == "0") {
         match crate::shell::parse(handler) {
             Ok(script) => io.shell.on_exit = (handler != "-").then(|| script.into()),
             Err(error) => return io.refuse(error.message),
@@ -125,17 +147,22 @@ pub(super) fn exit(io: &mut Io<'_>) -> u8 {
     }
 }
 
+/// `break` and `continue`
 pub(super) fn leave(io: &mut Io<'_>) -> u8 {
     let loops = io.arguments.first().map_or(Ok(1), |text| text.parse());
     let Ok(loops) = loops else {
         return io.complain("a number is needed");
     };
-    io.next = Some(ShellEffect::Leave(loops, io.name == "continue"));
+
+    io.next = Some(match io.name {
+        "continue" => ShellEffect::Continue { loops },
+        _ => ShellEffect::Break { loops },
+    });
     0
 }
 
 /// Applies the options of `set` or `sh`. The error is the exit code.
-fn switched(io: &mut Io<'_>, mut options: ShellOptions) -> Result<ShellOptions, u8> {
+fn apply_options(io: &mut Io<'_>, mut options: ShellOptions) -> Result<ShellOptions, u8> {
     for (name, value) in io.options.all() {
         let option = match (&name[1..], value) {
             ("e", _) | ("o", "errexit") => &mut options.exits_on_error,
@@ -156,10 +183,11 @@ fn after_dash(operands: &[String]) -> &[String] {
 }
 
 pub(super) fn set(io: &mut Io<'_>) -> u8 {
-    io.shell.options = match switched(io, io.shell.options) {
+    io.shell.options = match apply_options(io, io.shell.options) {
         Ok(options) => options,
         Err(code) => return code,
     };
+
     let values = match (io.options.has("--"), after_dash(io.arguments)) {
         (true, _) => io.arguments,
         (false, []) => return 0,
@@ -175,11 +203,11 @@ pub(super) fn shift(io: &mut Io<'_>) -> u8 {
         .arguments
         .first()
         .map_or(Ok(1), |text| text.parse::<usize>());
-    let mut all = io.shell.arguments.to_vec();
+    let mut arguments = io.shell.arguments.to_vec();
     match count {
-        Ok(count) if count < all.len() => {
-            all.drain(1..=count);
-            io.shell.arguments = all.into();
+        Ok(count) if count < arguments.len() => {
+            arguments.drain(1..=count);
+            io.shell.arguments = arguments.into();
             0
         }
         _ => io.complain("can't shift that many"),
@@ -193,6 +221,7 @@ pub(super) fn export(io: &mut Io<'_>) -> u8 {
         }
         return 0;
     }
+
     for argument in io.arguments {
         let (name, value) = match argument.split_once('=') {
             Some((name, value)) => (name, Some(value)),
@@ -201,6 +230,7 @@ pub(super) fn export(io: &mut Io<'_>) -> u8 {
         if !is_name(name) {
             return io.complain(format!("`{argument}': not a valid identifier"));
         }
+
         if let Some(value) = value {
             io.shell.set(name, value);
         }
@@ -210,8 +240,12 @@ pub(super) fn export(io: &mut Io<'_>) -> u8 {
 }
 
 pub(super) fn unset(io: &mut Io<'_>) -> u8 {
-    // There are no functions.
-    for name in io.arguments.iter().filter(|_| !io.options.has("-f")) {
+    // `-f` removes functions, of which there are none.
+    if io.options.has("-f") {
+        return 0;
+    }
+
+    for name in io.arguments {
         io.shell.unset(name);
     }
     0
@@ -221,9 +255,10 @@ pub(super) fn printenv(io: &mut Io<'_>) -> u8 {
     if io.arguments.is_empty() {
         return env(io);
     }
+
     let mut code = 0;
     for name in io.arguments {
-        if !io.goes_on() {
+        if !io.has_room_for_output() {
             break;
         }
         match io.shell.exported(name) {
@@ -247,17 +282,17 @@ pub(super) fn env(io: &mut Io<'_>) -> u8 {
     if let Some(option) = program.first().filter(|word| word.starts_with('-')) {
         return io.refuse(format!("{option} is not simulated"));
     }
+
     if !program.is_empty() {
-        // The shell sets variables for a single program.
-        let script = "for w; do shift; case $w in *=*) export \"$w\";; *) break;; esac; done; exec \"$w\" \"$@\"";
-        let arguments = [&["env".to_owned()], io.arguments].concat();
-        io.next = Some(ShellEffect::Script(
-            script.to_owned(),
-            arguments,
-            ShellOptions::default(),
-        ));
+        // In a new shell, the variables are set for this program only.
+        io.next = Some(ShellEffect::Script {
+            text: ENV_SCRIPT.to_owned(),
+            arguments: [&["env".to_owned()], io.arguments].concat(),
+            options: ShellOptions::default(),
+        });
         return 0;
     }
+
     for (name, value) in io.shell.environment() {
         let _ = writeln!(io.out, "{name}={value}");
     }
@@ -268,27 +303,37 @@ pub(super) fn env(io: &mut Io<'_>) -> u8 {
 }
 
 pub(super) fn sh(io: &mut Io<'_>) -> u8 {
-    let options = match switched(io, ShellOptions::default()) {
+    let options = match apply_options(io, ShellOptions::default()) {
         Ok(options) => options,
         Err(code) => return code,
     };
-    let (rest, has_command) = (after_dash(io.arguments), io.options.has("-c"));
-    let own = vec![io.name.to_owned()];
-    let (text, arguments) = match (rest, has_command) {
-        ([], true) => return io.reject("-c requires an argument"),
-        ([script], true) => (script.clone(), own),
-        ([script, rest @ ..], true) => (script.clone(), rest.to_vec()),
-        ([name, ..], false) => match io.read_script(name) {
-            Some(text) => (text.to_string(), rest.to_vec()),
-            None => return 127,
-        },
-        ([], false) if io.is_input_open.is_some() => {
-            io.next = Some(ShellEffect::Converse(options));
-            return 0;
+
+    // The arguments of the new shell begin with `$0`.
+    let operands = after_dash(io.arguments);
+    let (text, arguments) = if io.options.has("-c") {
+        match operands {
+            [] => return io.reject("-c requires an argument"),
+            [script] => (script.clone(), vec![io.name.to_owned()]),
+            [script, arguments @ ..] => (script.clone(), arguments.to_vec()),
         }
-        ([], false) => (io.read_input(), own),
+    } else if let Some(file) = operands.first() {
+        let Some(text) = io.read_script(file) else {
+            return NOT_FOUND;
+        };
+        (text.to_string(), operands.to_vec())
+    } else if io.is_input_open.is_some() {
+        // The commands arrive while the shell runs.
+        io.next = Some(ShellEffect::Interactive(options));
+        return 0;
+    } else {
+        (io.read_input(), vec![io.name.to_owned()])
     };
-    io.next = Some(ShellEffect::Script(text, arguments, options));
+
+    io.next = Some(ShellEffect::Script {
+        text,
+        arguments,
+        options,
+    });
     0
 }
 
@@ -345,54 +390,63 @@ pub(super) fn which(io: &mut Io<'_>) -> u8 {
 }
 
 pub(super) fn read(io: &mut Io<'_>) -> u8 {
-    let options = io.options;
-    let line = io.read_line();
-    let code = u8::from(!line.as_ref().is_some_and(|line| line.ends_with('\n')));
-    let line = line.unwrap_or_default();
+    let line = io.read_line().unwrap_or_default();
     let separators = io.shell.value("IFS").unwrap_or(" \t\n").to_owned();
     if !io.allowance.spend_product(line.len(), separators.len()) {
         return 1;
     }
-    let is_separator = |letter: char| separators.contains(letter);
-    let is_blank = |letter: char| is_separator(letter) && letter.is_whitespace();
-    let mut rest = line.trim_end_matches('\n').trim_matches(is_blank);
-    let names = match options.operands.as_slice() {
-        [] => &["REPLY".to_owned()],
-        names => names,
+
+    let (last_name, other_names) = match io.arguments {
+        [] => ("REPLY", io.arguments),
+        [others @ .., last] => (last.as_str(), others),
     };
-    for (index, name) in names.iter().enumerate() {
-        let value = match rest.find(is_separator).filter(|_| index + 1 < names.len()) {
-            Some(end) => {
-                let value = &rest[..end];
-                let after = rest[end..].trim_start_matches(is_blank);
-                let has_sign = after.len() == rest.len() - end;
-                rest = if has_sign {
-                    after.strip_prefix(is_separator).unwrap_or(after)
-                } else {
-                    after
-                };
-                value
-            }
-            None => std::mem::take(&mut rest),
-        };
-        io.shell.set(name, value);
+
+    // Each variable gets one field, and the last one gets all that is left.
+    let mut unread = line
+        .trim_end_matches('\n')
+        .trim_matches(|letter| is_blank_separator(letter, &separators));
+    for name in other_names {
+        let (field, after) = split_first_field(unread, &separators);
+        io.shell.set(name, field);
+        unread = after;
     }
-    code
+    io.shell.set(last_name, unread);
+
+    let is_at_end_of_input = !line.ends_with('\n');
+    u8::from(is_at_end_of_input)
+}
+
+fn is_blank_separator(letter: char, separators: &str) -> bool {
+    separators.contains(letter) && letter.is_whitespace()
+}
+
+/// Splits a text at its first separator. A run of blank separators counts as one.
+fn split_first_field<'t>(text: &'t str, separators: &str) -> (&'t str, &'t str) {
+    let Some((field, after)) = text.split_once(|letter| separators.contains(letter)) else {
+        return (text, "");
+    };
+
+    let is_blank = |letter: char| is_blank_separator(letter, separators);
+    if text[field.len()..].starts_with(is_blank) {
+        (field, after.trim_start_matches(is_blank))
+    } else {
+        (field, after)
+    }
 }
 
 pub(super) fn watch(io: &mut Io<'_>) -> u8 {
     let time = io.options.value("-n").unwrap_or("2");
-    let Some(every_ns) = seconds_ns(time) else {
+    let Some(interval_ns) = seconds_ns(time) else {
         return io.complain(format!("failed to parse argument: '{time}'"));
     };
     if io.arguments.is_empty() {
         return io.refuse("usage: watch [-n SEC] COMMAND...");
     }
-    // The minimum interval of the real program.
-    io.next = Some(ShellEffect::Watch(
-        io.arguments.join(" "),
-        every_ns.max(100_000_000),
-    ));
+
+    io.next = Some(ShellEffect::Watch {
+        text: io.arguments.join(" "),
+        interval_ns: interval_ns.max(WATCH_INTERVAL_MIN_NS),
+    });
     0
 }
 
@@ -401,14 +455,16 @@ pub(super) fn test(io: &mut Io<'_>) -> u8 {
     if io.name == "[" && words.pop() != Some("]") {
         return io.reject("missing ']'");
     }
+
     for pair in words.windows(2) {
         if let ["-e" | "-f" | "-r" | "-s", name] = pair {
-            io.seek(name);
+            io.note_sought(name);
         }
     }
-    let mut rest = words.as_slice();
-    match either(io, &mut rest, 0) {
-        Ok(is_true) if rest.is_empty() => {
+
+    let mut unread = words.as_slice();
+    match test_or(io, &mut unread, 0) {
+        Ok(is_true) if unread.is_empty() => {
             let needs_file = words.iter().any(|it| ["-f", "-s"].contains(it));
             let missing = if needs_file {
                 io.missing_file()
@@ -418,8 +474,8 @@ pub(super) fn test(io: &mut Io<'_>) -> u8 {
             io.snag = missing.map(Snag::AbsentFile);
             u8::from(!is_true)
         }
-        Ok(_) => io.reject(format!("{}: unexpected operator", rest[0])),
-        Err(why) if is_unary_operator(rest) => io.refuse(why),
+        Ok(_) => io.reject(format!("{}: unexpected operator", unread[0])),
+        Err(why) if is_unary_operator(unread) => io.refuse(why),
         Err(why) => io.reject(why),
     }
 }
@@ -431,84 +487,97 @@ fn is_unary_operator(words: &[&str]) -> bool {
     )
 }
 
-fn either(io: &Io<'_>, rest: &mut &[&str], depth: usize) -> Result<bool, String> {
-    let mut is_true = both(io, rest, depth)?;
-    while let ["-o", after @ ..] = rest {
-        *rest = after;
-        is_true |= both(io, rest, depth)?;
+/// Evaluates and consumes the words of `A -o B ...`.
+fn test_or(io: &Io<'_>, unread: &mut &[&str], depth: usize) -> Result<bool, String> {
+    let mut is_true = test_and(io, unread, depth)?;
+    while let ["-o", after @ ..] = unread {
+        *unread = after;
+        is_true |= test_and(io, unread, depth)?;
     }
     Ok(is_true)
 }
 
-fn both(io: &Io<'_>, rest: &mut &[&str], depth: usize) -> Result<bool, String> {
-    let mut is_true = condition(io, rest, depth)?;
-    while let ["-a", after @ ..] = rest {
-        *rest = after;
-        is_true &= condition(io, rest, depth)?;
+/// Evaluates and consumes the words of `A -a B ...`, which binds more tightly than `-o`.
+fn test_and(io: &Io<'_>, unread: &mut &[&str], depth: usize) -> Result<bool, String> {
+    let mut is_true = test_primary(io, unread, depth)?;
+    while let ["-a", after @ ..] = unread {
+        *unread = after;
+        is_true &= test_primary(io, unread, depth)?;
     }
     Ok(is_true)
 }
 
-fn condition(io: &Io<'_>, rest: &mut &[&str], depth: usize) -> Result<bool, String> {
+/// Evaluates and consumes one condition: a comparison, a negation, a group or a unary test.
+fn test_primary(io: &Io<'_>, unread: &mut &[&str], depth: usize) -> Result<bool, String> {
     if depth > NESTING_MAX {
         io.allowance
             .refuse("stopped: `test` is over the limit of nesting, 64 levels");
         return Err(String::new());
     }
-    let number = |text: &str| {
-        let number = text.trim().parse::<i64>();
-        number.map_err(|_| format!("{text}: integer expression expected"))
-    };
-    let (is_true, after) = match *rest {
+
+    let (is_true, after) = match *unread {
         [] => (false, &[][..]),
-        [left, sign, right, after @ ..]
+        [left, operator, right, after @ ..]
             if matches!(
-                *sign,
+                *operator,
                 "=" | "==" | "!=" | "-eq" | "-ne" | "-lt" | "-le" | "-gt" | "-ge"
             ) =>
         {
-            let is_true = match *sign {
-                "=" | "==" => left == right,
-                "!=" => left != right,
-                "-eq" => number(left)? == number(right)?,
-                "-ne" => number(left)? != number(right)?,
-                "-lt" => number(left)? < number(right)?,
-                "-le" => number(left)? <= number(right)?,
-                "-gt" => number(left)? > number(right)?,
-                _ => number(left)? >= number(right)?,
-            };
-            (is_true, after)
+            (compare(left, operator, right)?, after)
         }
         ["!", after @ ..] if !after.is_empty() => {
-            *rest = after;
-            return condition(io, rest, depth + 1).map(|is_true| !is_true);
+            *unread = after;
+            return test_primary(io, unread, depth + 1).map(|is_true| !is_true);
         }
         ["(", after @ ..] if !after.is_empty() => {
-            *rest = after;
-            let is_true = either(io, rest, depth + 1)?;
-            let [")", after @ ..] = *rest else {
+            *unread = after;
+            let is_true = test_or(io, unread, depth + 1)?;
+            let [")", after @ ..] = *unread else {
                 return Err("closing paren expected".to_owned());
             };
             (is_true, after)
         }
-        [sign @ ("-n" | "-z"), operand, after @ ..] => {
-            (operand.is_empty() == (*sign == "-z"), after)
-        }
-        [sign, operand, after @ ..] if sign.len() == 2 && sign.starts_with('-') => {
-            let path = io.path(operand);
-            let content = io.files.read(&path);
-            let is_true = match *sign {
-                "-f" => content.is_some(),
-                "-s" => content.is_some_and(|content| !content.is_empty()),
-                "-d" => io.files.is_directory(&path),
-                "-e" | "-r" | "-w" => io.files.exists(&path),
-                "-x" => io.files.is_directory(&path) || find(operand).is_some(),
-                other => return Err(format!("{other} is not simulated")),
-            };
-            (is_true, after)
+        ["-n", operand, after @ ..] => (!operand.is_empty(), after),
+        ["-z", operand, after @ ..] => (operand.is_empty(), after),
+        [operator, operand, after @ ..] if operator.len() == 2 && operator.starts_with('-') => {
+            (test_file(io, operator, operand)?, after)
         }
         [word, after @ ..] => (!word.is_empty(), after),
     };
-    *rest = after;
+
+    *unread = after;
     Ok(is_true)
+}
+
+fn compare(left: &str, operator: &str, right: &str) -> Result<bool, String> {
+    let number = |text: &str| {
+        text.trim()
+            .parse::<i64>()
+            .map_err(|_| format!("{text}: integer expression expected"))
+    };
+
+    Ok(match operator {
+        "=" | "==" => left == right,
+        "!=" => left != right,
+        "-eq" => number(left)? == number(right)?,
+        "-ne" => number(left)? != number(right)?,
+        "-lt" => number(left)? < number(right)?,
+        "-le" => number(left)? <= number(right)?,
+        "-gt" => number(left)? > number(right)?,
+        _ => number(left)? >= number(right)?,
+    })
+}
+
+fn test_file(io: &Io<'_>, operator: &str, name: &str) -> Result<bool, String> {
+    let path = io.path(name);
+    let content = io.files.read(&path);
+
+    Ok(match operator {
+        "-f" => content.is_some(),
+        "-s" => content.is_some_and(|content| !content.is_empty()),
+        "-d" => io.files.is_directory(&path),
+        "-e" | "-r" | "-w" => io.files.exists(&path),
+        "-x" => io.files.is_directory(&path) || find(name).is_some(),
+        other => return Err(format!("{other} is not simulated")),
+    })
 }

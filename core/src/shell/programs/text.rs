@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 use std::fmt::Write as _;
 
-use super::Io;
+use super::{Io, ParsedOptions};
 use crate::base::budget::Expense;
 use crate::base::collections::StableSort as _;
 
@@ -13,11 +13,13 @@ pub(super) fn cat(io: &mut Io<'_>) -> u8 {
         io.out = io.stream_input();
         return 0;
     }
+
     let (text, code) = io.read_joined(&options.operands);
     if !options.has("-n") {
         io.out = text;
         return code;
     }
+
     for (index, line) in text.split_inclusive('\n').enumerate() {
         let _ = write!(io.out, "{:>6}\t{line}", index + 1);
     }
@@ -25,8 +27,8 @@ pub(super) fn cat(io: &mut Io<'_>) -> u8 {
 }
 
 /// `head` and `tail`: the part of each file before or after a line or a byte.
-pub(super) fn part(io: &mut Io<'_>) -> u8 {
-    let (options, is_head) = (io.options, io.name.ends_with("head"));
+pub(super) fn head_or_tail(io: &mut Io<'_>) -> u8 {
+    let options = io.options;
     if options.has("-f") {
         // The usual way to keep a container running.
         if io.arguments != ["/dev/null"] {
@@ -35,7 +37,10 @@ pub(super) fn part(io: &mut Io<'_>) -> u8 {
         io.next = Some(super::ShellEffect::Sleep(None));
         return 0;
     }
-    let (mut count, mut is_bytes, mut names) = ("10", false, Vec::new());
+
+    let mut count = "10";
+    let mut counts_bytes = false;
+    let mut names = Vec::new();
     for operand in io.arguments {
         match operand.strip_prefix('-') {
             // `head -5`
@@ -43,34 +48,27 @@ pub(super) fn part(io: &mut Io<'_>) -> u8 {
             _ => names.push(operand.clone()),
         }
     }
-    if let Some((name, value)) = options.all().rfind(|it| matches!(it.0, "-n" | "-c")) {
-        (count, is_bytes) = (value, name == "-c");
+    if let Some((name, value)) = options
+        .all()
+        .rfind(|&(name, _)| matches!(name, "-n" | "-c"))
+    {
+        count = value;
+        counts_bytes = name == "-c";
     }
-    let Ok(number) = count.trim_start_matches('-').parse::<usize>() else {
+
+    let is_head = io.name.ends_with("head");
+    let Some(cut) = CutPoint::parse(count, is_head) else {
         return io.complain(format!("invalid number of lines: '{count}'"));
     };
+
     let (texts, code) = io.read_files(&names);
     for (index, (name, text)) in texts.iter().enumerate() {
         if names.len() > 1 && !options.has("-q") {
             let gap = if index > 0 { "\n" } else { "" };
             let _ = writeln!(io.out, "{gap}==> {name} <==");
         }
-        let lines = text.split_inclusive('\n');
-        let length = if is_bytes {
-            text.len()
-        } else {
-            lines.clone().count()
-        };
-        let before = match (is_head, count.chars().next()) {
-            (false, Some('+')) => number.saturating_sub(1),
-            (false, _) | (true, Some('-')) => length.saturating_sub(number),
-            (true, _) => number,
-        };
-        let at = if is_bytes {
-            before.min(length)
-        } else {
-            lines.take(before).map(str::len).sum()
-        };
+
+        let at = cut.offset_in(text, counts_bytes);
         io.out += if is_head {
             &text[..text.floor_char_boundary(at)]
         } else {
@@ -80,51 +78,104 @@ pub(super) fn part(io: &mut Io<'_>) -> u8 {
     code
 }
 
-pub(super) fn wc(io: &mut Io<'_>) -> u8 {
-    let options = io.options;
-    let is_asked = |name| options.has(name) || options.all().all(|it| it.0 == "--");
-    let (texts, code) = io.read_files(&options.operands);
-    let mut rows: Vec<(String, Vec<usize>)> = Vec::new();
-    for (name, text) in &texts {
-        let mut counts = Vec::new();
-        if is_asked("-l") {
-            counts.push(text.matches('\n').count());
-        }
-        if is_asked("-w") {
-            counts.push(text.split_whitespace().count());
-        }
-        if options.has("-m") {
-            counts.push(text.chars().count());
-        }
-        if is_asked("-c") {
-            counts.push(text.len());
-        }
-        let name = if options.operands.is_empty() {
-            ""
-        } else {
-            name
+/// Where `head` or `tail` cuts a file, in lines or bytes.
+#[derive(Clone, Copy)]
+enum CutPoint {
+    FromStart(usize),
+    FromEnd(usize),
+}
+
+impl CutPoint {
+    fn parse(count: &str, is_head: bool) -> Option<Self> {
+        let number: usize = count.trim_start_matches('-').parse().ok()?;
+        Some(match count.chars().next() {
+            // `head -n -2` leaves out the last two lines.
+            Some('-') => Self::FromEnd(number),
+            _ if is_head => Self::FromStart(number),
+            // `tail -n +2` begins with the second line.
+            Some('+') => Self::FromStart(number.saturating_sub(1)),
+            _ => Self::FromEnd(number),
+        })
+    }
+
+    fn offset_in(self, text: &str, counts_bytes: bool) -> usize {
+        let units_before = |total: usize| match self {
+            Self::FromStart(count) => count.min(total),
+            Self::FromEnd(count) => total.saturating_sub(count),
         };
-        rows.push((name.to_owned(), counts));
+        if counts_bytes {
+            return units_before(text.len());
+        }
+
+        let lines = text.split_inclusive('\n');
+        let lines_before = units_before(lines.clone().count());
+        lines.take(lines_before).map(str::len).sum()
+    }
+}
+
+struct WcRow<'n> {
+    name: &'n str,
+    counts: Vec<usize>,
+}
+
+pub(super) fn wc(io: &mut Io<'_>) -> u8 {
+    /// The width of a column for input from a pipe, which has no known size.
+    const PIPE_WIDTH: usize = 7;
+
+    let options = io.options;
+    let reads_pipe = options.operands.is_empty();
+    let (texts, code) = io.read_files(&options.operands);
+
+    let mut rows = Vec::new();
+    for (name, text) in &texts {
+        rows.push(WcRow {
+            name: if reads_pipe { "" } else { name },
+            counts: wc_counts(text, options),
+        });
     }
     if rows.len() > 1 {
-        let columns = 0..rows[0].1.len();
-        let sums = columns.map(|at| rows.iter().map(|(_, counts)| counts[at]).sum());
-        rows.push(("total".to_owned(), sums.collect()));
+        let counts = (0..rows[0].counts.len())
+            .map(|column| rows.iter().map(|row| row.counts[column]).sum())
+            .collect();
+        rows.push(WcRow {
+            name: "total",
+            counts,
+        });
     }
-    let bytes: usize = texts.iter().map(|(_, text)| text.len()).sum();
-    let is_single = rows.len() == 1 && rows[0].1.len() == 1;
-    let width = match (is_single, options.operands.is_empty()) {
-        (true, _) => 1,
-        // Input from a pipe has no known size.
-        (_, true) => 7,
-        _ => bytes.to_string().len(),
+
+    let total_bytes: usize = texts.iter().map(|(_, text)| text.len()).sum();
+    let width = match rows.as_slice() {
+        [row] if row.counts.len() == 1 => 1,
+        _ if reads_pipe => PIPE_WIDTH,
+        _ => total_bytes.to_string().len(),
     };
-    for (name, counts) in rows {
-        let counts: Vec<String> = counts.iter().map(|it| format!("{it:>width$}")).collect();
+
+    for WcRow { name, counts } in rows {
+        let cells: Vec<String> = counts.iter().map(|it| format!("{it:>width$}")).collect();
         let gap = if name.is_empty() { "" } else { " " };
-        let _ = writeln!(io.out, "{}{gap}{name}", counts.join(" "));
+        let _ = writeln!(io.out, "{}{gap}{name}", cells.join(" "));
     }
     code
+}
+
+/// The counts that the options select. The default is lines, words and bytes.
+fn wc_counts(text: &str, options: &ParsedOptions) -> Vec<usize> {
+    let is_default = options.all().all(|(name, _)| name == "--");
+
+    let mut counts = Vec::new();
+    if is_default || options.has("-l") {
+        counts.push(text.matches('\n').count());
+    }
+    if is_default || options.has("-w") {
+        counts.push(text.split_whitespace().count());
+    }
+    if options.has("-m") {
+        counts.push(text.chars().count());
+    }
+    if is_default || options.has("-c") {
+        counts.push(text.len());
+    }
+    counts
 }
 
 /// What `sort` compares: the whole line, or its fields from one to another, counted from 1.
@@ -138,95 +189,130 @@ struct SortKey {
 
 impl SortKey {
     /// The value of `-k`, such as `2,3nr`. One without letters has those of the whole line.
-    fn parse(text: &str, whole: Self) -> Option<Self> {
-        let number = |it: &str| it.trim_end_matches(['n', 'r', 'f']).parse().ok();
+    fn parse(text: &str, whole_line: Self) -> Option<Self> {
+        let number = |field: &str| field.trim_end_matches(['n', 'r', 'f']).parse().ok();
         let fields = Some(match text.split_once(',') {
             Some((from, to)) => (number(from)?, number(to)?),
             None => (number(text)?, usize::MAX),
         });
-        let own = Self {
+
+        let key = Self {
             fields,
             is_number: text.contains('n'),
             is_reversed: text.contains('r'),
             folds_case: text.contains('f'),
         };
-        let has_letters = own.is_number || own.is_reversed || own.folds_case;
+
+        let has_letters = key.is_number || key.is_reversed || key.folds_case;
         Some(if has_letters {
-            own
+            key
         } else {
-            Self { fields, ..whole }
+            Self {
+                fields,
+                ..whole_line
+            }
         })
     }
 
-    fn of(self, line: &str, separator: Option<&str>) -> (i128, String) {
-        let text = self.fields.map_or(line.to_owned(), |(from, to)| {
-            let fields: Vec<&str> = match separator {
-                Some(separator) => line.split(separator).collect(),
-                None => line.split_whitespace().collect(),
-            };
-            let fields = fields.get(from.saturating_sub(1)..to.min(fields.len()));
-            fields.unwrap_or_default().join(separator.unwrap_or(" "))
-        });
-        match (self.is_number, self.folds_case) {
-            (true, _) => (leading_number(&text), String::new()),
-            (_, true) => (0, text.to_uppercase()),
-            _ => (0, text),
+    fn compare(self, left: &str, right: &str, separator: Option<&str>) -> Ordering {
+        let left = self.text_in(left, separator);
+        let right = self.text_in(right, separator);
+
+        let order = if self.is_number {
+            leading_number(&left).cmp(&leading_number(&right))
+        } else if self.folds_case {
+            left.to_uppercase().cmp(&right.to_uppercase())
+        } else {
+            left.cmp(&right)
+        };
+        if self.is_reversed {
+            order.reverse()
+        } else {
+            order
         }
+    }
+
+    /// The part of a line that this key compares.
+    fn text_in(self, line: &str, separator: Option<&str>) -> String {
+        let Some((from, to)) = self.fields else {
+            return line.to_owned();
+        };
+
+        let fields: Vec<&str> = match separator {
+            Some(separator) => line.split(separator).collect(),
+            None => line.split_whitespace().collect(),
+        };
+        let selected = fields.get(from.saturating_sub(1)..to.min(fields.len()));
+        selected.unwrap_or_default().join(separator.unwrap_or(" "))
     }
 }
 
-pub(super) fn sort(io: &mut Io<'_>) -> u8 {
-    let options = io.options;
-    let whole = SortKey {
+/// The keys of `-k`, or else the whole line.
+fn sort_keys(options: &ParsedOptions) -> Result<Vec<SortKey>, String> {
+    let whole_line = SortKey {
         fields: None,
         is_number: options.has("-n"),
         is_reversed: options.has("-r"),
         folds_case: options.has("-f"),
     };
-    let mut keys = Vec::new();
-    for text in options.values("-k") {
-        let Some(key) = SortKey::parse(text, whole) else {
-            return io.refuse(format!("-k {text} is not simulated"));
-        };
-        keys.push(key);
+    if !options.has("-k") {
+        return Ok(vec![whole_line]);
     }
-    if keys.is_empty() {
-        keys.push(whole);
-    }
+
+    options
+        .values("-k")
+        .into_iter()
+        .map(|text| {
+            SortKey::parse(text, whole_line).ok_or_else(|| format!("-k {text} is not simulated"))
+        })
+        .collect()
+}
+
+/// Pays for the comparisons of `sort`, each of which makes both keys again. False if it cannot.
+fn pay_for_sorting(io: &Io<'_>, lines: &[&str], key_count: usize) -> bool {
+    let comparisons_per_line = lines.len().max(1).ilog2() as usize;
+    let longest_line = lines.iter().map(|line| line.len()).max().unwrap_or(0);
+    let work_per_key = 8 * (comparisons_per_line * 16 + longest_line);
+    io.allowance
+        .spend_product(lines.len().saturating_mul(key_count), work_per_key)
+}
+
+pub(super) fn sort(io: &mut Io<'_>) -> u8 {
+    let options = io.options;
+    let keys = match sort_keys(options) {
+        Ok(keys) => keys,
+        Err(why) => return io.refuse(why),
+    };
     let separator = options.value("-t");
     if separator.is_some_and(|it| it.chars().count() != 1) {
         return io.reject("the separator must be a single character");
     }
+
     let (text, code) = io.read_joined(&options.operands);
     let mut lines: Vec<&str> = text.lines().collect();
-    // Each comparison makes both keys again.
-    let depth = lines.len().max(1).ilog2() as usize;
-    let longest = lines.iter().map(|line| line.len()).max().unwrap_or(0);
-    let count = lines.len().saturating_mul(keys.len());
-    if !io
-        .allowance
-        .spend_product(count, 8 * (depth * 16 + longest))
-    {
+    if !pay_for_sorting(io, &lines, keys.len()) {
         return code;
     }
-    let compare = |a: &&str, b: &&str| {
-        let mut orders = keys.iter().map(|key| {
-            let (a, b) = if key.is_reversed { (b, a) } else { (a, b) };
-            key.of(a, separator).cmp(&key.of(b, separator))
-        });
-        orders.find(|it| it.is_ne()).unwrap_or(Ordering::Equal)
-    };
-    // Lines with equal keys are sorted by the whole line.
+
+    // Lines with equal keys are sorted by the whole line: the stable sort below keeps this order.
     if !options.has("-u") {
         lines.order();
-        if whole.is_reversed {
+        if options.has("-r") {
             lines.reverse();
         }
     }
+
+    let compare = |left: &&str, right: &&str| {
+        keys.iter()
+            .map(|key| key.compare(left, right, separator))
+            .find(|order| order.is_ne())
+            .unwrap_or(Ordering::Equal)
+    };
     lines.order_by(compare);
     if options.has("-u") {
         lines.dedup_by(|a, b| compare(a, b).is_eq());
     }
+
     for line in lines {
         let _ = writeln!(io.out, "{line}");
     }
@@ -240,16 +326,16 @@ fn leading_number(text: &str) -> i128 {
         Some(text) => (text, -1),
         None => (text, 1),
     };
+
     let end = text.find(|letter: char| !letter.is_ascii_digit() && letter != '.');
-    let (whole, fraction) = match text[..end.unwrap_or(text.len())].split_once('.') {
-        Some((whole, fraction)) => (whole, fraction),
-        None => (&text[..end.unwrap_or(text.len())], ""),
-    };
-    let digits: String = fraction.chars().chain("000000".chars()).take(6).collect();
+    let number = &text[..end.unwrap_or(text.len())];
+    let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
+
+    let millionths: String = fraction.chars().chain("000000".chars()).take(6).collect();
     let whole: i128 = whole.parse().unwrap_or(0);
     sign * (whole
         .saturating_mul(1_000_000)
-        .saturating_add(digits.parse().unwrap_or(0)))
+        .saturating_add(millionths.parse().unwrap_or(0)))
 }
 
 pub(super) fn uniq(io: &mut Io<'_>) -> u8 {
@@ -257,6 +343,7 @@ pub(super) fn uniq(io: &mut Io<'_>) -> u8 {
     if options.operands.len() > 1 {
         return io.refuse("a file for the output is not simulated");
     }
+
     let (text, code) = io.read_joined(&options.operands);
     let mut groups: Vec<(&str, u64)> = Vec::new();
     for line in text.lines() {
@@ -265,6 +352,7 @@ pub(super) fn uniq(io: &mut Io<'_>) -> u8 {
             _ => groups.push((line, 1)),
         }
     }
+
     for (line, count) in groups {
         if (options.has("-d") && count < 2) || (options.has("-u") && count > 1) {
             continue;
@@ -297,6 +385,7 @@ pub(super) fn seq(io: &mut Io<'_>) -> u8 {
     const COUNT_MAX: u64 = 100_000;
     /// Making a number is as much work as this many bytes of text.
     const NUMBER_BYTES: u64 = 4;
+
     let numbers: Result<Vec<i64>, _> = io.arguments.iter().map(|text| text.parse()).collect();
     let (first, step, last) = match numbers.as_deref() {
         Ok([last]) => (1, 1, *last),
@@ -304,13 +393,15 @@ pub(super) fn seq(io: &mut Io<'_>) -> u8 {
         Ok([first, step, last]) if *step != 0 => (*first, *step, *last),
         _ => return io.complain("give one to three whole numbers"),
     };
+
     let span = i128::from(last) - i128::from(first) + i128::from(step);
     let count = u64::try_from((span / i128::from(step)).max(0)).unwrap_or(u64::MAX);
-    // It pays for counting up to the limit, or a loop could try that for ever.
+    // A refused call pays for counting up to the limit, or a loop could try that for ever.
     let work = Expense::work(count.min(COUNT_MAX) * NUMBER_BYTES);
     if !io.allowance.spend(work) || count > COUNT_MAX {
         return io.refuse(format!("more than {COUNT_MAX} numbers"));
     }
+
     let mut number = first;
     for _ in 0..count {
         let _ = writeln!(io.out, "{number}");

@@ -3,107 +3,167 @@
 use super::{Io, ShellEffect};
 use crate::base::budget::Expense;
 
-/// What a list of words needs for each.
+/// The overhead of a word in a list.
 const WORD_BYTES: usize = 32;
 
+/// How the input is split into items, and how they make up calls. An item is a word, or with `-L`
+/// the words of a line.
+struct XargsSettings<'o> {
+    /// `-0`, `-d`
+    delimiter: Option<char>,
+    /// `-n`, `-L`
+    items_per_call: usize,
+    /// `-L`
+    counts_lines: bool,
+    /// `-I`
+    placeholder: Option<&'o str>,
+}
+
 pub(super) fn xargs(io: &mut Io<'_>) -> u8 {
-    let options = io.options;
-    let (mut most, mut counts_lines, mut delimiter) = (usize::MAX, false, None);
-    for (name, value) in options.all() {
-        match (name, value) {
-            ("-0", _) | ("-d", "\\0") => delimiter = Some('\0'),
-            ("-d", "\\n") => delimiter = Some('\n'),
-            ("-d", "\\t") => delimiter = Some('\t'),
-            ("-d", _) => match value.parse() {
-                Ok(letter) => delimiter = Some(letter),
-                Err(_) => return io.refuse(format!("-d {value} is not simulated")),
-            },
-            ("-n" | "-L", _) => match value.parse() {
-                Ok(number @ 1..) => (most, counts_lines) = (number, name == "-L"),
-                _ => return io.complain(format!("invalid number '{value}'")),
-            },
-            _ => {}
+    match plan_calls(io) {
+        Ok(calls) => {
+            let prints_calls = io.options.has("-t");
+            io.next = Some(ShellEffect::Xargs {
+                calls,
+                prints_calls,
+            });
+            0
         }
+        Err(code) => code,
     }
-    let (text, placeholder) = (io.read_input(), options.value("-I"));
-    let items: Vec<Vec<String>> = match delimiter {
-        Some(delimiter) => {
-            let size = text.matches(delimiter).count() * 2 * WORD_BYTES;
-            if !pay(io, size) {
-                return 1;
-            }
-            let items = text.split_terminator(delimiter);
-            items.map(|item| vec![item.to_owned()]).collect()
-        }
-        None => match split(&text, placeholder.is_some(), counts_lines) {
-            Ok(items) => items,
-            Err(quote) => return io.complain(format!("unmatched {quote} quote")),
-        },
-    };
+}
+
+/// The words of each call. The error is the exit code, here and in the steps below.
+fn plan_calls(io: &mut Io<'_>) -> Result<Vec<Vec<String>>, u8> {
+    let settings = XargsSettings::read(io)?;
+    let input = io.read_input();
+    let items = settings.items(io, &input)?;
+
     let echo = ["echo".to_owned()];
     let program = match io.arguments {
         [] => &echo,
         program => program,
     };
-    // Each call has a copy of the program, and each placeholder a copy of the item.
-    let copies = placeholder.map_or(1, |it| {
-        most = 1;
-        program.iter().map(|word| word.matches(it).count()).sum()
-    });
-    let size: usize = program.iter().map(|word| word.len() + WORD_BYTES).sum();
-    let size = size
-        .saturating_mul(items.len().div_ceil(most))
-        .saturating_add(text.len().saturating_mul(copies));
-    if !pay(io, size) {
-        return 1;
-    }
-    let mut calls = Vec::new();
-    for items in items.chunks(most) {
-        let (mut call, words) = (program.to_vec(), items.concat());
-        match placeholder {
-            Some(placeholder) => {
-                for word in &mut call {
-                    *word = word.replace(placeholder, &words.concat());
-                }
-            }
-            None => call.extend(words),
-        }
-        calls.push(call);
-    }
-    if calls.is_empty() && placeholder.is_none() && !options.has("-r") {
+    pay(
+        io,
+        settings.size_of_calls(program, items.len(), input.len()),
+    )?;
+
+    let mut calls: Vec<_> = items
+        .chunks(settings.items_per_call)
+        .map(|chunk| settings.call(program, chunk.concat()))
+        .collect();
+    // Without input, the program still runs once.
+    if calls.is_empty() && settings.placeholder.is_none() && !io.options.has("-r") {
         calls.push(program.to_vec());
     }
-    io.next = Some(ShellEffect::Each(calls, options.has("-t")));
-    0
+    Ok(calls)
 }
 
-fn pay(io: &Io<'_>, bytes: usize) -> bool {
-    io.allowance.fits(bytes) && io.allowance.spend(Expense::passing(bytes as u64))
+impl<'o> XargsSettings<'o> {
+    fn read(io: &mut Io<'o>) -> Result<Self, u8> {
+        let options = io.options;
+        let mut settings = Self {
+            delimiter: None,
+            items_per_call: usize::MAX,
+            counts_lines: false,
+            placeholder: options.value("-I"),
+        };
+
+        for (name, value) in options.all() {
+            match (name, value) {
+                ("-0", _) | ("-d", "\\0") => settings.delimiter = Some('\0'),
+                ("-d", "\\n") => settings.delimiter = Some('\n'),
+                ("-d", "\\t") => settings.delimiter = Some('\t'),
+                ("-d", _) => match value.parse() {
+                    Ok(letter) => settings.delimiter = Some(letter),
+                    Err(_) => return Err(io.refuse(format!("-d {value} is not simulated"))),
+                },
+                ("-n" | "-L", _) => {
+                    let Ok(count @ 1..) = value.parse::<usize>() else {
+                        return Err(io.complain(format!("invalid number '{value}'")));
+                    };
+                    settings.items_per_call = count;
+                    settings.counts_lines = name == "-L";
+                }
+                _ => {}
+            }
+        }
+
+        if settings.placeholder.is_some() {
+            settings.items_per_call = 1;
+        }
+        Ok(settings)
+    }
+
+    fn items(&self, io: &mut Io<'_>, input: &str) -> Result<Vec<Vec<String>>, u8> {
+        let Some(delimiter) = self.delimiter else {
+            let keeps_blanks = self.placeholder.is_some();
+            return split_at_blanks(input, keeps_blanks, self.counts_lines)
+                .map_err(|quote| io.complain(format!("unmatched {quote} quote")));
+        };
+
+        // Each item is a word in a list of its own.
+        pay(io, input.matches(delimiter).count() * 2 * WORD_BYTES)?;
+        Ok(input
+            .split_terminator(delimiter)
+            .map(|item| vec![item.to_owned()])
+            .collect())
+    }
+
+    /// Each call has a copy of the program, and each placeholder a copy of the item.
+    fn size_of_calls(&self, program: &[String], item_count: usize, input_bytes: usize) -> usize {
+        let call_count = item_count.div_ceil(self.items_per_call);
+        let program_bytes: usize = program.iter().map(|word| word.len() + WORD_BYTES).sum();
+        let input_copies = match self.placeholder {
+            Some(placeholder) => program
+                .iter()
+                .map(|word| word.matches(placeholder).count())
+                .sum(),
+            None => 1,
+        };
+
+        program_bytes
+            .saturating_mul(call_count)
+            .saturating_add(input_bytes.saturating_mul(input_copies))
+    }
+
+    fn call(&self, program: &[String], input_words: Vec<String>) -> Vec<String> {
+        match self.placeholder {
+            Some(placeholder) => {
+                let item = input_words.concat();
+                program
+                    .iter()
+                    .map(|word| word.replace(placeholder, &item))
+                    .collect()
+            }
+            None => program.iter().cloned().chain(input_words).collect(),
+        }
+    }
+}
+
+fn pay(io: &Io<'_>, bytes: usize) -> Result<(), u8> {
+    let has_paid = io.allowance.fits(bytes) && io.allowance.spend(Expense::passing(bytes as u64));
+    if has_paid { Ok(()) } else { Err(1) }
 }
 
 /// The items of an input without a delimiter: its words, or with `counts_lines` the words of each
 /// line. With `keeps_blanks`, a line is one word. The error is the kind of a quote that is left
 /// open.
-fn split(
+fn split_at_blanks(
     text: &str,
     keeps_blanks: bool,
     counts_lines: bool,
 ) -> Result<Vec<Vec<String>>, &'static str> {
-    let (mut items, mut item, mut word) = (Vec::new(), Vec::new(), None::<String>);
+    let mut items = Vec::new();
+    let mut item = Vec::new();
+    // None between words, since `""` is an empty word.
+    let mut word: Option<String> = None;
+
     let mut letters = text.chars().chain(['\n']);
     while let Some(letter) = letters.next() {
         match letter {
-            '\'' | '"' => {
-                let word = word.get_or_insert_default();
-                loop {
-                    match letters.next().filter(|it| *it != '\n') {
-                        Some(inner) if inner == letter => break,
-                        Some(inner) => word.push(inner),
-                        None if letter == '"' => return Err("double"),
-                        None => return Err("single"),
-                    }
-                }
-            }
+            '\'' | '"' => read_quoted(&mut letters, letter, word.get_or_insert_default())?,
             '\\' => word.get_or_insert_default().extend(letters.next()),
             ' ' | '\t' if keeps_blanks && word.is_some() => {
                 word.get_or_insert_default().push(letter);
@@ -119,7 +179,25 @@ fn split(
             _ => word.get_or_insert_default().push(letter),
         }
     }
+
     item.extend(word);
-    items.extend((!item.is_empty()).then_some(item));
+    if !item.is_empty() {
+        items.push(item);
+    }
     Ok(items)
+}
+
+/// Appends the text up to the closing quote, which must be on the same line.
+fn read_quoted(
+    letters: &mut impl Iterator<Item = char>,
+    quote: char,
+    word: &mut String,
+) -> Result<(), &'static str> {
+    for letter in letters.take_while(|&letter| letter != '\n') {
+        if letter == quote {
+            return Ok(());
+        }
+        word.push(letter);
+    }
+    Err(if quote == '"' { "double" } else { "single" })
 }

@@ -1,0 +1,146 @@
+//! Starts one command: expands its words, applies its redirections, and runs it.
+
+use std::sync::Arc;
+
+use super::expanded::Expanded;
+use super::{Frame, OutputDescriptor, Process, ProcessStep, Snag};
+use crate::shell::expand::{Expander, Stop};
+use crate::shell::syntax::{Command, CommandKind};
+use crate::shell::{Files, programs};
+
+impl Process {
+    /// Expands a command with the `outputs` of its substitutions so far, and runs it if no output is
+    /// missing.
+    pub(super) fn step_command(
+        &mut self,
+        command: Arc<Command>,
+        outputs: Vec<Arc<str>>,
+        files: &mut Files,
+    ) -> Option<ProcessStep> {
+        let allowance = self.allowance();
+        let mut expander = Expander::new(&self.shell, files, &outputs, &allowance);
+        let expansion = Expanded::new(&command, &mut expander);
+        self.reads.files |= expander.has_listed_files;
+        let shell = expander.finish();
+        if !self.settle(&allowance) {
+            return None;
+        }
+
+        let expanded = match expansion {
+            Ok(expanded) => expanded,
+            Err(stop) => {
+                self.handle_stop(stop, Frame::Command { command, outputs }, files);
+                return None;
+            }
+        };
+        self.shell = shell;
+
+        // A program sets the exit code itself, and `exit` needs the previous one. Without a program,
+        // the exit code of the last substitution stays.
+        let is_simple = matches!(command.kind, CommandKind::Simple { .. });
+        let calls_program = is_simple && !expanded.words.is_empty();
+        if outputs.is_empty() && !calls_program {
+            self.shell.status = 0;
+        }
+
+        if self.shell.options.traces && is_simple {
+            self.print(files, OutputDescriptor::Stderr, &expanded.trace_line());
+        }
+        self.run_expanded(command, expanded, files)
+    }
+
+    /// Reacts to an expansion that has stopped. `retry` is the frame that starts it again.
+    fn handle_stop(&mut self, stop: Stop, retry: Frame, files: &mut Files) {
+        match stop {
+            Stop::Needs(script) => {
+                self.frames.extend([retry, Frame::Substitution]);
+                self.capture(script);
+            }
+            Stop::Unset(name) => {
+                self.fail(files, &format!("{name}: parameter not set"), 2);
+                self.frames.extend([retry, Frame::Exit]);
+                self.snag = Some(Snag::MissingVariable(name));
+            }
+            Stop::Fails(why) => {
+                self.fail(files, &why, 2);
+                self.exit();
+            }
+            Stop::Unsupported(why) => {
+                self.fail(files, &why, 2);
+                self.exit();
+                self.snag = Some(Snag::Unsupported(why));
+            }
+        }
+    }
+
+    fn run_expanded(
+        &mut self,
+        command: Arc<Command>,
+        expanded: Expanded,
+        files: &mut Files,
+    ) -> Option<ProcessStep> {
+        if !command.redirections.is_empty() || !expanded.assigned.is_empty() {
+            self.frames.push(self.restore_frame(None));
+        }
+        for (redirection, target) in command.redirections.iter().zip(expanded.targets) {
+            if let Err(why) = self.redirect(redirection, target, files) {
+                self.fail_redirection(&why, &expanded.words, files);
+                return None;
+            }
+        }
+
+        match &command.kind {
+            CommandKind::Simple { .. } if expanded.words.is_empty() => {
+                for (name, value) in expanded.assigned {
+                    self.shell.set(&name, value);
+                }
+            }
+            CommandKind::Simple { .. } => {
+                self.export_for_one_command(expanded.assigned);
+                return self.call(expanded.words, files);
+            }
+            CommandKind::Group(body) => self.frames.push(Frame::list(Arc::clone(body))),
+            CommandKind::Subshell(body) => {
+                self.frames.push(self.subshell_end());
+                self.frames.push(Frame::list(Arc::clone(body)));
+            }
+            CommandKind::If(branches) => self.try_branch(Arc::clone(branches), 0),
+            CommandKind::While { .. } => self.frames.push(Frame::While(command)),
+            CommandKind::For { .. } => self.frames.push(Frame::For {
+                command,
+                values: expanded.words.into(),
+                next: 0,
+            }),
+            CommandKind::Case { arms, .. } => {
+                if let Some((_, body)) = expanded.arm.and_then(|arm| arms.get(arm)) {
+                    self.frames.push(Frame::list(Arc::clone(body)));
+                }
+            }
+        }
+        None
+    }
+
+    fn fail_redirection(&mut self, why: &str, words: &[String], files: &mut Files) {
+        self.fail(files, why, 1);
+
+        // The file is the input of a program of the image, as in `envsubst < FILE`.
+        let is_foreign_program = words
+            .first()
+            .is_some_and(|name| programs::find(name).is_none());
+        if is_foreign_program && let Some(Snag::MissingFile(path)) = &mut self.snag {
+            self.snag = Some(Snag::MissingScript(std::mem::take(path)));
+        }
+    }
+
+    /// Exports variables, and saves their old values in the [`Frame::Restore`] on top of the stack.
+    fn export_for_one_command(&mut self, assigned: Vec<(String, String)>) {
+        for (name, value) in assigned {
+            let previous = self.shell.variable(&name);
+            self.shell.set(&name, value);
+            self.shell.export(&name);
+            if let Some(Frame::Restore(saved)) = self.frames.last_mut() {
+                saved.assigned.push((name, previous));
+            }
+        }
+    }
+}
